@@ -83,7 +83,9 @@ def main() -> None:
         site.pangolin.pace = 0.0  # requests are counted, and not timed
         site.pangolin.store.role("home", "Staff")
         site.set_hosts(HOSTS, ("/public",), {SSO: "true", f"{SSO}-roles": "Staff"})
-        StackFile(site.project.path, commands.STACK).merge({"resyncPeriod": f"{RESYNC_SECONDS}s"})
+        StackFile(site.project.path, commands.STACK).write_settings(
+            {"resyncPeriod": f"{RESYNC_SECONDS}s"}
+        )
         site.pic("up")
         site.pangolin.log.clear()
         with watch.watching(site.project, "--publish") as watcher:

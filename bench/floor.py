@@ -31,11 +31,11 @@ Object = dict[str, Any]
 def declare(objects: list[Object]) -> None:
     """Register the objects as they are."""
     no_hooks = pulumi.ResourceHookBinding()
-    empty = declaration.declarations(Plan(), "bench", Settings())
+    empty = declaration.build_declarations(Plan(), "bench", Settings())
     resources = [Declaration(body["spec"]["name"], body) for body in objects]
     batch = Batch(
         replace(empty, resources=resources),
-        registration.provider_resource(empty.provider),
+        registration.declare_provider(empty.provider),
         dict.fromkeys((True, False), Bindings(no_hooks, no_hooks, no_hooks)),
     )
 

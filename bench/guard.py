@@ -33,7 +33,7 @@ from pic.snapshot import assemble, snapshot_file
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.register import KNOWN
 from pic.targets.base import register
-from pic.targets.operator.declaration import declaration
+from pic.targets.operator.declaration import build_declaration
 from pic.targets.pangolin_api.client import naming
 
 YARDSTICK = "3025fc0"
@@ -98,7 +98,7 @@ def _undeployed(hosts: int, config: StackConfig) -> RawSnapshot:
 
 def _live(resource: Resource, config: StackConfig) -> Object:
     """Return an object as the API server has it after a server-side apply."""
-    body: Object = dict(declaration(resource, config.settings).inputs)
+    body: Object = dict(build_declaration(resource, config.settings).inputs)
     owned: Object = {
         f"f:{key}": {f"f:{it}": {} for it in value} if isinstance(value, dict) else {}
         for key, value in body["spec"].items()
@@ -115,7 +115,7 @@ def _rows(plan: Plan, config: StackConfig) -> tuple[PublicResource, ...]:
     return tuple(
         PublicResource(
             ResourceId(number),
-            naming.nice_id(STACK, config.settings.stack_id, it.host),
+            naming.format_nice_id(STACK, config.settings.stack_id, it.host),
             it.host,
             it.host,
             sso=it.spec.http.sso,
@@ -128,12 +128,12 @@ def _rows(plan: Plan, config: StackConfig) -> tuple[PublicResource, ...]:
 
 def write_deployed(file: Path, hosts: int, pairs: Sequence[str]) -> None:
     """Write the snapshot of a cluster after a deployment, and a stack file beside it."""
-    StackFile(file.parent, STACK).merge({"clusterId": "bench"})
+    StackFile(file.parent, STACK).write_settings({"clusterId": "bench"})
     config = stack_config.load(file.parent, STACK, pairs, {})
     raw = _undeployed(hosts, config)
-    snapshot = plan_steps.with_ownership(config, assemble.snapshot(raw))
-    plan = plan_steps.plan_for(config, snapshot)
-    buckets = register.declarations(plan, snapshot, config.settings, config.label)
+    snapshot = plan_steps.with_ownership(config, assemble.build_snapshot(raw))
+    plan = plan_steps.build_plan(config, snapshot)
+    buckets = register.build_declarations(plan, snapshot, config.settings, config.label)
     objects = {**raw.objects, kinds.CONFIG_MAP: [it.inputs for it in buckets.resources]}
     if raw.published:
         raw = replace(raw, published=replace(raw.published, resources=_rows(plan, config)))

@@ -14,15 +14,23 @@ from importlib import import_module
 from pathlib import Path
 
 from pic.run import fingerprint, stack_config
-from pic.snapshot import assemble, snapshot_file
+from pic.snapshot import snapshot_file
 
 STACK = "bench"
 
 if Path(fingerprint.__file__).with_name("plan_steps.py").exists():
-    from pic.run.plan_steps import changes_for, plan_for, with_ownership
+    from pic.run.fingerprint import compute_digest
+    from pic.run.plan_steps import build_plan, compute_changes, with_ownership
+    from pic.snapshot.assemble import build_snapshot
 else:
     earlier = import_module("pic.run.planning")  # the names in the yardstick's commit
-    changes_for, plan_for, with_ownership = earlier.changes_for, earlier.plan_for, earlier.decided
+    compute_changes, build_plan, with_ownership = (
+        earlier.changes_for,
+        earlier.plan_for,
+        earlier.decided,
+    )
+    compute_digest = import_module("pic.run.fingerprint").digest
+    build_snapshot = import_module("pic.snapshot.assemble").snapshot
 
 
 def measure(file: str, pairs: Sequence[str]) -> dict[str, float]:
@@ -30,14 +38,14 @@ def measure(file: str, pairs: Sequence[str]) -> dict[str, float]:
     config = stack_config.load(Path(file).parent, STACK, pairs, {})
     raw = snapshot_file.read(file, config.settings, sys.stdin.buffer)
     start = time.process_time()
-    snapshot = assemble.snapshot(raw)
+    snapshot = build_snapshot(raw)
     parsed = time.process_time()
     snapshot = with_ownership(config, snapshot)
-    plan = plan_for(config, snapshot)
+    plan = build_plan(config, snapshot)
     planned = time.process_time()
-    changes = changes_for(config, snapshot, plan)
+    changes = compute_changes(config, snapshot, plan)
     compared = time.process_time()
-    fingerprint.digest(plan, config.settings)
+    compute_digest(plan, config.settings)
     end = time.process_time()
     if changes.needs_run or len(plan.resources) != len(snapshot.ingresses):
         sys.exit(f"the hosts are not deployed and unchanged: {str(changes)[:500]}")

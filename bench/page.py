@@ -24,7 +24,7 @@ from pic.report.explain import exposure
 from pic.report.explain.exposure import ExposureReport
 from pic.run import explanation_inputs
 from pic.run.readers import Reading
-from pic.run.run_context import gather
+from pic.run.run_context import gather_context
 from pic.run.stack_config import StackConfig
 from pic.settings.fields import OWN_NAMESPACE
 from pic.settings.parse import Settings
@@ -65,9 +65,9 @@ def make(hosts: int) -> tuple[str, float]:
     settings = Settings(tunnel_namespaces=(OWN_NAMESPACE,))
     config = StackConfig(settings, LABEL, Ownership(LABEL), ())
     read = Reading(make_snapshot(hosts // HOSTS_PER_INGRESS))
-    explainer = explanation_inputs.explainer(gather(config, read, FullDecisionLog))
+    explainer = explanation_inputs.build_explainer(gather_context(config, read, FullDecisionLog))
     start = time.perf_counter()
-    text = page.render(ExposureReport("What stack bench exposes", exposure.rows(explainer)))
+    text = page.render(ExposureReport("What stack bench exposes", exposure.build_rows(explainer)))
     return text, time.perf_counter() - start
 
 

@@ -182,7 +182,7 @@ def open_site(tools: Toolchain) -> Iterator[Site]:
             words = ("create", "service", "clusterip", name, "--tcp=80:80")
             plane.kubectl(*words, "--namespace", NAMESPACE)
         project.pic("init", "--stack", commands.STACK, "--register-namespace", "kube-system")
-        StackFile(project.path, commands.STACK).merge(
+        StackFile(project.path, commands.STACK).write_settings(
             {
                 "targets": ["pangolin-api"],
                 "pangolinUrl": pangolin.url,

@@ -88,7 +88,7 @@ class Site:
 
     def set_address(self, address: str) -> None:
         """Set the default address of the names."""
-        StackFile(self.project.path, commands.STACK).merge({"piholeTargetIp": address})
+        StackFile(self.project.path, commands.STACK).write_settings({"piholeTargetIp": address})
 
     @property
     def command(self) -> Sequence[str]:
@@ -188,7 +188,7 @@ def open_site(tools: Toolchain, count: int) -> Iterator[Site]:
         namespaces = ("--register-namespace", "kube-system", "--tunnel-namespace", NAMESPACE)
         project.pic("init", "--stack", commands.STACK, *namespaces)
         settings = {"targets": ["pihole"], "piholeUrl": pihole.url, "maxRetargeted": count}
-        StackFile(project.path, commands.STACK).merge(settings)
+        StackFile(project.path, commands.STACK).write_settings(settings)
         yield Site(count, plane, project, pihole)
 
 

@@ -45,10 +45,10 @@ def measure(stage: Stage, rounds: int) -> Figures:
     """Deploy everything, and time runs with nothing to do with and without the register."""
     file = StackFile(stage.project.path, commands.STACK)
     # The namespace of the tunnels would be that of the register too.
-    file.merge({"tunnelNamespace": "", "tunnelNamespaces": "."})
+    file.write_settings({"tunnelNamespace": "", "tunnelNamespaces": "."})
     with_register = _unchanged(stage, rounds)
     total, largest = sizes(stage)
-    file.merge({"registerNamespace": ""})
+    file.write_settings({"registerNamespace": ""})
     without = _unchanged(stage, rounds)
     return Figures(stage.hosts, total, largest, with_register, without)
 

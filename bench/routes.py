@@ -49,7 +49,7 @@ def add_routes(stage: Stage) -> None:
 def measure(stage: Stage, kind: str, number: int) -> Iterator[tuple[str, float]]:
     """Deploy the hosts of one kind, and yield the seconds of each kind of work."""
     project, entry = stage.project, {"gateway": "*/*", "status": "ignore"}
-    StackFile(project.path, commands.STACK).merge({"sources": [kind], "gateways": [entry]})
+    StackFile(project.path, commands.STACK).write_settings({"sources": [kind], "gateways": [entry]})
     up = commands.pic_up(project)
     plan = Command((str(project.python), "-m", "pic", "plan", "--output", "json"))
     stage.runner.timed(project, up)

@@ -36,7 +36,7 @@ def _add(stage: Stage, name: str) -> StackConfig:
     stage.apply_all([web, *(ingress(it, name) for it in range(stage.hosts))])
     pairs = (f"namespaces={name}", f"stackId={secrets.token_hex(8)}")
     ours = stack_config.load(stage.project.path, commands.STACK, pairs, {})
-    config = stack_config.of(name, ours.settings)
+    config = stack_config.build(name, ours.settings)
     situation = stage.situation(config)
     if (planned := len(situation.plan.resources)) != stage.hosts:
         raise BenchError(f"the stack {name} plans {planned} hosts, but {stage.hosts} are expected")

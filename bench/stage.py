@@ -94,7 +94,7 @@ class Stage:
 
     def configure(self, **settings: object) -> None:
         """Change settings of the stack."""
-        StackFile(self.project.path, commands.STACK).merge(settings)
+        StackFile(self.project.path, commands.STACK).write_settings(settings)
 
     def one_change(self, command: Command) -> Sample:
         """Give the first Ingress a new path, and measure the command that deploys it."""
@@ -160,7 +160,9 @@ def open_stage(tools: Toolchain, hosts: int) -> Iterator[Stage]:
 
 def declared(situation: RunContext) -> list[Object]:
     """Return all that a run would give the engine: the register and the objects."""
-    return [dict(it.inputs) for batch in scope.declarations(situation) for it in batch.resources]
+    return [
+        dict(it.inputs) for batch in scope.build_declarations(situation) for it in batch.resources
+    ]
 
 
 def tenant(name: str) -> tuple[Object, Object]:

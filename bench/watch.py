@@ -23,7 +23,7 @@ from dev.controlplane.processes import Deadline
 from dev.workspace import Workspace
 from pic.cluster.listing import NETWORKING, ApiTransport
 from pic.core.errors import ClusterError
-from pic.core.json_values import mapping
+from pic.core.json_values import as_map
 from pic.settings.parse import Settings
 
 # An earlier Ingress would count as part of a burst, for which the watcher waits longer.
@@ -84,9 +84,9 @@ def arrivals(transport: ApiTransport) -> Iterator[dict[str, float]]:
                     case _:
                         pass
 
-    listing = mapping(transport.get(f"{RESOURCES}?limit=1"), "list")
-    version = mapping(listing["metadata"], "metadata")["resourceVersion"]
-    stream = transport.stream(f"{RESOURCES}?watch=1&resourceVersion={version}", 3600.0)
+    listing = as_map(transport.get(f"{RESOURCES}?limit=1"), "list")
+    version = as_map(listing["metadata"], "metadata")["resourceVersion"]
+    stream = transport.open_stream(f"{RESOURCES}?watch=1&resourceVersion={version}", 3600.0)
     thread = threading.Thread(target=record, args=(stream,))
     thread.start()
     try:

@@ -169,7 +169,7 @@ def _plan(feature: Feature, column: Column) -> Plan:
     objects: dict[str, list[Raw]] = {}
     for body in _objects(feature):
         objects.setdefault(body["kind"], []).append(body)
-    snapshot = assemble.snapshot(RawSnapshot(objects, schema=column.schema))
+    snapshot = assemble.build_snapshot(RawSnapshot(objects, schema=column.schema))
     snapshot = replace(snapshot, now=datetime(2026, 1, 1, tzinfo=UTC).isoformat())
     ownership = Ownership("")
     if feature.taken and settings.capabilities.direct:

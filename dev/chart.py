@@ -4,7 +4,7 @@ import json
 import re
 from pathlib import Path
 
-from pic.settings.field import fields_of
+from pic.settings.field import list_fields
 from pic.settings.parse import Settings
 from pic.settings.targets import TargetName
 
@@ -52,7 +52,7 @@ def files() -> dict[Path, str]:
 
 def _schema() -> str:
     """Return the schema with today's settings. The rest of it is written by hand."""
-    keys = sorted({it.key for it in fields_of(Settings)} - _DERIVED)
+    keys = sorted({it.key for it in list_fields(Settings)} - _DERIVED)
     lines = ",\n".join(f'        "{key}": {json.dumps(_FORMS.get(key, {}))}' for key in keys)
     text, count = _SETTINGS.subn(rf"\g<1>{lines}\g<2>", _SCHEMA.read_text(encoding="utf-8"))
     if count != 1:

@@ -65,7 +65,7 @@ class Steps:
 
     def settings(self, **values: str) -> None:
         """Write settings into the stack file and print them."""
-        StackFile(self.project.path, self.stack).merge(values)
+        StackFile(self.project.path, self.stack).write_settings(values)
         lines = (f"  pic:{key}: {value}" for key, value in values.items())
         say("", f"stacks/Pulumi.{self.stack}.yaml", *lines)
 

@@ -17,9 +17,9 @@ from pic.model.pass_through import OPTIONS, SSO_PROVIDER
 from pic.model.reasons import Level, Reason
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations
-from pic.settings.parse import parse, settings_table
-from pic.settings.permissions import Permission, read_permissions
-from pic.targets.registry import write_permissions
+from pic.settings.parse import build_settings_table, parse
+from pic.settings.permissions import Permission, list_read_permissions
+from pic.targets.registry import list_write_permissions
 
 DOCS = Path(__file__).resolve().parent.parent / "docs"
 _TEMPLATES = Path(__file__).resolve().parent / "pages"
@@ -121,7 +121,7 @@ def _annotations() -> dict[str, str]:
 def _settings() -> dict[str, str]:
     rows: dict[str, Sequence[str]] = {}
     variables = []
-    for key, allowed, default, environment, meaning in settings_table():
+    for key, allowed, default, environment, meaning in build_settings_table():
         rows[key] = (f"`pic:{key}`", _marked(meaning), _type(allowed), default and f"`{default}`")
         if environment:
             variables.append((f"`pic:{key}`", re.sub(r"\w+", r"`\g<0>`", environment)))
@@ -148,7 +148,7 @@ def _notices(level: Level) -> str:
     sections = []
     for reason in sorted(it for it in Reason if it.level is level):
         sections.append(f"### {reason.value}")
-        sections += map(_advice_as_markdown, help_reasons.paragraphs_about(reason))
+        sections += map(_advice_as_markdown, help_reasons.describe_reason(reason))
     return "\n\n".join(sections)
 
 
@@ -183,8 +183,8 @@ def _needs(values: Mapping[str, object]) -> list[_Need]:
     """Return the permissions of the recommended stack, if it had these settings too."""
     settings, _ = parse({**_RECOMMENDED, **values}, {})
     needed = (
-        read_permissions(settings),
-        write_permissions(settings),
+        list_read_permissions(settings),
+        list_write_permissions(settings),
         watch_permissions(settings, "pic"),
     )
     return [(account, it) for account, own in zip(_ACCOUNTS, needed, strict=True) for it in own]

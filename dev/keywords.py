@@ -15,7 +15,7 @@ from pathlib import Path
 from types import NoneType, UnionType
 from typing import get_args, get_origin, get_type_hints
 
-from pic.component.arguments import described
+from pic.component.arguments import describe_argument
 from pic.core.component_wording import ComponentRenderer
 from pic.settings.field import Field
 from pic.settings.fields import FIELDS, Settings
@@ -83,7 +83,7 @@ def _literal(words: Iterable[str]) -> str:
 
 
 def _description(field: Field) -> str:
-    text = f"{field.attribute}: {described(field, ComponentRenderer())}"
+    text = f"{field.attribute}: {describe_argument(field, ComponentRenderer())}"
     lines = textwrap.wrap(
         text, 100, initial_indent=" " * 12, subsequent_indent=" " * 16, break_on_hyphens=False
     )

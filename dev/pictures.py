@@ -50,7 +50,7 @@ def project() -> Iterator[Path]:
     """Yield a repository whose branch main has the stack and the deployed manifests."""
     with tempfile.TemporaryDirectory(prefix="pic-pictures-") as name:
         folder = Path(name)
-        StackFile(folder, STACK).merge(SETTINGS)
+        StackFile(folder, STACK).write_settings(SETTINGS)
         (folder / "deploy").mkdir()
         shutil.copy(FILES / "main.yaml", folder / "deploy" / "apps.yaml")
         git = ["git", "-c", "user.name=pic", "-c", "user.email=pic@example.com"]
@@ -69,7 +69,7 @@ def comment(folder: Path) -> str:
     """Return the comment that a pipeline posts for the branch, as a plain page."""
     shutil.copy(FILES / "branch.yaml", folder / "deploy" / "apps.yaml")
     report = printed(f"diff {SOURCES} --base main --output markdown", folder)
-    text = offer.comment(STACK, COMMIT, report)
+    text = offer.format_comment(STACK, COMMIT, report)
     body = MarkdownIt("commonmark").enable("table").render(text)
     body = _ALERT.sub(lambda it: f"<blockquote><p><b>{it[1].capitalize()}</b><br>", body)
     return (

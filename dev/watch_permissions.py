@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from pic.settings.parse import Settings
-from pic.settings.permissions import Permission, read_permissions
+from pic.settings.permissions import Permission, list_read_permissions
 
 LEASES = "coordination.k8s.io"
 
@@ -16,7 +16,7 @@ def watch_permissions(settings: Settings, namespace: str) -> Iterator[Permission
         namespace: The namespace of the watcher's Lease.
     """
     # A watch begins with a list, so pic needs both verbs for the same collections.
-    for permission in read_permissions(settings):
+    for permission in list_read_permissions(settings):
         # The watcher reads the register whenever it plans, so it does not watch it.
         followed = not permission.optional and permission.resource != "configmaps"
         if permission.verb == "list" and followed:

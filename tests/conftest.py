@@ -121,7 +121,7 @@ def _turn(item: pytest.Item) -> int:
 @pytest.fixture(autouse=True)
 def _renderer() -> Iterator[None]:
     """Keep the renderer that an entry point chooses from reaching the next test."""
-    with wording.using(wording.Renderer()):
+    with wording.use_renderer(wording.Renderer()):
         yield
 
 

@@ -164,9 +164,12 @@ def published(api: Api, rng: random.Random) -> Iterator[Published]:
 
 
 def _object(host: str, namespace: str) -> Object:
-    labels = names.labels(f"pic.{stage.STACK}", namespace, "web", "uid", stage.STACK_ID)
+    labels = names.make_labels(f"pic.{stage.STACK}", namespace, "web", "uid", stage.STACK_ID)
     return {
-        "metadata": {"name": names.object_name(namespace, "web", host), "labels": dict(labels)},
+        "metadata": {
+            "name": names.make_object_name(namespace, "web", host),
+            "labels": dict(labels),
+        },
         "spec": {
             "name": host,
             "protocol": "http",

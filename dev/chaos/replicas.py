@@ -15,7 +15,7 @@ from time import monotonic
 
 from dev.chaos.stage import PLATFORM, STACK
 from dev.workspace import SUPERVISOR, Workspace
-from pic.core.supervisor import process_table
+from pic.core.supervisor import read_process_table
 
 DOWN_SECONDS = (0.2, 2.0)
 STOP_SECONDS = 60.0
@@ -123,5 +123,5 @@ def command(project: Workspace, *, elected: bool) -> list[str]:
 
 def child_pid(supervisor: int) -> int | None:
     """Return the pid of the child of a supervisor; None if the child has ended."""
-    children = (pid for pid, (parent, _) in process_table().items() if parent == supervisor)
+    children = (pid for pid, (parent, _) in read_process_table().items() if parent == supervisor)
     return next(children, None)

@@ -104,7 +104,7 @@ def create_stack(
         "removalWindow": REMOVAL_WINDOW,
         **target,
     }
-    StackFile(project.path, STACK).merge(settings)
+    StackFile(project.path, STACK).write_settings(settings)
     project.pulumi("stack", "init", STACK, "--no-select")
 
 

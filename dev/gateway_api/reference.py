@@ -61,7 +61,7 @@ def plan(objects: Iterable[Object], target: str, entry: object) -> Plan:
     for body in objects:
         by_kind.setdefault(body["kind"], []).append(body)
     schema = SCHEMA_API if settings.capabilities.direct else pangolin.SCHEMA_TARGETS
-    snapshot = assemble.snapshot(RawSnapshot(by_kind, schema=schema))
+    snapshot = assemble.build_snapshot(RawSnapshot(by_kind, schema=schema))
     return build_plan(snapshot, settings, "pic.reference", Ownership(""))
 
 

@@ -10,9 +10,9 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from pic.backend import stores
-from pic.backend.obstacles import STACK_TYPE, outputs_of
+from pic.backend.obstacles import STACK_TYPE, flatten_outputs
 from pic.core.errors import EngineError
-from pic.core.json_values import Raw, mapping
+from pic.core.json_values import Raw, as_map
 from pic.settings.stack_file import PROJECT
 
 _KNOWN = re.compile(rb'\{\s*"version":\s*[34],')
@@ -36,7 +36,7 @@ def read(url: str, stack: str, environment: Mapping[str, str]) -> bytes | None:
     name = f"{short}.json"
     try:
         with stores.open_store(url, environment) as store:
-            is_plain = {f"{name}.gz", f"{name}.zst"}.isdisjoint(store.names(folder))
+            is_plain = {f"{name}.gz", f"{name}.zst"}.isdisjoint(store.list_files(folder))
             content = store.read(folder, name) if is_plain else None
     except EngineError:
         return None
@@ -46,17 +46,17 @@ def read(url: str, stack: str, environment: Mapping[str, str]) -> bytes | None:
 def is_absent(url: str, stack: str) -> bool:
     """Say whether a backend is a folder without any file of a stack; False to ask the CLI."""
     try:
-        store = stores.folder(url, Path.cwd())
+        store = stores.make_folder_store(url, Path.cwd())
         if store is None or "/" in stack or not store.root.parent.is_dir():
             return False
         # The older layout has no folder for each project.
-        names = [*store.names("stacks"), *store.names(f"stacks/{PROJECT}")]
+        names = [*store.list_files("stacks"), *store.list_files(f"stacks/{PROJECT}")]
     except (EngineError, OSError):
         return False
     return not any(name.casefold().startswith(f"{stack.casefold()}.") for name in names)
 
 
-def export(content: bytes) -> Raw | None:
+def parse_export(content: bytes) -> Raw | None:
     """Return what `pulumi stack export` makes of such a file; None to ask the CLI."""
     try:
         return {"deployment": json.loads(content)["checkpoint"]["latest"]}
@@ -64,20 +64,20 @@ def export(content: bytes) -> Raw | None:
         return None
 
 
-def outputs(content: bytes) -> Raw | None:
+def parse_outputs(content: bytes) -> Raw | None:
     """Return the outputs in such a file, without decoding its hosts; None to ask the CLI."""
     if not content[-8:].rstrip().endswith(b"}"):
         return None
-    found = (_outputs_in(content[:size].decode(errors="replace")) for size in _HEADS)
+    found = (_find_outputs(content[:size].decode(errors="replace")) for size in _HEADS)
     return next((it for it in found if it is not None), None)
 
 
-def _outputs_in(head: str) -> Raw | None:
+def _find_outputs(head: str) -> Raw | None:
     start = _RESOURCES.search(head)
     if start is None:
         return None
     try:
-        first = mapping(json.JSONDecoder().raw_decode(head, start.end())[0], "resource")
-        return outputs_of(first) if first.get("type") == STACK_TYPE else None
+        first = as_map(json.JSONDecoder().raw_decode(head, start.end())[0], "resource")
+        return flatten_outputs(first) if first.get("type") == STACK_TYPE else None
     except ValueError:
         return None

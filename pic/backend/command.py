@@ -73,10 +73,10 @@ class Command:
         if not path:
             raise EngineError(
                 "there is no pulumi on PATH: install the Pulumi CLI, or run"
-                f" {wording.command('init')} --install-pulumi"
+                f" {wording.format_command('init')} --install-pulumi"
             )
         self.command = path
-        self._environment = {**environment, **passphrase.variables(environment)}
+        self._environment = {**environment, **passphrase.make_variables(environment)}
         self.interrupted = False
         self.code = 0
 
@@ -118,22 +118,22 @@ class Command:
             # A terminal's Ctrl-C then reaches only this process, which passes it on.
             start_new_session=True,
         )
-        with process, self._passing_on(process):
-            out, err, has_hung = _read(process, on_output, on_error)
+        with process, self._forward_signals(process):
+            out, err, has_hung = _read_output(process, on_output, on_error)
             self.code = process.wait()
         if has_hung and self.code:
             raise EngineError(
                 f"pulumi {args[0]} printed nothing for {SILENCE_SECONDS:g} s, so pic stopped it."
-                f" Hosts may have changed. Run {wording.command('doctor')}, and then run again"
+                f" Hosts may have changed. Run {wording.format_command('doctor')}, and then run again"
             )
         return CommandResult(self.code, out, err)
 
     @contextlib.contextmanager
-    def _passing_on(self, process: "subprocess.Popen[str]") -> Iterator[None]:
+    def _forward_signals(self, process: "subprocess.Popen[str]") -> Iterator[None]:
         """Pass signals on: the first two ask the engine to stop, the third ends it."""
         count = 0
 
-        def pass_on(*_: object) -> None:
+        def forward_signal(*_: object) -> None:
             nonlocal count
             count += 1
             self.interrupted = True
@@ -146,7 +146,9 @@ class Command:
         if threading.current_thread() is not threading.main_thread():
             yield
             return
-        handlers = {number: signal.signal(number, pass_on) for number in process_group.STOP_SIGNALS}
+        handlers = {
+            number: signal.signal(number, forward_signal) for number in process_group.STOP_SIGNALS
+        }
         try:
             yield
         finally:
@@ -154,7 +156,7 @@ class Command:
                 signal.signal(number, handler)
 
 
-def _read(
+def _read_output(
     process: "subprocess.Popen[str]", on_output: OnOutput | None, on_error: OnOutput | None
 ) -> tuple[str, str, bool]:
     """Read both streams to their ends, line by line; also return whether the process has hung."""
@@ -163,7 +165,7 @@ def _read(
     heard = time.monotonic()
     stopped = math.inf
 
-    def consume(lines: list[str], stream: IO[str], on_line: OnOutput | None) -> None:
+    def read_stream(lines: list[str], stream: IO[str], on_line: OnOutput | None) -> None:
         nonlocal heard
         for line in stream:
             heard = time.monotonic()
@@ -173,7 +175,7 @@ def _read(
                 lines.append(line)
 
     streams = (err, process.stderr, on_error), (out, process.stdout, on_output)
-    threads = [threading.Thread(target=consume, args=it, daemon=True) for it in streams]
+    threads = [threading.Thread(target=read_stream, args=it, daemon=True) for it in streams]
     for thread in threads:
         thread.start()
     # Python runs a signal handler when a blocking call returns or is interrupted. A signal that
@@ -189,7 +191,7 @@ def _read(
     return "".join(out), "".join(err), stopped < math.inf
 
 
-def checked(result: CommandResult) -> CommandResult:
+def require_success(result: CommandResult) -> CommandResult:
     """Return an answer of the CLI, or raise its complaint as an `EngineError`."""
     if result.code != 0:
         message = result.stderr.strip() or result.stdout.strip()

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 
 from pic.backend import state as states
 from pic.backend.state import STACK_TYPE, StackState
-from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, as_list, as_map, as_str
 from pic.model.notices import Ref
 
 TYPE = "pic:index:Exposure"
@@ -69,38 +69,38 @@ class StoredComponent:
         return self.urn.rpartition("::")[2]
 
 
-def record(outputs: Raw) -> ComponentRecord | None:
+def parse_record(outputs: Raw) -> ComponentRecord | None:
     """Return the record in the outputs of a component; None if they have none.
 
     Raises:
         MalformedError: It has another shape, or a later pic wrote it.
     """
-    stored = mapping(outputs.get(OUTPUT), OUTPUT)
+    stored = as_map(outputs.get(OUTPUT), OUTPUT)
     if not stored:
         return None
     if stored.get("format") != FORMAT:
         raise MalformedError("a later version of pic has deployed it: upgrade pic")
-    listed = [text(it).split("/") for it in sequence(stored.get("sources"), "sources")]
+    listed = [as_str(it).split("/") for it in as_list(stored.get("sources"), "sources")]
     if any(len(parts) != 3 for parts in listed):
         raise MalformedError("a source is not Kind/namespace/name")
     sources = frozenset(Ref(kind, namespace, name) for kind, namespace, name in listed)
     return ComponentRecord(
-        text(stored.get("urn")),
-        text(stored.get("identity")),
-        mapping(stored.get("settings"), "settings"),
+        as_str(stored.get("urn")),
+        as_str(stored.get("identity")),
+        as_map(stored.get("settings"), "settings"),
         sources if "sources" in stored else None,
-        mapping(stored.get("outputs"), "outputs"),
+        as_map(stored.get("outputs"), "outputs"),
     )
 
 
-def entries(export: Raw) -> list[Raw]:
+def list_resources(export: Raw) -> list[Raw]:
     """Return the resources in the JSON of `pulumi stack export`.
 
     Raises:
         MalformedError: It has another shape.
     """
-    deployment = mapping(export.get("deployment"), "deployment")
-    return [mapping(it, "resource") for it in sequence(deployment.get("resources"), "resources")]
+    deployment = as_map(export.get("deployment"), "deployment")
+    return [as_map(it, "resource") for it in as_list(deployment.get("resources"), "resources")]
 
 
 def find(listed: Sequence[Raw]) -> Mapping[str, StoredComponent]:
@@ -111,31 +111,36 @@ def find(listed: Sequence[Raw]) -> Mapping[str, StoredComponent]:
     """
     found = {}
     for entry in (it for it in listed if it.get("type") == TYPE):
-        urn = text(entry.get("urn"))
-        outputs = mapping(entry.get("outputs"), "outputs")
-        children = [it for it in listed if it.get("parent") == urn and name_of(it)]
-        found[urn] = StoredComponent(urn, outputs, record(outputs), children)
+        urn = as_str(entry.get("urn"))
+        outputs = as_map(entry.get("outputs"), "outputs")
+        children = [it for it in listed if it.get("parent") == urn and get_child_name(it)]
+        found[urn] = StoredComponent(urn, outputs, parse_record(outputs), children)
     return found
 
 
-def as_stack(children: Collection[Raw], outputs: Raw) -> StackState:
+def build_stack_state(children: Collection[Raw], outputs: Raw) -> StackState:
     """Return the children of a component as the state that a stack of pic would have.
 
     Raises:
         MalformedError: One has another shape.
     """
-    stack = {"urn": _urn(STACK_TYPE, "pic"), "type": STACK_TYPE, "outputs": outputs}
+    stack = {"urn": _format_urn(STACK_TYPE, "pic"), "type": STACK_TYPE, "outputs": outputs}
     renamed = [
-        {**it, "urn": _urn(text(it.get("type")), name_of(it)), "parent": "", "provider": ""}
+        {
+            **it,
+            "urn": _format_urn(as_str(it.get("type")), get_child_name(it)),
+            "parent": "",
+            "provider": "",
+        }
         for it in children
     ]
-    return states.read({"deployment": {"resources": [stack, *renamed]}})
+    return states.parse({"deployment": {"resources": [stack, *renamed]}})
 
 
-def name_of(child: Raw) -> str:
+def get_child_name(child: Raw) -> str:
     """Return the name that a child has in a stack of pic; empty for a resource of the user."""
-    return text(child.get("urn")).rpartition("::")[2].partition(SEPARATOR)[2]
+    return as_str(child.get("urn")).rpartition("::")[2].partition(SEPARATOR)[2]
 
 
-def _urn(token: str, name: str) -> str:
+def _format_urn(token: str, name: str) -> str:
     return f"urn:pulumi:component::pic::{token}::{name}"

@@ -41,10 +41,10 @@ def prune(
     """
     try:
         with stores.open_store(backend_url) as store:
-            place = layout.place(store, project, stack)
+            place = layout.find_stack_path(store, project, stack)
             kinds = {f"history/{place}": _HISTORY, f"backups/{place}": _BACKUP}
             return sum(
-                store.remove(folder, expired(store.names(folder), pattern, stack, keep))
+                store.remove(folder, select_expired(store.list_files(folder), pattern, stack, keep))
                 for folder, pattern in kinds.items()
             )
     except EngineError as error:
@@ -52,7 +52,7 @@ def prune(
         return 0
 
 
-def expired(names: Iterable[str], pattern: str, stack: str, keep: int) -> list[str]:
+def select_expired(names: Iterable[str], pattern: str, stack: str, keep: int) -> list[str]:
     """Return the names of all but the newest entries; names of other files are ignored."""
     entries: dict[int, list[str]] = defaultdict(list)
     name_pattern = re.compile(pattern.format(re.escape(stack)))

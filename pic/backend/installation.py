@@ -25,7 +25,7 @@ def parse_version(text: str) -> Version | None:
     return (int(match[1]), int(match[2]), int(match[3])) if match else None
 
 
-def home(environment: Mapping[str, str]) -> Path:
+def get_pulumi_home(environment: Mapping[str, str]) -> Path:
     """Return the folder in which Pulumi keeps its plugins and versions."""
     named = environment.get("PULUMI_HOME")
     return Path(named) if named else Path(environment.get("HOME", "")) / ".pulumi"
@@ -33,12 +33,12 @@ def home(environment: Mapping[str, str]) -> Path:
 
 def find_cli(environment: Mapping[str, str]) -> str | None:
     """Return the CLI on PATH, or else the newest that an installer has left; None without one."""
-    return shutil.which("pulumi", path=search_path(environment))
+    return shutil.which("pulumi", path=build_search_path(environment))
 
 
-def search_path(environment: Mapping[str, str]) -> str:
+def build_search_path(environment: Mapping[str, str]) -> str:
     """Return PATH, followed by the folders of Pulumi's installers."""
-    folder = home(environment)
+    folder = get_pulumi_home(environment)
     versions = sorted(folder.glob("versions/*"), key=lambda it: parse_version(it.name) or (0, 0, 0))
     # Without a home the folder lies in the project, and a branch must not bring its own CLI.
     roots = [*reversed(versions), folder] if folder.is_absolute() else []
@@ -46,10 +46,10 @@ def search_path(environment: Mapping[str, str]) -> str:
     return os.pathsep.join([environment.get("PATH", os.defpath), *installed])
 
 
-def cached_plugins(environment: Mapping[str, str]) -> set[Version]:
+def find_cached_plugins(environment: Mapping[str, str]) -> set[Version]:
     """Return the versions of the plugin that the engine accepts from its cache."""
     versions = set()
-    for folder in (home(environment) / "plugins").glob(f"{PLUGIN}-v*"):
+    for folder in (get_pulumi_home(environment) / "plugins").glob(f"{PLUGIN}-v*"):
         # Pulumi creates this file while it installs a plugin, and deletes it at the end.
         is_partial = folder.with_name(f"{folder.name}.partial").exists()
         if (folder / f"pulumi-{PLUGIN}").is_file() and not is_partial:
@@ -59,9 +59,9 @@ def cached_plugins(environment: Mapping[str, str]) -> set[Version]:
 
 def has_plugin(environment: Mapping[str, str]) -> bool:
     """Say whether the engine has the plugin, in the version of the Python package or on PATH."""
-    on_path = shutil.which(f"pulumi-{PLUGIN}", path=search_path(environment))
+    on_path = shutil.which(f"pulumi-{PLUGIN}", path=build_search_path(environment))
     needed = parse_version(metadata.version(PLUGIN_SDK))
-    return bool(on_path) or needed in cached_plugins(environment)
+    return bool(on_path) or needed in find_cached_plugins(environment)
 
 
 def install_cli(environment: Mapping[str, str]) -> str:
@@ -72,14 +72,14 @@ def install_cli(environment: Mapping[str, str]) -> str:
     """
     from pulumi import automation  # noqa: PLC0415 - a fifth of a second to import
 
-    root = home(environment).absolute() / "versions" / metadata.version("pulumi")
+    root = get_pulumi_home(environment).absolute() / "versions" / metadata.version("pulumi")
     try:
         return automation.PulumiCommand.install(root=str(root)).command
     except (OSError, HTTPException, subprocess.SubprocessError) as error:
         reason = find_installer_reason(getattr(error, "output", None) or b"") or error
         raise EngineError(
             f"Pulumi's installer failed: {reason}. It needs get.pulumi.com, and curl. Run"
-            f" {wording.command('init')} --install-pulumi again, or put a Pulumi CLI on PATH:"
+            f" {wording.format_command('init')} --install-pulumi again, or put a Pulumi CLI on PATH:"
             " https://www.pulumi.com/docs/install/"
         ) from error
 
@@ -104,16 +104,16 @@ def install_plugin(cli: str, environment: Mapping[str, str]) -> None:
         EngineError: The CLI failed.
     """
     arguments = ["plugin", "install", "resource", "kubernetes", metadata.version(PLUGIN_SDK)]
-    reason = failure_of([cli, *arguments, "--non-interactive"], environment)
+    reason = try_command([cli, *arguments, "--non-interactive"], environment)
     if reason is not None:
         raise EngineError(
             f"Pulumi could not install its Kubernetes plugin: {reason or 'it gave no reason'}. Run"
-            f" {wording.command('init')} --install-pulumi again, or bring the plugin's archive"
+            f" {wording.format_command('init')} --install-pulumi again, or bring the plugin's archive"
             f" here and run {cli} {' '.join(arguments)} --file ARCHIVE"
         )
 
 
-def failure_of(
+def try_command(
     command: list[str], environment: Mapping[str, str], timeout: float | None = None
 ) -> str | None:
     """Run Pulumi's CLI, and return its last line of error; None if it succeeds."""

@@ -11,7 +11,7 @@ from pic.backend.stores import Store
 _LEGACY = re.compile(rb"(?m)^version:\s*0\s*$")
 
 
-def place(store: Store, project: str, stack: str) -> str:
+def find_stack_path(store: Store, project: str, stack: str) -> str:
     """Return the path of a stack below `history` and below `backups`.
 
     The rule is that of ensurePulumiMeta in pkg/backend/diy/meta.go of pulumi/pulumi.
@@ -22,6 +22,6 @@ def place(store: Store, project: str, stack: str) -> str:
     meta = store.read("", "meta.yaml")
     if meta is None or _LEGACY.search(meta):
         states = {f"{stack}.json{ending}" for ending in ("", ".gz", ".zst")}
-        if not states.isdisjoint(store.names("stacks")):
+        if not states.isdisjoint(store.list_files("stacks")):
             return stack
     return f"{project}/{stack}"

@@ -15,7 +15,7 @@ _ENCRYPTED = "$pulumiSecureStore"
 _WHOAMI_SECONDS = 30
 
 
-def backend_url(root: Path, environment: Mapping[str, str] = os.environ) -> str:
+def find_backend_url(root: Path, environment: Mapping[str, str] = os.environ) -> str:
     """Return the URL of the backend that the CLI uses for a project; empty if none is configured.
 
     The order is that of GetCurrentCloudURL of pulumi/pulumi: the environment, the project file, the
@@ -23,10 +23,10 @@ def backend_url(root: Path, environment: Mapping[str, str] = os.environ) -> str:
     """
     url = (
         environment.get("PULUMI_BACKEND_URL")
-        or project_file.backend(root)
-        or _of_login(root, environment)
+        or project_file.read_backend(root)
+        or _read_login_backend(root, environment)
     )
-    return stores.absolute(url, root)
+    return stores.make_absolute_url(url, root)
 
 
 def has_encrypted_login(environment: Mapping[str, str]) -> bool:
@@ -34,10 +34,10 @@ def has_encrypted_login(environment: Mapping[str, str]) -> bool:
     return _ENCRYPTED in _read_login(environment)
 
 
-def _of_login(root: Path, environment: Mapping[str, str]) -> str:
+def _read_login_backend(root: Path, environment: Mapping[str, str]) -> str:
     login = _read_login(environment)
     if _ENCRYPTED in login:
-        return _ask_cli(root, frozenset(environment.items()), str(login))
+        return _run_whoami(root, frozenset(environment.items()), str(login))
     return str(login.get("current") or "")
 
 
@@ -55,7 +55,7 @@ def _read_login(environment: Mapping[str, str]) -> Mapping[str, object]:
 
 
 @cache
-def _ask_cli(root: Path, variables: frozenset[tuple[str, str]], _login: str) -> str:
+def _run_whoami(root: Path, variables: frozenset[tuple[str, str]], _login: str) -> str:
     """Return the backend that the CLI names; empty if it fails. A new `_login` asks again."""
     from pic.backend import installation  # noqa: PLC0415 - few runs need it
 

@@ -21,7 +21,7 @@ from pic.backend import processes
 from pic.backend.processes import PROC, ProcessState
 from pic.backend.run_records import RunRecord
 from pic.backend.stores import ATTRIBUTES, Store
-from pic.core.json_values import MalformedError, integer, mapping, text
+from pic.core.json_values import MalformedError, as_int, as_map, as_str
 from pic.settings.stack_file import PROJECT
 
 # The CLI has one exit code for all these failures, so only its message names a lock.
@@ -75,12 +75,12 @@ class Judge:
     host: str = field(default_factory=socket.gethostname)
     proc: Path = PROC
 
-    def owner(self, lock: Lock) -> LockOwner:
+    def classify_owner(self, lock: Lock) -> LockOwner:
         """Say what became of the run that made a lock."""
         states = {
-            processes.fate(record.process, self.proc)
+            processes.read_state(record.process, self.proc)
             for record in self.records
-            if _is_of(lock, record)
+            if _belongs_to_run(lock, record)
         }
         # Such as `pulumi refresh`, which runs no program that could write a record.
         may_run_here = (
@@ -92,12 +92,16 @@ class Judge:
 
     def is_dead(self, lock: Lock) -> bool:
         """Say whether the owner of a lock has certainly ended, or has abandoned it."""
-        return self.owner(lock) is LockOwner.ENDED or self.is_abandoned(lock)
+        return self.classify_owner(lock) is LockOwner.ENDED or self.is_abandoned(lock)
 
     def is_abandoned(self, lock: Lock) -> bool:
         """Say whether a lock of an unknown owner is too old."""
         before = self.abandoned_before
-        return before is not None and lock.since < before and self.owner(lock) is LockOwner.UNKNOWN
+        return (
+            before is not None
+            and lock.since < before
+            and self.classify_owner(lock) is LockOwner.UNKNOWN
+        )
 
     def is_unowned_since(self, written: datetime) -> bool:
         """Say whether a lock that names no owner is too old, and no run here may have made it."""
@@ -105,21 +109,22 @@ class Judge:
         if before is None or written >= before:
             return False
         return all(
-            processes.fate(it.process, self.proc) is not ProcessState.RUNNING for it in self.records
+            processes.read_state(it.process, self.proc) is not ProcessState.RUNNING
+            for it in self.records
         )
 
 
-def parse(message: str) -> tuple[Lock, ...] | None:
+def parse_message(message: str) -> tuple[Lock, ...] | None:
     """Return the locks that a message of the CLI names; None if it is about something else."""
     if _LOCKED not in message:
         return None
     return tuple(
-        Lock(match["user"], match["host"], int(match["pid"]), _time(match["time"]))
+        Lock(match["user"], match["host"], int(match["pid"]), _parse_time(match["time"]))
         for match in _OWNER.finditer(message)
     )
 
 
-def conflict(stack: str, message: str) -> str:
+def describe_conflict(stack: str, message: str) -> str:
     """Return what to tell if a message of the CLI says that a service has another update open."""
     if not _CONFLICT.search(message):
         return ""
@@ -131,26 +136,26 @@ def conflict(stack: str, message: str) -> str:
     )
 
 
-def read(content: bytes | str) -> Lock:
+def parse_file(content: bytes | str) -> Lock:
     """Read a lock file of the Pulumi CLI.
 
     Raises:
         ValueError: The content has another form.
     """
-    raw = mapping(json.loads(content), "lock")
-    pid = integer(raw.get("pid"))
+    raw = as_map(json.loads(content), "lock")
+    pid = as_int(raw.get("pid"))
     if pid is None:
         raise MalformedError("lock.pid is not a number")
-    since = _time(text(raw.get("timestamp"))).astimezone(UTC)
-    return Lock(text(raw.get("username")), text(raw.get("hostname")), pid, since)
+    since = _parse_time(as_str(raw.get("timestamp"))).astimezone(UTC)
+    return Lock(as_str(raw.get("username")), as_str(raw.get("hostname")), pid, since)
 
 
-def folder(stack: str) -> str:
+def get_stack_folder(stack: str) -> str:
     """Return the folder of a stack's locks in a store."""
     return f"locks/organization/{PROJECT}/{stack.rpartition('/')[2]}"
 
 
-def files(names: Iterable[str]) -> list[str]:
+def select_lock_files(names: Iterable[str]) -> list[str]:
     """Return the names that the CLI takes for locks, which include its own temporary files."""
     return sorted(name for name in names if not name.endswith(ATTRIBUTES))
 
@@ -161,12 +166,12 @@ def read_all(store: Store, stack: str) -> Mapping[str, Lock]:
     Raises:
         EngineError: The store cannot be used.
     """
-    place = folder(stack)
+    place = get_stack_folder(stack)
     locks = {}
-    for name in files(store.names(place)):
+    for name in select_lock_files(store.list_files(place)):
         if (content := store.read(place, name)) is not None:
             with suppress(ValueError):
-                locks[name] = read(content)
+                locks[name] = parse_file(content)
     return locks
 
 
@@ -179,11 +184,11 @@ def remove_dead(store: Store, stack: str, judge: Judge) -> tuple[Lock, ...]:
         EngineError: The store cannot be used.
     """
     dead = {name: lock for name, lock in read_all(store, stack).items() if judge.is_dead(lock)}
-    store.remove(folder(stack), sorted(dead))
+    store.remove(get_stack_folder(stack), sorted(dead))
     return tuple(dead.values())
 
 
-def _is_of(lock: Lock, record: RunRecord) -> bool:
+def _belongs_to_run(lock: Lock, record: RunRecord) -> bool:
     # The message of the CLI cuts the fraction of a second off.
     earliest = math.floor(record.since)
     since = lock.since.timestamp()
@@ -191,6 +196,6 @@ def _is_of(lock: Lock, record: RunRecord) -> bool:
     return named and earliest <= since <= record.until
 
 
-def _time(written: str) -> datetime:
+def _parse_time(written: str) -> datetime:
     moment = datetime.fromisoformat(written)
     return moment if moment.tzinfo else moment.replace(tzinfo=UTC)

@@ -10,10 +10,10 @@ from dataclasses import dataclass
 
 from pic.core import wording
 from pic.core.errors import EngineError, RefusedError
-from pic.core.json_values import Raw, mapping, text
+from pic.core.json_values import Raw, as_map, as_str
 from pic.core.remedies import Deploy
 from pic.model import names
-from pic.model.names import BUCKET_TYPE, bucket_name
+from pic.model.names import BUCKET_TYPE, make_bucket_name
 from pic.model.plan import API_VERSION, KIND, OBJECT, PUBLIC_TYPE, RECORD_TYPE
 
 STACK_TYPE = "pulumi:pulumi:Stack"
@@ -44,7 +44,7 @@ _PROVIDERS = {
     f"::{_PROVIDER}pangolin::pangolin": "org",
     f"::{_PROVIDER}pihole::pihole": "clusterId",
 }
-_BUCKET = f"::{BUCKET_TYPE}::{bucket_name('(?:[0-9a-f]|org)')}"
+_BUCKET = f"::{BUCKET_TYPE}::{make_bucket_name('(?:[0-9a-f]|org)')}"
 _BOOKKEEPING = "|".join([f'::{STACK_TYPE}::[^"]*', _BUCKET, *_PROVIDERS])
 _HOSTS = "|".join(f'::{re.escape(it)}::[^"]*' for it in (_OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE))
 _OTHER_URN = f'"urn":\\s*"urn:pulumi:[^:]*::[^:]*(?=::)(?!(?:{_BOOKKEEPING}|{_HOSTS})")'.encode()
@@ -79,7 +79,7 @@ class Obstacles:
         resources = (" ".join(urn.split("::", 3)[2:]) for urn in self.resources)
         return (*resources, *(f"output {name}" for name in self.outputs))
 
-    def refuse(self, stack: str) -> None:
+    def require_none(self, stack: str) -> None:
         """Refuse a stack with any obstacle.
 
         Raises:
@@ -96,23 +96,23 @@ class Obstacles:
                 f" {stack}, or move your own resources to another project (docs/commands.md)."
             )
         if self.damage:
-            raise EngineError(": ".join(damaged(stack, self.damage)))
+            raise EngineError(": ".join(describe_damage(stack, self.damage)))
 
 
-def outputs_of(stack: Raw) -> Raw:
+def flatten_outputs(stack: Raw) -> Raw:
     """Return the outputs of a stack's entry in a state, with the internal ones among the others."""
-    outputs = dict(mapping(stack.get("outputs"), "outputs"))
-    outputs.update(mapping(outputs.pop(INTERNAL, None), INTERNAL))
+    outputs = dict(as_map(stack.get("outputs"), "outputs"))
+    outputs.update(as_map(outputs.pop(INTERNAL, None), INTERNAL))
     return outputs
 
 
-def of(entries: Sequence[Raw]) -> Obstacles:
+def find(entries: Sequence[Raw]) -> Obstacles:
     """Return the obstacles among the resources of a state."""
     stack = next((it for it in entries if it.get("type") == STACK_TYPE), {})
     return Obstacles(
-        tuple(sorted(set(_foreign(entries)))),
-        tuple(sorted(outputs_of(stack).keys() - OUTPUTS)),
-        next(_damage(entries), ""),
+        tuple(sorted(set(_find_foreign_urns(entries)))),
+        tuple(sorted(flatten_outputs(stack).keys() - OUTPUTS)),
+        next(_find_damage(entries), ""),
     )
 
 
@@ -126,7 +126,7 @@ def is_bookkeeping(urn: str) -> bool:
     return bool(re.search(f"(?:{_BOOKKEEPING})$", urn))
 
 
-def damaged(stack: str, cause: str) -> tuple[str, str]:
+def describe_damage(stack: str, cause: str) -> tuple[str, str]:
     """Return what is wrong with a state that the engine can repair, and the remedy."""
     return (
         f"the state of stack {stack} is damaged ({cause})",
@@ -135,17 +135,17 @@ def damaged(stack: str, cause: str) -> tuple[str, str]:
     )
 
 
-def renamed(stack: str, label: str) -> tuple[str, str]:
+def describe_rename(stack: str, label: str) -> tuple[str, str]:
     """Return what is wrong with a stack whose state has an earlier stack label, and the remedy."""
     earlier = label.partition(".")[2]
     return (
         f"stack {stack} was renamed from {earlier}, and its hosts still carry the old name",
-        f"run pulumi config set --stack {stack} {wording.setting('adoptFrom')} {earlier}, and then"
+        f"run pulumi config set --stack {stack} {wording.name_setting('adoptFrom')} {earlier}, and then"
         " deploy again (docs/state.md)",
     )
 
 
-def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
+def diagnose_complaint(stack: str, complaint: str) -> tuple[str, str] | None:
     """Return what is wrong and the remedy, if the CLI complains about a state or its key."""
     stack = stack.rpartition("/")[2]
     if "incorrect passphrase" in complaint:
@@ -161,7 +161,7 @@ def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
             (
                 "check the state backend in Pulumi.yaml or PULUMI_BACKEND_URL. If the state is"
                 " lost, create the folder again (mkdir state, by default), and"
-                f" {wording.step(Deploy())}, which finds the live hosts (docs/state.md)"
+                f" {wording.advise(Deploy())}, which finds the live hosts (docs/state.md)"
             ),
         )
     if unwritable := _UNWRITABLE.search(complaint):
@@ -170,23 +170,23 @@ def diagnosis(stack: str, complaint: str) -> tuple[str, str] | None:
             "give the user of pic write access to that folder or volume, and check its free space",
         )
     if _DAMAGED in complaint:
-        return damaged(stack, "it fails the integrity check of Pulumi")
+        return describe_damage(stack, "it fails the integrity check of Pulumi")
     if _UNREADABLE in complaint and _NOT_WHOLE.search(complaint):
         return (
             f"the state of stack {stack} is damaged (its file is incomplete)",
             (
                 f"move .pulumi/stacks/pic/{stack}.json out of the state backend, and"
-                f" {wording.step(Deploy())}, which finds the live hosts again (docs/state.md)"
+                f" {wording.advise(Deploy())}, which finds the live hosts again (docs/state.md)"
             ),
         )
     return None
 
 
-def _foreign(entries: Sequence[Raw]) -> Iterator[str]:
-    providers = set(filter(None, map(_own_provider, entries)))
+def _find_foreign_urns(entries: Sequence[Raw]) -> Iterator[str]:
+    providers = set(filter(None, map(_get_own_provider_urn, entries)))
     for entry in entries:
-        urn = text(entry.get("urn"))
-        kind = text(entry.get("type"))
+        urn = as_str(entry.get("urn"))
+        kind = as_str(entry.get("type"))
         if kind.startswith(_PROVIDER):
             # The engine makes a default provider by itself. What uses one is foreign anyway.
             if urn not in providers and not re.search(r"::default(_\d.*)?$", urn):
@@ -195,40 +195,40 @@ def _foreign(entries: Sequence[Raw]) -> Iterator[str]:
             yield urn
 
 
-def _own_provider(entry: Raw) -> str:
+def _get_own_provider_urn(entry: Raw) -> str:
     """Return the URN of a provider of pic; empty for anything else."""
-    urn = text(entry.get("urn"))
-    inputs = mapping(entry.get("inputs"), "inputs")
+    urn = as_str(entry.get("urn"))
+    inputs = as_map(entry.get("inputs"), "inputs")
     return urn if any(urn.endswith(end) and it in inputs for end, it in _PROVIDERS.items()) else ""
 
 
 def _is_declared(entry: Raw, providers: Collection[str]) -> bool:
     """Say whether pic declared a resource. The type proves nothing: any program may use it."""
-    urn = text(entry.get("urn"))
+    urn = as_str(entry.get("urn"))
     kind = entry.get("type")
     if kind not in (_OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE) and not is_bookkeeping(urn):
         return False
-    provider = _provider_of(entry)
+    provider = _get_provider_urn(entry)
     return not provider or (provider in providers and (is_bookkeeping(urn) or _is_marked(entry)))
 
 
 def _is_marked(entry: Raw) -> bool:
     """Say whether a host or a record has the hooks of pic, or else the form that pic gives it."""
-    inputs = mapping(entry.get("inputs"), "inputs")
-    labels = mapping(mapping(inputs.get("metadata"), "metadata").get("labels"), "labels")
+    inputs = as_map(entry.get("inputs"), "inputs")
+    labels = as_map(as_map(inputs.get("metadata"), "metadata").get("labels"), "labels")
     return (
         "pic:" in str(entry.get("resourceHooks")) or names.STACK_LABEL in labels or OBJECT in inputs
     )
 
 
-def _provider_of(entry: Raw) -> str:
+def _get_provider_urn(entry: Raw) -> str:
     # A reference ends with the id of the provider.
-    return text(entry.get("provider")).rpartition("::")[0]
+    return as_str(entry.get("provider")).rpartition("::")[0]
 
 
-def _damage(entries: Sequence[Raw]) -> Iterator[str]:
+def _find_damage(entries: Sequence[Raw]) -> Iterator[str]:
     """Yield what a failed destroy leaves: resources whose parent is gone."""
-    urns = {"", *(text(entry.get("urn")) for entry in entries)}
+    urns = {"", *(as_str(entry.get("urn")) for entry in entries)}
     for entry in entries:
-        if text(entry.get("parent")) not in urns:
-            yield f"it lacks the parent of {text(entry.get('urn')).rpartition('::')[2]}"
+        if as_str(entry.get("parent")) not in urns:
+            yield f"it lacks the parent of {as_str(entry.get('urn')).rpartition('::')[2]}"

@@ -12,7 +12,7 @@ INCORRECT = "incorrect passphrase"
 MISSING = f"passphrase must be set with {VARIABLE} or {FILE_VARIABLE} environment variables"
 
 
-def variables(environment: Mapping[str, str]) -> dict[str, str]:
+def make_variables(environment: Mapping[str, str]) -> dict[str, str]:
     """Return what the CLI needs besides an environment; nothing if that has a passphrase."""
     if VARIABLE in environment or environment.get(FILE_VARIABLE):
         return {}

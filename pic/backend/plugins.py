@@ -57,22 +57,24 @@ def install(
     """
     for package in sorted(MODULES.keys() & packages):
         script = _LAUNCHER.format(module=MODULES[package], python=shlex.quote(python))
-        path = launcher(package, environment)
+        path = get_launcher_path(package, environment)
         # Pulumi creates this file while it installs a plugin, and deletes it at the end.
         if not path.parent.is_dir() or Path(f"{path.parent}.partial").exists():
-            _add(package, script, environment)
+            _install_launcher(package, script, environment)
         else:
-            _renew(path, script)
+            _replace_launcher(path, script)
     return VERSION
 
 
-def launcher(package: str, environment: Mapping[str, str]) -> Path:
+def get_launcher_path(package: str, environment: Mapping[str, str]) -> Path:
     """Return the place of the script of a package."""
-    folder = installation.home(environment) / "plugins" / f"resource-{package}-v{VERSION}"
+    folder = (
+        installation.get_pulumi_home(environment) / "plugins" / f"resource-{package}-v{VERSION}"
+    )
     return folder / f"pulumi-resource-{package}"
 
 
-def _add(package: str, script: str, environment: Mapping[str, str]) -> None:
+def _install_launcher(package: str, script: str, environment: Mapping[str, str]) -> None:
     """Have the CLI install a script. It takes a lock, so that several runs can do so at once."""
     failure = f"cannot install pic's plugin {package}"
     cli = installation.find_cli(environment)
@@ -81,29 +83,29 @@ def _add(package: str, script: str, environment: Mapping[str, str]) -> None:
     arguments = ["plugin", "install", "resource", package, VERSION, "--exact", "--non-interactive"]
     try:
         with tempfile.TemporaryDirectory() as folder:
-            command = [cli, *arguments, "--file", str(_written(Path(folder), script))]
-            reason = installation.failure_of(command, environment, timeout=120)
+            command = [cli, *arguments, "--file", str(_write_launcher(Path(folder), script))]
+            reason = installation.try_command(command, environment, timeout=120)
     except (OSError, subprocess.TimeoutExpired) as error:
         raise EngineError(f"{failure}: {error}") from error
     if reason is not None:
         raise EngineError(f"{failure}: {reason or 'Pulumi gave no reason'}")
 
 
-def _renew(path: Path, script: str) -> None:
+def _replace_launcher(path: Path, script: str) -> None:
     """Replace a script in one step: `--reinstall` would delete it under another run's engine."""
     with contextlib.suppress(OSError):
         if path.read_bytes() == script.encode():
             return
     try:
         with tempfile.TemporaryDirectory(dir=path.parent) as folder:
-            _written(Path(folder), script).replace(path)
+            _write_launcher(Path(folder), script).replace(path)
     except OSError as error:
         # The cache of an image may be read-only. Its script finds the project's Python too.
         if not path.is_file():
             raise EngineError(f"cannot write {path}: {error.strerror}") from error
 
 
-def _written(folder: Path, script: str) -> Path:
+def _write_launcher(folder: Path, script: str) -> Path:
     path = folder / "launcher"
     path.write_bytes(script.encode())
     path.chmod(0o755)

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from enum import Enum
 from pathlib import Path
 
-from pic.core.clock import boot_clock
+from pic.core.clock import read_boot_clock
 
 PROC = Path("/proc")
 _CLI = "pulumi"
@@ -48,7 +48,7 @@ class Process:
     start: int
 
 
-def this_machine(proc: Path = PROC) -> Machine | None:
+def identify_machine(proc: Path = PROC) -> Machine | None:
     """Return the machine of this process; None if the system does not tell it."""
     try:
         boot = (proc / "sys/kernel/random/boot_id").read_text().strip()
@@ -57,25 +57,27 @@ def this_machine(proc: Path = PROC) -> Machine | None:
         return None
 
 
-def fate(process: Process, proc: Path = PROC) -> ProcessState:
+def read_state(process: Process, proc: Path = PROC) -> ProcessState:
     """Say what became of a process. What ran elsewhere, this process cannot see."""
-    if this_machine(proc) != process.machine:
+    if identify_machine(proc) != process.machine:
         return ProcessState.UNKNOWN
     return (
-        ProcessState.RUNNING if start_of(process.pid, proc) == process.start else ProcessState.ENDED
+        ProcessState.RUNNING
+        if read_start_ticks(process.pid, proc) == process.start
+        else ProcessState.ENDED
     )
 
 
-def start_of(pid: int, proc: Path = PROC) -> int | None:
+def read_start_ticks(pid: int, proc: Path = PROC) -> int | None:
     """Return the start of a running process in clock ticks since the boot; None if it has ended."""
-    fields = _fields(pid, proc)
+    fields = _read_stat_fields(pid, proc)
     # A zombie has ended, but its parent has not waited for it.
     return int(fields[19]) if fields and fields[0] not in ("Z", "X") else None
 
 
-def age(start: int) -> float:
+def compute_age(start: int) -> float:
     """Return for how many seconds a process has existed. The time of day plays no part in it."""
-    return boot_clock() - start / os.sysconf("SC_CLK_TCK")
+    return read_boot_clock() - start / os.sysconf("SC_CLK_TCK")
 
 
 def is_cli(pid: int, proc: Path = PROC) -> bool:
@@ -84,18 +86,18 @@ def is_cli(pid: int, proc: Path = PROC) -> bool:
         name = (proc / str(pid) / "comm").read_text(errors="replace")
     except OSError:
         return False
-    return _CLI in name and _LANGUAGE_HOST not in name and start_of(pid, proc) is not None
+    return _CLI in name and _LANGUAGE_HOST not in name and read_start_ticks(pid, proc) is not None
 
 
-def cli_above(pid: int, proc: Path = PROC) -> int:
+def find_parent_cli(pid: int, proc: Path = PROC) -> int:
     """Return the Pulumi CLI that started a process, directly or not; 0, which none has, without."""
     while pid > 0 and not is_cli(pid, proc):
-        fields = _fields(pid, proc)
+        fields = _read_stat_fields(pid, proc)
         pid = int(fields[1]) if fields else 0
     return pid
 
 
-def arguments(pid: int, proc: Path = PROC) -> tuple[str, ...]:
+def read_arguments(pid: int, proc: Path = PROC) -> tuple[str, ...]:
     """Return the command line of a process, without the program; nothing if it has ended."""
     try:
         argv = (proc / str(pid) / "cmdline").read_text(errors="replace").split("\0")
@@ -104,13 +106,17 @@ def arguments(pid: int, proc: Path = PROC) -> tuple[str, ...]:
     return tuple(argv[1:])
 
 
-def command_line() -> Sequence[str] | None:
+def read_cli_arguments() -> Sequence[str] | None:
     """Return the arguments of the CLI that runs this program; None if they are unknown.
 
     They are unknown if the system hides them, if the CLI has another name, and if the program has
     started the CLI itself, through the Automation API.
     """
-    return None if this_machine() is None else arguments(cli_above(os.getppid())) or None
+    return (
+        None
+        if identify_machine() is None
+        else read_arguments(find_parent_cli(os.getppid())) or None
+    )
 
 
 def is_targeted_update(arguments: Sequence[str]) -> bool:
@@ -119,7 +125,7 @@ def is_targeted_update(arguments: Sequence[str]) -> bool:
     return is_targeted and {"destroy", "down", "dn", "refresh"}.isdisjoint(arguments)
 
 
-def _fields(pid: int, proc: Path) -> list[str]:
+def _read_stat_fields(pid: int, proc: Path) -> list[str]:
     """Return what the kernel tells about a process, from its state on; nothing if it has ended."""
     try:
         stat = (proc / str(pid) / "stat").read_text(errors="replace")

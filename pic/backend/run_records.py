@@ -21,7 +21,7 @@ from pathlib import Path
 from pic.backend import processes
 from pic.backend.processes import PROC, Machine, Process, ProcessState
 from pic.core import private_folder
-from pic.core.json_values import mapping, text
+from pic.core.json_values import as_map, as_str
 
 FOLDER = "runs"
 VARIABLE = "PIC_RUN_RECORD"  # as `core/supervisor` reads it
@@ -67,8 +67,8 @@ class Recording:
         if self.path and not self.confirmed:
             self.confirmed = True
             with contextlib.suppress(OSError):
-                _add(self.path, {"until": time.time()})
-                _tidy(self.path, self.key)
+                _append_fields(self.path, {"until": time.time()})
+                _remove_ended_records(self.path, self.key)
 
     def discard(self) -> None:
         """Remove the record, because the run has removed its lock."""
@@ -88,11 +88,13 @@ def begin(folder: Path, key: str, proc: Path = PROC) -> Recording:
     Raises:
         SettingsError: The folder is not private.
     """
-    machine = processes.this_machine(proc)
+    machine = processes.identify_machine(proc)
     if machine is None:
         return Recording(None, key)
     now = time.time()
-    return Recording(_write(folder, key, _fields(machine, now, now + GRACE_SECONDS)), key)
+    return Recording(
+        _write_record(folder, key, _make_fields(machine, now, now + GRACE_SECONDS)), key
+    )
 
 
 def record_cli(folder: Path, key: str, proc: Path = PROC) -> None:
@@ -101,26 +103,30 @@ def record_cli(folder: Path, key: str, proc: Path = PROC) -> None:
     Raises:
         SettingsError: The folder is not private.
     """
-    machine = processes.this_machine(proc)
-    cli = processes.cli_above(os.getppid(), proc)
-    start = processes.start_of(cli, proc)
-    if machine is None or start is None or {*_WITHOUT_LOCK} & {*processes.arguments(cli, proc)}:
+    machine = processes.identify_machine(proc)
+    cli = processes.find_parent_cli(os.getppid(), proc)
+    start = processes.read_start_ticks(cli, proc)
+    if (
+        machine is None
+        or start is None
+        or {*_WITHOUT_LOCK} & {*processes.read_arguments(cli, proc)}
+    ):
         return
     now = time.time()
-    fields = _fields(machine, now - processes.age(start), now)
-    if path := _write(folder, key, {**fields, "pid": cli, "start": start}):
+    fields = _make_fields(machine, now - processes.compute_age(start), now)
+    if path := _write_record(folder, key, {**fields, "pid": cli, "start": start}):
         with contextlib.suppress(OSError):
-            _tidy(path, key, proc)
+            _remove_ended_records(path, key, proc)
 
 
 def read(folder: Path, key: str) -> tuple[RunRecord, ...]:
     """Return the records of a stack; none from a folder to which others have access."""
     if not private_folder.is_private(folder):
         return ()
-    return tuple(filter(None, map(_read, _paths(folder / FOLDER, key))))
+    return tuple(filter(None, map(_read_record, _list_record_files(folder / FOLDER, key))))
 
 
-def _fields(machine: Machine, since: float, until: float) -> dict[str, object]:
+def _make_fields(machine: Machine, since: float, until: float) -> dict[str, object]:
     return {
         "boot": machine.boot,
         "namespace": machine.namespace,
@@ -130,54 +136,54 @@ def _fields(machine: Machine, since: float, until: float) -> dict[str, object]:
     }
 
 
-def _write(folder: Path, key: str, fields: dict[str, object]) -> Path | None:
+def _write_record(folder: Path, key: str, fields: dict[str, object]) -> Path | None:
     """Write a new record; return None where that is not possible, because no run needs one."""
     runs = private_folder.prepare(folder) / FOLDER
     try:
         runs.mkdir(0o700, exist_ok=True)
         handle, name = tempfile.mkstemp(".json", f"{key}-", runs)
         os.close(handle)
-        _add(Path(name), fields)
+        _append_fields(Path(name), fields)
     except OSError:
         return None
     with contextlib.suppress(OSError):
-        _limit(runs)
+        _remove_excess_records(runs)
     return Path(name)
 
 
-def _add(path: Path, fields: dict[str, object]) -> None:
+def _append_fields(path: Path, fields: dict[str, object]) -> None:
     with path.open("a", encoding="utf-8") as file:
         file.write(f"{json.dumps(fields)}\n")
 
 
-def _read(path: Path) -> RunRecord | None:
+def _read_record(path: Path) -> RunRecord | None:
     """Return the record in a file; None if it is not complete."""
     try:
         fields: dict[str, object] = {}
         for line in path.read_text(encoding="utf-8").splitlines():
-            fields |= mapping(json.loads(line), "record")
-        machine = Machine(text(fields.get("boot")), text(fields.get("namespace")))
-        process = Process(machine, int(text(fields["pid"])), int(text(fields["start"])))
-        since = float(text(fields["since"]))
-        until = float(text(fields["until"]))
+            fields |= as_map(json.loads(line), "record")
+        machine = Machine(as_str(fields.get("boot")), as_str(fields.get("namespace")))
+        process = Process(machine, int(as_str(fields["pid"])), int(as_str(fields["start"])))
+        since = float(as_str(fields["since"]))
+        until = float(as_str(fields["until"]))
     except (OSError, ValueError, KeyError):
         return None
-    return RunRecord(process, text(fields.get("host")), since, until)
+    return RunRecord(process, as_str(fields.get("host")), since, until)
 
 
-def _paths(runs: Path, key: str) -> list[Path]:
+def _list_record_files(runs: Path, key: str) -> list[Path]:
     return sorted(runs.glob(f"{key}-*.json"))
 
 
-def _tidy(own: Path, key: str, proc: Path = PROC) -> None:
+def _remove_ended_records(own: Path, key: str, proc: Path = PROC) -> None:
     """Remove the records of ended runs of a stack: its lock belongs to the run of `own`."""
-    for path in {*_paths(own.parent, key)} - {own}:
-        record = _read(path)
-        if record is None or processes.fate(record.process, proc) is not ProcessState.RUNNING:
+    for path in {*_list_record_files(own.parent, key)} - {own}:
+        record = _read_record(path)
+        if record is None or processes.read_state(record.process, proc) is not ProcessState.RUNNING:
             path.unlink(missing_ok=True)
 
 
-def _limit(runs: Path) -> None:
+def _remove_excess_records(runs: Path) -> None:
     """Remove the oldest of too many records."""
     paths = sorted(runs.iterdir(), key=lambda path: path.stat().st_mtime, reverse=True)
     for path in paths[MOST:]:

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 
 from pic.backend import obstacles
 from pic.backend.obstacles import Obstacles
-from pic.core.json_values import Raw, mapping, sequence, text
+from pic.core.json_values import Raw, as_list, as_map, as_str
 from pic.model import names
 from pic.model.names import BUCKET_TYPE
 from pic.model.plan import (
@@ -113,20 +113,20 @@ class StackState:
     @property
     def config_maps(self) -> list[Raw]:
         """The ConfigMaps of the register, as the last deployment declared them."""
-        return [mapping(self.inputs.get(urn), "inputs") for urn in self.buckets.values()]
+        return [as_map(self.inputs.get(urn), "inputs") for urn in self.buckets.values()]
 
-    def label_of(self, bucket: str) -> str:
+    def get_stack_label(self, bucket: str) -> str:
         """Return the stack label of the ConfigMap with this URN."""
-        metadata = mapping(mapping(self.inputs.get(bucket), "inputs").get("metadata"), "metadata")
-        return text(mapping(metadata.get("labels"), "labels").get(names.STACK_LABEL))
+        metadata = as_map(as_map(self.inputs.get(bucket), "inputs").get("metadata"), "metadata")
+        return as_str(as_map(metadata.get("labels"), "labels").get(names.STACK_LABEL))
 
-    def former_label(self, *own: str) -> str:
+    def find_former_label(self, *own: str) -> str:
         """Return the stack label that the register in this state has, unless it is one of these.
 
         `pulumi stack rename` keeps the state, so that is the label from before a rename. Only
         hosts bear it: DNS records are known by the id of the stack.
         """
-        labels = set(map(self.label_of, self.buckets.values())) - {""}
+        labels = set(map(self.get_stack_label, self.buckets.values())) - {""}
         return min(labels, default="") if self.resources and labels.isdisjoint(own) else ""
 
     @property
@@ -140,96 +140,98 @@ class StackState:
         return frozenset(resource.identity for resource in self.resources.values())
 
 
-def read(export: Raw) -> StackState:
+def parse(export: Raw) -> StackState:
     """Read the JSON of an export; a stack that was never deployed has an empty state.
 
     Raises:
         MalformedError: It has another shape.
     """
-    deployment = mapping(export.get("deployment") or {}, "deployment")
-    listed = sequence(deployment.get("resources") or [], "resources")
+    deployment = as_map(export.get("deployment") or {}, "deployment")
+    listed = as_list(deployment.get("resources") or [], "resources")
     # A resource that waits for its deletion has a successor with the same URN, so it is left out.
-    entries = [entry for item in listed if not (entry := mapping(item, "resource")).get("delete")]
-    found = obstacles.of([mapping(item, "resource") for item in listed])
+    entries = [entry for item in listed if not (entry := as_map(item, "resource")).get("delete")]
+    found = obstacles.find([as_map(item, "resource") for item in listed])
     foreign = frozenset(found.resources)
     own = [entry for entry in entries if entry.get("urn") not in foreign]
     resources = {
-        text(entry.get("urn")).rpartition("::")[2]: _resource(entry)
+        as_str(entry.get("urn")).rpartition("::")[2]: _parse_resource(entry)
         for entry in own
-        if text(entry.get("type")).endswith(f":{KIND}") or entry.get("type") == PUBLIC_TYPE
+        if as_str(entry.get("type")).endswith(f":{KIND}") or entry.get("type") == PUBLIC_TYPE
     }
     records = {
-        text(entry.get("id")): _record(entry) for entry in own if entry.get("type") == RECORD_TYPE
+        as_str(entry.get("id")): _parse_record(entry)
+        for entry in own
+        if entry.get("type") == RECORD_TYPE
     }
     stack = next((entry for entry in entries if entry.get("type") == STACK_TYPE), {})
-    urns = [text(entry.get("urn")) for entry in own if entry.get("type") == BUCKET_TYPE]
+    urns = [as_str(entry.get("urn")) for entry in own if entry.get("type") == BUCKET_TYPE]
     return StackState(
         resources,
-        obstacles.outputs_of(stack),
+        obstacles.flatten_outputs(stack),
         records,
         buckets={urn.rpartition("-")[2]: urn for urn in urns},
-        contexts=frozenset(_contexts(listed)),
-        inputs={text(entry.get("urn")): entry.get("inputs") for entry in entries},
-        engine=text(mapping(deployment.get("manifest"), "manifest").get("version")).lstrip("v"),
+        contexts=frozenset(_list_contexts(listed)),
+        inputs={as_str(entry.get("urn")): entry.get("inputs") for entry in entries},
+        engine=as_str(as_map(deployment.get("manifest"), "manifest").get("version")).lstrip("v"),
         is_settled=len(entries) == len(listed)
         and not deployment.get("pending_operations")
         and all(map(_REPLACING.isdisjoint, entries)),
         obstacles=found,
-        pending=_pending(deployment, entries),
-        unfinished=frozenset(text(it.get("urn")) for it in entries if it.get("initErrors")),
-        tainted=frozenset(text(it.get("urn")) for it in own if it.get("taint")),
+        pending=_count_pending_operations(deployment, entries),
+        unfinished=frozenset(as_str(it.get("urn")) for it in entries if it.get("initErrors")),
+        tainted=frozenset(as_str(it.get("urn")) for it in own if it.get("taint")),
     )
 
 
-def _pending(deployment: Raw, entries: Sequence[Raw]) -> int:
-    operations = sequence(deployment.get("pending_operations") or [], "pending_operations")
-    begun = [mapping(mapping(it, "operation").get("resource"), "resource") for it in operations]
-    return 0 if not begun or obstacles.of([*entries, *begun]).resources else len(begun)
+def _count_pending_operations(deployment: Raw, entries: Sequence[Raw]) -> int:
+    operations = as_list(deployment.get("pending_operations") or [], "pending_operations")
+    begun = [as_map(as_map(it, "operation").get("resource"), "resource") for it in operations]
+    return 0 if not begun or obstacles.find([*entries, *begun]).resources else len(begun)
 
 
-def without(exported: Raw, urns: Collection[str]) -> Raw:
+def without_resources(exported: Raw, urns: Collection[str]) -> Raw:
     """Return an export of a state without some resources.
 
     Raises:
         MalformedError: It has another shape.
     """
-    deployment = mapping(exported.get("deployment"), "deployment")
-    listed = sequence(deployment.get("resources"), "resources")
-    left = [it for it in listed if mapping(it, "resource").get("urn") not in urns]
+    deployment = as_map(exported.get("deployment"), "deployment")
+    listed = as_list(deployment.get("resources"), "resources")
+    left = [it for it in listed if as_map(it, "resource").get("urn") not in urns]
     return {**exported, "deployment": {**deployment, "resources": left}}
 
 
-def _contexts(listed: Sequence[object]) -> Iterator[str]:
+def _list_contexts(listed: Sequence[object]) -> Iterator[str]:
     # A provider that waits for its deletion still deletes the objects that it had created.
     for item in listed:
-        entry = mapping(item, "resource")
+        entry = as_map(item, "resource")
         if entry.get("type") == PROVIDER_TYPE:
-            inputs = mapping(entry.get("inputs") or {}, "inputs")
-            if name := text(inputs.get("context")):
+            inputs = as_map(entry.get("inputs") or {}, "inputs")
+            if name := as_str(inputs.get("context")):
                 yield name
 
 
-def _record(entry: Raw) -> StateRecord:
-    outputs = mapping(entry.get("outputs") or {}, "outputs")
-    host = text(outputs.get("host"))
-    ip = text(outputs.get("ip"))
-    return StateRecord(text(entry.get("urn")), host, ip, text(outputs.get("marker")))
+def _parse_record(entry: Raw) -> StateRecord:
+    outputs = as_map(entry.get("outputs") or {}, "outputs")
+    host = as_str(outputs.get("host"))
+    ip = as_str(outputs.get("ip"))
+    return StateRecord(as_str(entry.get("urn")), host, ip, as_str(outputs.get("marker")))
 
 
-def _resource(entry: Raw) -> StateResource:
-    inputs = mapping(entry.get("inputs") or {}, "inputs")
+def _parse_resource(entry: Raw) -> StateResource:
+    inputs = as_map(entry.get("inputs") or {}, "inputs")
     is_public = entry.get("type") == PUBLIC_TYPE
-    number = text(entry.get("id"))
-    name = text(inputs.get(OBJECT)) if is_public else number
+    number = as_str(entry.get("id"))
+    name = as_str(inputs.get(OBJECT)) if is_public else number
     has_id = is_public and number.removeprefix("-").isdecimal()
     pangolin_id = ResourceId(number) if has_id else NO_ID
     namespace, _, name = name.partition("/")
-    outputs = mapping(entry.get("outputs"), "outputs") if is_public else {}
+    outputs = as_map(entry.get("outputs"), "outputs") if is_public else {}
     return StateResource(
-        *(text(entry.get("urn")), (namespace, name), inputs, pangolin_id),
+        *(as_str(entry.get("urn")), (namespace, name), inputs, pangolin_id),
         imported=bool(entry.get("importID")),
-        credential_ids=mapping(outputs.get(CREDENTIAL_IDS), CREDENTIAL_IDS),
+        credential_ids=as_map(outputs.get(CREDENTIAL_IDS), CREDENTIAL_IDS),
         unclaimed=bool(outputs.get(UNCLAIMED)),
-        stamps=mapping(outputs.get("locks"), "locks"),
-        repairs=text(outputs.get(REPAIRS)),
+        stamps=as_map(outputs.get("locks"), "locks"),
+        repairs=as_str(outputs.get(REPAIRS)),
     )

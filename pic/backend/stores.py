@@ -35,13 +35,13 @@ class Store(Protocol):
     All methods raise EngineError if the store cannot be used.
     """
 
-    def names(self, folder: str) -> list[str]:
+    def list_files(self, folder: str) -> list[str]:
         """Return the names of the files in a folder; none if the folder does not exist."""
 
     def read(self, folder: str, name: str) -> bytes | None:
         """Return the content of a file; None if it does not exist."""
 
-    def modified(self, folder: str, name: str) -> datetime | None:
+    def read_modified_time(self, folder: str, name: str) -> datetime | None:
         """Return when a file was last written; None if it does not exist."""
 
     def remove(self, folder: str, names: Sequence[str]) -> int:
@@ -62,26 +62,26 @@ def open_store(
     Raises:
         EngineError: pic does not support such a backend, or the store cannot be used.
     """
-    parts = split(url)
+    parts = split_url(url)
     query = dict(parse_qsl(parts.query))
-    if files := folder(url, Path.cwd()):
+    if files := make_folder_store(url, Path.cwd()):
         yield files
         return
     match parts.scheme:
         case "s3":
-            obstore = _import("obstore", "obstore", load)
-            with _as_engine_error(obstore.exceptions.BaseError):
-                bucket = obstore.store.S3Store(**bucket_options(parts, query))
-            yield BucketStore(obstore.exceptions, bucket, _base(parts, query))
+            obstore = _import_package("obstore", "obstore", load)
+            with _translate_errors(obstore.exceptions.BaseError):
+                bucket = obstore.store.S3Store(**build_bucket_options(parts, query))
+            yield BucketStore(obstore.exceptions, bucket, _make_key_prefix(parts, query))
         case "postgres":
-            psycopg = _import("psycopg", "psycopg[binary]", load)
+            psycopg = _import_package("psycopg", "psycopg[binary]", load)
             keywords = {str(it.keyword, "ascii") for it in psycopg.pq.Conninfo.get_defaults()}
-            options = table_options(parts, query, environment, keywords)
-            with _as_engine_error(psycopg.Error):
+            options = build_table_options(parts, query, environment, keywords)
+            with _translate_errors(psycopg.Error):
                 connection = psycopg.connect(**options, autocommit=True)
             with connection:
                 table = query.get("table", "pulumi_state")
-                yield TableStore(psycopg, connection, table, _base(parts, query))
+                yield TableStore(psycopg, connection, table, _make_key_prefix(parts, query))
         case "http" | "https" | "":
             yield NoStore()
         case other:
@@ -94,7 +94,7 @@ def open_store(
 class NoStore:
     """A service, such as Pulumi Cloud. It prunes its history itself, so pic removes nothing."""
 
-    def names(self, _folder: str) -> list[str]:
+    def list_files(self, _folder: str) -> list[str]:
         """Return nothing."""
         return []
 
@@ -102,7 +102,7 @@ class NoStore:
         """Return nothing."""
         return None
 
-    def modified(self, _folder: str, _name: str) -> datetime | None:
+    def read_modified_time(self, _folder: str, _name: str) -> datetime | None:
         """Return nothing."""
         return None
 
@@ -117,27 +117,27 @@ class FolderStore:
 
     root: Path
 
-    def names(self, folder: str) -> list[str]:
+    def list_files(self, folder: str) -> list[str]:
         """Return the names of the files in a folder."""
-        with _as_engine_error(OSError), suppress(FileNotFoundError):
+        with _translate_errors(OSError), suppress(FileNotFoundError):
             return os.listdir(self.root / folder)  # noqa: PTH208 - only names are needed
         return []
 
     def read(self, folder: str, name: str) -> bytes | None:
         """Return the content of a file; None if it does not exist."""
-        with _as_engine_error(OSError), suppress(FileNotFoundError):
+        with _translate_errors(OSError), suppress(FileNotFoundError):
             return (self.root / folder / name).read_bytes()
         return None
 
-    def modified(self, folder: str, name: str) -> datetime | None:
+    def read_modified_time(self, folder: str, name: str) -> datetime | None:
         """Return when a file was last written; None if it does not exist."""
-        with _as_engine_error(OSError), suppress(FileNotFoundError):
+        with _translate_errors(OSError), suppress(FileNotFoundError):
             return datetime.fromtimestamp((self.root / folder / name).stat().st_mtime, UTC)
         return None
 
     def remove(self, folder: str, names: Sequence[str]) -> int:
         """Remove files with their attributes. A file and its attributes count as one."""
-        with _as_engine_error(OSError):
+        with _translate_errors(OSError):
             return sum(self._unlink(self.root / folder / name) for name in names)
 
     def _unlink(self, path: Path) -> bool:
@@ -148,7 +148,7 @@ class FolderStore:
         return False
 
 
-def folder(url: str, root: Path) -> FolderStore | None:
+def make_folder_store(url: str, root: Path) -> FolderStore | None:
     """Return the folder of a `file://` backend as the CLI reads its URL; None for other backends.
 
     Args:
@@ -158,11 +158,11 @@ def folder(url: str, root: Path) -> FolderStore | None:
     Raises:
         EngineError: The URL cannot be read.
     """
-    parts = split(url)
+    parts = split_url(url)
     if parts.scheme != "file":
         return None
     prefix = dict(parse_qsl(parts.query)).get("prefix", "")
-    path = absolute(url, root).removeprefix(FILE).partition("?")[0]
+    path = make_absolute_url(url, root).removeprefix(FILE).partition("?")[0]
     return FolderStore(Path(f"{Path(unquote(path))}/{prefix}.pulumi"))
 
 
@@ -180,31 +180,33 @@ class BucketStore:
     bucket: Any
     base: str
 
-    def names(self, folder: str) -> list[str]:
+    def list_files(self, folder: str) -> list[str]:
         """Return the names of the objects below a folder."""
         prefix = f"{self.base}.pulumi/{folder}/"
-        with _as_engine_error(self.errors.BaseError):
+        with _translate_errors(self.errors.BaseError):
             pages = list(self.bucket.list(prefix))
         return [entry["path"].removeprefix(prefix) for page in pages for entry in page]
 
     def read(self, folder: str, name: str) -> bytes | None:
         """Return the content of an object; None if it does not exist."""
         missing = FileNotFoundError, self.errors.NotFoundError
-        with _as_engine_error(self.errors.BaseError), suppress(*missing):
-            return bytes(self.bucket.get(_key(self.base, folder, name)).bytes())
+        with _translate_errors(self.errors.BaseError), suppress(*missing):
+            return bytes(self.bucket.get(_make_key(self.base, folder, name)).bytes())
         return None
 
-    def modified(self, folder: str, name: str) -> datetime | None:
+    def read_modified_time(self, folder: str, name: str) -> datetime | None:
         """Return when an object was last written; None if it does not exist."""
         missing = FileNotFoundError, self.errors.NotFoundError
-        with _as_engine_error(self.errors.BaseError), suppress(*missing):
-            written: datetime = self.bucket.head(_key(self.base, folder, name))["last_modified"]
+        with _translate_errors(self.errors.BaseError), suppress(*missing):
+            written: datetime = self.bucket.head(_make_key(self.base, folder, name))[
+                "last_modified"
+            ]
             return written
         return None
 
     def remove(self, folder: str, names: Sequence[str]) -> int:
         """Remove objects. The package sends a thousand keys in one request."""
-        with _as_engine_error(self.errors.BaseError):
+        with _translate_errors(self.errors.BaseError):
             self.bucket.delete([f"{self.base}.pulumi/{folder}/{name}" for name in names])
         return len(names)
 
@@ -225,31 +227,31 @@ class TableStore:
     table: str
     base: str
 
-    def names(self, folder: str) -> list[str]:
+    def list_files(self, folder: str) -> list[str]:
         """Return the names of the rows below a folder."""
         prefix = f"{self.base}.pulumi/{folder}/"
-        with _as_engine_error(self.psycopg.Error):
+        with _translate_errors(self.psycopg.Error):
             rows = self._execute("SELECT key FROM {} WHERE starts_with(key, %s)", prefix)
             return [row[0].removeprefix(prefix) for row in rows]
 
     def read(self, folder: str, name: str) -> bytes | None:
         """Return the content of a row; None if it does not exist."""
-        key = _key(self.base, folder, name)
-        with _as_engine_error(self.psycopg.Error):
+        key = _make_key(self.base, folder, name)
+        with _translate_errors(self.psycopg.Error):
             rows = self._execute("SELECT data FROM {} WHERE key = %s", key).fetchall()
-        return next((_content(row[0]) for row in rows), None)
+        return next((_decode_content(row[0]) for row in rows), None)
 
-    def modified(self, folder: str, name: str) -> datetime | None:
+    def read_modified_time(self, folder: str, name: str) -> datetime | None:
         """Return when a row was last written; None if it does not exist."""
-        key = _key(self.base, folder, name)
-        with _as_engine_error(self.psycopg.Error):
+        key = _make_key(self.base, folder, name)
+        with _translate_errors(self.psycopg.Error):
             rows = self._execute("SELECT updated_at FROM {} WHERE key = %s", key).fetchall()
         return next((row[0] for row in rows), None)
 
     def remove(self, folder: str, names: Sequence[str]) -> int:
         """Remove rows in one statement."""
         keys = [f"{self.base}.pulumi/{folder}/{name}" for name in names]
-        with _as_engine_error(self.psycopg.Error):
+        with _translate_errors(self.psycopg.Error):
             removed: int = self._execute("DELETE FROM {} WHERE key = ANY(%s)", keys).rowcount
             return removed
 
@@ -260,35 +262,35 @@ class TableStore:
         return self.connection.execute(self.psycopg.sql.SQL(statement).format(name), [value])
 
 
-def _key(base: str, folder: str, name: str) -> str:
+def _make_key(base: str, folder: str, name: str) -> str:
     return "/".join(filter(None, (f"{base}.pulumi", folder, name)))
 
 
-def _content(value: Any) -> bytes:
+def _decode_content(value: Any) -> bytes:
     """Return a file from its column: json, or bytea in a table of an old release of the CLI."""
     return value if isinstance(value, bytes) else base64.b64decode(value["data"])
 
 
-def absolute(url: str, root: Path) -> str:
+def make_absolute_url(url: str, root: Path) -> str:
     """Return the URL of a backend with an absolute path."""
     if not url.startswith(FILE):
         return url
     path, mark, query = url.removeprefix(FILE).partition("?")
-    return f"{FILE}{_expanded(path, root)}{mark}{query}"
+    return f"{FILE}{_expand_path(path, root)}{mark}{query}"
 
 
-def _expanded(path: str, root: Path) -> Path:
+def _expand_path(path: str, root: Path) -> Path:
     """Expand a path as massageBlobPath of pulumi/pulumi does.
 
     `~` is the home folder of the user database, whatever HOME is. The CLI drops the character after
     `~` without looking at it.
     """
     if path.startswith("~"):
-        return _home() / path[2:].lstrip("/")
+        return _find_home() / path[2:].lstrip("/")
     return Path(os.path.abspath(root / path))  # noqa: PTH100 - the CLI resolves no links
 
 
-def _home() -> Path:
+def _find_home() -> Path:
     import pwd  # noqa: PLC0415 - Windows does not have it
 
     try:
@@ -297,14 +299,14 @@ def _home() -> Path:
         return Path.home()
 
 
-def _base(parts: SplitResult, query: Query) -> str:
+def _make_key_prefix(parts: SplitResult, query: Query) -> str:
     """Return the prefix of all keys of a backend; for a database that is its name."""
     folder = unquote(parts.path).lstrip("/")
     slash = "/" if folder and not folder.endswith("/") else ""
     return f"{query.get('prefix', '')}{folder}{slash}"
 
 
-def split(url: str) -> SplitResult:
+def split_url(url: str) -> SplitResult:
     """Split the URL of a backend.
 
     Raises:
@@ -316,7 +318,7 @@ def split(url: str) -> SplitResult:
         raise EngineError("the URL of the state backend cannot be read") from None
 
 
-def _import(package: str, requirement: str, load: Load) -> Any:
+def _import_package(package: str, requirement: str, load: Load) -> Any:
     try:
         return load(package)
     except ImportError:
@@ -327,7 +329,7 @@ def _import(package: str, requirement: str, load: Load) -> Any:
 
 
 @contextmanager
-def _as_engine_error(kind: type[BaseException]) -> Iterator[None]:
+def _translate_errors(kind: type[BaseException]) -> Iterator[None]:
     """Turn the exceptions of another package into an EngineError."""
     try:
         yield
@@ -337,7 +339,7 @@ def _as_engine_error(kind: type[BaseException]) -> Iterator[None]:
         raise EngineError(" ".join(message.split())) from error
 
 
-def bucket_options(parts: SplitResult, query: Query) -> dict[str, Any]:
+def build_bucket_options(parts: SplitResult, query: Query) -> dict[str, Any]:
     """Translate the URL of an `s3://` backend into arguments of obstore's S3Store.
 
     Credentials come from the environment, or from the metadata service of the machine. A profile,
@@ -353,7 +355,7 @@ def bucket_options(parts: SplitResult, query: Query) -> dict[str, Any]:
                 " of the state backend"
             )
     timeout = timedelta(seconds=TIMEOUT_SECONDS)
-    endpoint = _endpoint(query)
+    endpoint = _parse_endpoint(query)
     path_style = _is_true(query, "s3ForcePathStyle") or _is_true(query, "use_path_style")
     if endpoint and not path_style:
         scheme, _, host = endpoint.partition("://")
@@ -369,7 +371,7 @@ def bucket_options(parts: SplitResult, query: Query) -> dict[str, Any]:
     }
 
 
-def table_options(
+def build_table_options(
     parts: SplitResult, query: Query, environment: Mapping[str, str], keywords: set[str]
 ) -> dict[str, Any]:
     """Translate the URL of a `postgres://` backend into connection parameters of libpq.
@@ -401,7 +403,9 @@ def table_options(
     }
     others = {name: value for name, value in query.items() if name not in ("table", "prefix")}
     session = [
-        f"-c {name}={_escaped(others[name])}" for name in sorted(others) if name not in keywords
+        f"-c {name}={_escape_option(others[name])}"
+        for name in sorted(others)
+        if name not in keywords
     ]
     connection = {name: value for name, value in others.items() if name in keywords}
     options = " ".join([*filter(None, [connection.pop("options", "")]), *session])
@@ -409,7 +413,7 @@ def table_options(
     return {name: value for name, value in parameters.items() if value}
 
 
-def _endpoint(query: Query) -> str:
+def _parse_endpoint(query: Query) -> str:
     endpoint = query.get("endpoint", "")
     if not endpoint or "://" in endpoint:
         return endpoint
@@ -421,35 +425,35 @@ def _is_true(query: Query, name: str) -> bool:
     return query.get(name, "").lower() in ("1", "t", "true")
 
 
-def _escaped(value: str) -> str:
+def _escape_option(value: str) -> str:
     return value.replace("\\", "\\\\").replace(" ", "\\ ")
 
 
-def stack_key(url: str, stack: str) -> str:
+def make_stack_key(url: str, stack: str) -> str:
     """Return a short name for a stack in a backend, with which a file name may begin.
 
     Args:
         url: The URL of the backend, with an absolute path.
         stack: Its name, with or without organization and project: the project is always the same.
     """
-    text = f"{normalised(url)}\n{stack.rpartition('/')[2]}"
+    text = f"{normalise_url(url)}\n{stack.rpartition('/')[2]}"
     return hashlib.sha256(text.encode()).hexdigest()[:16]
 
 
-def normalised(url: str) -> str:
+def normalise_url(url: str) -> str:
     """Return one spelling of the URL of a backend. It holds no password.
 
     Two spellings of one backend that this does not recognise only exclude each other less: a lock
     is judged again right before pic removes it.
     """
-    if local := folder(url, Path("/")):
+    if local := make_folder_store(url, Path("/")):
         return f"file://{local.root.resolve()}"
-    parts = split(url)
+    parts = split_url(url)
     address = parts.netloc.rpartition("@")[2].lower()
     query = dict(parse_qsl(parts.query))
-    where = [f"{name}={_place(query[name])}" for name in _WHERE if name in query]
+    where = [f"{name}={_normalise_location(query[name])}" for name in _WHERE if name in query]
     return f"{parts.scheme}://{address}/{unquote(parts.path).strip('/')}?{'&'.join(where)}"
 
 
-def _place(value: str) -> str:
+def _normalise_location(value: str) -> str:
     return value.rpartition("://")[2].rstrip("/")

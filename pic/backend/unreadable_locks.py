@@ -33,10 +33,12 @@ def find(store: Store, stack: str) -> Mapping[str, datetime]:
     Raises:
         EngineError: The store cannot be used.
     """
-    place = locks.folder(stack)
-    names = store.names(place)
-    unreadable = [it for it in locks.files(names) if not _is_readable(store, place, it, names)]
-    times = {name: store.modified(place, name) for name in unreadable}
+    place = locks.get_stack_folder(stack)
+    names = store.list_files(place)
+    unreadable = [
+        it for it in locks.select_lock_files(names) if not _is_readable(store, place, it, names)
+    ]
+    times = {name: store.read_modified_time(place, name) for name in unreadable}
     return {name: time for name, time in times.items() if time}
 
 
@@ -52,29 +54,29 @@ def remove(store: Store, stack: str, judge: Judge) -> bool:
         if not judge.is_unowned_since(written):
             raise LockedError(
                 f"stack {stack} is locked, and its lock file {name} cannot be read."
-                f" {_remedy(stack)}"
+                f" {_describe_remedy(stack)}"
             )
     if not found:
         return False
-    store.remove(locks.folder(stack), sorted(found))
+    store.remove(locks.get_stack_folder(stack), sorted(found))
     logs.log(logs.WARN, f"removed old lock files that could not be read: {', '.join(found)}")
     return True
 
 
-def guess(stack: str, complaint: str) -> str:
+def describe_likely_cause(stack: str, complaint: str) -> str:
     """Return the explanation of a complaint, for a backend whose files pic cannot read."""
     return (
         f"Pulumi cannot read an answer of the state backend ({complaint}). If this repeats, a lock"
-        f" file in .pulumi/{locks.folder(stack)} may be damaged. If no run is active, run pulumi"
+        f" file in .pulumi/{locks.get_stack_folder(stack)} may be damaged. If no run is active, run pulumi"
         f" cancel --stack {stack}"
     )
 
 
-def _remedy(stack: str) -> str:
+def _describe_remedy(stack: str) -> str:
     return (
         "A crash or a full disk can leave such a file. Once it is older than"
-        f" {wording.setting('lockTimeout')}, a watcher that holds its Lease removes it, and so does"
-        f" {wording.command('up', '--steal-locks')}. If no run is active, you can also run pulumi"
+        f" {wording.name_setting('lockTimeout')}, a watcher that holds its Lease removes it, and so does"
+        f" {wording.format_command('up', '--steal-locks')}. If no run is active, you can also run pulumi"
         f" cancel --stack {stack}"
     )
 
@@ -83,7 +85,7 @@ def _is_readable(store: Store, place: str, name: str, names: Collection[str]) ->
     try:
         # A file that has just gone is in nobody's way.
         if (content := store.read(place, name)) is not None:
-            locks.read(content)
+            locks.parse_file(content)
         attributes = f"{name}{ATTRIBUTES}"
         if attributes in names and (content := store.read(place, attributes)) is not None:
             json.loads(content)

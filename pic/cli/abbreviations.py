@@ -25,7 +25,7 @@ _BY_VERB = {
 }
 
 
-def spelled_out(argv: Sequence[str]) -> list[str]:
+def expand_flags(argv: Sequence[str]) -> list[str]:
     """Return a command line in which each such abbreviation is the flag that it meant."""
     meant = _BY_VERB.get(argv[0], {}) if argv else {}
     end = argv.index("--") if "--" in argv else len(argv)

@@ -19,8 +19,8 @@ from pic.model import names
 from pic.run import stack_config
 from pic.run.stack_config import StackConfig
 from pic.settings import project_file
-from pic.settings.kinds import register_namespace
-from pic.settings.stack_file import stacks
+from pic.settings.kinds import choose_register_namespace
+from pic.settings.stack_file import list_stacks
 
 if TYPE_CHECKING:
     from pic.cli.component import Chosen
@@ -33,7 +33,7 @@ HELP_WIDTH = 78
 FOR_COMPONENT = ("diff", "status", "explain", "plan", "snapshot")
 
 
-def add(verbs: Verbs, name: str, description: str, examples: str) -> argparse.ArgumentParser:
+def add_verb(verbs: Verbs, name: str, description: str, examples: str) -> argparse.ArgumentParser:
     """Add the parser of a verb, with the common flags.
 
     Args:
@@ -42,7 +42,7 @@ def add(verbs: Verbs, name: str, description: str, examples: str) -> argparse.Ar
         description: The text above the flags in `pic VERB --help`; an empty line ends a paragraph.
         examples: The indented command lines below the flags.
     """
-    verb = add_plain(verbs, name, description, examples)
+    verb = add_plain_verb(verbs, name, description, examples)
     verb.add_argument(
         "--stack",
         metavar="NAME",
@@ -79,12 +79,14 @@ def add(verbs: Verbs, name: str, description: str, examples: str) -> argparse.Ar
     return verb
 
 
-def add_plain(verbs: Verbs, name: str, description: str, examples: str) -> argparse.ArgumentParser:
+def add_plain_verb(
+    verbs: Verbs, name: str, description: str, examples: str
+) -> argparse.ArgumentParser:
     """Add the parser of a verb that is about no stack; arguments as in `add`."""
     verb = verbs.add_parser(
         name,
         help=SUMMARIES[name],
-        description=_wrapped(description),
+        description=_wrap_paragraphs(description),
         epilog=f"examples:\n{examples}",
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
@@ -92,7 +94,7 @@ def add_plain(verbs: Verbs, name: str, description: str, examples: str) -> argpa
     return verb
 
 
-def _wrapped(text: str) -> str:
+def _wrap_paragraphs(text: str) -> str:
     """Wrap each paragraph for a terminal: argparse would join them into one."""
     return "\n\n".join(textwrap.fill(part, HELP_WIDTH) for part in text.split("\n\n"))
 
@@ -119,24 +121,24 @@ def add_probe(verb: argparse.ArgumentParser) -> None:
     )
 
 
-def progress(options: argparse.Namespace, action: str) -> None:
+def print_progress(options: argparse.Namespace, action: str) -> None:
     """Print on a terminal, or log, what pic does now."""
     if options.log_format:
-        say(options, action)
+        print_message(options, action)
         return
     # This also runs while pic reads the engine's events. A closed terminal must not stop that.
     with contextlib.suppress(OSError, ValueError):
         if sys.stderr.isatty():
-            say(options, f"{action} …")
+            print_message(options, f"{action} …")
 
 
-def say(options: argparse.Namespace, line: str) -> None:
+def print_message(options: argparse.Namespace, line: str) -> None:
     """Print a line on standard error, also without a terminal; `--quiet` turns it off."""
     if not options.quiet:
         logs.log(logs.INFO, line)
 
 
-def load(
+def load_stack(
     options: argparse.Namespace, environment: Mapping[str, str], *, offline: bool = False
 ) -> tuple[str, StackConfig]:
     """Return the stack and its settings as the common flags select them, and set the log level.
@@ -151,55 +153,57 @@ def load(
     Raises:
         SettingsError: The settings are invalid, or it is not clear which stack the user means.
     """
-    if chosen := _component(options, environment, offline=offline):
+    if chosen := _choose_component(options, environment, offline=offline):
         options.component = chosen
         if not offline and not getattr(options, "snapshot", ""):
             chosen.check_access(environment)
         if getattr(options, "manifests", ()) and chosen.config.sources is not None:
-            say(options, f"pic uses only the Ingresses that pic.Exposure {chosen.name} lists")
-        return chosen.stack, with_log_level(chosen.config)
-    stack = options.stack or (None if offline else _only_stack(options))
+            print_message(
+                options, f"pic uses only the Ingresses that pic.Exposure {chosen.name} lists"
+            )
+        return chosen.stack, apply_log_level(chosen.config)
+    stack = options.stack or (None if offline else _find_only_stack(options))
     config = stack_config.load(Path.cwd(), stack, options.config, environment)
-    renderers.choose(options, environment, register_namespace(config.settings))
-    return stack or "", with_log_level(config)
+    renderers.choose(options, environment, choose_register_namespace(config.settings))
+    return stack or "", apply_log_level(config)
 
 
-def _only_stack(options: argparse.Namespace) -> str:
+def _find_only_stack(options: argparse.Namespace) -> str:
     """Return the project's only stack. Without a project, a user with files needs `--offline`."""
     try:
-        return stack_config.only_stack(Path.cwd())
+        return stack_config.find_only_stack(Path.cwd())
     except SettingsError as error:
         has_files = bool(getattr(options, "manifests", ()))
-        if not (has_files and hasattr(options, "offline")) or stacks(Path.cwd()):
+        if not (has_files and hasattr(options, "offline")) or list_stacks(Path.cwd()):
             raise
         advice = (
             f"to read only {', '.join(map(str, options.manifests))}, add --offline. Without that"
-            f" flag, {wording.command(options.verb)} also reads the cluster of a stack"
+            f" flag, {wording.format_command(options.verb)} also reads the cluster of a stack"
         )
         raise SettingsError([advice, *error.problems]) from error
 
 
-def _component(
+def _choose_component(
     options: argparse.Namespace, environment: Mapping[str, str], *, offline: bool
 ) -> "Chosen | None":
     """Return the component that a verb is about; None if it is about a stack file, or no stack."""
     from pic.cli import foreign  # noqa: PLC0415 - pic up starts without it
 
-    project = foreign.project(Path.cwd())
+    project = foreign.read_project(Path.cwd())
     if project is None:
         if options.exposure:
             raise SettingsError(
                 ["--exposure works only in the folder of a Pulumi project of your own"]
             )
         return None
-    has_file = bool(project.stack_files(options.stack)) and not options.exposure
+    has_file = bool(project.list_stack_files(options.stack)) and not options.exposure
     needs_none = offline and not options.stack and not options.exposure
     if needs_none or (has_file and project.has_settings(options.stack)):
         return None
     if options.verb not in FOR_COMPONENT:
         if has_file:
             return None
-        raise SettingsError([foreign.unsupported(project, options.verb)])
+        raise SettingsError([foreign.describe_unsupported_verb(project, options.verb)])
     from pic.cli import component  # noqa: PLC0415 - only such a project needs the state
 
     return (component.choose_if_any if has_file else component.choose)(
@@ -213,7 +217,7 @@ def check_snapshot(options: argparse.Namespace, cluster_id: str) -> None:
         options.component.check_cluster(cluster_id, "Take a snapshot of that cluster.")
 
 
-def deployable(
+def load_deployable_stack(
     options: argparse.Namespace, environment: Mapping[str, str]
 ) -> tuple[str, StackConfig]:
     """Return the stack and the settings of a deployment.
@@ -222,9 +226,9 @@ def deployable(
         SettingsError: The settings are invalid, or this is not the folder of the project.
         RefusedError: The project is not pic's.
     """
-    _refuse_foreign(options)
-    stack = options.stack or stack_config.only_stack(Path.cwd())
-    settings = stack_config.unparsed_settings(Path.cwd(), stack, options.config)
+    _refuse_foreign_project(options)
+    stack = options.stack or stack_config.find_only_stack(Path.cwd())
+    settings = stack_config.read_unparsed_settings(Path.cwd(), stack, options.config)
     if digests := getattr(options, "acknowledge", None):
         stored = settings.get("acknowledge")
         settings["acknowledge"] = [stored, digests] if stored else digests
@@ -232,29 +236,29 @@ def deployable(
         raise SettingsError(
             ["Pulumi.yaml is not in this folder. Run pic in the folder of the project"]
         )
-    config = stack_config.deployable(settings, stack, environment)
-    renderers.choose(options, environment, register_namespace(config.settings))
-    return stack, with_log_level(config)
+    config = stack_config.load_for_deployment(settings, stack, environment)
+    renderers.choose(options, environment, choose_register_namespace(config.settings))
+    return stack, apply_log_level(config)
 
 
-def _refuse_foreign(options: argparse.Namespace) -> None:
+def _refuse_foreign_project(options: argparse.Namespace) -> None:
     try:
         project_file.refuse_foreign(Path.cwd())
     except RefusedError as error:
         from pic.cli import foreign  # noqa: PLC0415 - pic up starts without it
 
-        if project := foreign.project(Path.cwd()):
-            raise RefusedError(foreign.unsupported(project, options.verb)) from error
+        if project := foreign.read_project(Path.cwd()):
+            raise RefusedError(foreign.describe_unsupported_verb(project, options.verb)) from error
         raise
 
 
-def with_log_level(config: StackConfig) -> StackConfig:
+def apply_log_level(config: StackConfig) -> StackConfig:
     """Set the log level of the settings, and return the settings."""
     logs.set_level(logging.getLevelNamesMapping()[config.settings.log_level.upper()])
     return config
 
 
-def namespace(value: str) -> str:
+def parse_namespace(value: str) -> str:
     """Read the name of a namespace, or an empty text, which names none.
 
     Raises:

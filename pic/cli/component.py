@@ -12,7 +12,7 @@ from pic.cli.foreign import Project
 from pic.cluster import listing
 from pic.core import component_wording, logs, windows, wording
 from pic.core.errors import ClusterError, EngineError, RefusedError, SettingsError
-from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, as_list, as_map, as_str
 from pic.run import stack_config
 from pic.run.stack_config import StackConfig
 
@@ -46,12 +46,12 @@ class Chosen:
         settings = self.config.settings
         remedy = "Choose the cluster with --config kubeconfig=FILE and --config context=NAME."
         try:
-            access = listing.resolve(settings, environment)
+            access = listing.resolve_access(settings, environment)
         except ClusterError as error:
             # The deployment may have run on another machine.
             raise ClusterError(f"{error}\n{remedy}") from error
         place = f"The {access.pinned.place}. " if access.pinned.place else ""
-        found = listing.read_cluster_id(listing.connect_to(access), settings)
+        found = listing.read_cluster_id(listing.connect_to_cluster(access), settings)
         self.check_cluster(found, place + remedy)
 
 
@@ -63,18 +63,20 @@ def choose(project: Project, options: argparse.Namespace, environment: Mapping[s
         EngineError: The state cannot be read.
     """
     windows.refuse("reading the state of a stack")
-    stack = options.stack or _selected(project.root, environment)
+    stack = options.stack or _read_selected_stack(project.root, environment)
     try:
-        found = components.find(components.entries(_exported(project, stack, environment)))
+        found = components.find(components.list_resources(_read_state(project, stack, environment)))
     except (MalformedError, EngineError) as error:
         raise EngineError(
             f"the state of stack {stack}, which has the settings of pic.Exposure, cannot be read:"
             f" {error}"
         ) from error
-    component = _named(list(found.values()), options.exposure, stack)
-    config = stack_config.of_component(_record(component, stack), options.config)
+    component = _find_component(list(found.values()), options.exposure, stack)
+    config = stack_config.build_for_component(_require_record(component, stack), options.config)
     # Not earlier, because a mistake in --config must be named as that flag spells it.
-    wording.choose(component_wording.ComponentRenderer(program=wording.current().program))
+    wording.set_renderer(
+        component_wording.ComponentRenderer(program=wording.get_renderer().program)
+    )
     return Chosen(stack, component.name, config)
 
 
@@ -91,7 +93,7 @@ def choose_if_any(
         return None
 
 
-def _selected(root: Path, environment: Mapping[str, str]) -> str:
+def _read_selected_stack(root: Path, environment: Mapping[str, str]) -> str:
     """Return the stack that the Pulumi CLI would take, or else the only one."""
     if named := environment.get("PULUMI_OPTION_STACK") or environment.get("PULUMI_STACK"):
         return named
@@ -103,28 +105,28 @@ def _selected(root: Path, environment: Mapping[str, str]) -> str:
     if result.code != 0:
         raise EngineError(f"{problem}: {result.reason}")
     try:
-        listed = [mapping(it, "stack") for it in sequence(json.loads(result.stdout), "stacks")]
+        listed = [as_map(it, "stack") for it in as_list(json.loads(result.stdout), "stacks")]
     except (ValueError, MalformedError) as error:
         raise EngineError(f"{problem}: {error}") from error
-    names = [text(it.get("name")) for it in [it for it in listed if it.get("current")] or listed]
+    names = [as_str(it.get("name")) for it in [it for it in listed if it.get("current")] or listed]
     if len(names) > 1:
         raise AbsentError([f"name the stack with --stack: {', '.join(names)}"])
     if not names:
-        raise AbsentError([f"this Pulumi project has no stack yet. {_first_steps()}"])
+        raise AbsentError([f"this Pulumi project has no stack yet. {_describe_first_steps()}"])
     return names[0]
 
 
-def _exported(project: Project, stack: str, environment: Mapping[str, str]) -> Raw:
+def _read_state(project: Project, stack: str, environment: Mapping[str, str]) -> Raw:
     from pic.backend.command import Command  # noqa: PLC0415 - these need Unix
     from pic.engine.drive.engine import Engine  # noqa: PLC0415
 
-    url = location.backend_url(project.root, environment)
+    url = location.find_backend_url(project.root, environment)
     *qualifiers, short = stack.split("/")
     # In a folder or a bucket, the reader of checkpoints takes a short name for one of project pic.
     # A service has a default organization, which only the CLI knows.
     is_short = qualifiers in ([], ["organization"]) and not url.startswith(("http:", "https:"))
     name = f"organization/{project.name}/{short}" if url and is_short else stack
-    exported = Engine(project.root, name, environment, command=Command(environment)).exported()
+    exported = Engine(project.root, name, environment, command=Command(environment)).export_state()
     if exported is None:
         raise AbsentError(
             [f"project {project.name} has no stack {stack}. pulumi stack ls lists the stacks"]
@@ -132,9 +134,11 @@ def _exported(project: Project, stack: str, environment: Mapping[str, str]) -> R
     return exported
 
 
-def _named(found: Sequence[StoredComponent], name: str, stack: str) -> StoredComponent:
+def _find_component(found: Sequence[StoredComponent], name: str, stack: str) -> StoredComponent:
     if not found:
-        raise AbsentError([f"the state of stack {stack} has no pic.Exposure yet. {_first_steps()}"])
+        raise AbsentError(
+            [f"the state of stack {stack} has no pic.Exposure yet. {_describe_first_steps()}"]
+        )
     matching = [it for it in found if name in ("", it.name, it.urn)]
     if len(matching) == 1:
         return matching[0]
@@ -145,7 +149,7 @@ def _named(found: Sequence[StoredComponent], name: str, stack: str) -> StoredCom
     raise SettingsError([f"stack {stack} has {problem}. Name one with --exposure: {names}"])
 
 
-def _record(component: StoredComponent, stack: str) -> ComponentRecord:
+def _require_record(component: StoredComponent, stack: str) -> ComponentRecord:
     if component.record is None:
         raise SettingsError(
             [
@@ -156,8 +160,8 @@ def _record(component: StoredComponent, stack: str) -> ComponentRecord:
     return component.record
 
 
-def _first_steps() -> str:
+def _describe_first_steps() -> str:
     return (
-        f"{wording.command('init')} shows how to add pic.Exposure to the program, and pulumi up"
+        f"{wording.format_command('init')} shows how to add pic.Exposure to the program, and pulumi up"
         " deploys it"
     )

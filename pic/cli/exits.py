@@ -21,7 +21,7 @@ class LoggedError(FailedError):
         self.summary = summary
 
 
-def message_of(error: PicError, options: argparse.Namespace) -> str:
+def format_error(error: PicError, options: argparse.Namespace) -> str:
     """Return the text of an error. With `--log-only`, it is one line that repeats no other."""
     if not getattr(options, "log_only", False):
         return str(error)
@@ -29,22 +29,24 @@ def message_of(error: PicError, options: argparse.Namespace) -> str:
 
 
 @contextmanager
-def quiet_memory_errors() -> Iterator[None]:
+def silence_memory_errors() -> Iterator[None]:
     """Keep Python from printing a traceback for each generator that it has no memory to close."""
     before = sys.unraisablehook
 
-    def report(unraisable: "sys.UnraisableHookArgs") -> None:
+    def report_unraisable(unraisable: "sys.UnraisableHookArgs") -> None:
         if unraisable.exc_type is not MemoryError:
             before(unraisable)
 
-    sys.unraisablehook = report
+    sys.unraisablehook = report_unraisable
     try:
         yield
     finally:
         sys.unraisablehook = before
 
 
-def fail(options: argparse.Namespace, message: str, exit_code: int, digest: str = "") -> None:
+def log_failure(
+    options: argparse.Namespace, message: str, exit_code: int, digest: str = ""
+) -> None:
     """Print or log why a run ends with a code other than 0.
 
     Args:

@@ -6,8 +6,8 @@ from pathlib import Path
 from pic.core import wording, yaml_text
 from pic.core.yaml_text import YamlError
 from pic.settings.other_sources import FOLDER, PREFIX, PROJECT, PROJECT_FILES
-from pic.settings.project_file import own_folder
-from pic.settings.stack_file import short_name, stacks
+from pic.settings.project_file import advise_own_folder
+from pic.settings.stack_file import list_stacks, shorten_stack_name
 
 LINES = """\
 import pic
@@ -30,33 +30,39 @@ class Project:
     is_python: bool
     shares_folder: bool
 
-    def stack_files(self, stack: str | None) -> list[Path]:
+    def list_stack_files(self, stack: str | None) -> list[Path]:
         """Return the files in `stacks/` that a verb may mean."""
-        names = (it for it in stacks(self.root) if not stack or it == short_name(stack))
+        names = (
+            it for it in list_stacks(self.root) if not stack or it == shorten_stack_name(stack)
+        )
         return [self.root / FOLDER / f"Pulumi.{it}.yaml" for it in names]
 
     def has_settings(self, stack: str | None) -> bool:
         """Say whether such a file is there for pic, and not only for this project."""
-        return any(not self.shares_folder or _names_pic(it) for it in self.stack_files(stack))
+        return any(
+            not self.shares_folder or _has_pic_settings(it) for it in self.list_stack_files(stack)
+        )
 
 
-def _names_pic(file: Path) -> bool:
+def _has_pic_settings(file: Path) -> bool:
     try:
-        config = _read(file).get("config")
+        config = _read_mapping(file).get("config")
     except (OSError, YamlError):
         return True  # the reader of stack files says what is wrong
     return isinstance(config, dict) and any(str(key).startswith(PREFIX) for key in config)
 
 
-def _read(file: Path) -> dict[str, object]:
+def _read_mapping(file: Path) -> dict[str, object]:
     content = yaml_text.read(file)
     return content if isinstance(content, dict) else {}
 
 
-def project(root: Path) -> Project | None:
+def read_project(root: Path) -> Project | None:
     """Return the project of a folder; None if it is pic's, or no project can be read there."""
     try:
-        content = next((_read(root / it) for it in PROJECT_FILES if (root / it).is_file()), {})
+        content = next(
+            (_read_mapping(root / it) for it in PROJECT_FILES if (root / it).is_file()), {}
+        )
     except (OSError, YamlError):
         return None
     name, runtime, folder = map(content.get, ("name", "runtime", "stackConfigDir"))
@@ -66,9 +72,9 @@ def project(root: Path) -> Project | None:
     return Project(root, name, language == "python", Path(str(folder)) == Path(FOLDER))
 
 
-def alternatives() -> dict[str, str]:
+def describe_alternatives() -> dict[str, str]:
     """Return what takes the place of each verb that does not work for a `pic.Exposure`."""
-    pic = wording.current().program
+    pic = wording.get_renderer().program
     return {
         "up": "run pulumi up",
         "watch": "run pulumi up after each change",
@@ -82,13 +88,15 @@ def alternatives() -> dict[str, str]:
     }
 
 
-def unsupported(found: Project, verb: str) -> str:
+def describe_unsupported_verb(found: Project, verb: str) -> str:
     """Return why a verb does not work in a project, and what takes its place."""
     instead = (
-        f"For a pic.Exposure in its program, {alternatives()[verb]}. Or " if found.is_python else ""
+        f"For a pic.Exposure in its program, {describe_alternatives()[verb]}. Or "
+        if found.is_python
+        else ""
     )
     return (
-        f"{wording.command(verb)} works only in a project that {wording.command('init')} wrote,"
+        f"{wording.format_command(verb)} works only in a project that {wording.format_command('init')} wrote,"
         f" and this is project {found.name}. Nothing was changed."
-        f" {instead or 'Instead, '}{own_folder()}."
+        f" {instead or 'Instead, '}{advise_own_folder()}."
     )

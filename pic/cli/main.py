@@ -69,37 +69,39 @@ class Parser(argparse.ArgumentParser):
         Raises:
             UsageError: Always.
         """
-        raise UsageError(self.prog, self.format_usage(), self._with_nearest(message))
+        raise UsageError(self.prog, self.format_usage(), self._explain_usage_error(message))
 
-    def _with_nearest(self, message: str) -> str:
+    def _explain_usage_error(self, message: str) -> str:
         if verb := re.match(r"argument VERB: invalid choice: '(.*?)'", message):
-            return self._without_verb(verb[1])
+            return self._describe_unknown_verb(verb[1])
         if self.verb and (flag := re.match(r"unrecognized arguments: .*?(--[\w-]+)", message)):
             if flag[1] == "--dry-run":
-                return f"there is no flag --dry-run. {_dry_run(self.verb)}"
-            known = _long_flags(self.verb)
-            return message + (_as_setting(flag[1], known) or _nearest(flag[1], known))
+                return f"there is no flag --dry-run. {_describe_dry_run_alternative(self.verb)}"
+            known = _list_long_flags(self.verb)
+            return message + (
+                _suggest_setting(flag[1], known) or _suggest_nearest_name(flag[1], known)
+            )
         return message
 
-    def _without_verb(self, argument: str) -> str:
+    def _describe_unknown_verb(self, argument: str) -> str:
         later = [it for it in self.argv if it in SUMMARIES]
         if later and self.argv[0].startswith("-"):
             rest = list(self.argv)
             rest.remove(later[0])
             return (
                 "the verb comes before the flags. Run"
-                f" {wording.command(later[0], shlex.join(rest))}"
+                f" {wording.format_command(later[0], shlex.join(rest))}"
             )
-        if hint := _habit(argument):
+        if hint := _suggest_equivalent_verb(argument):
             return f"there is no verb {argument}. {hint}"
-        listing = f". Run {wording.command('--help')} for a list of the verbs"
-        advice = _nearest(argument, SUMMARIES) or listing
+        listing = f". Run {wording.format_command('--help')} for a list of the verbs"
+        advice = _suggest_nearest_name(argument, SUMMARIES) or listing
         return f"there is no verb {argument}{advice}"
 
 
-def epilog() -> str:
+def format_epilog() -> str:
     """Return the first steps and the exit codes, for `pic --help`."""
-    pic = wording.current().program
+    pic = wording.get_renderer().program
     lines = [
         "first steps:",
         f"  {pic} init --stack prod      create a stack for the current cluster",
@@ -115,9 +117,9 @@ def epilog() -> str:
     return "\n".join(lines)
 
 
-def _habit(argument: str) -> str:
+def _suggest_equivalent_verb(argument: str) -> str:
     """Return what to run in place of another tool's verb; empty if the word is none."""
-    pic = wording.current().program
+    pic = wording.get_renderer().program
     match argument:
         case "apply" | "deploy":
             return f"To deploy, run {pic} up. To look first, run {pic} diff"
@@ -134,28 +136,28 @@ def _habit(argument: str) -> str:
             return ""
 
 
-def _long_flags(verb: argparse.ArgumentParser) -> list[str]:
+def _list_long_flags(verb: argparse.ArgumentParser) -> list[str]:
     """Return the long flags that the help of a verb lists. Its text may have colours."""
     actions = verb._actions  # noqa: SLF001 - argparse has no public name for it
     listed = (it for it in actions if it.help != argparse.SUPPRESS)
     return [flag for it in listed for flag in it.option_strings if flag.startswith("--")]
 
 
-def _dry_run(verb: argparse.ArgumentParser) -> str:
+def _describe_dry_run_alternative(verb: argparse.ArgumentParser) -> str:
     if verb.prog.endswith(" destroy"):
         return f"{verb.prog} lists what it would delete, and waits for your approval"
-    return f"To see what {wording.command('up')} would change, run {wording.command('diff')}"
+    return f"To see what {wording.format_command('up')} would change, run {wording.format_command('diff')}"
 
 
-def _as_setting(flag: str, known: Sequence[str]) -> str:
+def _suggest_setting(flag: str, known: Sequence[str]) -> str:
     """Return how to pass the setting that an unknown flag names; empty if it names none."""
-    from pic.settings.parse import setting_meant  # noqa: PLC0415 - only a wrong flag needs it
+    from pic.settings.parse import guess_setting  # noqa: PLC0415 - only a wrong flag needs it
 
-    key = setting_meant(flag) if "--config" in known else ""
+    key = guess_setting(flag) if "--config" in known else ""
     return key and f". pic:{key} is a setting. To set it for this run, use --config {key}=VALUE"
 
 
-def _nearest(argument: str, known: Iterable[str]) -> str:
+def _suggest_nearest_name(argument: str, known: Iterable[str]) -> str:
     near = get_close_matches(argument, known, n=1, cutoff=0.7)
     return f". Did you mean {near[0]}?" if near else ""
 
@@ -168,7 +170,7 @@ class _Version(argparse.Action):
         parser.exit()
 
 
-def _group(title: str) -> str:
+def _format_verb_group(title: str) -> str:
     """Return a group of verbs as `pic --help` shows it."""
     lines = (
         textwrap.fill(summary, 80, initial_indent=f"  {name:<13}", subsequent_indent=" " * 15)
@@ -177,7 +179,7 @@ def _group(title: str) -> str:
     return "\n".join([f"{title}:", *lines])
 
 
-def parser(argv: Sequence[str]) -> Parser:
+def build_parser(argv: Sequence[str]) -> Parser:
     """Return the parser of a command line.
 
     Only the verb that it names is loaded: the others would take most of the time of `pic --help`.
@@ -186,10 +188,10 @@ def parser(argv: Sequence[str]) -> Parser:
     # After a verb, every word is for that verb: nothing can show the others.
     alone = chosen in SUMMARIES and chosen == argv[0] and chosen != "completion"
     top = Parser(
-        prog=naming.invoked(),
+        prog=naming.get_program_name(),
         usage="%(prog)s [-h] [--version] VERB ...",
-        description=None if alone else "\n\n".join([DESCRIPTION, *map(_group, GROUPS)]),
-        epilog=epilog(),
+        description=None if alone else "\n\n".join([DESCRIPTION, *map(_format_verb_group, GROUPS)]),
+        epilog=format_epilog(),
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     # argparse cannot group verbs, so its own list is hidden. But shtab completes nothing hidden.
@@ -218,66 +220,71 @@ def main(
         arguments: The words after `pic`; None takes those of this process.
         environment: The environment variables; None takes those of this process.
     """
-    argv = abbreviations.spelled_out(sys.argv[1:] if arguments is None else arguments)
+    argv = abbreviations.expand_flags(sys.argv[1:] if arguments is None else arguments)
     if environment is None:
         environment = os.environ
-    if naming.invoked() != naming.FIRST:
-        environment = {**environment, wording.PROGRAM_VARIABLE: naming.invoked()}
-    with wording.using(wording.Renderer(program=naming.invoked())), exits.quiet_memory_errors():
+    if naming.get_program_name() != naming.FIRST:
+        environment = {**environment, wording.PROGRAM_VARIABLE: naming.get_program_name()}
+    with (
+        wording.use_renderer(wording.Renderer(program=naming.get_program_name())),
+        exits.silence_memory_errors(),
+    ):
         return _parse_and_run(argv, environment)
 
 
 def _parse_and_run(argv: Sequence[str], environment: Mapping[str, str]) -> int:
     if not argv:
-        parser(argv).print_help(sys.stderr)
+        build_parser(argv).print_help(sys.stderr)
         return SettingsError.exit_code
     try:
-        options = parser(argv).parse_args(argv)
+        options = build_parser(argv).parse_args(argv)
     except UsageError as error:
         return _report_usage(error, argv)
     if isinstance(sys.stdout, io.TextIOWrapper):
         # The encoding of a terminal may lack the arrows in a report. That must not fail a run.
-        codecs.register_error("pic-plain", _plain)
+        codecs.register_error("pic-plain", _replace_with_ascii)
         sys.stdout.reconfigure(errors="pic-plain")
-    logs.configure(_log_format(options.log_format), logs.INFO, wrap=wrapping.of_message)
-    code = _run(options, environment)
+    logs.configure(_parse_log_format(options.log_format), logs.INFO, wrap=wrapping.wrap_message)
+    code = _run_verb(options, environment)
     # The last line of a log for programs is the error itself (docs/monitoring.md).
     if code and options.verbose and not options.log_format:
-        _explain(code)
+        _log_exit_code_pages(code)
     return code
 
 
-def _explain(code: int) -> None:
+def _log_exit_code_pages(code: int) -> None:
     """Say which pages explain an exit code."""
-    for link in pages.of_exit_code(code):
+    for link in pages.list_exit_code_pages(code):
         logs.log(logs.INFO, f"exit code {code}: {link}")
 
 
 def _report_usage(error: UsageError, argv: Sequence[str]) -> int:
     # The flags are not parsed, so the words themselves must say whether to log.
-    log_format = next((entry for entry in LogFormat if _selects(entry, argv)), None)
+    log_format = next((entry for entry in LogFormat if _selects_log_format(entry, argv)), None)
     if log_format is None:
-        message = wrapping.of_message(f"{error.prog}: error: {error}", logs.columns(sys.stderr))
+        message = wrapping.wrap_message(
+            f"{error.prog}: error: {error}", logs.read_terminal_width(sys.stderr)
+        )
         print(f"{error.usage}{message}", file=sys.stderr)
         if "--verbose" in argv:
             logs.configure(None, logs.INFO)
-            _explain(SettingsError.exit_code)
+            _log_exit_code_pages(SettingsError.exit_code)
     else:
         logs.configure(log_format, logs.INFO)
         logs.log(logs.ERROR, f"{error.prog}: {error}", exit_code=SettingsError.exit_code)
     return SettingsError.exit_code
 
 
-def _selects(log_format: LogFormat, argv: Sequence[str]) -> bool:
+def _selects_log_format(log_format: LogFormat, argv: Sequence[str]) -> bool:
     in_two_arguments = ("--log-format", log_format) in pairwise(argv)
     return in_two_arguments or f"--log-format={log_format}" in argv
 
 
-def _log_format(value: str | None) -> LogFormat | None:
+def _parse_log_format(value: str | None) -> LogFormat | None:
     return LogFormat(value) if value else None
 
 
-def _plain(error: UnicodeError) -> tuple[str | bytes, int]:
+def _replace_with_ascii(error: UnicodeError) -> tuple[str | bytes, int]:
     """Write pic's own signs in ASCII, and any other character as an escape."""
     if not isinstance(error, UnicodeEncodeError):
         raise error
@@ -288,16 +295,16 @@ def _plain(error: UnicodeError) -> tuple[str | bytes, int]:
 _IN_ASCII = str.maketrans({"→": "->", "…": "...", "·": "-"})
 
 
-def _run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
+def _run_verb(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     try:
         renderers.choose(options, environment)
         if options.verb in UNIX_VERBS:
-            windows.refuse(f"{naming.invoked()} {options.verb}")
+            windows.refuse(f"{naming.get_program_name()} {options.verb}")
         exit_code: int = options.run(options, environment)
         sys.stdout.flush()
     except PicError as error:
         digest = error.digest if isinstance(error, RefusedError) else ""
-        exits.fail(options, exits.message_of(error, options), error.exit_code, digest)
+        exits.log_failure(options, exits.format_error(error, options), error.exit_code, digest)
         return error.exit_code
     except BrokenPipeError:
         # The reader, such as `head`, has closed the pipe. Python would flush into it at exit.
@@ -307,10 +314,10 @@ def _run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         # The frames hold what has filled the memory.
         traceback.clear_frames(error.__traceback__)
         message = "out of memory. Give pic more memory, or let it read fewer objects"
-        exits.fail(options, message, SettingsError.exit_code)
+        exits.log_failure(options, message, SettingsError.exit_code)
         return SettingsError.exit_code
     except KeyboardInterrupt:
-        exits.fail(options, "interrupted", INTERRUPTED)
+        exits.log_failure(options, "interrupted", INTERRUPTED)
         return INTERRUPTED
     except Exception:
         if not options.log_format:

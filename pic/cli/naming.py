@@ -7,6 +7,6 @@ FIRST = "pic"
 SECOND = "picctl"
 
 
-def invoked() -> str:
+def get_program_name() -> str:
     """Return the name by which this process was started."""
     return SECOND if Path(sys.argv[0]).stem == SECOND else FIRST

@@ -18,7 +18,7 @@ from pic.cli.review import reporting
 from pic.cluster import access, endpoint
 from pic.core.errors import PicError, SettingsError
 from pic.forge import gitea, offer, reviews
-from pic.forge.interface import REPORT, SNAPSHOT, variable
+from pic.forge.interface import REPORT, SNAPSHOT, require_variable
 from pic.settings.stack_file import StackFile
 from pic.snapshot.files.git import Repository
 
@@ -54,26 +54,26 @@ class Job:
     out: Path
     notes: list[str] = field(default_factory=list)
 
-    def input(self, name: str) -> str:
+    def get_input(self, name: str) -> str:
         """Return an input; empty if it is not set."""
         return self.environment.get(f"PIC_INPUT_{name.upper()}", "").strip()
 
-    def lines(self, name: str) -> list[str]:
+    def get_input_lines(self, name: str) -> list[str]:
         """Return the values of an input that takes one on each line."""
-        return [line.strip() for line in self.input(name).splitlines() if line.strip()]
+        return [line.strip() for line in self.get_input(name).splitlines() if line.strip()]
 
-    def pic(self, verb: str, *flags: str, acknowledge: str = "") -> int:
+    def run_verb(self, verb: str, *flags: str, acknowledge: str = "") -> int:
         """Run a verb. Only `comment` gets the token of the forge."""
         environment = dict(self.environment)
         if verb != "comment":
             environment.pop("PIC_COMMENT_TOKEN", None)
-        given = (acknowledge, self.input("acknowledge"), environment.get("PIC_ACKNOWLEDGE"))
+        given = (acknowledge, self.get_input("acknowledge"), environment.get("PIC_ACKNOWLEDGE"))
         environment["PIC_ACKNOWLEDGE"] = ",".join(it for it in given if it and it != REVIEWED)
-        organization = self.input("organization") if verb in ENGINE_VERBS else ""
+        organization = self.get_input("organization") if verb in ENGINE_VERBS else ""
         stack = f"{organization}/{self.stack}" if organization else self.stack
         return main.main([verb, f"--stack={stack}", *flags], environment)
 
-    def summarise(self, text: str) -> None:
+    def write_summary(self, text: str) -> None:
         """Add Markdown to the page of the job, where the forge has one."""
         if path := self.environment.get(reporting.SUMMARY):
             with Path(path).open("a", encoding="utf-8") as file:
@@ -84,31 +84,31 @@ def run(environment: MutableMapping[str, str]) -> int:
     """Run the job and return its exit code. The token leaves the environment that tools inherit."""
     token = environment.pop("PIC_COMMENT_TOKEN", "")
     try:
-        with job_variables(environment):
+        with set_job_variables(environment):
             variables = {**environment, "PIC_COMMENT_TOKEN": token}
             out = Path(variables.get("PIC_INPUT_OUT", "")).resolve()
-            job = Job(variables, variable(variables, "PIC_INPUT_STACK"), out)
-            return _chosen(job)(job)
+            job = Job(variables, require_variable(variables, "PIC_INPUT_STACK"), out)
+            return _choose_handler(job)(job)
     except PicError as error:
         print(f"pic: {error}", file=sys.stderr)
         return error.exit_code
 
 
-def _chosen(job: Job) -> Callable[[Job], int]:
+def _choose_handler(job: Job) -> Callable[[Job], int]:
     if job.environment.get("GITHUB_EVENT_NAME") == "pull_request_target":
         raise SettingsError(["pull_request_target gives secrets to forks. Use pull_request"])
-    if job.input("verb") not in VERBS:
+    if job.get_input("verb") not in VERBS:
         raise SettingsError([f"the input verb must be one of {', '.join(VERBS)}"])
-    if gitea.runs(job.environment):
-        if job.input("verb") == "diff" and job.input("comment") != "false":
-            return _diff_and_post
+    if gitea.is_gitea_job(job.environment):
+        if job.get_input("verb") == "diff" and job.get_input("comment") != "false":
+            return _run_diff_and_comment
         # pic comment names them itself.
-        if job.input("verb") != "comment":
+        if job.get_input("verb") != "comment":
             print(gitea.LIMITS)
-    return VERBS[job.input("verb")]
+    return VERBS[job.get_input("verb")]
 
 
-def _git(*arguments: str) -> bytes:
+def _run_git(*arguments: str) -> bytes:
     result = subprocess.run(["git", *arguments], capture_output=True, check=False)  # noqa: S603, S607 - the runner's git, without a shell
     if result.returncode:
         problem = result.stderr.decode(errors="replace").strip()
@@ -116,13 +116,13 @@ def _git(*arguments: str) -> bytes:
     return result.stdout
 
 
-def _base(job: Job) -> str:
+def _find_base_commit(job: Job) -> str:
     """Return the commit to compare with. Only GitHub checks out a merge with the target branch."""
-    if job.input("base") != _FIRST_PARENT or not gitea.runs(job.environment):
-        return job.input("base")
-    target_commit = gitea.Gitea(job.environment).target()
+    if job.get_input("base") != _FIRST_PARENT or not gitea.is_gitea_job(job.environment):
+        return job.get_input("base")
+    target_commit = gitea.Gitea(job.environment).get_base_commit()
     try:
-        return _git("merge-base", "--", "HEAD", target_commit).decode().strip()
+        return _run_git("merge-base", "--", "HEAD", target_commit).decode().strip()
     except SettingsError as error:
         problem = "the checkout lacks the commit at which this pull request left its target branch"
         remedy = "On Gitea and Forgejo, check out with fetch-depth: 0, or set the input base"
@@ -130,27 +130,29 @@ def _base(job: Job) -> str:
 
 
 @contextlib.contextmanager
-def _in_base(job: Job) -> Iterator[list[str]]:
+def _enter_base_checkout(job: Job) -> Iterator[list[str]]:
     """Work in a checkout of the target branch, and yield the flags that name the branch's files."""
-    flags = _reading_flags(job)
-    paths = [str(Path.cwd() / it) for it in _manifests(job) if os.path.lexists(it)]
+    flags = _build_reading_flags(job)
+    paths = [str(Path.cwd() / it) for it in _find_manifest_paths(job) if os.path.lexists(it)]
     with tempfile.TemporaryDirectory(prefix="pic-") as folder:
         base = f"{folder}/base"
-        _git("worktree", "add", "--detach", "--", base, _base(job))
+        _run_git("worktree", "add", "--detach", "--", base, _find_base_commit(job))
         try:
             with contextlib.chdir(base):
                 # A project may have settings and no manifests.
                 Path("../empty.yaml").touch()
                 yield [*flags, "--manifests", *(paths or ["../empty.yaml"])]
         finally:
-            _git("worktree", "remove", "--force", base)
+            _run_git("worktree", "remove", "--force", base)
 
 
-def _manifests(job: Job) -> list[str]:
+def _find_manifest_paths(job: Job) -> list[str]:
     """Return those that either side has. A new project has none, and a branch may delete them."""
     found = []
-    for path in job.lines("manifests"):
-        if os.path.lexists(path) or _git("ls-tree", "--end-of-options", _base(job), path):
+    for path in job.get_input_lines("manifests"):
+        if os.path.lexists(path) or _run_git(
+            "ls-tree", "--end-of-options", _find_base_commit(job), path
+        ):
             found.append(path)
         else:
             note = (
@@ -162,7 +164,7 @@ def _manifests(job: Job) -> list[str]:
     return found
 
 
-def _inside(branch: Path, path: str) -> Path:
+def _resolve_in_repository(branch: Path, path: str) -> Path:
     # A report shows the values, so a link must not lead to a file of the runner.
     file = Path(os.path.realpath(branch / path))
     if not file.is_relative_to(branch):
@@ -170,61 +172,72 @@ def _inside(branch: Path, path: str) -> Path:
     return file
 
 
-def _reading_flags(job: Job) -> list[str]:
+def _build_reading_flags(job: Job) -> list[str]:
     branch = Path.cwd()
-    flags = [f"--{name}={job.input(name)}" for name in ("namespace", "render") if job.input(name)]
-    flags += [f"--substitute={value}" for value in job.lines("substitute")]
-    flags += [f"--substitute-from={_inside(branch, it)}" for it in job.lines("substitute_from")]
+    flags = [
+        f"--{name}={job.get_input(name)}" for name in ("namespace", "render") if job.get_input(name)
+    ]
+    flags += [f"--substitute={value}" for value in job.get_input_lines("substitute")]
+    flags += [
+        f"--substitute-from={_resolve_in_repository(branch, it)}"
+        for it in job.get_input_lines("substitute_from")
+    ]
     return flags
 
 
-def _base_flags(job: Job) -> list[str]:
-    paths = [path for path in job.lines("manifests") if Path(path).exists()]
+def _build_base_flags(job: Job) -> list[str]:
+    paths = [path for path in job.get_input_lines("manifests") if Path(path).exists()]
     return ["--base", *paths] if paths else []
 
 
-def _stack_file(job: Job) -> Path:
+def _make_stack_file_path(job: Job) -> Path:
     return Path("stacks", f"Pulumi.{job.stack}.yaml")
 
 
-def _diff(job: Job) -> int:
-    forge = reviews.forge_of(job.environment)
-    snapshot = forge.snapshot(job.stack)
+def _run_diff(job: Job) -> int:
+    forge = reviews.detect_forge(job.environment)
+    snapshot = forge.fetch_snapshot(job.stack)
     if snapshot is None:
         job.notes.append(f"{NO_SNAPSHOT} {forge.absence}")
-        code = _diff_offline(job)
+        code = _run_offline_diff(job)
     else:
-        code = _diff_snapshot(job, snapshot)
+        code = _run_snapshot_diff(job, snapshot)
     _add_notes(job)
     return code
 
 
-def _report_flags(job: Job) -> list[str]:
+def _build_report_flags(job: Job) -> list[str]:
     return ["--output=markdown", f"--out={job.out / REPORT}"]
 
 
-def _diff_snapshot(job: Job, snapshot: bytes) -> int:
+def _run_snapshot_diff(job: Job, snapshot: bytes) -> int:
     # The branch's settings do no harm in a job without secrets. git follows no link.
-    settings = _git("show", f"HEAD:{_stack_file(job)}")
-    with _in_base(job) as files:
-        _stack_file(job).parent.mkdir(exist_ok=True)
-        _stack_file(job).write_bytes(settings)
+    settings = _run_git("show", f"HEAD:{_make_stack_file_path(job)}")
+    with _enter_base_checkout(job) as files:
+        _make_stack_file_path(job).parent.mkdir(exist_ok=True)
+        _make_stack_file_path(job).write_bytes(settings)
         Path("..", SNAPSHOT).write_bytes(snapshot)
-        flags = (*_report_flags(job), *files, *_base_flags(job))
-        return job.pic("diff", f"--snapshot=../{SNAPSHOT}", *flags)
+        flags = (*_build_report_flags(job), *files, *_build_base_flags(job))
+        return job.run_verb("diff", f"--snapshot=../{SNAPSHOT}", *flags)
 
 
-def _diff_offline(job: Job) -> int:
-    settings = _stack_file(job)
+def _run_offline_diff(job: Job) -> int:
+    settings = _make_stack_file_path(job)
     # An error may quote the file, so a link must not lead to one of the runner.
     if settings.is_symlink() or settings.parent.is_symlink():
         raise SettingsError([f"{settings} is a link, which a review does not follow"])
     # Without manifests, a change of the settings is still reviewed.
-    paths = _manifests(job) or [str(settings.parent)]
+    paths = _find_manifest_paths(job) or [str(settings.parent)]
     if not all(map(_is_committed, paths)):
-        return _plan_alone(job, [it for it in paths if os.path.lexists(it)])
-    flags = (f"--base={_base(job)}", f"--settings={settings}", *_reading_flags(job))
-    return job.pic("diff", "--offline", *flags, *_report_flags(job), "--manifests", *paths)
+        return _run_plan_without_base(job, [it for it in paths if os.path.lexists(it)])
+    flags = (
+        f"--base={_find_base_commit(job)}",
+        f"--settings={settings}",
+        *_build_reading_flags(job),
+    )
+    return job.run_verb(
+        "diff", "--offline", *flags, *_build_report_flags(job), "--manifests", *paths
+    )
 
 
 def _is_committed(named: str) -> bool:
@@ -233,19 +246,19 @@ def _is_committed(named: str) -> bool:
     path = Path(os.path.normpath(Path.cwd() / named))
     if not path.is_relative_to(repository.root):
         return False
-    if any(it.is_relative_to(path) for it in repository.submodules("HEAD")):
+    if any(it.is_relative_to(path) for it in repository.list_submodules("HEAD")):
         return False
     return not os.path.lexists(path) or repository.tracks(path)
 
 
-def _plan_alone(job: Job, paths: list[str]) -> int:
-    flags = ("--output=markdown", *_reading_flags(job), "--manifests", *paths)
+def _run_plan_without_base(job: Job, paths: list[str]) -> int:
+    flags = ("--output=markdown", *_build_reading_flags(job), "--manifests", *paths)
     with contextlib.redirect_stdout(io.StringIO()) as plan:
-        code = job.pic("plan", "--offline", *flags)
+        code = job.run_verb("plan", "--offline", *flags)
     if code == 0:
-        report = f"{offer.marker(job.stack)}{NO_BASE}\n\n{plan.getvalue()}"
-        reporting.write(report, str(job.out / REPORT))
-        job.summarise(report)
+        report = f"{offer.format_marker(job.stack)}{NO_BASE}\n\n{plan.getvalue()}"
+        reporting.write_report(report, str(job.out / REPORT))
+        job.write_summary(report)
     return code
 
 
@@ -255,65 +268,67 @@ def _add_notes(job: Job) -> None:
     if (job.out / REPORT).exists():
         with (job.out / REPORT).open("a", encoding="utf-8") as file:
             file.write(text)
-        job.summarise(text)
+        job.write_summary(text)
 
 
-def _diff_and_post(job: Job) -> int:
+def _run_diff_and_comment(job: Job) -> int:
     """Review, and post the report or the failure. The exit code is that of the review."""
     try:
-        return _diff(job)
+        return _run_diff(job)
     finally:
-        if job.pic("comment") and (job.out / REPORT).exists():
+        if job.run_verb("comment") and (job.out / REPORT).exists():
             print(NOT_POSTED)
             print((job.out / REPORT).read_text(encoding="utf-8"))
 
 
-def _preview(job: Job) -> int:
+def _run_preview(job: Job) -> int:
     # The target's settings count: a branch could name a kubeconfig that runs a program.
-    with _in_base(job) as files:
-        if not _stack_file(job).exists():
+    with _enter_base_checkout(job) as files:
+        if not _make_stack_file_path(job).exists():
             print(
                 f"The target branch has no stack {job.stack} yet, so there is nothing to preview."
             )
             return 0
-        if _names_cluster(job):
-            return job.pic("preview", *files, *_base_flags(job))
+        if _has_cluster_access(job):
+            return job.run_verb("preview", *files, *_build_base_flags(job))
     # GitHub shows this line next to the green check.
     print(f"::warning::{NO_KUBECONFIG}")
     job.notes.append(NO_KUBECONFIG)
-    code = _diff_offline(job)
+    code = _run_offline_diff(job)
     _add_notes(job)
     return code
 
 
-def _names_cluster(job: Job) -> bool:
+def _has_cluster_access(job: Job) -> bool:
     """Say whether anything leads to a cluster. If that is broken, the job must fail."""
     return bool(
         job.environment.get("KUBECONFIG")
-        or access.home_file(job.environment).exists()
-        or endpoint.in_pod(job.environment, access.SERVICE_ACCOUNT)
-        or StackFile(Path.cwd(), job.stack).settings().get("kubeconfig")
+        or access.locate_home_kubeconfig(job.environment).exists()
+        or endpoint.is_in_pod(job.environment, access.SERVICE_ACCOUNT)
+        or StackFile(Path.cwd(), job.stack).read_settings().get("kubeconfig")
     )
 
 
-def _up(job: Job) -> int:
-    digests = _reviewed(job) if job.input("acknowledge") == REVIEWED else {}
+def _run_up(job: Job) -> int:
+    digests = _fetch_approved_digests(job) if job.get_input("acknowledge") == REVIEWED else {}
     for digest, origin in digests.items():
         print(f"{digest} is acknowledged by {origin}")
-    return job.pic("up", f"--report={job.out / 'report.json'}", acknowledge=",".join(digests))
+    return job.run_verb("up", f"--report={job.out / 'report.json'}", acknowledge=",".join(digests))
 
 
-def _reviewed(job: Job) -> dict[str, str]:
+def _fetch_approved_digests(job: Job) -> dict[str, str]:
     """Return what reviewers acknowledged. A forge that fails must not stop the other changes."""
     arguments = ["diff", f"--stack={job.stack}", "--quiet"]
     try:
-        compared = reporting.compare(main.parser(arguments).parse_args(arguments), job.environment)
+        compared = reporting.compare_branch(
+            main.build_parser(arguments).parse_args(arguments), job.environment
+        )
         # A pull request may have been approved before pic was upgraded.
         held = (*compared.context.plan.held, *compared.context.plan.held_earlier)
         if not held:
             return {}
-        forge = reviews.forge_of(job.environment)
-        return reviews.acknowledged(forge, job.stack, held, datetime.now(UTC))
+        forge = reviews.detect_forge(job.environment)
+        return reviews.fetch_acknowledged_digests(forge, job.stack, held, datetime.now(UTC))
     except PicError as error:
         print(
             f"pic cannot use the approvals of pull requests in this run: {error}", file=sys.stderr
@@ -321,40 +336,40 @@ def _reviewed(job: Job) -> dict[str, str]:
         return {}
 
 
-def _drift(job: Job) -> int:
+def _run_drift(job: Job) -> int:
     with contextlib.redirect_stdout(io.StringIO()) as report:
-        code = job.pic("drift", "--expect-no-changes")
+        code = job.run_verb("drift", "--expect-no-changes")
     print(report.getvalue(), end="")
-    job.summarise("".join(f"    {line}\n" for line in report.getvalue().splitlines()))
+    job.write_summary("".join(f"    {line}\n" for line in report.getvalue().splitlines()))
     return code
 
 
-def _snapshot(job: Job) -> int:
-    code = job.pic("snapshot", f"--out={job.out / SNAPSHOT}")
+def _run_snapshot(job: Job) -> int:
+    code = job.run_verb("snapshot", f"--out={job.out / SNAPSHOT}")
     if code == 0:
-        forge = reviews.forge_of(job.environment)
-        print(forge.share(job.stack, (job.out / SNAPSHOT).read_bytes()), end="")
+        forge = reviews.detect_forge(job.environment)
+        print(forge.share_snapshot(job.stack, (job.out / SNAPSHOT).read_bytes()), end="")
     return code
 
 
 VERBS: Mapping[str, Callable[[Job], int]] = {
-    "diff": _diff,
-    "preview": _preview,
-    "comment": lambda job: job.pic("comment"),
-    "up": _up,
-    "drift": _drift,
-    "snapshot": _snapshot,
+    "diff": _run_diff,
+    "preview": _run_preview,
+    "comment": lambda job: job.run_verb("comment"),
+    "up": _run_up,
+    "drift": _run_drift,
+    "snapshot": _run_snapshot,
 }
 
 
 @contextmanager
-def job_variables(environment: MutableMapping[str, str]) -> Iterator[None]:
+def set_job_variables(environment: MutableMapping[str, str]) -> Iterator[None]:
     """Change the variables in place, because the clients of the backends read those of the process.
 
     Raises:
         SettingsError: The input `secrets` has a line that is no assignment.
     """
-    environment.update(_assignments(environment.pop("PIC_INPUT_SECRETS", "")))
+    environment.update(_parse_assignments(environment.pop("PIC_INPUT_SECRETS", "")))
     for name in [it for it in environment if it.startswith(_OPTIONAL) and not environment[it]]:
         del environment[name]
     token = environment.pop("PIC_ID_TOKEN", "")
@@ -369,7 +384,7 @@ def job_variables(environment: MutableMapping[str, str]) -> Iterator[None]:
         yield
 
 
-def _assignments(text: str) -> Iterator[tuple[str, str]]:
+def _parse_assignments(text: str) -> Iterator[tuple[str, str]]:
     for number, line in enumerate(text.split("\n"), 1):
         if not line.strip():
             continue

@@ -11,7 +11,7 @@ from pic.core import credentials, wording
 from pic.core.remedies import Approve, Remedy
 from pic.core.wording import CHART_VARIABLE, VARIABLES_VARIABLE, WATCHER_VARIABLE, Renderer
 from pic.settings import project_file
-from pic.settings.stack_file import short_name, stacks
+from pic.settings.stack_file import list_stacks, shorten_stack_name
 
 # Without these overrides, a command would find other hosts, and so accept no digest.
 _REPEATED = re.compile(r"(pic:)?(stackId|takeOver)=[\w.,:-]+")
@@ -20,20 +20,24 @@ _REPEATED = re.compile(r"(pic:)?(stackId|takeOver)=[\w.,:-]+")
 class PullRequestRenderer(Renderer):
     """Advises the readers of a comment, whose head says how to approve the held changes."""
 
-    def step(self, remedy: Remedy) -> str:
+    def advise(self, remedy: Remedy) -> str:
         """Name a digest without a command, since the pipeline deploys."""
         if isinstance(remedy, Approve):
-            return f"approve the digest {remedy.digest} ({self.command('help', 'pipelines')})"
-        return super().step(remedy)
+            return (
+                f"approve the digest {remedy.digest} ({self.format_command('help', 'pipelines')})"
+            )
+        return super().advise(remedy)
 
 
-def _kind(options: argparse.Namespace, environment: Mapping[str, str]) -> type[Renderer]:
+def _choose_renderer_class(
+    options: argparse.Namespace, environment: Mapping[str, str]
+) -> type[Renderer]:
     if of_job := wording.find_job_renderer(environment):
         return of_job
     if environment.get("PIC_INPUT_VERB") == "diff":
         return PullRequestRenderer
     stack = getattr(options, "stack", None)
-    names = [short_name(stack)] if stack else stacks(Path())
+    names = [shorten_stack_name(stack)] if stack else list_stacks(Path())
     if len(names) != 1:
         return Renderer
     return project_file.find_schedule(Path(), names[0]) or Renderer
@@ -52,21 +56,21 @@ def choose(
     Raises:
         SettingsError: The chart's variable is damaged.
     """
-    kind = _kind(options, environment)
+    kind = _choose_renderer_class(options, environment)
     program = environment.get(wording.PROGRAM_VARIABLE) or naming.FIRST
-    renderer = kind(program=program, stack_flags=_stack_flags(options))
+    renderer = kind(program=program, stack_flags=_format_stack_flags(options))
     if any(map(environment.get, (WATCHER_VARIABLE, CHART_VARIABLE, VARIABLES_VARIABLE))):
         from pic.core import pod_wording  # noqa: PLC0415 - only a pod needs it
 
         if namespace is None:
             namespace = pod_wording.USUAL_NAMESPACE
-        renderer = pod_wording.for_pod(renderer, environment, namespace)
-    variable = credentials.pihole_variable(environment)
+        renderer = pod_wording.make_pod_renderer(renderer, environment, namespace)
+    variable = credentials.choose_pihole_variable(environment)
     is_offline = getattr(options, "offline", False)
-    wording.choose(replace(renderer, password_variable=variable, is_offline=is_offline))
+    wording.set_renderer(replace(renderer, password_variable=variable, is_offline=is_offline))
 
 
-def _stack_flags(options: argparse.Namespace) -> str:
+def _format_stack_flags(options: argparse.Namespace) -> str:
     """Return the flags with which the user has named the stack and the hosts that it takes over."""
     stack = getattr(options, "stack", None)
     # `pic init` stores its overrides, so no later command needs them.

@@ -19,7 +19,7 @@ from pic.cluster.stored_state import StoredState
 from pic.core import private_folder, wording
 from pic.core.errors import PicError, SettingsError
 from pic.run import stack_config
-from pic.settings.stack_file import PROJECT, short_name
+from pic.settings.stack_file import PROJECT, shorten_stack_name
 
 # On GitHub, a secret is a text and never a file.
 KUBECONFIG = "KUBECONFIG_WRITE"
@@ -31,18 +31,22 @@ def run(argv: Sequence[str], environment: MutableMapping[str, str]) -> int:
     """Deploy, and return the exit code. Flags that this module does not know go to `pic up`."""
     parser = argparse.ArgumentParser(prog="python -m pic.cli.schedule", allow_abbrev=False)
     parser.add_argument("--stack", required=True)
-    parser.add_argument("--state-namespace", type=common.namespace, default="")
+    parser.add_argument("--state-namespace", type=common.parse_namespace, default="")
     options, flags = parser.parse_known_args(argv)
     environment[wording.SCHEDULE_VARIABLE] = "true"
     try:
         with ExitStack() as held:
-            held.enter_context(_in_runner_temp(environment))
+            held.enter_context(_use_runner_temp(environment))
             folder = Path(held.enter_context(tempfile.TemporaryDirectory(prefix="pic-")))
             _write_kubeconfig(folder, environment)
             _check_backend(options.state_namespace, environment)
             if options.state_namespace:
-                stored = _stored_state(options.stack, options.state_namespace, environment)
-                held.enter_context(_restored(stored, options.stack, folder, environment))
+                stored = _connect_to_stored_state(
+                    options.stack, options.state_namespace, environment
+                )
+                held.enter_context(
+                    _restore_and_save_state(stored, options.stack, folder, environment)
+                )
             return main.main(["up", f"--stack={options.stack}", "--yes", *flags], environment)
     except PicError as error:
         print(f"pic: {error}", file=sys.stderr)
@@ -50,7 +54,7 @@ def run(argv: Sequence[str], environment: MutableMapping[str, str]) -> int:
 
 
 @contextmanager
-def _in_runner_temp(environment: MutableMapping[str, str]) -> Iterator[None]:
+def _use_runner_temp(environment: MutableMapping[str, str]) -> Iterator[None]:
     """Put all temporary files into the folder that the runner empties, also after a killed job.
 
     The job's kubeconfig is not the only one: the engine gets a copy of it.
@@ -63,7 +67,7 @@ def _in_runner_temp(environment: MutableMapping[str, str]) -> Iterator[None]:
         problem = f"{RUNNER_TEMP} names {folder}, which is not a folder"
         raise SettingsError([f"{problem}. Create it, or unset the variable"])
     # The next job needs the record of a killed run, to remove its lock.
-    environment[private_folder.VARIABLE] = str(private_folder.shared(environment))
+    environment[private_folder.VARIABLE] = str(private_folder.locate_parent(environment))
     environment["TMPDIR"] = folder
     before = tempfile.tempdir
     tempfile.tempdir = folder
@@ -79,7 +83,7 @@ def _write_kubeconfig(folder: Path, environment: MutableMapping[str, str]) -> No
         return
     if not content.strip():
         problem = f"{KUBECONFIG} is empty. Store a kubeconfig in the secret that the workflow names"
-        raise SettingsError([f"{problem} ({wording.command('help')} run-on-a-schedule)"])
+        raise SettingsError([f"{problem} ({wording.format_command('help')} run-on-a-schedule)"])
     file = folder / "kubeconfig"
     file.touch(0o600)
     file.write_text(content, encoding="utf-8")
@@ -88,7 +92,7 @@ def _write_kubeconfig(folder: Path, environment: MutableMapping[str, str]) -> No
 
 def _check_backend(namespace: str, environment: MutableMapping[str, str]) -> None:
     """Refuse a job that would lose its state, or that would ignore the state of the team."""
-    url = location.backend_url(Path.cwd(), environment)
+    url = location.find_backend_url(Path.cwd(), environment)
     is_folder = url.startswith(stores.FILE)
     if namespace and url and not is_folder:
         problem = "this stack has a shared state backend"
@@ -98,16 +102,18 @@ def _check_backend(namespace: str, environment: MutableMapping[str, str]) -> Non
         raise SettingsError([f"{problem}. Store the secret {BACKEND}, or pass --state-namespace"])
 
 
-def _stored_state(stack: str, namespace: str, environment: MutableMapping[str, str]) -> StoredState:
+def _connect_to_stored_state(
+    stack: str, namespace: str, environment: MutableMapping[str, str]
+) -> StoredState:
     settings = stack_config.load(Path.cwd(), stack, (), environment).settings
     # Two stacks may share a name, and not every name of a stack is valid for a ConfigMap.
-    digest = hashlib.sha256(f"{short_name(stack)}/{settings.stack_id}".encode()).hexdigest()
+    digest = hashlib.sha256(f"{shorten_stack_name(stack)}/{settings.stack_id}".encode()).hexdigest()
     transport = listing.connect(settings, environment)
     return StoredState(transport, namespace, f"pic-state-{digest[:12]}")
 
 
 @contextmanager
-def _restored(
+def _restore_and_save_state(
     stored: StoredState, stack: str, folder: Path, environment: MutableMapping[str, str]
 ) -> Iterator[None]:
     """Make the folder a state backend with the stored state, and store what the run leaves.
@@ -115,11 +121,11 @@ def _restored(
     A run without its state would write each password again, which signs all visitors out. It
     would also lack the copy from which pic restores a deleted register.
     """
-    name = f"stacks/{PROJECT}/{short_name(stack)}.json"
+    name = f"stacks/{PROJECT}/{shorten_stack_name(stack)}.json"
     before = stored.read()
     if before is None:
         print(f"{stored} does not exist yet. It will keep the state between runs.", flush=True)
-        before = _committed(name, environment)
+        before = _read_committed_checkpoint(name, environment)
     file = folder / ".pulumi" / name
     if before is not None:
         file.parent.mkdir(parents=True)
@@ -135,9 +141,9 @@ def _restored(
             stored.write(file.read_bytes())
 
 
-def _committed(name: str, environment: MutableMapping[str, str]) -> bytes | None:
+def _read_committed_checkpoint(name: str, environment: MutableMapping[str, str]) -> bytes | None:
     """Return the checkpoint of a stack that was deployed from the project's folder so far."""
-    store = stores.folder(location.backend_url(Path.cwd(), environment), Path.cwd())
+    store = stores.make_folder_store(location.find_backend_url(Path.cwd(), environment), Path.cwd())
     if store and (store.root / name).is_file():
         return (store.root / name).read_bytes()
     return None

@@ -19,7 +19,7 @@ _ALARM = "1;31"
 _INVERSE = "1;7;31"
 
 
-def width(stream: TextIO) -> int:
+def read_width(stream: TextIO) -> int:
     """Return how many columns the terminal of a stream has; 0 without a terminal."""
     return shutil.get_terminal_size().columns if is_terminal(stream) else 0
 
@@ -42,13 +42,13 @@ def is_shared() -> bool:
         return False
 
 
-def wrapped(text: str, stream: TextIO) -> str:
+def wrap_text(text: str, stream: TextIO) -> str:
     """Return a text that the terminal of a stream need not break within a word."""
-    columns = width(stream)
-    return "\n".join(row for line in text.split("\n") for row in wrapping.wrapped(line, columns))
+    columns = read_width(stream)
+    return "\n".join(row for line in text.split("\n") for row in wrapping.wrap_line(line, columns))
 
 
-def fitted(text: str, stream: TextIO, environment: Mapping[str, str]) -> str:
+def format_for_terminal(text: str, stream: TextIO, environment: Mapping[str, str]) -> str:
     """Return a report wrapped and coloured for a terminal, and unchanged for any other stream.
 
     The texts of users in a report have no control characters, so no other colour can come in.
@@ -56,22 +56,22 @@ def fitted(text: str, stream: TextIO, environment: Mapping[str, str]) -> str:
     """
     if not is_terminal(stream):
         return text
-    columns = width(stream)
+    columns = read_width(stream)
     has_colours = not environment.get("NO_COLOR") and environment.get("TERM") != "dumb"
     return "\n".join(
-        _painted(row, _colour(line)) if has_colours else row
+        _apply_colour(row, _choose_colour(line)) if has_colours else row
         for line in text.split("\n")
-        for row in wrapping.wrapped(line, columns)
+        for row in wrapping.wrap_line(line, columns)
     )
 
 
-def _colour(line: str) -> str:
+def _choose_colour(line: str) -> str:
     if signed := _SIGNED.match(line):
         return _ALARM if _OPEN.search(line) else _COLOURS[signed[1]]
     return _BOLD if _HEADING.fullmatch(line) else ""
 
 
-def _painted(row: str, colour: str) -> str:
+def _apply_colour(row: str, colour: str) -> str:
     # Splitting leaves the words that stand out at the odd places.
     parts = ((it, _INVERSE if at % 2 else colour) for at, it in enumerate(_OPEN.split(row)))
     return "".join(f"\x1b[{code}m{it}\x1b[0m" if code and it else it for it, code in parts)

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from pic.cluster import credentials, endpoint, kubeconfig
 from pic.cluster.endpoint import ServerAccess
-from pic.cluster.pinned import Pinned, no_access_error, pin
+from pic.cluster.pinned import Pinned, make_no_access_error, pin_context
 from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.settings.parse import Settings
@@ -37,15 +37,15 @@ class ClusterAccess:
     read: Callable[[Pinned], ServerAccess]
     latest: Callable[[], Pinned | None]
 
-    def first(self) -> ServerAccess:
+    def read_initial_credentials(self) -> ServerAccess:
         """Return the credentials that the context had when the run began.
 
         Raises:
             ClusterError: They cannot be read.
         """
-        return _checked(self.read(self.pinned))
+        return _require_valid_token(self.read(self.pinned))
 
-    def renewed(self) -> ServerAccess:
+    def read_current_credentials(self) -> ServerAccess:
         """Return the credentials that the context has now, for the same cluster.
 
         Raises:
@@ -55,8 +55,8 @@ class ClusterAccess:
         # A context of this name may lead to another cluster by now, which has other credentials.
         # A file without the user must not make the run anonymous.
         if latest and latest.cluster == self.pinned.cluster and latest.user:
-            return _checked(self.read(latest))
-        return self.first()
+            return _require_valid_token(self.read(latest))
+        return self.read_initial_credentials()
 
     def check_unchanged(self, now: "ClusterAccess") -> None:
         """Check that the kubeconfig still leads to this cluster.
@@ -65,22 +65,22 @@ class ClusterAccess:
             ClusterError: It leads to another one.
         """
         if now.pinned.cluster != self.pinned.cluster:
-            remedy = f"Set {wording.setting('context')} to {self.pinned.context}"
+            remedy = f"Set {wording.name_setting('context')} to {self.pinned.context}"
             if not wording.is_component():
-                remedy += f", or use {wording.command('up')}, which keeps to one cluster"
+                remedy += f", or use {wording.format_command('up')}, which keeps to one cluster"
             raise ClusterError(
                 f"the kubeconfig led to {self.pinned.server} when this run began, and now leads to"
                 f" {now.pinned.server}. This run stops and deletes nothing. {remedy}"
             )
 
 
-def _checked(access: ServerAccess) -> ServerAccess:
+def _require_valid_token(access: ServerAccess) -> ServerAccess:
     if not _HEADER.fullmatch(access.authorization):
-        raise no_access_error("the token has a character that a header cannot contain")
+        raise make_no_access_error("the token has a character that a header cannot contain")
     return access
 
 
-def resolve(
+def resolve_access(
     settings: Settings,
     environment: Mapping[str, str],
     *,
@@ -98,40 +98,40 @@ def resolve(
     Raises:
         ClusterError: The configuration is missing or unusable.
     """
-    files = kubeconfig_files(settings, environment)
-    if pinned := pin(files, settings.context):
+    files = list_kubeconfig_files(settings, environment)
+    if pinned := pin_context(files, settings.context):
 
-        def provider(current: Pinned) -> str:
+        def fetch_provider_token(current: Pinned) -> str:
             if in_subprocess:
-                return kubeconfig.read_in_subprocess(current, environment)
-            return kubeconfig.read(current)
+                return kubeconfig.fetch_authorization_in_subprocess(current, environment)
+            return kubeconfig.fetch_authorization(current)
 
-        def read(current: Pinned) -> ServerAccess:
-            return credentials.read(current, environment, provider)
+        def read_credentials(current: Pinned) -> ServerAccess:
+            return credentials.read(current, environment, fetch_provider_token)
 
-        return ClusterAccess(pinned, read, lambda: pin(files, pinned.context))
-    if settings.kubeconfig or not endpoint.in_pod(environment, service_account):
-        raise no_access_error(_missing(files))
-    return _of_pod(environment, service_account)
+        return ClusterAccess(pinned, read_credentials, lambda: pin_context(files, pinned.context))
+    if settings.kubeconfig or not endpoint.is_in_pod(environment, service_account):
+        raise make_no_access_error(_describe_missing_context(files))
+    return _make_pod_access(environment, service_account)
 
 
-def kubeconfig_files(settings: Settings, environment: Mapping[str, str]) -> Sequence[Path]:
+def list_kubeconfig_files(settings: Settings, environment: Mapping[str, str]) -> Sequence[Path]:
     """Return the kubeconfig files of a run, which need not exist."""
     if settings.kubeconfig:
         # Unlike KUBECONFIG, a setting gets no shell that would replace the tilde.
-        return [Path(path).expanduser() for path in _split(settings.kubeconfig)]
+        return [Path(path).expanduser() for path in _split_paths(settings.kubeconfig)]
     if paths := environment.get("KUBECONFIG"):
-        return [Path(path) for path in _split(paths)]
-    return [home_file(environment)]
+        return [Path(path) for path in _split_paths(paths)]
+    return [locate_home_kubeconfig(environment)]
 
 
-def home_file(environment: Mapping[str, str]) -> Path:
+def locate_home_kubeconfig(environment: Mapping[str, str]) -> Path:
     """Return the kubeconfig in the home directory, which need not exist."""
     # Windows has the second variable only.
     return Path(environment.get("HOME") or environment.get("USERPROFILE", "")) / ".kube" / "config"
 
 
-def plugin_problems(
+def find_plugin_problems(
     settings: Settings, environment: Mapping[str, str], service_account: Path = SERVICE_ACCOUNT
 ) -> list[str]:
     """Return why the engine's Kubernetes plugin could reach another cluster than this process.
@@ -143,16 +143,16 @@ def plugin_problems(
         environment: The environment of the engine.
         service_account: The folder with the files of a pod's service account.
     """
-    or_up = "" if wording.is_component() else f", or use {wording.command('up')}"
-    ambient = kubeconfig_files(replace(settings, kubeconfig=""), environment)
-    if settings.kubeconfig and kubeconfig_files(settings, environment) != ambient:
+    or_up = "" if wording.is_component() else f", or use {wording.format_command('up')}"
+    ambient = list_kubeconfig_files(replace(settings, kubeconfig=""), environment)
+    if settings.kubeconfig and list_kubeconfig_files(settings, environment) != ambient:
         return [
-            f"the engine's Kubernetes plugin does not know {wording.setting('kubeconfig')}: run"
+            f"the engine's Kubernetes plugin does not know {wording.name_setting('kubeconfig')}: run"
             f" with KUBECONFIG={settings.kubeconfig}{or_up}"
         ]
-    home = home_file(environment)
+    home = locate_home_kubeconfig(environment)
     chosen = settings.context or environment.get("KUBECONFIG")
-    if chosen or not home.exists() or not endpoint.in_pod(environment, service_account):
+    if chosen or not home.exists() or not endpoint.is_in_pod(environment, service_account):
         return []
     return [
         f"this pod has a service account and {home}, which may lead to different clusters: run with"
@@ -160,28 +160,28 @@ def plugin_problems(
     ]
 
 
-def _split(paths: str) -> list[str]:
+def _split_paths(paths: str) -> list[str]:
     return [path for path in paths.split(os.pathsep) if path]
 
 
-def _missing(files: Sequence[Path]) -> str:
+def _describe_missing_context(files: Sequence[Path]) -> str:
     places = ", ".join(map(str, files))
     if not any(file.exists() for file in files):
         return f"there is no kubeconfig at {places}"
     return f"there is no current context in {places}"
 
 
-def _of_pod(environment: Mapping[str, str], folder: Path) -> ClusterAccess:
-    def read(_: Pinned) -> ServerAccess:
+def _make_pod_access(environment: Mapping[str, str], folder: Path) -> ClusterAccess:
+    def read_credentials(_: Pinned) -> ServerAccess:
         try:
-            return endpoint.in_cluster(environment, folder)
+            return endpoint.read_in_cluster_access(environment, folder)
         except (OSError, ValueError) as error:
-            raise no_access_error(str(error)) from error
+            raise make_no_access_error(str(error)) from error
 
     # Kubernetes renews the token in its file, so the file is named and not its content.
     cluster = {
-        "server": endpoint.server_of_pod(environment),
+        "server": endpoint.build_in_cluster_url(environment),
         "certificate-authority": str(folder / "ca.crt"),
     }
     user = {"tokenFile": str(folder / "token")}
-    return ClusterAccess(Pinned(IN_CLUSTER, cluster, user), read, lambda: None)
+    return ClusterAccess(Pinned(IN_CLUSTER, cluster, user), read_credentials, lambda: None)

@@ -17,14 +17,14 @@ from pathlib import Path
 from typing import Protocol, TypeAlias, TypeVar
 
 from pic.cluster import endpoint
-from pic.cluster.access import SERVICE_ACCOUNT, ClusterAccess, resolve
+from pic.cluster.access import SERVICE_ACCOUNT, ClusterAccess, resolve_access
 from pic.cluster.credentials import MALFORMED_URL
 from pic.cluster.endpoint import ServerAccess
-from pic.cluster.pinned import no_access_error
+from pic.cluster.pinned import make_no_access_error
 from pic.core import http, wording
 from pic.core.errors import ClusterError
-from pic.core.json_values import Raw, text
-from pic.model.register import timestamp
+from pic.core.json_values import Raw, as_str
+from pic.model.register import format_time
 from pic.settings.parse import Settings
 
 T = TypeVar("T", http.Response, http.OpenResponse)
@@ -92,7 +92,7 @@ class Credentials:
     # Threads that need new ones at once must not each start a login.
     _lock: threading.Lock = field(default_factory=threading.Lock)
 
-    def current(self, pool: http.Pool) -> ServerAccess:
+    def renew_if_due(self, pool: http.Pool) -> ServerAccess:
         """Return the credentials for a request, renewed if it is time."""
         with self._lock:
             now = time.time()
@@ -105,7 +105,7 @@ class Credentials:
                     self._renew(pool)
             return self.access
 
-    def refresh(self, pool: http.Pool, rejected: ServerAccess) -> bool:
+    def renew_rejected(self, pool: http.Pool, rejected: ServerAccess) -> bool:
         """Renew credentials that the API server has rejected, and say whether there are others."""
         with self._lock:
             if self.access is rejected:
@@ -118,7 +118,7 @@ class Credentials:
             try:
                 endpoint.renew_certificates(pool, new)
             except OSError as error:
-                raise no_access_error(str(error)) from error
+                raise make_no_access_error(str(error)) from error
         self.access = new
 
 
@@ -141,7 +141,7 @@ class ServerClock:
 
     def now(self) -> str:
         """Return the time in RFC 3339."""
-        return timestamp(datetime.now(UTC) + self.ahead)
+        return format_time(datetime.now(UTC) + self.ahead)
 
 
 @dataclass(frozen=True, slots=True)
@@ -171,15 +171,19 @@ class ApiTransport:
             policy = replace(policy, busy=tuple(it for it in policy.busy if it != 504))
         content = None if body is None else json.dumps(body).encode()
 
-        def ask(url: str) -> http.Response:
-            return self._authenticated(http.send, policy, method, url, content)
+        def send_request(url: str) -> http.Response:
+            return self._send_authenticated(http.send, policy, method, url, content)
 
         url = f"{self.server}{path}"
-        response = http.follow(ask, url, to_any_host=False) if method == "GET" else ask(url)
+        response = (
+            http.follow_redirects(send_request, url, to_any_host=False)
+            if method == "GET"
+            else send_request(url)
+        )
         self.clock.set(response.headers.get("Date"))
-        return _result(response, url)
+        return _parse_response(response, url)
 
-    def _authenticated(
+    def _send_authenticated(
         self,
         send: Callable[[http.Pool, http.Policy, http.Request], T],
         policy: http.Policy,
@@ -189,20 +193,22 @@ class ApiTransport:
     ) -> T:
         """Send a request, and once more if its credentials are rejected and there are new ones."""
 
-        def attempt(access: ServerAccess) -> T:
+        def send_with_credentials(access: ServerAccess) -> T:
             verb = "PATCH" if method == "APPLY" else method
-            return send(self.pool, policy, http.Request(verb, url, _headers(access, method), body))
+            return send(
+                self.pool, policy, http.Request(verb, url, _build_headers(access, method), body)
+            )
 
-        access = self.credentials.current(self.pool)
-        with _network_errors(self.server):
-            response = attempt(access)
-            if response.status == 401 and self.credentials.refresh(self.pool, access):
+        access = self.credentials.renew_if_due(self.pool)
+        with _translate_network_errors(self.server):
+            response = send_with_credentials(access)
+            if response.status == 401 and self.credentials.renew_rejected(self.pool, access):
                 if not isinstance(response, http.Response):
                     response.close()
-                return attempt(self.credentials.access)
+                return send_with_credentials(self.credentials.access)
             return response
 
-    def stream(self, path: str, silence: float) -> "Stream":
+    def open_stream(self, path: str, silence: float) -> "Stream":
         """Request an answer that arrives line by line, such as a watch.
 
         Args:
@@ -216,14 +222,14 @@ class ApiTransport:
         # A watch has no end to wait for, and its caller decides when to try again.
         policy = http.Policy(replace(self.timeouts, read=silence, total=math.inf), LARGEST)
         url = f"{self.server}{path}"
-        response = self._authenticated(http.begin, policy, "GET", url)
+        response = self._send_authenticated(http.open_response, policy, "GET", url)
         if response.status >= 300:
-            with _network_errors(self.server):
-                _result(http.finish(response, LARGEST), url)
+            with _translate_network_errors(self.server):
+                _parse_response(http.finish_response(response, LARGEST), url)
         return Stream(response, self.server)
 
 
-def _headers(access: ServerAccess, method: str) -> http.Headers:
+def _build_headers(access: ServerAccess, method: str) -> http.Headers:
     headers = http.Headers([("Accept", "application/json"), *access.impersonation])
     if access.authorization:
         headers["Authorization"] = access.authorization
@@ -249,10 +255,10 @@ class Stream:
             ClusterError: The connection broke, or a line is not JSON.
         """
         rest = b""
-        with _network_errors(self._server):
-            while chunk := http.next_bytes(self._response):
+        with _translate_network_errors(self._server):
+            while chunk := http.read_chunk(self._response):
                 *lines, rest = (rest + chunk).split(b"\n")
-                yield from (_decode(200, line, self._server) for line in lines)
+                yield from (_decode_body(200, line, self._server) for line in lines)
 
     def stop(self) -> None:
         """End the stream; another thread may be waiting for its next line."""
@@ -269,26 +275,26 @@ class Stream:
 
 
 @contextmanager
-def _network_errors(server: str) -> Iterator[None]:
+def _translate_network_errors(server: str) -> Iterator[None]:
     """Turn each network error into a ClusterError that names the server."""
     try:
         yield
     except http.NoResponseError as error:
         raise ClusterError(
-            f"no answer from {server}: {error}. Check the network, {_cluster_choice()}"
+            f"no answer from {server}: {error}. Check the network, {_describe_cluster_settings()}"
         ) from error
 
 
-def _result(response: http.Response, url: str) -> object:
+def _parse_response(response: http.Response, url: str) -> object:
     if response.redirect:
         raise ClusterError(
             f"{url} redirects to {response.redirect}. Put the URL of the API server itself into the"
             " kubeconfig"
         )
-    return _decode(response.status, response.content, url)
+    return _decode_body(response.status, response.content, url)
 
 
-def _decode(status: int, data: bytes, url: str) -> object:
+def _decode_body(status: int, data: bytes, url: str) -> object:
     """Return the JSON of an answer.
 
     Raises:
@@ -296,14 +302,14 @@ def _decode(status: int, data: bytes, url: str) -> object:
         ClusterError: The answer is a success without JSON, as a captive portal sends it.
     """
     try:
-        decoded = http.decode(data)
+        decoded = http.decode_json(data)
     except ValueError as error:
         if status < 400:
             raise ClusterError(f"{url} answered with something that is not JSON") from error
         decoded = {}
     if status >= 400:
         body = decoded if isinstance(decoded, dict) else {}
-        reason = text(body.get("message")) or "no reason given"
+        reason = as_str(body.get("message")) or "no reason given"
         raise StatusError(status, reason, namespace_gone=_is_namespace_gone(status, body))
     return decoded
 
@@ -336,27 +342,31 @@ def connect(
     Raises:
         ClusterError: The configuration is missing or unusable.
     """
-    return connect_to(resolve(settings, environment, service_account=service_account), timeouts)
+    return connect_to_cluster(
+        resolve_access(settings, environment, service_account=service_account), timeouts
+    )
 
 
-def connect_to(cluster: ClusterAccess, timeouts: Timeouts = TIMEOUTS) -> ApiTransport:
+def connect_to_cluster(cluster: ClusterAccess, timeouts: Timeouts = TIMEOUTS) -> ApiTransport:
     """Connect to the cluster of a run.
 
     Raises:
         ClusterError: The configuration is unusable.
     """
-    access = cluster.first()
+    access = cluster.read_initial_credentials()
     try:
-        pool = endpoint.connection_pool(access)
+        pool = endpoint.make_connection_pool(access)
     except OSError as error:
-        raise no_access_error(str(error)) from error
+        raise make_no_access_error(str(error)) from error
     except ValueError as error:
         # The text of the error has the whole URL, and so a password in it.
-        raise no_access_error(MALFORMED_URL) from error
-    return ApiTransport(pool, access.server, timeouts, Credentials(access, cluster.renewed))
+        raise make_no_access_error(MALFORMED_URL) from error
+    return ApiTransport(
+        pool, access.server, timeouts, Credentials(access, cluster.read_current_credentials)
+    )
 
 
-def _cluster_choice() -> str:
+def _describe_cluster_settings() -> str:
     if wording.is_component():
         return "and the kubeconfig and context of the Kubernetes provider"
-    return f"KUBECONFIG and {wording.setting('context')}"
+    return f"KUBECONFIG and {wording.name_setting('context')}"

@@ -13,8 +13,8 @@ from urllib.parse import quote, urlsplit
 
 from pic.cluster import exec_plugin, proxies
 from pic.cluster.endpoint import REREAD, ServerAccess
-from pic.cluster.pinned import WRONG_FORM, Pinned, no_access_error, strict_text
-from pic.core.json_values import MalformedError, Raw, mapping, sequence
+from pic.cluster.pinned import WRONG_FORM, Pinned, make_no_access_error, require_text
+from pic.core.json_values import MalformedError, Raw, as_list, as_map
 
 MALFORMED_URL = "the URL of the server or of its proxy is malformed"
 
@@ -33,60 +33,62 @@ def read(
         ClusterError: The context is unusable, or its exec plugin gives no credentials.
     """
     try:
-        access = _server(pinned.cluster, environment)
-        access = replace(access, impersonation=tuple(_impersonation(pinned.user)))
+        access = _read_server_access(pinned.cluster, environment)
+        access = replace(access, impersonation=tuple(_build_impersonation_headers(pinned.user)))
         # Like kubectl, pic sends no credentials over a network in clear.
         if access.server.startswith("https:") or proxies.is_local(access.server):
-            return _with_user(access, pinned, environment, provider)
+            return _read_user_credentials(access, pinned, environment, provider)
     except OSError as error:
-        raise no_access_error(f"{error.filename} cannot be read: {error.strerror}") from error
+        raise make_no_access_error(f"{error.filename} cannot be read: {error.strerror}") from error
     except ValueError:
-        raise no_access_error(WRONG_FORM) from None
+        raise make_no_access_error(WRONG_FORM) from None
     return access
 
 
-def _server(cluster: Raw, environment: Mapping[str, str]) -> ServerAccess:
-    server = strict_text(cluster.get("server")).rstrip("/")
+def _read_server_access(cluster: Raw, environment: Mapping[str, str]) -> ServerAccess:
+    server = require_text(cluster.get("server")).rstrip("/")
     scheme, has_scheme, rest = server.partition("://")
     server = f"{scheme.lower()}://{rest}" if has_scheme else f"http://{server}"
     insecure = cluster.get("insecure-skip-tls-verify") or False
     if not isinstance(insecure, bool):
         raise MalformedError(WRONG_FORM)
-    authority = _pem(cluster, "certificate-authority") if server.startswith("https:") else ""
+    authority = _read_pem(cluster, "certificate-authority") if server.startswith("https:") else ""
     if insecure and authority:
-        raise no_access_error(
+        raise make_no_access_error(
             "the cluster has both insecure-skip-tls-verify and a certificate authority: remove one"
         )
-    named = strict_text(cluster.get("proxy-url"))
+    named = require_text(cluster.get("proxy-url"))
     try:
-        proxy = named or proxies.of_environment(server, environment)
+        proxy = named or proxies.choose_proxy(server, environment)
         is_known = not named or urlsplit(named).scheme in proxies.SCHEMES
     except ValueError:
-        raise no_access_error(MALFORMED_URL) from None
+        raise make_no_access_error(MALFORMED_URL) from None
     if not is_known:
-        raise no_access_error(MALFORMED_URL)
-    name = strict_text(cluster.get("tls-server-name"))
+        raise make_no_access_error(MALFORMED_URL)
+    name = require_text(cluster.get("tls-server-name"))
     return ServerAccess(server, authority, verify=not insecure, server_name=name, proxy=proxy)
 
 
-def _with_user(
+def _read_user_credentials(
     access: ServerAccess,
     pinned: Pinned,
     environment: Mapping[str, str],
     provider: Callable[[Pinned], str],
 ) -> ServerAccess:
     user = pinned.user
-    certificate = _pem(user, "client-certificate")
-    key = _pem(user, "client-key") if certificate else ""
+    certificate = _read_pem(user, "client-certificate")
+    key = _read_pem(user, "client-key") if certificate else ""
     if certificate and not key:
-        raise no_access_error("the user has a client certificate but no client-key")
-    access = replace(access, certificate=certificate, key=key, authorization=_authorization(user))
+        raise make_no_access_error("the user has a client certificate but no client-key")
+    access = replace(
+        access, certificate=certificate, key=key, authorization=_read_authorization(user)
+    )
     if user.get("tokenFile") or user.get("client-certificate"):
         access = replace(access, reread=time.time() + REREAD)
     if user.get("exec") is not None:
         if user.get("auth-provider"):
-            raise no_access_error("the user has both exec and auth-provider: remove one")
-        plugin = exec_plugin.parse(mapping(user["exec"], "exec"))
+            raise make_no_access_error("the user has both exec and auth-provider: remove one")
+        plugin = exec_plugin.parse(as_map(user["exec"], "exec"))
         if not (access.authorization or certificate):
             return exec_plugin.run(plugin, access, pinned.cluster, environment)
     if user.get("auth-provider") and not access.authorization:
@@ -94,21 +96,21 @@ def _with_user(
     return access
 
 
-def _authorization(user: Raw) -> str:
-    token = _token(user)
-    name = strict_text(user.get("username"))
-    password = strict_text(user.get("password"))
+def _read_authorization(user: Raw) -> str:
+    token = _read_token(user)
+    name = require_text(user.get("username"))
+    password = require_text(user.get("password"))
     if token and (name or password):
-        raise no_access_error("the user has both a token and a password: remove one")
+        raise make_no_access_error("the user has both a token and a password: remove one")
     if name:
         return f"Basic {base64.b64encode(f'{name}:{password}'.encode()).decode()}"
     return f"Bearer {token}" if token else ""
 
 
-def _token(user: Raw) -> str:
+def _read_token(user: Raw) -> str:
     """Return the token of the file, which is renewed; else that of the kubeconfig."""
-    inline = strict_text(user.get("token")).strip()
-    file = strict_text(user.get("tokenFile"))
+    inline = require_text(user.get("token")).strip()
+    file = require_text(user.get("tokenFile"))
     if not file:
         return inline
     try:
@@ -118,33 +120,33 @@ def _token(user: Raw) -> str:
             raise
         return inline
     if not token:
-        raise no_access_error(f"{file} is empty")
+        raise make_no_access_error(f"{file} is empty")
     return token
 
 
-def _pem(values: Raw, key: str) -> str:
-    data = strict_text(values.get(f"{key}-data"))
-    file = strict_text(values.get(key))
+def _read_pem(values: Raw, key: str) -> str:
+    data = require_text(values.get(f"{key}-data"))
+    file = require_text(values.get(key))
     if data and file:
-        raise no_access_error(f"the context has both {key} and {key}-data: remove one")
+        raise make_no_access_error(f"the context has both {key} and {key}-data: remove one")
     content = Path(file).read_bytes() if file else base64.b64decode(data)
     # Only comments between the blocks can have other characters.
     pem = content.decode("ascii", "ignore")
     if (data or file) and not pem.strip():
-        raise no_access_error(f"{file or f'{key}-data'} is empty")
+        raise make_no_access_error(f"{file or f'{key}-data'} is empty")
     return pem
 
 
-def _impersonation(user: Raw) -> Iterator[tuple[str, str]]:
-    uid = strict_text(user.get("as-uid"))
+def _build_impersonation_headers(user: Raw) -> Iterator[tuple[str, str]]:
+    uid = require_text(user.get("as-uid"))
     further = [("Uid", uid)] if uid else []
-    further += [("Group", strict_text(it)) for it in sequence(user.get("as-groups"), "as-groups")]
-    for key, values in mapping(user.get("as-user-extra"), "as-user-extra").items():
-        escaped = quote(strict_text(key), safe="!#$&'*+^`|")
-        further += [(f"Extra-{escaped}", strict_text(it)) for it in sequence(values, "an extra")]
-    name = strict_text(user.get("as"))
+    further += [("Group", require_text(it)) for it in as_list(user.get("as-groups"), "as-groups")]
+    for key, values in as_map(user.get("as-user-extra"), "as-user-extra").items():
+        escaped = quote(require_text(key), safe="!#$&'*+^`|")
+        further += [(f"Extra-{escaped}", require_text(it)) for it in as_list(values, "an extra")]
+    name = require_text(user.get("as"))
     if further and not name:
-        raise no_access_error("the user has as-uid, as-groups or as-user-extra without as")
+        raise make_no_access_error("the user has as-uid, as-groups or as-user-extra without as")
     for header, value in [("User", name), *further] if name else []:
         if not value.isprintable():
             raise MalformedError(WRONG_FORM)

@@ -6,10 +6,10 @@ from urllib.parse import urlencode
 from pic.cluster import listing
 from pic.cluster.listing import Listing, Transport
 from pic.core.clock import Clock
-from pic.core.json_values import mapping, sequence
+from pic.core.json_values import as_list, as_map
 from pic.model.plan import LiveResource
 from pic.settings.kinds import BY_NAME, RESOURCE
-from pic.snapshot.pangolin import live_resource
+from pic.snapshot.pangolin import parse_live_resource
 
 RESOURCES = Listing(BY_NAME[RESOURCE])
 # A deletion takes a fraction of a second, and one request.
@@ -36,10 +36,10 @@ def wait_until_gone(
             clock.sleep(DELETION_PAUSE)
 
 
-def current(transport: Transport, old: LiveResource) -> LiveResource | None:
+def fetch_current_object(transport: Transport, old: LiveResource) -> LiveResource | None:
     """Return an object as it is now; None if it is gone, even if another one has its name."""
     try:
-        live = live_resource(mapping(transport.get(path_of(old)), RESOURCE))
+        live = parse_live_resource(as_map(transport.get(build_object_path(old)), RESOURCE))
     except listing.StatusError as error:
         if error.status == 404:
             return None
@@ -47,7 +47,7 @@ def current(transport: Transport, old: LiveResource) -> LiveResource | None:
     return live if live.uid == old.uid else None
 
 
-def path_of(live: LiveResource) -> str:
+def build_object_path(live: LiveResource) -> str:
     """Return the path of an object on the API server."""
     return f"{Listing(RESOURCES.kind, live.namespace).path}/{live.name}"
 
@@ -58,8 +58,8 @@ def _exists(transport: Transport, live: LiveResource) -> bool:
     listing_of_one = Listing(RESOURCES.kind, live.namespace)
     query = urlencode({"fieldSelector": f"metadata.name={live.name}"})
     try:
-        response = mapping(transport.get(f"{listing_of_one.path}?{query}"), "list")
+        response = as_map(transport.get(f"{listing_of_one.path}?{query}"), "list")
     except listing.StatusError as error:
-        raise listing.listing_error(listing_of_one, "list", error) from error
-    items = [mapping(item, "items[]") for item in sequence(response.get("items"), "items")]
-    return any(mapping(item.get("metadata"), "metadata").get("uid") == live.uid for item in items)
+        raise listing.make_listing_error(listing_of_one, "list", error) from error
+    items = [as_map(item, "items[]") for item in as_list(response.get("items"), "items")]
+    return any(as_map(item.get("metadata"), "metadata").get("uid") == live.uid for item in items)

@@ -5,7 +5,7 @@ from dataclasses import replace
 from pic.cluster.connection import StatusError, Transport
 from pic.core.json_values import Raw
 from pic.settings.kinds import Kind
-from pic.snapshot.loose import maps_at, part, word
+from pic.snapshot.loose import get_map, get_maps, get_str
 
 
 class Discovery:
@@ -17,26 +17,26 @@ class Discovery:
 
     def has_group(self, group: str) -> bool:
         """Say whether the cluster has an API group. One request answers this for all groups."""
-        groups = [word(it, "name") for it in maps_at(self._get("/apis"), "groups")]
+        groups = [get_str(it, "name") for it in get_maps(self._fetch_cached("/apis"), "groups")]
         return not groups or group in groups
 
-    def has(self, kind: Kind) -> bool:
+    def has_kind(self, kind: Kind) -> bool:
         """Say whether the cluster has a kind, in a version that pic reads."""
         if not self.has_group(kind.group):
             return False
         for version in (kind.version, *kind.earlier_versions):
-            response = self._get(replace(kind, version=version).path)
+            response = self._fetch_cached(replace(kind, version=version).path)
             if response is None:
                 return True
-            if any(it.get("name") == kind.plural for it in maps_at(response, "resources")):
+            if any(it.get("name") == kind.plural for it in get_maps(response, "resources")):
                 return True
         return False
 
-    def _get(self, path: str) -> Raw | None:
+    def _fetch_cached(self, path: str) -> Raw | None:
         """Return an answer; empty if there is no such path, and None after another error."""
         if path not in self._responses:
             try:
-                self._responses[path] = part(self._transport.get(path))
+                self._responses[path] = get_map(self._transport.get(path))
             except StatusError as error:
                 self._responses[path] = {} if error.status == 404 else None
         return self._responses[path]

@@ -73,7 +73,7 @@ class ServerAccess:
         return f"Access({self.server!r})"
 
 
-def in_pod(environment: Mapping[str, str], folder: Path) -> bool:
+def is_in_pod(environment: Mapping[str, str], folder: Path) -> bool:
     """Say whether this is a pod with a service account, as client-go does.
 
     Args:
@@ -85,14 +85,14 @@ def in_pod(environment: Mapping[str, str], folder: Path) -> bool:
     return bool(host and port) and (folder / "token").is_file()
 
 
-def server_of_pod(environment: Mapping[str, str]) -> str:
+def build_in_cluster_url(environment: Mapping[str, str]) -> str:
     """Return the URL of the API server that Kubernetes names in every pod."""
     host = environment[_HOST]
     port = environment[_PORT]
     return f"https://[{host}]:{port}" if ":" in host else f"https://{host}:{port}"
 
 
-def in_cluster(environment: Mapping[str, str], folder: Path) -> ServerAccess:
+def read_in_cluster_access(environment: Mapping[str, str], folder: Path) -> ServerAccess:
     """Return the access of a pod to the API server of its cluster.
 
     Args:
@@ -104,15 +104,15 @@ def in_cluster(environment: Mapping[str, str], folder: Path) -> ServerAccess:
         ValueError: A file is empty, or not text.
     """
     return ServerAccess(
-        server=server_of_pod(environment),
-        authority=_content(folder / "ca.crt"),
-        proxy=proxies.of_environment(server_of_pod(environment), environment),
-        authorization=f"Bearer {_content(folder / 'token').strip()}",
+        server=build_in_cluster_url(environment),
+        authority=_read_nonempty_file(folder / "ca.crt"),
+        proxy=proxies.choose_proxy(build_in_cluster_url(environment), environment),
+        authorization=f"Bearer {_read_nonempty_file(folder / 'token').strip()}",
         reread=time.time() + REREAD,
     )
 
 
-def _content(file: Path) -> str:
+def _read_nonempty_file(file: Path) -> str:
     try:
         content = file.read_text(encoding="utf-8")
     except UnicodeDecodeError:
@@ -122,7 +122,7 @@ def _content(file: Path) -> str:
     return content
 
 
-def connection_pool(access: ServerAccess) -> http.Pool:
+def make_connection_pool(access: ServerAccess) -> http.Pool:
     """Return a pool of connections to an API server.
 
     Raises:
@@ -138,14 +138,16 @@ def connection_pool(access: ServerAccess) -> http.Pool:
     if access.proxy and (not proxy.hostname or proxy.port == 0):
         raise ValueError("the proxy has no address")
     if proxy.scheme in ("socks5", "socks5h"):
-        options["dial"] = partial(_through_socks, proxy)
+        options["dial"] = partial(_connect_through_socks, proxy)
     else:
         options["proxy"] = access.proxy
     if proxy.scheme == "https":
         # Go verifies a proxy with the settings of the server.
-        options["proxy_ssl_context"] = _context(access)
+        options["proxy_ssl_context"] = _make_tls_context(access)
         options["proxy_assert_hostname"] = (access.server_name or None) if access.verify else False
-    return http.pool(_context(access) if access.server.startswith("https:") else None, **options)
+    return http.make_pool(
+        _make_tls_context(access) if access.server.startswith("https:") else None, **options
+    )
 
 
 def renew_certificates(pool: http.Pool, access: ServerAccess) -> None:
@@ -155,25 +157,27 @@ def renew_certificates(pool: http.Pool, access: ServerAccess) -> None:
         OSError: A certificate or a key is malformed; then the pool stays as it is.
     """
     if access.server.startswith("https:"):
-        pool.connection_pool_kw["ssl_context"] = _context(access)
+        pool.connection_pool_kw["ssl_context"] = _make_tls_context(access)
         # An open connection keeps the identity of its handshake.
         pool.clear()
 
 
-def _through_socks(proxy: SplitResult, host: str, port: int, timeout: float) -> socket.socket:
+def _connect_through_socks(
+    proxy: SplitResult, host: str, port: int, timeout: float
+) -> socket.socket:
     link = socket.create_connection((proxy.hostname, proxy.port or 1080), timeout)
     try:
         for option in KEEP_ALIVE:
             link.setsockopt(*option)
-        proxies.socks_tunnel(link, proxy, host, port)
+        proxies.open_socks_tunnel(link, proxy, host, port)
     except OSError:
         link.close()
         raise
     return link
 
 
-def _context(access: ServerAccess) -> ssl.SSLContext:
-    context = http.tls(ca_text=access.authority, verify=access.verify)
+def _make_tls_context(access: ServerAccess) -> ssl.SSLContext:
+    context = http.make_tls_context(ca_text=access.authority, verify=access.verify)
     if access.certificate:
         # The ssl module takes a client certificate only from a file, which it reads once. Only this
         # user can read the file, and it is gone after the block.

@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 from pic.cluster.listing import CORE, StatusError, Transport
 from pic.core.json_values import Raw
 from pic.model.ingress import Owner
-from pic.model.names import api_version
+from pic.model.names import get_api_version
 from pic.model.notices import Level
 from pic.report.event_texts import EventText
 
@@ -27,10 +27,12 @@ def post(transport: Transport, subject: Owner, level: Level, reason: str, messag
         ClusterError: No answer arrived.
     """
     # The same thing may happen again, so the name is random.
-    _create(transport, subject, _body(level, reason, message), uuid.uuid4().hex[:16])
+    _create_event(
+        transport, subject, _build_event_body(level, reason, message), uuid.uuid4().hex[:16]
+    )
 
 
-def warn(transport: Transport, warning: EventText, since: str = "") -> None:
+def post_warning(transport: Transport, warning: EventText, since: str = "") -> None:
     """Create the Event for a warning or a doubt, unless the API server still has it.
 
     The name of the Event derives from its text, so a second creation is a conflict, not a copy.
@@ -40,15 +42,15 @@ def warn(transport: Transport, warning: EventText, since: str = "") -> None:
         StatusError: The API server answered with an error status other than a conflict.
         ClusterError: No answer arrived.
     """
-    body = _body(warning.level, warning.reason, warning.text)
+    body = _build_event_body(warning.level, warning.reason, warning.text)
     try:
-        _create(transport, warning.ingress, body, warning.digest + re.sub(r"\D", "", since))
+        _create_event(transport, warning.ingress, body, warning.digest + re.sub(r"\D", "", since))
     except StatusError as error:
         if error.status != CONFLICT:
             raise
 
 
-def _create(transport: Transport, subject: Owner, body: Raw, suffix: str) -> None:
+def _create_event(transport: Transport, subject: Owner, body: Raw, suffix: str) -> None:
     event = {
         **body,
         "metadata": {
@@ -57,7 +59,7 @@ def _create(transport: Transport, subject: Owner, body: Raw, suffix: str) -> Non
             "namespace": subject.namespace,
         },
         "involvedObject": {
-            "apiVersion": api_version(subject.kind),
+            "apiVersion": get_api_version(subject.kind),
             "kind": subject.kind,
             "namespace": subject.namespace,
             "name": subject.name,
@@ -72,7 +74,7 @@ def _create(transport: Transport, subject: Owner, body: Raw, suffix: str) -> Non
             raise
 
 
-def _body(level: Level, reason: str, message: str) -> Raw:
+def _build_event_body(level: Level, reason: str, message: str) -> Raw:
     now = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
     return {
         "apiVersion": "v1",

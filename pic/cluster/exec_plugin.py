@@ -15,10 +15,10 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 
 from pic.cluster.endpoint import ServerAccess
-from pic.cluster.pinned import no_access_error, strict_text
+from pic.cluster.pinned import make_no_access_error, require_text
 from pic.core import yaml_text
 from pic.core.errors import ClusterError
-from pic.core.json_values import Raw, mapping, sequence
+from pic.core.json_values import Raw, as_list, as_map
 
 _GROUP = "client.authentication.k8s.io"
 _V1 = f"{_GROUP}/v1"
@@ -49,11 +49,11 @@ def parse(value: Raw) -> Plugin:
         ClusterError: kubectl would refuse it.
         MalformedError: A value has the wrong form.
     """
-    command = strict_text(value.get("command"))
-    version = strict_text(value.get("apiVersion"))
-    mode = strict_text(value.get("interactiveMode")) or ("IfAvailable" if version == _BETA else "")
-    entries = [mapping(it, "env") for it in sequence(value.get("env"), "env")]
-    variables = {strict_text(it.get("name")): strict_text(it.get("value")) for it in entries}
+    command = require_text(value.get("command"))
+    version = require_text(value.get("apiVersion"))
+    mode = require_text(value.get("interactiveMode")) or ("IfAvailable" if version == _BETA else "")
+    entries = [as_map(it, "env") for it in as_list(value.get("env"), "env")]
+    variables = {require_text(it.get("name")): require_text(it.get("value")) for it in entries}
     for is_met, need in (
         (bool(command), "a command"),
         (version in (_V1, _BETA), f"the apiVersion {_V1} or {_BETA}"),
@@ -64,14 +64,14 @@ def parse(value: Raw) -> Plugin:
         ("" not in variables, "a name for each entry of env"),
     ):
         if not is_met:
-            raise no_access_error(f"the exec plugin of the user needs {need}")
+            raise make_no_access_error(f"the exec plugin of the user needs {need}")
     return Plugin(
         command,
         version,
         mode,
-        strict_text(value.get("installHint")),
+        require_text(value.get("installHint")),
         value.get("provideClusterInfo") is True,
-        tuple(map(strict_text, sequence(value.get("args"), "args"))),
+        tuple(map(require_text, as_list(value.get("args"), "args"))),
         variables,
     )
 
@@ -86,15 +86,15 @@ def run(
     """
     interactive = plugin.mode != "Never" and os.isatty(0)
     if plugin.mode == "Always" and not interactive:
-        raise _error(plugin, "needs a terminal, since its interactiveMode is Always")
+        raise _make_plugin_error(plugin, "needs a terminal, since its interactiveMode is Always")
     # The PATH of the plugin's own `env` does not say where the plugin is.
     program = shutil.which(plugin.command, path=environment.get("PATH"))
     if program is None:
         hint = "".join(filter(str.isprintable, " ".join(plugin.hint.split())))
-        raise _error(plugin, f"is not found, or not executable. {hint or 'Install it'}")
+        raise _make_plugin_error(plugin, f"is not found, or not executable. {hint or 'Install it'}")
     spec: dict[str, object] = {"interactive": interactive}
     if plugin.wants_cluster:
-        spec["cluster"] = _cluster_info(access, cluster)
+        spec["cluster"] = _build_cluster_info(access, cluster)
     info = json.dumps({"kind": _KIND, "apiVersion": plugin.version, "spec": spec}, default=str)
     try:
         result = subprocess.run(  # noqa: S603 - the user's kubeconfig names it
@@ -106,38 +106,40 @@ def run(
             timeout=LOGIN_SECONDS if interactive else SECONDS,
         )
     except subprocess.TimeoutExpired as error:
-        raise _error(
+        raise _make_plugin_error(
             plugin, f"gave no answer in {error.timeout:g} s. Log in, and try again"
         ) from None
     except OSError as error:
-        raise _error(plugin, f"cannot be started: {error.strerror}") from error
+        raise _make_plugin_error(plugin, f"cannot be started: {error.strerror}") from error
     if result.returncode:
-        raise _error(plugin, f"failed with exit code {result.returncode}. Log in, and try again")
+        raise _make_plugin_error(
+            plugin, f"failed with exit code {result.returncode}. Log in, and try again"
+        )
     try:
-        return _with_answer(plugin, access, _decoded(result.stdout.decode()))
+        return _with_exec_credential(plugin, access, _decode_output(result.stdout.decode()))
     except (ValueError, yaml_text.YamlError):
-        raise _error(plugin, f"printed no {_KIND}") from None
+        raise _make_plugin_error(plugin, f"printed no {_KIND}") from None
 
 
-def _decoded(output: str) -> Raw:
+def _decode_output(output: str) -> Raw:
     try:
-        return mapping(json.loads(output), _KIND)
+        return as_map(json.loads(output), _KIND)
     except json.JSONDecodeError:
-        return mapping(yaml_text.parse(output), _KIND)
+        return as_map(yaml_text.parse(output), _KIND)
 
 
-def _with_answer(plugin: Plugin, access: ServerAccess, output: Raw) -> ServerAccess:
+def _with_exec_credential(plugin: Plugin, access: ServerAccess, output: Raw) -> ServerAccess:
     if (output.get("apiVersion", plugin.version), output.get("kind", _KIND)) != (
         plugin.version,
         _KIND,
     ):
-        raise _error(plugin, f"printed no {_KIND} of {plugin.version}")
-    status = mapping(output.get("status"), "status")
+        raise _make_plugin_error(plugin, f"printed no {_KIND} of {plugin.version}")
+    status = as_map(output.get("status"), "status")
     token, certificate, key = (
-        strict_text(status.get(it)) for it in ("token", "clientCertificateData", "clientKeyData")
+        require_text(status.get(it)) for it in ("token", "clientCertificateData", "clientKeyData")
     )
     if bool(certificate) != bool(key) or not (token.strip() or certificate):
-        raise _error(plugin, "must print a token, or a certificate with its key")
+        raise _make_plugin_error(plugin, "must print a token, or a certificate with its key")
     end = status.get("expirationTimestamp")
     return replace(
         access,
@@ -148,8 +150,8 @@ def _with_answer(plugin: Plugin, access: ServerAccess, output: Raw) -> ServerAcc
     )
 
 
-def _cluster_info(access: ServerAccess, cluster: Raw) -> Raw:
-    extensions = [mapping(it, "extension") for it in sequence(cluster.get("extensions"), "them")]
+def _build_cluster_info(access: ServerAccess, cluster: Raw) -> Raw:
+    extensions = [as_map(it, "extension") for it in as_list(cluster.get("extensions"), "them")]
     configs = (it.get("extension") for it in extensions if it.get("name") == f"{_GROUP}/exec")
     values = {
         "server": cluster.get("server"),
@@ -162,7 +164,7 @@ def _cluster_info(access: ServerAccess, cluster: Raw) -> Raw:
     return {**{name: it for name, it in values.items() if it}, "config": next(configs, None)}
 
 
-def _error(plugin: Plugin, problem: str) -> ClusterError:
+def _make_plugin_error(plugin: Plugin, problem: str) -> ClusterError:
     return ClusterError(
         f"cannot connect to the cluster: the exec plugin {plugin.command} of the kubeconfig"
         f" {problem}"

@@ -21,15 +21,15 @@ _CATEGORIES = {"Cc": "a control character", "Cf": "a format character", "Zs": "a
 _WIDE_MARKS = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE, codecs.BOM_UTF32_BE)
 
 
-def kinds(value: str) -> list[str]:
+def list_character_kinds(value: str) -> list[str]:
     """Return the kinds of invisible character in a value. They are sorted, to hide their order."""
-    found = {_kind(character) for character in set(value) - {" "}}
+    found = {_classify_character(character) for character in set(value) - {" "}}
     if value != value.strip(" "):
         found.add("a leading or trailing space")
     return sorted(found - {""})
 
 
-def _kind(character: str) -> str:
+def _classify_character(character: str) -> str:
     for kind, pattern in _NAMED.items():
         if pattern.match(character):
             return kind

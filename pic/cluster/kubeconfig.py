@@ -11,7 +11,7 @@ import subprocess
 import sys
 from collections.abc import Mapping
 
-from pic.cluster.pinned import WRONG_FORM, Pinned, no_access_error
+from pic.cluster.pinned import WRONG_FORM, Pinned, make_no_access_error
 from pic.core import yaml_text
 from pic.core.errors import ClusterError
 
@@ -19,16 +19,16 @@ from pic.core.errors import ClusterError
 _MALFORMED = (ValueError, KeyError, TypeError, AttributeError)
 
 
-def read(pinned: Pinned) -> str:
+def fetch_authorization(pinned: Pinned) -> str:
     """Return the Authorization header that the provider of a context gives.
 
     Raises:
         ClusterError: It gives none.
     """
-    return _read(pinned.as_text())
+    return _fetch_with_client(pinned.format_kubeconfig())
 
 
-def _read(text: str) -> str:
+def _fetch_with_client(text: str) -> str:
     # The import takes a fifth of a second and 20 MB, and no other user needs it.
     from kubernetes import client, config  # noqa: PLC0415
 
@@ -41,18 +41,18 @@ def _read(text: str) -> str:
         )
         token = configuration.auth_settings().get("BearerToken")
     except config.ConfigException as error:
-        raise no_access_error(str(error)) from error
+        raise make_no_access_error(str(error)) from error
     except OSError as error:
-        raise no_access_error(f"{error.filename} cannot be read: {error.strerror}") from error
+        raise make_no_access_error(f"{error.filename} cannot be read: {error.strerror}") from error
     except _MALFORMED:
-        raise no_access_error(WRONG_FORM) from None
+        raise make_no_access_error(WRONG_FORM) from None
     # The client would go on anonymously.
     if not token or not token["value"]:
-        raise no_access_error("the auth-provider of the user gives no token: log in again")
+        raise make_no_access_error("the auth-provider of the user gives no token: log in again")
     return str(token["value"]).strip()
 
 
-def read_in_subprocess(pinned: Pinned, environment: Mapping[str, str]) -> str:
+def fetch_authorization_in_subprocess(pinned: Pinned, environment: Mapping[str, str]) -> str:
     """Return what `read` returns, read by a process of its own.
 
     Raises:
@@ -61,7 +61,7 @@ def read_in_subprocess(pinned: Pinned, environment: Mapping[str, str]) -> str:
     try:
         result = subprocess.run(
             [sys.executable, "-m", __name__],
-            input=pinned.as_text(),
+            input=pinned.format_kubeconfig(),
             capture_output=True,
             text=True,
             check=False,
@@ -69,16 +69,20 @@ def read_in_subprocess(pinned: Pinned, environment: Mapping[str, str]) -> str:
             timeout=120,
         )
     except subprocess.TimeoutExpired as error:
-        raise no_access_error(f"the auth-provider gave no token in {error.timeout:g} s") from None
+        raise make_no_access_error(
+            f"the auth-provider gave no token in {error.timeout:g} s"
+        ) from None
     if result.returncode == 0:
         return result.stdout.strip()
-    raise ClusterError(result.stderr.strip() or no_access_error(f"exit code {result.returncode}"))
+    raise ClusterError(
+        result.stderr.strip() or make_no_access_error(f"exit code {result.returncode}")
+    )
 
 
 def main(text: str) -> str:
     """Return the header for a kubeconfig, or exit with the error."""
     try:
-        return _read(text)
+        return _fetch_with_client(text)
     except ClusterError as error:
         sys.exit(str(error))
 

@@ -12,7 +12,7 @@ from itertools import product
 from typing import TypeVar
 from urllib.parse import urlencode
 
-from pic.cluster.access import ClusterAccess, resolve
+from pic.cluster.access import ClusterAccess, resolve_access
 from pic.cluster.connection import (
     TIMEOUTS,
     ApiTransport,
@@ -20,13 +20,13 @@ from pic.cluster.connection import (
     Timeouts,
     Transport,
     connect,
-    connect_to,
+    connect_to_cluster,
 )
 from pic.core import wording
 from pic.core.errors import ClusterError
-from pic.core.json_values import MalformedError, Raw, mapping, text
+from pic.core.json_values import MalformedError, Raw, as_map, as_str
 from pic.model import names
-from pic.model.operators import Schema, use_the_api
+from pic.model.operators import Schema, advise_integration_api
 from pic.settings.kinds import (
     BY_NAME,
     CONFIG_MAP,
@@ -36,14 +36,14 @@ from pic.settings.kinds import (
     RESOURCE,
     SERVICE,
     Kind,
-    needed_kinds,
-    optional_kinds,
-    register_namespace,
+    choose_register_namespace,
+    select_needed_kinds,
+    select_optional_kinds,
 )
 from pic.settings.parse import Settings
 from pic.snapshot import neighbours, pangolin, parse
-from pic.snapshot.assemble import RawSnapshot, unlisted
-from pic.snapshot.loose import word
+from pic.snapshot.assemble import RawSnapshot, make_unlisted_placeholder
+from pic.snapshot.loose import get_str
 
 # Other packages import the connection from here, so the Kubernetes API has one entry point.
 __all__ = [
@@ -55,8 +55,8 @@ __all__ = [
     "Timeouts",
     "Transport",
     "connect",
-    "connect_to",
-    "resolve",
+    "connect_to_cluster",
+    "resolve_access",
 ]
 
 T = TypeVar("T")
@@ -126,11 +126,11 @@ class ForbiddenError(ClusterError):
         super().__init__(f"{denied}: {why}")
 
 
-def listings(settings: Settings) -> list[Listing]:
+def build_listings(settings: Settings) -> list[Listing]:
     """Return the collections that a run with these settings lists, and no others."""
     return [
         Listing(kind, namespace)
-        for kind in needed_kinds(settings)
+        for kind in select_needed_kinds(settings)
         for namespace in kind.namespaces(settings)
     ]
 
@@ -145,21 +145,21 @@ def read_snapshot(transport: Transport, settings: Settings) -> RawSnapshot:
         # First, since jobs wait for it.
         register = pool.submit(read_register, transport, settings)
 
-        def known_register() -> Mapping[str, list[Raw]]:
+        def wait_for_register() -> Mapping[str, list[Raw]]:
             return register.result() if neighbours.are_possible(settings) else {}
 
         def read_listing(listing: Listing) -> list[Raw]:
             if listing.kind.name == RESOURCE:
-                return read_resources(transport, settings, known_register())
+                return read_resources(transport, settings, wait_for_register())
             return list_objects(transport, listing)
 
         cluster_id = pool.submit(read_cluster_id, transport, settings)
         schema = pool.submit(read_schema, transport, settings)
         namespaces = pool.submit(read_namespaces, transport, settings)
-        optional = pool.submit(read_optional, transport, settings)
-        jobs = [(it.kind.name, pool.submit(read_listing, it)) for it in listings(settings)]
+        optional = pool.submit(read_optional_objects, transport, settings)
+        jobs = [(it.kind.name, pool.submit(read_listing, it)) for it in build_listings(settings)]
         of_operator = pool.submit(
-            lambda: read_objects_of_operator(transport, settings, known_register())
+            lambda: read_objects_of_operator(transport, settings, wait_for_register())
         )
         try:
             # In this order, so that the most basic error is raised first: a wrong cluster, then
@@ -177,12 +177,12 @@ def read_snapshot(transport: Transport, settings: Settings) -> RawSnapshot:
                 objects[NAMESPACE] = read
             if is_bound and not objects.get(CONFIG_MAP):
                 known = objects.get(NAMESPACE, [])
-                if missing := _missing_register_namespace(transport, settings, known):
+                if missing := _find_missing_register_namespace(transport, settings, known):
                     objects[NAMESPACE] = [*known, missing]
         finally:
             # After an error, the results of the other requests are not needed.
             pool.shutdown(wait=False, cancel_futures=True)
-    return neighbours.marked(replace(raw, objects=objects, now=transport.now()), settings)
+    return neighbours.with_neighbours(replace(raw, objects=objects, now=transport.now()), settings)
 
 
 def read_resources(
@@ -201,30 +201,34 @@ def read_resources(
     others = neighbours.find((register or {}).get(CONFIG_MAP, ()), settings)
     if not others:
         return list_objects(transport, Listing(kind))
-    own = _each(partial(_pages, transport), [Listing(kind, it) for it in settings.namespaces])
+    own = _read_in_parallel(
+        partial(_read_pages, transport), [Listing(kind, it) for it in settings.namespaces]
+    )
     inside = [[body for page in pages for body in page.items] for pages in own]
     version = next((page.resource_version for pages in own for page in pages), "")
     # With a selector, a read from etcd decodes the objects of all stacks, and takes seconds.
     elsewhere = ",".join(f"metadata.namespace!={it}" for it in settings.namespaces)
-    cached = [Listing(kind, "", it, elsewhere, version) for it in neighbours.selectors(others)]
+    cached = [
+        Listing(kind, "", it, elsewhere, version) for it in neighbours.build_selectors(others)
+    ]
     read = partial(list_objects, transport)
-    first, second = _each(read, cached)
+    first, second = _read_in_parallel(read, cached)
     # What a run may change must be current, and ours remain where it read Ingresses before.
-    outside = [(*_place(body), body) for body in (*first, *second)]
+    outside = [(*_get_namespace_and_stack_id(body), body) for body in (*first, *second)]
     former = sorted({place for place, stack_id, _ in outside if stack_id == settings.stack_id})
-    inside += _each(read, [Listing(kind, it) for it in former])
+    inside += _read_in_parallel(read, [Listing(kind, it) for it in former])
     rest = (body for place, _, body in outside if place not in former)
     return [*(body for part in inside for body in part), *rest]
 
 
-def _place(body: Raw) -> tuple[str, str]:
+def _get_namespace_and_stack_id(body: Raw) -> tuple[str, str]:
     """Return the namespace and the stack id of an object."""
-    metadata = mapping(body.get("metadata"), "metadata")
-    labels = mapping(metadata.get("labels"), "labels")
-    return text(metadata.get("namespace")), text(labels.get(names.STACK_ID_LABEL))
+    metadata = as_map(body.get("metadata"), "metadata")
+    labels = as_map(metadata.get("labels"), "labels")
+    return as_str(metadata.get("namespace")), as_str(labels.get(names.STACK_ID_LABEL))
 
 
-def _each(read: Callable[[Item], T], items: Iterable[Item]) -> list[T]:
+def _read_in_parallel(read: Callable[[Item], T], items: Iterable[Item]) -> list[T]:
     """Read several things at the same time, and return them in their order."""
     with ThreadPoolExecutor(READERS) as pool:
         return list(pool.map(read, items))
@@ -236,18 +240,18 @@ def read_register(transport: Transport, settings: Settings) -> dict[str, list[Ra
     Raises:
         ClusterError: They could not be read completely.
     """
-    namespace = register_namespace(settings)
+    namespace = choose_register_namespace(settings)
     if not namespace:
         return {}
     listing = Listing(REGISTER, namespace, names.BUCKET_LABEL)
     try:
-        return {CONFIG_MAP: list(map(_unmanaged, list_objects(transport, listing)))}
+        return {CONFIG_MAP: list(map(_without_managed_fields, list_objects(transport, listing)))}
     except ForbiddenError:
         # Until the platform team grants it, pic plans without a register.
         return {}
 
 
-def _unmanaged(body: Raw) -> Raw:
+def _without_managed_fields(body: Raw) -> Raw:
     """Return a ConfigMap without its managedFields, which name every host again."""
     metadata = body.get("metadata")
     if not isinstance(metadata, dict):
@@ -255,24 +259,24 @@ def _unmanaged(body: Raw) -> Raw:
     return {**body, "metadata": {key: it for key, it in metadata.items() if key != "managedFields"}}
 
 
-def _missing_register_namespace(
+def _find_missing_register_namespace(
     transport: Transport, settings: Settings, known: Sequence[Raw]
 ) -> Raw | None:
     """Return the namespace of the register if pic can see that it does not exist.
 
     A listing of ConfigMaps does not show that: it is only empty.
     """
-    name = register_namespace(settings)
-    if not name or any(mapping(it.get("metadata"), "metadata").get("name") == name for it in known):
+    name = choose_register_namespace(settings)
+    if not name or any(as_map(it.get("metadata"), "metadata").get("name") == name for it in known):
         return None
-    body = _namespace(transport, name)
+    body = _read_namespace(transport, name)
     if body is None:
         # An account that may not get it may still have listed all namespaces.
-        return _not_found(name) if known and not settings.namespaces else None
-    return None if parse.namespace(body).exists else body
+        return _make_missing_namespace(name) if known and not settings.namespaces else None
+    return None if parse.parse_namespace(body).exists else body
 
 
-def _not_found(name: str) -> Raw:
+def _make_missing_namespace(name: str) -> Raw:
     return {"metadata": {"name": name}, "status": {"phase": parse.NOT_FOUND}}
 
 
@@ -298,18 +302,18 @@ def read_objects_of_operator(
         raise
 
 
-def read_optional(transport: Transport, settings: Settings) -> dict[str, list[Raw]]:
+def read_optional_objects(transport: Transport, settings: Settings) -> dict[str, list[Raw]]:
     """Return the objects that a run reads only if RBAC allows, by their kind.
 
     Raises:
         ClusterError: They could not be read completely.
     """
-    if not optional_kinds(settings):
+    if not select_optional_kinds(settings):
         return {}
-    return map_optional(transport, settings, lambda _, body: body)
+    return map_optional_objects(transport, settings, lambda _, body: body)
 
 
-def map_optional(
+def map_optional_objects(
     transport: Transport, settings: Settings, keep: Callable[[str, Raw], T]
 ) -> dict[str, list[T]]:
     """Return what `keep` makes of each object that a run reads only if RBAC allows, by kind.
@@ -323,29 +327,29 @@ def map_optional(
 
     discovery = Discovery(transport)
 
-    def of_kind(kind: Kind) -> list[T]:
+    def read_kind(kind: Kind) -> list[T]:
         # The run has those of these namespaces from the listings that it needs.
-        known = kind.needed_namespaces(settings)
+        known = kind.list_needed_namespaces(settings)
 
-        def of_page(page: "ListPage") -> list[T]:
-            new = (it for it in page.items if word(it, "metadata", "namespace") not in known)
+        def convert_page(page: "ListPage") -> list[T]:
+            new = (it for it in page.items if get_str(it, "metadata", "namespace") not in known)
             return [keep(kind.name, body) for body in new]
 
         found: list[T] = []
         is_forbidden = False
         groups = filter(discovery.has_group, kind.groups)
-        for group, namespace in product(groups, kind.optional_namespaces(settings)):
+        for group, namespace in product(groups, kind.list_optional_namespaces(settings)):
             listing = Listing(replace(kind, group=group, optional=True), namespace)
             try:
-                found += (it for page in map_pages(transport, listing, of_page) for it in page)
+                found += (it for page in map_pages(transport, listing, convert_page) for it in page)
             except ForbiddenError:
                 # RBAC also forbids a kind that the cluster does not have.
-                is_forbidden |= discovery.has(listing.kind)
+                is_forbidden |= discovery.has_kind(listing.kind)
         if is_forbidden:
-            found.append(keep(kind.name, unlisted()))
+            found.append(keep(kind.name, make_unlisted_placeholder()))
         return found
 
-    return {kind.name: of_kind(kind) for kind in optional_kinds(settings)}
+    return {kind.name: read_kind(kind) for kind in select_optional_kinds(settings)}
 
 
 def read_cluster_id(transport: Transport, settings: Settings) -> str:
@@ -358,16 +362,16 @@ def read_cluster_id(transport: Transport, settings: Settings) -> str:
         ClusterError: The namespace could not be read, and the setting does not apply.
     """
     try:
-        metadata = mapping(mapping(transport.get(IDENTITY), "it").get("metadata"), "metadata")
+        metadata = as_map(as_map(transport.get(IDENTITY), "it").get("metadata"), "metadata")
     except StatusError as error:
         if error.status == 403 and settings.cluster_id:
             return settings.cluster_id
-        raise _refused(
-            "namespace kube-system", "get", error, f"set {wording.setting('clusterId')}"
+        raise _make_refusal_error(
+            "namespace kube-system", "get", error, f"set {wording.name_setting('clusterId')}"
         ) from error
     except MalformedError as error:
         raise ClusterError(f"namespace kube-system cannot be understood: {error}") from error
-    if uid := text(metadata.get("uid")):
+    if uid := as_str(metadata.get("uid")):
         return uid
     raise ClusterError("namespace kube-system cannot be understood: it has no uid")
 
@@ -381,25 +385,27 @@ def read_schema(transport: Transport, settings: Settings) -> Schema:
         ClusterError: The CRD is not installed, is being deleted, or could not be read.
     """
     # A schema in the settings also saves the permission to read the CRD.
-    if schema := pangolin.fixed_schema(settings):
+    if schema := pangolin.choose_fixed_schema(settings):
         return schema
     if not settings.capabilities.objects:
         return pangolin.SCHEMA_TARGETS
     try:
-        crd = mapping(transport.get(CRD), "CRD")
+        crd = as_map(transport.get(CRD), "CRD")
         if pangolin.is_terminating(crd):
             raise ClusterError(
                 "Kubernetes is deleting the CRD of PangolinResource, and with it every"
                 f" PangolinResource. Wait until the CRD is gone, then {INSTALL_HINT}"
             )
-        return pangolin.crd_schema(crd)
+        return pangolin.parse_crd_schema(crd)
     except StatusError as error:
         if error.status == 404:
             raise ClusterError(
-                f"the cluster has no CRD for PangolinResource: {install_or_switch()}"
+                f"the cluster has no CRD for PangolinResource: {describe_missing_crd_remedy()}"
             ) from error
-        remedy = f"set {wording.setting('resourceSchema')} to targets (for bovf's CRD, to target)"
-        raise _refused("the CRD of PangolinResource", "get", error, remedy) from error
+        remedy = (
+            f"set {wording.name_setting('resourceSchema')} to targets (for bovf's CRD, to target)"
+        )
+        raise _make_refusal_error("the CRD of PangolinResource", "get", error, remedy) from error
     except MalformedError as error:
         raise ClusterError(f"the CRD of PangolinResource cannot be understood: {error}") from error
 
@@ -420,27 +426,27 @@ def read_namespaces(transport: Transport, settings: Settings) -> list[Raw] | Non
             return list_objects(transport, Listing(NAMESPACE_KIND))
         except ForbiddenError:
             return None
-    read = _each(partial(_namespace, transport), settings.namespaces)
-    if all(body is not None and not parse.namespace(body).exists for body in read):
+    read = _read_in_parallel(partial(_read_namespace, transport), settings.namespaces)
+    if all(body is not None and not parse.parse_namespace(body).exists for body in read):
         listed = ", ".join(settings.namespaces)
         raise ClusterError(
-            f"the cluster has no namespace {listed}: correct {wording.setting('namespaces')}, or"
+            f"the cluster has no namespace {listed}: correct {wording.name_setting('namespaces')}, or"
             " check that this is the right cluster"
         )
     return [body for body in read if body is not None] or None
 
 
-def _namespace(transport: Transport, name: str) -> Raw | None:
+def _read_namespace(transport: Transport, name: str) -> Raw | None:
     """Return a namespace; None if pic may not read it."""
     try:
-        body = mapping(transport.get(f"{CORE}/namespaces/{name}"), "namespace")
-        parse.namespace(body)
+        body = as_map(transport.get(f"{CORE}/namespaces/{name}"), "namespace")
+        parse.parse_namespace(body)
     except StatusError as error:
         if error.status == 404:
-            return _not_found(name)
+            return _make_missing_namespace(name)
         if error.status == 403:
             return None
-        raise _refused(f"namespace {name}", "get", error, "") from error
+        raise _make_refusal_error(f"namespace {name}", "get", error, "") from error
     except MalformedError as error:
         raise ClusterError(f"namespace {name} cannot be understood: {error}") from error
     return body
@@ -454,10 +460,10 @@ def list_objects(transport: Transport, listing: Listing) -> list[Raw]:
     Raises:
         ClusterError: The collection could not be read completely.
     """
-    return [item for page in _pages(transport, listing) for item in page.items]
+    return [item for page in _read_pages(transport, listing) for item in page.items]
 
 
-def _pages(transport: Transport, listing: Listing) -> list["ListPage"]:
+def _read_pages(transport: Transport, listing: Listing) -> list["ListPage"]:
     return map_pages(transport, listing, lambda page: page)
 
 
@@ -469,20 +475,23 @@ def map_pages(transport: Transport, listing: Listing, keep: Callable[["ListPage"
     """
     for _ in range(LISTING_ATTEMPTS):
         try:
-            return read_served(listing, lambda it: [*map(keep, list_pages(transport, it))]) or []
+            return (
+                read_served_version(listing, lambda it: [*map(keep, list_pages(transport, it))])
+                or []
+            )
         except StatusError as error:
             # 504: the watch cache has not reached the version in time.
             if error.status == 504 and listing.not_older_than:
                 return map_pages(transport, replace(listing, not_older_than=""), keep)
             if error.status != 410:  # 410 Gone: the continue token has expired.
-                raise listing_error(listing, "list", error) from error
+                raise make_listing_error(listing, "list", error) from error
     raise ClusterError(
         f"listing {listing} expired {LISTING_ATTEMPTS} times before it was complete. The API"
         " server is overloaded, so try again later"
     )
 
 
-def read_served(listing: Listing, read: Callable[[Listing], T]) -> T | None:
+def read_served_version(listing: Listing, read: Callable[[Listing], T]) -> T | None:
     """Read a collection in a version that the cluster serves; None for an optional kind without.
 
     Raises:
@@ -530,14 +539,14 @@ def list_pages(transport: Transport, listing: Listing, size: int = PAGE_SIZE) ->
             **({"fieldSelector": listing.fields} if listing.fields else {}),
             **({"continue": token} if token else {}),
         }
-        page = _page(transport.get(f"{listing.path}?{urlencode(query)}"), listing)
+        page = _parse_page(transport.get(f"{listing.path}?{urlencode(query)}"), listing)
         yield page
         token = page.continue_token
         if not token:
             return
 
 
-def _page(response: object, listing: Listing) -> ListPage:
+def _parse_page(response: object, listing: Listing) -> ListPage:
     # A proxy or a wrong server may answer with other JSON, which must not count as an empty list.
     expected = f"{listing.kind.name}List"
     match response:
@@ -546,17 +555,17 @@ def _page(response: object, listing: Listing) -> ListPage:
         ):
             version = metadata.get("resourceVersion")
             token = metadata.get("continue")
-            return ListPage(items, text(version), text(token))
-    kind = text(response.get("kind")) if isinstance(response, dict) else "no object"
+            return ListPage(items, as_str(version), as_str(token))
+    kind = as_str(response.get("kind")) if isinstance(response, dict) else "no object"
     raise ClusterError(f"listing {listing} gave {kind or 'no kind'}, not a whole {expected}")
 
 
-def install_or_switch() -> str:
+def describe_missing_crd_remedy() -> str:
     """Return the remedy for a missing CRD. The operator is the default, so few have chosen it."""
-    return f"{INSTALL_HINT}. Or {use_the_api()}"
+    return f"{INSTALL_HINT}. Or {advise_integration_api()}"
 
 
-def listing_error(listing: Listing, verb: str, error: StatusError) -> ClusterError:
+def make_listing_error(listing: Listing, verb: str, error: StatusError) -> ClusterError:
     """Return the error for a collection that the API server did not return.
 
     Args:
@@ -564,10 +573,10 @@ def listing_error(listing: Listing, verb: str, error: StatusError) -> ClusterErr
         verb: What was tried, as RBAC calls it: `list` or `watch`.
         error: The answer of the API server.
     """
-    return _refused(str(listing), verb, error, wording.render(listing.kind.remedy))
+    return _make_refusal_error(str(listing), verb, error, wording.render(listing.kind.remedy))
 
 
-def _refused(what: str, verb: str, error: StatusError, alternative: str) -> ClusterError:
+def _make_refusal_error(what: str, verb: str, error: StatusError, alternative: str) -> ClusterError:
     match error.status:
         case 401:
             remedy = "the API server rejects the credentials: renew them"
@@ -575,7 +584,7 @@ def _refused(what: str, verb: str, error: StatusError, alternative: str) -> Clus
             remedy = f"grant the verb {verb} to the account that runs pic"
             remedy += f", or {alternative}" if alternative else ""
         case 404:
-            remedy = install_or_switch()
+            remedy = describe_missing_crd_remedy()
         case _:
             remedy = "try again when the API server is healthy"
     denied = f"cannot {verb} {what}"

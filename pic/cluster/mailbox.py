@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from urllib.parse import urlencode
 
 from pic.cluster.listing import CORE, StatusError, Transport
-from pic.core.json_values import Raw, mapping, maps, string_map, text
+from pic.core.json_values import Raw, as_map, as_maps, as_str, as_str_map
 from pic.model import names
 from pic.model.plan import FIELD_MANAGER
 
@@ -45,94 +45,98 @@ class Mailbox:
     namespace: str
     stack: str
 
-    def publish(self, content: bytes) -> None:
+    def publish_status(self, content: bytes) -> None:
         """Replace the published status."""
-        name = names.name_of_stack(self.stack, "status")
-        body = self._body(name, names.STATUS_LABEL)
+        name = names.make_stack_object_name(self.stack, "status")
+        body = self._build_config_map(name, names.STATUS_LABEL)
         data = {"binaryData": {_STATUS_KEY: base64.b64encode(content).decode()}}
         query = f"?fieldManager={FIELD_MANAGER}&force=true"
-        self.transport.request("APPLY", f"{_path(self.namespace)}/{name}{query}", {**body, **data})
+        self.transport.request(
+            "APPLY", f"{_build_collection_path(self.namespace)}/{name}{query}", {**body, **data}
+        )
 
-    def last_seen(self) -> str:
+    def read_last_heartbeat(self) -> str:
         """Return when the watcher last renewed its note; empty if it has stopped cleanly."""
         # A list, so that readers need no other verb than for the status.
-        name = names.name_of_stack(self.stack, "watcher")
-        notes = _listed(self.transport, self.namespace, fieldSelector=f"metadata.name={name}")
-        return next((text(mapping(it.get("data"), "data").get("renewed")) for it in notes), "")
+        name = names.make_stack_object_name(self.stack, "watcher")
+        notes = _fetch_config_maps(
+            self.transport, self.namespace, fieldSelector=f"metadata.name={name}"
+        )
+        return next((as_str(as_map(it.get("data"), "data").get("renewed")) for it in notes), "")
 
-    def withdraw(self) -> None:
+    def delete_status(self) -> None:
         """Delete the published status, if there is one."""
-        self._delete("status")
+        self._delete_config_map("status")
 
-    def approve(self, digest: str) -> None:
+    def create_approval(self, digest: str) -> None:
         """Leave an approval for the watcher, unless it is there already."""
-        name = names.name_of_stack(self.stack, f"approval-{digest}")
-        body = {**self._body(name, names.APPROVAL_LABEL), "data": {_DIGEST_KEY: digest}}
+        name = names.make_stack_object_name(self.stack, f"approval-{digest}")
+        body = {**self._build_config_map(name, names.APPROVAL_LABEL), "data": {_DIGEST_KEY: digest}}
         try:
-            self.transport.request("POST", _path(self.namespace), body)
+            self.transport.request("POST", _build_collection_path(self.namespace), body)
         except StatusError as error:
             if error.status != _CONFLICT:
                 raise
 
-    def approvals(self) -> list[Approval]:
+    def read_approvals(self) -> list[Approval]:
         """Return the approvals that wait."""
         label = f"{names.APPROVAL_LABEL}={self.stack}"
-        found = _listed(self.transport, self.namespace, labelSelector=label)
+        found = _fetch_config_maps(self.transport, self.namespace, labelSelector=label)
         return [
             Approval(
-                string_map(body.get("data"), "data").get(_DIGEST_KEY, ""),
-                text(_metadata(body).get("creationTimestamp")),
-                text(_metadata(body).get("uid")),
+                as_str_map(body.get("data"), "data").get(_DIGEST_KEY, ""),
+                as_str(_get_metadata(body).get("creationTimestamp")),
+                as_str(_get_metadata(body).get("uid")),
             )
             for body in found
         ]
 
-    def remove(self, approval: Approval) -> None:
+    def delete_approval(self, approval: Approval) -> None:
         """Delete an approval, if it is still there."""
-        self._delete(f"approval-{approval.digest}")
+        self._delete_config_map(f"approval-{approval.digest}")
 
-    def _delete(self, part: str) -> None:
-        path = f"{_path(self.namespace)}/{names.name_of_stack(self.stack, part)}"
+    def _delete_config_map(self, part: str) -> None:
+        path = f"{_build_collection_path(self.namespace)}/{names.make_stack_object_name(self.stack, part)}"
         try:
             self.transport.request("DELETE", path, None)
         except StatusError as error:
             if error.status != _NOT_FOUND:
                 raise
 
-    def _body(self, name: str, label: str) -> Raw:
+    def _build_config_map(self, name: str, label: str) -> Raw:
         metadata = {"name": name, "labels": {label: self.stack}}
         return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}
 
 
-def published(transport: Transport, namespace: str) -> dict[str, bytes]:
+def read_published_statuses(transport: Transport, namespace: str) -> dict[str, bytes]:
     """Return the status that each watcher has published in a namespace, by its stack.
 
     Raises:
         StatusError: The API server refuses.
     """
     found = {}
-    for body in _listed(transport, namespace, labelSelector=names.STATUS_LABEL):
-        stack = string_map(_metadata(body).get("labels"), "labels")[names.STATUS_LABEL]
-        content = string_map(body.get("binaryData"), "binaryData").get(_STATUS_KEY, "")
+    for body in _fetch_config_maps(transport, namespace, labelSelector=names.STATUS_LABEL):
+        stack = as_str_map(_get_metadata(body).get("labels"), "labels")[names.STATUS_LABEL]
+        content = as_str_map(body.get("binaryData"), "binaryData").get(_STATUS_KEY, "")
         found[stack] = base64.b64decode(content)
     return found
 
 
 def list_watched_stacks(transport: Transport, namespace: str) -> list[str]:
     """Return the stacks whose watcher has a note in a namespace; raises as `published` does."""
-    notes = _listed(transport, namespace, labelSelector=names.WATCHER_LABEL)
-    labels = (string_map(_metadata(note).get("labels"), "labels") for note in notes)
+    notes = _fetch_config_maps(transport, namespace, labelSelector=names.WATCHER_LABEL)
+    labels = (as_str_map(_get_metadata(note).get("labels"), "labels") for note in notes)
     return sorted(of_note[names.WATCHER_LABEL] for of_note in labels)
 
 
-def _listed(transport: Transport, namespace: str, **selectors: str) -> list[Raw]:
-    response = transport.get(f"{_path(namespace)}?{urlencode(selectors)}")
-    return maps(mapping(response, "the list").get("items"), "items")
+def _fetch_config_maps(transport: Transport, namespace: str, **selectors: str) -> list[Raw]:
+    response = transport.get(f"{_build_collection_path(namespace)}?{urlencode(selectors)}")
+    return as_maps(as_map(response, "the list").get("items"), "items")
 
 
-def _metadata(body: Raw) -> Raw:
-    return mapping(body.get("metadata"), "metadata")
+def _get_metadata(body: Raw) -> Raw:
+    return as_map(body.get("metadata"), "metadata")
 
 
-def _path(namespace: str) -> str:
+def _build_collection_path(namespace: str) -> str:
     return f"{CORE}/namespaces/{namespace}/configmaps"

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 from pic.cluster.listing import CORE, StatusError, Transport
 from pic.core.errors import ClusterError
-from pic.core.json_values import mapping, string_map
+from pic.core.json_values import as_map, as_str_map
 
 ID_KEY = "id"
 SECRET_KEY = "secret"  # noqa: S105 - the name of a key
@@ -37,7 +37,7 @@ class NewtCredentials:
     site: str = ""
 
 
-def name_for(site: str) -> str:
+def format_secret_name(site: str) -> str:
     """Return the name of the Secret of a site."""
     return f"newt-{site}"
 
@@ -56,7 +56,7 @@ class NewtSecret:
     def read(self) -> NewtCredentials | None:
         """Return the credentials; None if the Secret does not exist."""
         try:
-            return self._parsed(self.transport.get(f"{self._collection}/{self.name}"))
+            return self._parse_credentials(self.transport.get(f"{self._collection}/{self.name}"))
         except StatusError as error:
             if error.status == _NOT_FOUND:
                 return None
@@ -64,7 +64,10 @@ class NewtSecret:
 
     def create(self) -> NewtCredentials:
         """Store new credentials, and return those that the Secret then has."""
-        values = {ID_KEY: _random(_ID_LENGTH), SECRET_KEY: _random(_SECRET_LENGTH)}
+        values = {
+            ID_KEY: _generate_random_text(_ID_LENGTH),
+            SECRET_KEY: _generate_random_text(_SECRET_LENGTH),
+        }
         body = {
             "apiVersion": "v1",
             "kind": "Secret",
@@ -73,14 +76,14 @@ class NewtSecret:
             "data": {key: base64.b64encode(it.encode()).decode() for key, it in values.items()},
         }
         try:
-            return self._parsed(self.transport.request("POST", self._collection, body))
+            return self._parse_credentials(self.transport.request("POST", self._collection, body))
         except StatusError as error:
             # Another pod was quicker, and may have given its credentials to Pangolin.
             if error.status == _CONFLICT and (theirs := self.read()):
                 return theirs
             raise ClusterError(f"cannot create the {self}: {error}") from error
 
-    def bind(self, site: str) -> None:
+    def record_site(self, site: str) -> None:
         """Note which site has the credentials."""
         patch = {"metadata": {"annotations": {SITE_ANNOTATION: site}}}
         try:
@@ -92,9 +95,9 @@ class NewtSecret:
     def _collection(self) -> str:
         return f"{CORE}/namespaces/{self.namespace}/secrets"
 
-    def _parsed(self, response: object) -> NewtCredentials:
-        body = mapping(response, "the Secret")
-        data = string_map(body.get("data"), "data")
+    def _parse_credentials(self, response: object) -> NewtCredentials:
+        body = as_map(response, "the Secret")
+        data = as_str_map(body.get("data"), "data")
         newt, secret = (
             base64.b64decode(data.get(key, "")).decode(errors="replace")
             for key in (ID_KEY, SECRET_KEY)
@@ -104,10 +107,10 @@ class NewtSecret:
                 f"the {self} lacks the key {ID_KEY} or {SECRET_KEY}, so add the credentials of"
                 " newt to it, or choose another name for the site"
             )
-        metadata = mapping(body.get("metadata"), "metadata")
-        annotations = string_map(metadata.get("annotations"), "annotations")
+        metadata = as_map(body.get("metadata"), "metadata")
+        annotations = as_str_map(metadata.get("annotations"), "annotations")
         return NewtCredentials(newt, secret, annotations.get(SITE_ANNOTATION, ""))
 
 
-def _random(length: int) -> str:
+def _generate_random_text(length: int) -> str:
     return "".join(secrets.choice(_ALPHABET) for _ in range(length))

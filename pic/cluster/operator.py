@@ -5,7 +5,7 @@ from urllib.parse import urlencode
 
 from pic.cluster.listing import StatusError, Transport
 from pic.core.errors import ClusterError
-from pic.core.json_values import Raw, integer, mapping, sequence, text
+from pic.core.json_values import Raw, as_int, as_list, as_map, as_str
 from pic.model import operators
 
 PATH = f"/apis/apps/v1/deployments?{urlencode({'labelSelector': operators.DEPLOYMENT_LABEL})}"
@@ -26,29 +26,29 @@ class OperatorDeployment:
     running: int
 
 
-def deployments(transport: Transport) -> list[Raw] | None:
+def fetch_deployments(transport: Transport) -> list[Raw] | None:
     """Return the Deployments with the label of the operators; None if pic may not list them.
 
     Raises:
         ClusterError: The API server did not return them.
     """
     try:
-        response = mapping(transport.get(PATH), "deployments")
+        response = as_map(transport.get(PATH), "deployments")
     except StatusError as error:
         if error.status == 403:
             return None
         raise ClusterError(f"cannot list Deployments: {error} (HTTP {error.status})") from error
-    return [mapping(it, "items[]") for it in sequence(response.get("items"), "items")]
+    return [as_map(it, "items[]") for it in as_list(response.get("items"), "items")]
 
 
-def parse(body: Raw) -> OperatorDeployment:
+def parse_deployment(body: Raw) -> OperatorDeployment:
     """Return what a Deployment says of its replicas."""
-    metadata = mapping(body.get("metadata"), "metadata")
-    replicas = integer(mapping(body.get("spec"), "spec").get("replicas"))
-    running = integer(mapping(body.get("status"), "status").get("replicas"))
+    metadata = as_map(body.get("metadata"), "metadata")
+    replicas = as_int(as_map(body.get("spec"), "spec").get("replicas"))
+    running = as_int(as_map(body.get("status"), "status").get("replicas"))
     return OperatorDeployment(
-        text(metadata.get("namespace")),
-        text(metadata.get("name")),
+        as_str(metadata.get("namespace")),
+        as_str(metadata.get("name")),
         # Kubernetes takes one replica for no number.
         1 if replicas is None else replicas,
         running or 0,

@@ -13,7 +13,7 @@ import yaml
 
 from pic.core import wording, yaml_text
 from pic.core.errors import ClusterError
-from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, as_list, as_map, as_str
 from pic.core.yaml_text import YamlError
 
 WRONG_FORM = "the cluster or the user of the context has a value of the wrong form"
@@ -42,14 +42,14 @@ class Pinned:
     @property
     def server(self) -> str:
         """The URL of the API server."""
-        return text(self.cluster.get("server"))
+        return as_str(self.cluster.get("server"))
 
     @property
     def place(self) -> str:
         """The context and its server, for a message."""
         return f"context {self.context} leads to {self.server}"
 
-    def as_text(self, other_names: Collection[str] = ()) -> str:
+    def format_kubeconfig(self, other_names: Collection[str] = ()) -> str:
         """Return a kubeconfig with this context alone.
 
         Args:
@@ -68,15 +68,15 @@ class Pinned:
         return yaml.safe_dump(content, sort_keys=False)
 
 
-def no_access_error(reason: str) -> ClusterError:
+def make_no_access_error(reason: str) -> ClusterError:
     """Return the error for a configuration that leads to no cluster."""
-    remedy = f"Set KUBECONFIG, or {wording.setting('context')} to one of its contexts"
+    remedy = f"Set KUBECONFIG, or {wording.name_setting('context')} to one of its contexts"
     if wording.is_component():
         remedy = "Set the kubeconfig and context of the Kubernetes provider"
     return ClusterError(f"cannot connect to the cluster: {reason.rstrip('.')}. {remedy}")
 
 
-def strict_text(value: object) -> str:
+def require_text(value: object) -> str:
     """Return a text of a kubeconfig; empty if it is absent.
 
     Raises:
@@ -87,7 +87,7 @@ def strict_text(value: object) -> str:
     return value or ""
 
 
-def pin(files: Sequence[Path], context: str) -> Pinned | None:
+def pin_context(files: Sequence[Path], context: str) -> Pinned | None:
     """Return one context of the files; None if no file has a current context.
 
     Args:
@@ -100,19 +100,19 @@ def pin(files: Sequence[Path], context: str) -> Pinned | None:
     """
     merged = _Merged()
     for file in files:
-        merged.add(file)
+        merged.add_file(file)
     name = context or merged.current
     if not name:
         return None
     places = ", ".join(map(str, files))
     if name not in merged.contexts:
-        raise no_access_error(f"there is no context {name!r} in {places}")
+        raise make_no_access_error(f"there is no context {name!r} in {places}")
     chosen = merged.contexts[name]
-    cluster = merged.clusters.get(text(chosen.get("cluster")), {})
-    if not text(cluster.get("server")):
-        raise no_access_error(f"the cluster of context {name!r} has no server in {places}")
-    user = merged.users.get(text(chosen.get("user")), {})
-    return Pinned(name, cluster, _with_origin(user, files))
+    cluster = merged.clusters.get(as_str(chosen.get("cluster")), {})
+    if not as_str(cluster.get("server")):
+        raise make_no_access_error(f"the cluster of context {name!r} has no server in {places}")
+    user = merged.users.get(as_str(chosen.get("user")), {})
+    return Pinned(name, cluster, _with_kubeconfig_variable(user, files))
 
 
 @dataclass
@@ -124,55 +124,55 @@ class _Merged:
     clusters: dict[str, Raw] = field(default_factory=dict)
     users: dict[str, Raw] = field(default_factory=dict)
 
-    def add(self, file: Path) -> None:
+    def add_file(self, file: Path) -> None:
         try:
-            content = mapping(yaml_text.read(file), "it")
-            self._merge(content, file.absolute().parent)
+            content = as_map(yaml_text.read(file), "it")
+            self._add_content(content, file.absolute().parent)
         except FileNotFoundError:
             return
         except OSError as error:
-            raise no_access_error(f"{file} cannot be read: {error.strerror}") from error
+            raise make_no_access_error(f"{file} cannot be read: {error.strerror}") from error
         except (YamlError, MalformedError) as error:
-            raise no_access_error(f"{file} is no kubeconfig: {error}") from error
+            raise make_no_access_error(f"{file} is no kubeconfig: {error}") from error
 
-    def _merge(self, content: Raw, folder: Path) -> None:
-        self.current = self.current or text(content.get("current-context"))
+    def _add_content(self, content: Raw, folder: Path) -> None:
+        self.current = self.current or as_str(content.get("current-context"))
         for key, part, known in (
             ("contexts", "context", self.contexts),
             ("clusters", "cluster", self.clusters),
             ("users", "user", self.users),
         ):
-            for name, value in _named(content, key, part):
-                known.setdefault(name, _absolute(value, folder))
+            for name, value in _list_named_entries(content, key, part):
+                known.setdefault(name, _with_absolute_paths(value, folder))
 
 
-def _named(content: Raw, key: str, part: str) -> Iterator[tuple[str, Raw]]:
-    for item in sequence(content.get(key), key):
-        entry = mapping(item, f"an entry of {key}")
-        yield text(entry.get("name")), mapping(entry.get(part), f"{part} in {key}")
+def _list_named_entries(content: Raw, key: str, part: str) -> Iterator[tuple[str, Raw]]:
+    for item in as_list(content.get(key), key):
+        entry = as_map(item, f"an entry of {key}")
+        yield as_str(entry.get("name")), as_map(entry.get(part), f"{part} in {key}")
 
 
-def _absolute(value: Raw, folder: Path) -> Raw:
+def _with_absolute_paths(value: Raw, folder: Path) -> Raw:
     """Return a cluster or a user with absolute paths."""
-    paths = {key: str(folder / text(value[key])) for key in _PATHS if value.get(key)}
-    plugin = mapping(value.get("exec"), "exec")
-    command = text(plugin.get("command"))
+    paths = {key: str(folder / as_str(value[key])) for key in _PATHS if value.get(key)}
+    plugin = as_map(value.get("exec"), "exec")
+    command = as_str(plugin.get("command"))
     # A command without a slash is looked for on PATH.
     if os.sep in command:
         return {**value, **paths, "exec": {**plugin, "command": str(folder / command)}}
     return {**value, **paths}
 
 
-def _with_origin(user: Raw, files: Sequence[Path]) -> Raw:
+def _with_kubeconfig_variable(user: Raw, files: Sequence[Path]) -> Raw:
     """Return a user whose exec plugin finds the kubeconfig of the run, as kubectl would start it.
 
     Some plugins look for their cache or their login beside the kubeconfig.
     """
-    plugin = mapping(user.get("exec"), "exec")
+    plugin = as_map(user.get("exec"), "exec")
     if not plugin:
         return user
-    variables = sequence(plugin.get("env"), "env")
-    names = {text(entry.get("name")) for entry in variables if isinstance(entry, Mapping)}
+    variables = as_list(plugin.get("env"), "env")
+    names = {as_str(entry.get("name")) for entry in variables if isinstance(entry, Mapping)}
     if "KUBECONFIG" in names:
         return user
     paths = os.pathsep.join(str(file.absolute()) for file in files)

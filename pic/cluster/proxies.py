@@ -8,20 +8,20 @@ from urllib.parse import SplitResult, unquote_to_bytes, urlsplit
 SCHEMES = ("http", "https", "socks5")  # of `proxy-url`
 
 
-def of_environment(server: str, environment: Mapping[str, str]) -> str:
+def choose_proxy(server: str, environment: Mapping[str, str]) -> str:
     """Return the URL of the proxy that the variables name for a server; empty for none.
 
     Raises:
         ValueError: The URL of the server is malformed.
     """
 
-    def variable(name: str) -> str:
+    def get_variable(name: str) -> str:
         return environment.get(name) or environment.get(name.lower()) or ""
 
     url = urlsplit(server)
     port = url.port or (443 if url.scheme == "https" else 80)
-    proxy = variable(f"{url.scheme.upper()}_PROXY")
-    patterns = [it.strip() for it in variable("NO_PROXY").lower().split(",")]
+    proxy = get_variable(f"{url.scheme.upper()}_PROXY")
+    patterns = [it.strip() for it in get_variable("NO_PROXY").lower().split(",")]
     if (
         not proxy
         or is_local(server)
@@ -62,7 +62,7 @@ def _covers(pattern: str, host: str, port: int) -> bool:
     return bool(name) and f".{host}".endswith(f".{name}")
 
 
-def socks_tunnel(link: socket.socket, proxy: SplitResult, host: str, port: int) -> None:
+def open_socks_tunnel(link: socket.socket, proxy: SplitResult, host: str, port: int) -> None:
     """Let the SOCKS proxy at the other end of a socket connect it to a host, which it resolves.
 
     Raises:
@@ -75,29 +75,29 @@ def socks_tunnel(link: socket.socket, proxy: SplitResult, host: str, port: int) 
     if max(map(len, (user, password, name))) > 255:
         raise OSError("a name or the password is too long for a SOCKS proxy")
     link.sendall(b"\5\2\0\2" if user else b"\5\1\0")
-    method = _received(link, 2)
+    method = _receive_bytes(link, 2)
     if method == b"\5\2" and user:
-        link.sendall(b"\1" + _counted(user) + _counted(password))
-        if _received(link, 2)[1]:
+        link.sendall(b"\1" + _prefix_with_length(user) + _prefix_with_length(password))
+        if _receive_bytes(link, 2)[1]:
             raise OSError("the SOCKS proxy rejects the user or the password")
     elif method != b"\5\0":
         raise OSError("the proxy asks for a login, or does not speak SOCKS 5")
-    destination = b"\3" + _counted(name)
+    destination = b"\3" + _prefix_with_length(name)
     if address:
         destination = (b"\1" if address.version == 4 else b"\4") + address.packed
     link.sendall(b"\5\1\0" + destination + port.to_bytes(2))
-    _, reply, _, kind = _received(link, 4)
+    _, reply, _, kind = _receive_bytes(link, 4)
     if reply:
         raise OSError(f"the SOCKS proxy cannot connect to the server (reply {reply})")
     # The address and the port that the proxy has bound follow.
-    _received(link, ({1: 4, 4: 16}.get(kind) or _received(link, 1)[0]) + 2)
+    _receive_bytes(link, ({1: 4, 4: 16}.get(kind) or _receive_bytes(link, 1)[0]) + 2)
 
 
-def _counted(value: bytes) -> bytes:
+def _prefix_with_length(value: bytes) -> bytes:
     return bytes([len(value)]) + value
 
 
-def _received(link: socket.socket, count: int) -> bytes:
+def _receive_bytes(link: socket.socket, count: int) -> bytes:
     data = b""
     while len(data) < count:
         part = link.recv(count - len(data))

@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 
 from pic.cluster.connection import StatusError, Transport, connect
 from pic.core.errors import ClusterError
-from pic.core.json_values import Raw, mapping, maps, text
+from pic.core.json_values import Raw, as_map, as_maps, as_str
 from pic.settings.parse import Settings
 
 REQUEST = "pulumi.com/reconciliation-request"
@@ -36,14 +36,14 @@ def restart(transport: Transport, namespace: str, name: str) -> tuple[bool, str]
         ClusterError: It did not answer.
     """
     path = _PATH.format(namespace, name)
-    stack = mapping(transport.get(path), "Stack")
-    metadata, status = (mapping(stack.get(part), part) for part in ("metadata", "status"))
-    stalled = _stalled(status)
+    stack = as_map(transport.get(path), "Stack")
+    metadata, status = (as_map(stack.get(part), part) for part in ("metadata", "status"))
+    stalled = _find_stalled_condition(status)
     if not stalled or status.get("currentUpdate") or metadata.get("deletionTimestamp"):
         return True, "needs no restart."
-    reason = text(stalled.get("reason"))
-    found = f"is stalled with {reason} ({' '.join(text(stalled.get('message')).split())})."
-    patch = _patch(metadata, reason, transport.now())
+    reason = as_str(stalled.get("reason"))
+    found = f"is stalled with {reason} ({' '.join(as_str(stalled.get('message')).split())})."
+    patch = _build_restart_patch(metadata, reason, transport.now())
     try:
         transport.request("PATCH", path + _MANAGER, patch)
         done = "pic has asked the operator to try again."
@@ -51,20 +51,20 @@ def restart(transport: Transport, namespace: str, name: str) -> tuple[bool, str]
         if error.status != 409:
             raise
         done = "It has changed just now, so pic leaves it to the next run."
-    request = text(mapping(metadata.get("annotations"), "annotations").get(REQUEST))
-    if request != text(status.get("observedReconcileRequest")):
+    request = as_str(as_map(metadata.get("annotations"), "annotations").get(REQUEST))
+    if request != as_str(status.get("observedReconcileRequest")):
         return False, f"{found} {done} The request before got no answer. Check the operator."
     return reason == UPDATE_FAILED, f"{found} {done}"
 
 
-def _stalled(status: Raw) -> Raw:
-    conditions = maps(status.get("conditions"), "conditions")
+def _find_stalled_condition(status: Raw) -> Raw:
+    conditions = as_maps(status.get("conditions"), "conditions")
     return next(
         (it for it in conditions if (it.get("type"), it.get("status")) == ("Stalled", "True")), {}
     )
 
 
-def _patch(metadata: Raw, reason: str, now: str) -> Raw:
+def _build_restart_patch(metadata: Raw, reason: str, now: str) -> Raw:
     # With the version, the patch fails if an update has begun since the Stack was read.
     version = metadata.get("resourceVersion")
     patch: dict[str, object] = {

@@ -7,7 +7,7 @@ with the spec, as far as the status reports it.
 
 from urllib.parse import urlsplit
 
-from pic.core.json_values import Raw, integer, mapping, sequence, text
+from pic.core.json_values import Raw, as_int, as_list, as_map, as_str
 from pic.model.problems import ReadyState as ReadyState  # noqa: PLC0414 - what judge returns
 from pic.planning.sources import deletions
 from pic.snapshot.operator_object import OperatorObject
@@ -23,11 +23,11 @@ def judge(live: OperatorObject, status: Raw) -> tuple[ReadyState, str]:
     Raises:
         MalformedError: The status has another shape.
     """
-    condition = _ready_condition(status)
-    reason = text(condition.get("message"))
+    condition = _find_ready_condition(status)
+    reason = as_str(condition.get("message"))
     # An object exists until its finalizers are removed, and its status may say Ready until then.
     if live.going:
-        message = f"Kubernetes is deleting the object{deletions.description(live.going)}"
+        message = f"Kubernetes is deleting the object{deletions.describe_deletion(live.going)}"
         return ReadyState.PENDING, message
     stale = _is_stale(live, status, condition)
     match live.status:
@@ -41,16 +41,16 @@ def judge(live: OperatorObject, status: Raw) -> tuple[ReadyState, str]:
         case "Ready" if stale:
             return ReadyState.PENDING, "the operator has not processed the last change yet"
         case "Ready":
-            problem = _contradiction(live, status)
+            problem = _describe_contradiction(live, status)
             return (ReadyState.ERROR, problem) if problem else (ReadyState.READY, reason)
         case _:
             return ReadyState.PENDING, reason
 
 
-def _ready_condition(status: Raw) -> Raw:
+def _find_ready_condition(status: Raw) -> Raw:
     """Return the condition `Ready`, which is the only one of the operator; empty if absent."""
-    conditions = sequence(status.get("conditions"), "status.conditions")
-    parsed = [mapping(condition, "status.conditions[]") for condition in conditions]
+    conditions = as_list(status.get("conditions"), "status.conditions")
+    parsed = [as_map(condition, "status.conditions[]") for condition in conditions]
     return next((condition for condition in parsed if condition.get("type") == "Ready"), {})
 
 
@@ -60,30 +60,30 @@ def _is_stale(live: OperatorObject, status: Raw, condition: Raw) -> bool:
     The API server raises `metadata.generation` with each change of the spec. An operator writes the
     generation that it has processed as `observedGeneration`.
     """
-    observed = integer(status.get("observedGeneration", condition.get("observedGeneration")))
+    observed = as_int(status.get("observedGeneration", condition.get("observedGeneration")))
     return observed is not None and observed < live.generation
 
 
-def _contradiction(live: OperatorObject, status: Raw) -> str:
+def _describe_contradiction(live: OperatorObject, status: Raw) -> str:
     """Return where a status of `Ready` contradicts the spec; an empty text for nowhere."""
     # Some operators lose these fields again, and an absent one says nothing.
-    published = _published_host(status)
+    published = _parse_published_host(status)
     if published and live.host and published != live.host:
         return f"the operator says Ready, but Pangolin serves {published}, not {live.host}"
-    count = integer(status.get("targetCount"))
-    return "" if count is None else _miscounted(live, count)
+    count = as_int(status.get("targetCount"))
+    return "" if count is None else _describe_wrong_backend_count(live, count)
 
 
-def _published_host(status: Raw) -> str:
+def _parse_published_host(status: Raw) -> str:
     """Return the host that the operator reports; empty if it reports none."""
     try:
-        from_url = urlsplit(text(status.get("url"))).hostname
+        from_url = urlsplit(as_str(status.get("url"))).hostname
     except ValueError:
         from_url = None
-    return from_url or text(status.get("fullDomain")).lower()
+    return from_url or as_str(status.get("fullDomain")).lower()
 
 
-def _miscounted(live: OperatorObject, count: int) -> str:
+def _describe_wrong_backend_count(live: OperatorObject, count: int) -> str:
     backends = live.spec.targets
     # An operator that ignores paths makes one target of all paths that lead to the same backend.
     fewest = len({(backend.ip, backend.port, backend.method) for backend in backends})

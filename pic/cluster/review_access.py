@@ -3,14 +3,14 @@
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.core.errors import ClusterError
-from pic.core.json_values import mapping, sequence
+from pic.core.json_values import as_list, as_map
 from pic.settings.permissions import Permission
 
 CRDS = ("pangolinresources", "pangolintunnels", "pangolinorganizations")
 REVIEWS_PATH = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
 
 
-def served_kinds(transport: Transport) -> set[object]:
+def fetch_served_kinds(transport: Transport) -> set[object]:
     """Return the resource names of the Pangolin API group that the API server serves.
 
     Kubernetes allows every authenticated user this request.
@@ -19,7 +19,7 @@ def served_kinds(transport: Transport) -> set[object]:
         ClusterError: The API server did not return them.
     """
     try:
-        response = mapping(transport.get(listing.PANGOLIN), "kinds")
+        response = as_map(transport.get(listing.PANGOLIN), "kinds")
     except listing.StatusError as error:
         # The API server has no such API group until a CRD of the group is installed.
         if error.status == 404:
@@ -27,8 +27,8 @@ def served_kinds(transport: Transport) -> set[object]:
         raise ClusterError(
             f"cannot read the kinds of the cluster: {error} (HTTP {error.status})"
         ) from error
-    kinds = sequence(response.get("resources"), "kinds.resources")
-    return {mapping(kind, "kinds.resources[]").get("name") for kind in kinds}
+    kinds = as_list(response.get("resources"), "kinds.resources")
+    return {as_map(kind, "kinds.resources[]").get("name") for kind in kinds}
 
 
 def is_allowed(transport: Transport, permission: Permission) -> bool:
@@ -54,9 +54,9 @@ def is_allowed(transport: Transport, permission: Permission) -> bool:
         "spec": {"resourceAttributes": attributes},
     }
     try:
-        response = mapping(transport.request("POST", REVIEWS_PATH, review), "review")
+        response = as_map(transport.request("POST", REVIEWS_PATH, review), "review")
     except listing.StatusError as error:
         raise ClusterError(
             f"cannot review the permissions: {error} (HTTP {error.status})"
         ) from error
-    return mapping(response.get("status"), "status").get("allowed") is True
+    return as_map(response.get("status"), "status").get("allowed") is True

@@ -38,7 +38,7 @@ def is_hash(value: str) -> bool:
     return bool(_HASH.fullmatch(value[:_LONGEST].replace("\r", "").strip()))
 
 
-def flaw(value: str) -> str:
+def describe_flaw(value: str) -> str:
     """Return what a value is in place of clear text, with the remedy; empty for clear text."""
     start = value[:_LONGEST].strip()
     if is_hash(value):

@@ -14,11 +14,11 @@ from pic.cluster import invisible, secret_values
 from pic.cluster.connection import StatusError, Transport
 from pic.core import wording
 from pic.core.errors import ClusterError
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.model.access import CREDENTIALS
 from pic.model.names import is_label_name, is_object_name
 from pic.model.secrets import KEYS, LABEL, Secret, Stamp
-from pic.snapshot.loose import part
+from pic.snapshot.loose import get_map
 
 # Pangolin's limits for a password and for a user name.
 _SHORTEST = 4
@@ -45,7 +45,7 @@ class Login:
 
 def read(transport: Transport, namespace: str, name: str) -> Secret:
     """Get a Secret and judge it. Whatever goes wrong is its `problem`."""
-    return _fetched(transport, namespace, name)[0]
+    return _fetch_secret(transport, namespace, name)[0]
 
 
 def read_all(
@@ -57,7 +57,7 @@ def read_all(
         return dict(zip(keys, pool.map(lambda key: read(transport, *key), keys), strict=True))
 
 
-def login(transport: Transport, stamp: Stamp, credential: str) -> Login:
+def read_credential(transport: Transport, stamp: Stamp, credential: str) -> Login:
     """Return the value of a lock from exactly the version of a Secret that the plan has seen.
 
     Args:
@@ -68,7 +68,7 @@ def login(transport: Transport, stamp: Stamp, credential: str) -> Login:
     Raises:
         SecretError: The Secret cannot be read, has changed, or does not serve the lock.
     """
-    secret, data = _fetched(transport, stamp.namespace, stamp.name)
+    secret, data = _fetch_secret(transport, stamp.namespace, stamp.name)
     if secret.problem:
         raise SecretError(secret.problem)
     if (secret.uid, secret.version) != (stamp.uid, stamp.version):
@@ -77,11 +77,11 @@ def login(transport: Transport, stamp: Stamp, credential: str) -> Login:
         )
     if flaw := secret.flaws.get(credential):
         raise SecretError(flaw)
-    *user, value = (_decoded(data[key]) or "" for key in KEYS[credential])
+    *user, value = (_decode_text(data[key]) or "" for key in KEYS[credential])
     return Login("".join(user), value)
 
 
-def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, Raw]:
+def _fetch_secret(transport: Transport, namespace: str, name: str) -> tuple[Secret, Raw]:
     """Return the verdict and the data. No error is handed on: its cause may hold the answer."""
     what = f"the Secret {namespace}/{name}"
     body = None
@@ -97,44 +97,45 @@ def _fetched(transport: Transport, namespace: str, name: str) -> tuple[Secret, R
             )
             return Secret(problem=problem, is_forbidden=True), {}
         if error.status != 404:
-            return _unread(what, f"status {error.status}"), {}
+            return _make_unread_secret(what, f"status {error.status}"), {}
     except ClusterError:
-        return _unread(what, "no usable answer"), {}
-    metadata = part(body, "metadata")
-    if part(metadata, "labels").get(LABEL) != "true":
+        return _make_unread_secret(what, "no usable answer"), {}
+    metadata = get_map(body, "metadata")
+    if get_map(metadata, "labels").get(LABEL) != "true":
         # One text for both, or the right to write an Ingress would tell which Secrets exist.
         problem = (
             f'{what} does not exist, or lacks the label {LABEL}: "true". Create it if it is'
             f" missing, and label it: kubectl label secret {name} --namespace {namespace}"
-            f" {LABEL}=true. If a controller writes the Secret, see {wording.command('help')}"
+            f" {LABEL}=true. If a controller writes the Secret, see {wording.format_command('help')}"
             " access"
         )
         return Secret(problem=problem), {}
-    data = part(body, "data")
+    data = get_map(body, "data")
     flaws = {
         credential: f"{what} has no usable {CREDENTIALS[credential]}: {found}"
         for credential in CREDENTIALS
-        if (found := "; ".join(_flaws(data, KEYS[credential])))
+        if (found := "; ".join(_find_flaws(data, KEYS[credential])))
     }
-    uid = text(metadata.get("uid"))
-    version = text(metadata.get("resourceVersion"))
+    uid = as_str(metadata.get("uid"))
+    version = as_str(metadata.get("resourceVersion"))
     warnings = {
         credential: f"{what} has {found}. Visitors who type only what they see cannot log in. {_RETYPE}"
         for credential in CREDENTIALS
-        if credential not in flaws and (found := ", and ".join(_invisible(data, KEYS[credential])))
+        if credential not in flaws
+        and (found := ", and ".join(_describe_invisible_characters(data, KEYS[credential])))
     }
     return Secret(uid, version, flaws=flaws, warnings=warnings), data
 
 
-def _unread(what: str, response: str) -> Secret:
+def _make_unread_secret(what: str, response: str) -> Secret:
     return Secret(
         problem=f"{what} could not be read, because the API server gave {response}. The next run"
         " tries again"
     )
 
 
-def _flaws(data: Raw, keys: Sequence[str]) -> Iterator[str]:
-    values = (_decoded(it) or "" for it in data.values())
+def _find_flaws(data: Raw, keys: Sequence[str]) -> Iterator[str]:
+    values = (_decode_text(it) or "" for it in data.values())
     if "password" in keys and "password" not in data and any(map(secret_values.is_hash, values)):
         # Told only to add the keys, its owner would copy the hash there.
         yield (
@@ -145,33 +146,33 @@ def _flaws(data: Raw, keys: Sequence[str]) -> Iterator[str]:
     for key in keys:
         if key not in data:
             yield f"add the key {key}"
-        elif flaw := _flaw(key, data[key]):
+        elif flaw := _describe_value_flaw(key, data[key]):
             yield f"its key {key} {flaw}"
 
 
-def _invisible(data: Raw, keys: Sequence[str]) -> Iterator[str]:
+def _describe_invisible_characters(data: Raw, keys: Sequence[str]) -> Iterator[str]:
     for key in keys:
-        if kinds := invisible.kinds(_decoded(data[key]) or ""):
+        if kinds := invisible.list_character_kinds(_decode_text(data[key]) or ""):
             yield f"an invisible character ({', '.join(kinds)}) in its key {key}"
 
 
-def _flaw(key: str, encoded: object) -> str:
-    if invisible.is_wide(_bytes(encoded) or b""):
+def _describe_value_flaw(key: str, encoded: object) -> str:
+    if invisible.is_wide(_decode_base64(encoded) or b""):
         return (
             "looks like UTF-16 or UTF-32, with invisible null bytes or a byte order mark, so write"
             " it again as UTF-8 without that mark"
         )
-    value = _decoded(encoded)
+    value = _decode_text(encoded)
     if value is None:
         return "is not UTF-8 text, so write it again as text"
-    flaw = secret_values.flaw(value) or _text_flaw(key, value)
+    flaw = secret_values.describe_flaw(value) or _describe_text_flaw(key, value)
     # A newline at the end has a message of its own.
-    if flaw and (kinds := invisible.kinds(value.rstrip("\r\n"))):
+    if flaw and (kinds := invisible.list_character_kinds(value.rstrip("\r\n"))):
         return f"{flaw}. The value has an invisible character ({', '.join(kinds)})"
     return flaw
 
 
-def _text_flaw(key: str, value: str) -> str:
+def _describe_text_flaw(key: str, value: str) -> str:
     if value.endswith(("\n", "\r")):
         return (
             "ends with a newline, which no visitor can type, so write it again with printf %s or"
@@ -190,16 +191,16 @@ def _text_flaw(key: str, value: str) -> str:
     return "" if fits else f"must have {_SHORTEST} to {_LONGEST} characters"
 
 
-def _decoded(value: object) -> str | None:
-    content = _bytes(value)
+def _decode_text(value: object) -> str | None:
+    content = _decode_base64(value)
     try:
         return None if content is None else content.decode()
     except UnicodeDecodeError:
         return None
 
 
-def _bytes(value: object) -> bytes | None:
+def _decode_base64(value: object) -> bytes | None:
     try:
-        return base64.b64decode(text(value), validate=True)
+        return base64.b64decode(as_str(value), validate=True)
     except ValueError:
         return None

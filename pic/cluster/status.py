@@ -5,17 +5,23 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from pic.cluster import readiness
-from pic.core.json_values import MalformedError, Raw, mapping, string_map, text
-from pic.core.text import blanked, duration, json_text, shortened, table
+from pic.core.json_values import MalformedError, Raw, as_map, as_str, as_str_map
+from pic.core.text import (
+    blank_invisible,
+    format_duration,
+    format_json,
+    render_table,
+    shorten_middle,
+)
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource
 from pic.model.ports import HostOrPort
-from pic.model.problems import HostProblem, Link, ReadyState, Risk, worst
+from pic.model.problems import HostProblem, Link, ReadyState, Risk, choose_worst_state
 from pic.planning.ownership.memory import OWN_KINDS, Ownership
-from pic.planning.sources.paths import served_path
+from pic.planning.sources.paths import choose_served_path
 from pic.snapshot import pangolin
 from pic.snapshot.operator_object import OperatorObject
-from pic.snapshot.parse import identity
+from pic.snapshot.parse import parse_identity
 
 # Of the JSON: it changes when readers have to change.
 VERSION = 1
@@ -69,7 +75,7 @@ class StatusRow(HostOrPort):
     knowledge: Mapping[str, Knowledge] = field(default_factory=dict, compare=False)
     age: int = field(default=0, compare=False)
 
-    def is_in(self, namespace: str) -> bool:
+    def is_in_namespace(self, namespace: str) -> bool:
         """Say whether a namespace owns the host or has its object. An empty name stands for all."""
         return namespace in ("", self.namespace, *self.owners)
 
@@ -82,13 +88,15 @@ class StatusRow(HostOrPort):
     def caveat(self) -> str:
         """What limits its state and its access; empty if pic has read all of it just now."""
         if self.is_remembered:
-            return f"last read in full {duration(self.age)} ago" if self.age else "remembered"
-        caveats = [f"read {duration(self.age)} ago"] if self.age else []
+            return (
+                f"last read in full {format_duration(self.age)} ago" if self.age else "remembered"
+            )
+        caveats = [f"read {format_duration(self.age)} ago"] if self.age else []
         if any(it.basis is Basis.UNKNOWN for it in self.knowledge.values()):
             caveats.append("partly unreadable")
         return ", ".join(caveats)
 
-    def having(self, *more: HostProblem) -> "StatusRow":
+    def with_problems(self, *more: HostProblem) -> "StatusRow":
         """Return the same row with further problems."""
         if not more:
             return self
@@ -98,7 +106,7 @@ class StatusRow(HostOrPort):
         problems = sorted(dict.fromkeys((*known, *more)), key=lambda it: it.order)
         return replace(
             self,
-            readiness=worst(it.readiness for it in problems),
+            readiness=choose_worst_state(it.readiness for it in problems),
             message="; ".join(it.text for it in problems if it.text),
             problems=tuple(problems),
         )
@@ -139,7 +147,7 @@ class StatusReport:
 
 def build_report(objects: Iterable[Raw], ownership: Ownership) -> StatusReport:
     """Return the report on the PangolinResources that are ours."""
-    return sort_rows(row for raw in objects if (row := _row(raw, ownership)))
+    return sort_rows(row for raw in objects if (row := _build_row_if_ours(raw, ownership)))
 
 
 def sort_rows(rows: Iterable[StatusRow]) -> StatusReport:
@@ -157,45 +165,52 @@ def select_rows(report: StatusReport, keys: Iterable[tuple[str, str]]) -> Status
     )
 
 
-def _row(raw: Raw, ownership: Ownership) -> StatusRow | None:
+def _build_row_if_ours(raw: Raw, ownership: Ownership) -> StatusRow | None:
     try:
-        live = pangolin.live_resource(raw)
-        return object_row(live, raw) if ownership.of(live) in OWN_KINDS else None
+        live = pangolin.parse_live_resource(raw)
+        return (
+            build_object_row(live, raw) if ownership.classify_by_labels(live) in OWN_KINDS else None
+        )
     except MalformedError as error:
-        return _unreadable(raw, ownership, error)
+        return _build_unreadable_row(raw, ownership, error)
 
 
-def _unreadable(raw: Raw, ownership: Ownership, error: MalformedError) -> StatusRow | None:
+def _build_unreadable_row(
+    raw: Raw, ownership: Ownership, error: MalformedError
+) -> StatusRow | None:
     """Return a row for a malformed object if its labels make it ours."""
     try:
-        namespace, name = identity(raw)
-        metadata = mapping(raw.get("metadata"), "metadata")
-        labels = string_map(metadata.get("labels"), "metadata.labels")
+        namespace, name = parse_identity(raw)
+        metadata = as_map(raw.get("metadata"), "metadata")
+        labels = as_str_map(metadata.get("labels"), "metadata.labels")
     except MalformedError:
         return None
-    if ownership.of(LiveResource(namespace, name, uid="", host="", labels=labels)) not in OWN_KINDS:
+    if (
+        ownership.classify_by_labels(LiveResource(namespace, name, uid="", host="", labels=labels))
+        not in OWN_KINDS
+    ):
         return None
     problem = HostProblem(Link.RESOURCE, ReadyState.ERROR, f"cannot be read: {error}")
-    return StatusRow("", namespace, name, ReadyState.READY).having(problem)
+    return StatusRow("", namespace, name, ReadyState.READY).with_problems(problem)
 
 
-def object_row(live: OperatorObject, raw: Raw) -> StatusRow:
+def build_object_row(live: OperatorObject, raw: Raw) -> StatusRow:
     """Return what the operator says of an object. With an empty `raw`, that is only its phase."""
-    status = mapping(raw.get("status"), "status")
+    status = as_map(raw.get("status"), "status")
     ready_state, message = readiness.judge(live, status)
     advice = "" if live.status or live.going else "Check that the Pangolin operator is running"
     problem = HostProblem(Link.RESOURCE, ready_state, message, advice=advice)
     return StatusRow(
         *(live.host, *live.key, ready_state, live.status, message),
-        url=text(status.get("url")),
-        binding=text(status.get("bindingMode")),
+        url=as_str(status.get("url")),
+        binding=as_str(status.get("bindingMode")),
         access=live.policy.label,
-        path=served_path(live.spec.targets),
+        path=choose_served_path(live.spec.targets),
         problems=() if ready_state is ReadyState.READY else (problem,),
     )
 
 
-def as_text(
+def format_report(
     report: StatusReport,
     width: int = 0,
     none: str = NONE_LIVE,
@@ -207,7 +222,7 @@ def as_text(
 
     Args:
         report: The report.
-        width: As `table` takes it.
+        width: As `render_table` takes it.
         none: What to say without rows.
         whole: Whether the messages are pic's own, which end in a remedy and are not cut.
         waiting: The word `held` or `kept`, for each host that is so.
@@ -223,66 +238,66 @@ def as_text(
         "PROBE": any(row.probe for row in report.rows),
         "SITES": any(row.sites for row in report.rows),
     }
-    every = (_cells(row, whole=whole) for row in report.rows)
+    every = (_format_cells(row, whole=whole) for row in report.rows)
     cells = [{title: it for title, it in row.items() if is_shown.get(title, True)} for row in every]
     for row, line in zip(report.rows, cells, strict=True):
         if notes := ", ".join(filter(None, (waiting.get(row.host), row.caveat))):
             line["STATE"] += f" ({notes})"
     urls = ""
-    if width and any(len(line) > width for line in table(cells).splitlines()):
+    if width and any(len(line) > width for line in render_table(cells).splitlines()):
         # A wrapped URL cannot be copied, and most URLs only repeat their host.
         for line in cells:
             del line["URL"]
         urls = "\n".join(
-            one_line(f"{row.host} is at {row.url}")
+            format_one_line(f"{row.host} is at {row.url}")
             for row in report.rows
             if row.url not in ("", f"https://{row.host}")
         )
     is_unchecked = any(row.access and not row.is_direct for row in report.rows)
     caveat = _UNCHECKED if is_unchecked and not whole else ""
-    return "\n\n".join(filter(None, (table(cells, width), urls, caveat)))
+    return "\n\n".join(filter(None, (render_table(cells, width), urls, caveat)))
 
 
-def _cells(row: StatusRow, *, whole: bool) -> dict[str, str]:
+def _format_cells(row: StatusRow, *, whole: bool) -> dict[str, str]:
     return {
         "STATE": row.readiness.value,
         "HOST": row.host or "-",
         "ACCESS": row.access or "-",
-        "PROBE": short_line(row.probe) or "-",
-        "SITES": short_line(", ".join(map(" ".join, row.sites))) or "-",
+        "PROBE": format_short_line(row.probe) or "-",
+        "SITES": format_short_line(", ".join(map(" ".join, row.sites))) or "-",
         "NAMESPACE": ", ".join(row.owners) or row.namespace,
         "OBJECT": "/".join(row.key),
         "PHASE": row.phase or "-",
-        "BINDING": short_line(row.binding) or "-",
-        "URL": short_line(row.url) or "-",
-        "MESSAGE": _message(row, whole=whole),
+        "BINDING": format_short_line(row.binding) or "-",
+        "URL": format_short_line(row.url) or "-",
+        "MESSAGE": _format_message(row, whole=whole),
     }
 
 
-def _message(row: StatusRow, *, whole: bool) -> str:
+def _format_message(row: StatusRow, *, whole: bool) -> str:
     if row.readiness is ReadyState.READY:
         # What an operator says of a ready object adds nothing.
-        return one_line("; ".join(it.message for it in row.problems))
+        return format_one_line("; ".join(it.message for it in row.problems))
     is_own = whole or any(it.link is not Link.RESOURCE or it.advice for it in row.problems)
-    return one_line(row.message) if is_own else short_line(row.message)
+    return format_one_line(row.message) if is_own else format_short_line(row.message)
 
 
-def one_line(message: str) -> str:
+def format_one_line(message: str) -> str:
     """Return a message as one line without characters that could control a terminal."""
-    return " ".join(blanked(message).split())
+    return " ".join(blank_invisible(message).split())
 
 
-def short_line(message: str) -> str:
+def format_short_line(message: str) -> str:
     """Return the same, cut to fit a table."""
-    return shortened(one_line(message), LONGEST_MESSAGE)
+    return shorten_middle(format_one_line(message), LONGEST_MESSAGE)
 
 
-def counts_line(report: StatusReport) -> str:
+def format_counts(report: StatusReport) -> str:
     """Return the counts as one line."""
     counts = report.counts
     caveats = []
     if ages := [row.age for row in report.rows if row.age and not row.is_remembered]:
-        caveats.append(f"{len(ages)} read up to {duration(max(ages))} ago")
+        caveats.append(f"{len(ages)} read up to {format_duration(max(ages))} ago")
     if remembered := sum(row.is_remembered for row in report.rows):
         caveats.append(f"{remembered} partly remembered, not read")
     remark = f" ({'; '.join(caveats)})" if caveats else ""
@@ -292,7 +307,7 @@ def counts_line(report: StatusReport) -> str:
     )
 
 
-def _findings_json(row: StatusRow) -> dict[str, object]:
+def _serialise_findings(row: StatusRow) -> dict[str, object]:
     problems = [
         {
             "link": it.link.value,
@@ -338,11 +353,11 @@ def as_json(
             "access": row.access or None,
             **({"probe": row.probe} if row.probe else {}),
             **({"sites": dict(row.sites)} if row.sites else {}),
-            **_findings_json(row),
+            **_serialise_findings(row),
         }
         for row in report.rows
     ]
     counts = {readiness.value: count for readiness, count in report.counts.items()}
     document = {"version": VERSION, "counts": counts, "resources": rows, "held": list(held)}
     document |= extra or {}
-    return json_text(document)
+    return format_json(document)

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pic.cluster.listing import CORE, StatusError, Transport
 from pic.core import wording
 from pic.core.errors import ClusterError
-from pic.core.json_values import mapping, text
+from pic.core.json_values import as_map, as_str
 
 # What Kubernetes allows for the values of a ConfigMap.
 LARGEST = 2**20
@@ -40,10 +40,10 @@ class StoredState:
         except StatusError as error:
             if error.status == 404:
                 return None
-            raise self._refused("read", error) from error
+            raise self._make_refusal_error("read", error) from error
         try:
-            data = mapping(mapping(response, "the ConfigMap").get("binaryData"), "binaryData")
-            return lzma.decompress(base64.b64decode(text(data.get(_KEY))))
+            data = as_map(as_map(response, "the ConfigMap").get("binaryData"), "binaryData")
+            return lzma.decompress(base64.b64decode(as_str(data.get(_KEY))))
         except (ValueError, lzma.LZMAError) as error:
             raise ClusterError(
                 f"the state in {self} is damaged. Delete that ConfigMap, and the next run imports"
@@ -60,7 +60,7 @@ class StoredState:
         if len(packed) > LARGEST:
             raise ClusterError(
                 f"the state has {len(packed):,} bytes, and does not fit into {self}. Use a shared"
-                f" state backend ({wording.command('help')} run-on-a-schedule#the-state)"
+                f" state backend ({wording.format_command('help')} run-on-a-schedule#the-state)"
             )
         body = {
             "apiVersion": "v1",
@@ -71,9 +71,9 @@ class StoredState:
         try:
             self.transport.request("APPLY", f"{self._path}?fieldManager=pic&force=true", body)
         except StatusError as error:
-            raise self._refused("save", error) from error
+            raise self._make_refusal_error("save", error) from error
 
-    def _refused(self, action: str, error: StatusError) -> ClusterError:
+    def _make_refusal_error(self, action: str, error: StatusError) -> ClusterError:
         return ClusterError(
             f"cannot {action} the state in {self}: {error}. Check the job's --state-namespace, and"
             " that its account may get, create and patch ConfigMaps there"

@@ -14,7 +14,7 @@ LONGEST_PAUSE = 10.0
 GROWTH = 1.5
 
 
-def wait_for(
+def wait_until_ready(
     read: Callable[[], StatusReport],
     keys: Collection[tuple[str, str]],
     deadline_seconds: float,
@@ -39,7 +39,7 @@ def wait_for(
     # An error at the first reading is raised at once: nothing is known about the objects yet.
     report = status.select_rows(read(), keys)
     failure = None
-    _tell_changes(None, report, clock)
+    _report_changes(None, report, clock)
     while not report.is_ready and (remaining := end - clock.now()) > 0:
         clock.sleep(min(pause, remaining))
         pause = min(pause * GROWTH, LONGEST_PAUSE)
@@ -51,20 +51,20 @@ def wait_for(
             failure = error
             clock.tell(str(error))
         else:
-            _tell_changes(last, report, clock)
+            _report_changes(last, report, clock)
     # After a failed listing, the last report may be out of date.
     if failure:
         raise failure
     return report
 
 
-def _tell_changes(last: StatusReport | None, report: StatusReport, clock: Clock) -> None:
+def _report_changes(last: StatusReport | None, report: StatusReport, clock: Clock) -> None:
     # An error that went away and came back is reported again.
     told = set(last.rows if last else ())
     for row in report.rows:
         if row.readiness is ReadyState.ERROR and row not in told:
             name = "/".join(row.key)
-            clock.tell(f"{row.host or name} ({name}): {status.short_line(row.message)}")
-    counts = status.counts_line(report)
-    if last is None or counts != status.counts_line(last):
+            clock.tell(f"{row.host or name} ({name}): {status.format_short_line(row.message)}")
+    counts = status.format_counts(report)
+    if last is None or counts != status.format_counts(last):
         (clock.progress or clock.tell)(counts)

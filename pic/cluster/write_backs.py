@@ -13,7 +13,7 @@ from pic.cluster.listing import NETWORKING, StatusError, Transport
 from pic.core.errors import ClusterError
 from pic.model.ingress import Ingress
 from pic.model.names import DNS_MANAGED_HOSTS, INGRESS, STATUS_MANAGER
-from pic.model.plan import LiveResource, Plan, Record, Resource, Snapshot, record_id
+from pic.model.plan import LiveResource, Plan, Record, Resource, Snapshot, make_record_id
 from pic.planning.sources import selection
 from pic.planning.sources.selection import is_ours
 from pic.settings.parse import Settings
@@ -50,7 +50,7 @@ class IngressAddress:
         return {"status": {"loadBalancer": {"ingress": [{key: self.address}]}}}
 
 
-def stale_addresses(
+def find_stale_addresses(
     snapshot: Snapshot,
     plan: Plan,
     settings: Settings,
@@ -66,9 +66,9 @@ def stale_addresses(
     if not address or not settings.capabilities.hosts or snapshot.hosts_unread:
         return ()
     deployed = (it for it in plan.resources if it.host not in unsure and not it.leaves)
-    public = _owners(it for it in deployed if not it.spec.access.private)
-    private = _owners(it for it in plan.resources if it.spec.access.private)
-    staying = _StayingHosts.of(snapshot, plan, removed, unsure)
+    public = _collect_owner_uids(it for it in deployed if not it.spec.access.private)
+    private = _collect_owner_uids(it for it in plan.resources if it.spec.access.private)
+    staying = _StayingHosts.from_run(snapshot, plan, removed, unsure)
     # An Ingress may lose its hosts because it has got another class, or a program has dropped it.
     former = {owner.about.key for live in removed for owner in live.sources}
     found = []
@@ -86,7 +86,7 @@ def stale_addresses(
     return tuple(found)
 
 
-def _owners(resources: Iterable[Resource]) -> set[str]:
+def _collect_owner_uids(resources: Iterable[Resource]) -> set[str]:
     return {owner.uid for resource in resources for owner in resource.owners}
 
 
@@ -103,7 +103,7 @@ class _StayingHosts:
     hosts: frozenset[str]
 
     @classmethod
-    def of(
+    def from_run(
         cls,
         snapshot: Snapshot,
         plan: Plan,
@@ -129,7 +129,7 @@ class _StayingHosts:
 
 def _has_our_class(ingress: Ingress, settings: Settings) -> bool:
     """Say whether the status is up to this stack. All stacks write it as the same field manager."""
-    name = selection.class_of(ingress)
+    name = selection.get_class_name(ingress)
     return is_ours(name, settings) if name else "" in settings.ingress_classes
 
 
@@ -174,7 +174,7 @@ class HostsAnnotation:
         return self.value == (self.ingress.annotations.get(DNS_MANAGED_HOSTS) or "")
 
 
-def stale_annotations(
+def find_stale_annotations(
     ingresses: Sequence[Ingress], plan: Plan, settings: Settings, failed: Collection[Record] = ()
 ) -> tuple[HostsAnnotation, ...]:
     """Return the annotations that differ from the records in Pi-hole.
@@ -225,7 +225,7 @@ class WriteBack(Protocol):
         """What the apply sends, beside what identifies the Ingress."""
 
 
-def stale(
+def find_stale_fields(
     snapshot: Snapshot,
     plan: Plan,
     settings: Settings,
@@ -243,11 +243,11 @@ def stale(
     """
     # The status of a route or a Service belongs to its controller, and pic may write neither.
     ingresses = [ingress for ingress in snapshot.ingresses if ingress.kind == INGRESS]
-    missing = [record for record in plan.records if record_id(record) in unsure]
-    addresses = stale_addresses(snapshot, plan, settings, removed, unsure)
+    missing = [record for record in plan.records if make_record_id(record) in unsure]
+    addresses = find_stale_addresses(snapshot, plan, settings, removed, unsure)
     if snapshot.records_unread:
         return addresses
-    return (*stale_annotations(ingresses, plan, settings, missing), *addresses)
+    return (*find_stale_annotations(ingresses, plan, settings, missing), *addresses)
 
 
 def write(
@@ -263,7 +263,8 @@ def write(
     problems: dict[str, list[str]] = {}
     with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
         jobs = [
-            (write_back, pool.submit(_write, transport, write_back)) for write_back in write_backs
+            (write_back, pool.submit(_apply_write_back, transport, write_back))
+            for write_back in write_backs
         ]
     for write_back, job in jobs:
         if error := job.exception():
@@ -274,7 +275,7 @@ def write(
         tell(f"cannot write {what}: Ingress {failures[0]}{more}")
 
 
-def _write(transport: Transport, write_back: WriteBack) -> None:
+def _apply_write_back(transport: Transport, write_back: WriteBack) -> None:
     ingress = write_back.ingress
     # With the uid, an apply cannot create an Ingress that was deleted in the meantime.
     identity = {"name": ingress.name, "namespace": ingress.namespace, "uid": ingress.uid}

@@ -18,7 +18,7 @@ from pic.core import component_wording, wording
 from pic.core.errors import SettingsError
 from pic.settings.field import Field
 from pic.settings.fields import FIELDS, Settings
-from pic.settings.parse import value_problems
+from pic.settings.parse import find_value_problems
 
 # The settings that are no arguments, each with its reason and what to do instead.
 REFUSED = {row.attribute: row.not_in_component for row in FIELDS if row.not_in_component}
@@ -26,7 +26,7 @@ _KEYS = {row.attribute: row.key for row in FIELDS if row.attribute not in REFUSE
 _OPTIONS = ("provider", "providers", "parent", "dependsOn", "protect", "aliases")
 
 
-def by_key(given: Mapping[str, object]) -> dict[str, object]:
+def select_settings(given: Mapping[str, object]) -> dict[str, object]:
     """Return those of the arguments that are settings and not None, by the key of the setting."""
     return {key: given[name] for name, key in _KEYS.items() if given.get(name) is not None}
 
@@ -41,28 +41,28 @@ def check(
 
     Args:
         name: The name of the component.
-        values: The result of `by_key`.
+        values: The result of `select_settings`.
         others: The arguments that the signature does not have.
         ingresses: The argument of that name.
 
     Raises:
         pulumi.RunError: With every problem. Pulumi prints it without a traceback.
     """
-    known = {key: _plain(value) for key, value in values.items() if _is_known(value)}
+    known = {key: _convert_to_plain(value) for key, value in values.items() if _is_known(value)}
     if "targets" in values and "targets" not in known:
         # The names of sites are allowed with this target alone, and it may yet come.
         known["targets"] = "pangolin-api"
     problems = [
-        *_name_problems(name),
-        *_ingress_problems(ingresses),
-        *map(_other_problem, others),
-        *value_problems(known),
+        *_check_name(name),
+        *_check_ingresses(ingresses),
+        *map(_describe_unknown_argument, others),
+        *find_value_problems(known),
     ]
     if problems:
         raise pulumi.RunError("\n".join(f"pic.Exposure({name!r}): {it}" for it in problems))
 
 
-def settings(values: Mapping[str, object]) -> dict[str, object]:
+def build_raw_settings(values: Mapping[str, object]) -> dict[str, object]:
     """Return resolved values as unparsed settings, with the defaults of a component.
 
     Numbers come back as text: Pulumi would make a float of each, and not every reader takes one.
@@ -70,25 +70,25 @@ def settings(values: Mapping[str, object]) -> dict[str, object]:
     Raises:
         SettingsError: With every problem.
     """
-    given = {key: _plain(value) for key, value in values.items() if value is not None}
-    if problems := value_problems(given):
+    given = {key: _convert_to_plain(value) for key, value in values.items() if value is not None}
+    if problems := find_value_problems(given):
         raise SettingsError(problems)
     # The annotation would change a resource of the user's own program.
     given.setdefault("piholeAnnotate", False)
     if not any(str(given.get(key, "")).strip() for key in ("registerNamespace", "tunnelNamespace")):
         given["registerNamespace"] = "kube-system"
-    return {key: _without_numbers(value) for key, value in given.items()}
+    return {key: _convert_numbers_to_text(value) for key, value in given.items()}
 
 
-def described(field: Field, renderer: component_wording.ComponentRenderer) -> str:
+def describe_argument(field: Field, renderer: component_wording.ComponentRenderer) -> str:
     """Return the description of a setting as an argument, with the values that it allows."""
-    with wording.using(renderer):
+    with wording.use_renderer(renderer):
         text = wording.render(field.description)
     is_plain = get_type_hints(Settings)[field.attribute] in (bool, int, int | None)
     return text if is_plain else f"{text} Allowed: {field.allowed}."
 
 
-def _name_problems(name: object) -> Iterator[str]:
+def _check_name(name: object) -> Iterator[str]:
     if not isinstance(name, str) or not name.strip() or SEPARATOR in name or "::" in name:
         yield (
             f'the name must be a string that is not empty and contains neither "{SEPARATOR}" nor'
@@ -96,7 +96,7 @@ def _name_problems(name: object) -> Iterator[str]:
         )
 
 
-def _ingress_problems(ingresses: object) -> Iterator[str]:
+def _check_ingresses(ingresses: object) -> Iterator[str]:
     if ingresses is None:
         return
     items = ingresses if isinstance(ingresses, list | tuple) else [ingresses]
@@ -104,17 +104,17 @@ def _ingress_problems(ingresses: object) -> Iterator[str]:
     if kinds := sorted({type(it).__name__ for it in wrong if not _is_pending(it)}):
         yield (
             f"ingresses takes a list of resources, not {' or '.join(kinds)}: pass the Ingresses and"
-            f" HTTPRoutes of your program, or {component_wording.current().group()} that has them"
+            f" HTTPRoutes of your program, or {component_wording.get_renderer().describe_chart_objects()} that has them"
         )
 
 
-def _other_problem(name: str) -> str:
+def _describe_unknown_argument(name: str) -> str:
     """Say what is wrong with an argument, and never its value: that may be a secret."""
-    renderer = component_wording.current()
+    renderer = component_wording.get_renderer()
     simple = name.lower().replace("_", "")
     if reason := next((it for key, it in REFUSED.items() if key.replace("_", "") == simple), ""):
         if simple in component_wording.OF_PROVIDER:
-            reason += f". Set it there, and {renderer.pass_option('providers', '[provider]')}"
+            reason += f". Set it there, and {renderer.advise_option('providers', '[provider]')}"
         return f"{name} is not an argument, because {reason}"
     if simple.endswith(("key", "token", "password")):
         is_pihole = "pihole" in simple or simple == "password"
@@ -124,8 +124,10 @@ def _other_problem(name: str) -> str:
             " the environment"
         )
     if option := next((it for it in _OPTIONS if it.lower() == simple), ""):
-        return f"{name} is an option of Pulumi: {renderer.pass_option(option)}"
-    names = {it.lower(): renderer.argument(it) for it in (*_KEYS.values(), "ingresses", "opts")}
+        return f"{name} is an option of Pulumi: {renderer.advise_option(option)}"
+    names = {
+        it.lower(): renderer.format_argument(it) for it in (*_KEYS.values(), "ingresses", "opts")
+    }
     near = [] if name == "opts" else difflib.get_close_matches(simple, names, n=1)
     return f"unknown argument {name}" + (f"; did you mean {names[near[0]]}?" if near else "")
 
@@ -142,23 +144,23 @@ def _is_known(value: object) -> bool:
     return not _is_pending(value)
 
 
-def _plain(value: object) -> object:
+def _convert_to_plain(value: object) -> object:
     """Return a value as YAML would give it. What has no such form is left for its reader."""
     if isinstance(value, Mapping):
-        return {_scalar(key): _plain(item) for key, item in value.items()}
+        return {_convert_scalar(key): _convert_to_plain(item) for key, item in value.items()}
     if isinstance(value, AbstractSet):
-        return sorted(map(_plain, value), key=str)
+        return sorted(map(_convert_to_plain, value), key=str)
     if isinstance(value, Sequence) and not isinstance(value, str | bytes):
-        return [_plain(item) for item in value]
-    return _scalar(value)
+        return [_convert_to_plain(item) for item in value]
+    return _convert_scalar(value)
 
 
-def _scalar(value: object) -> object:
+def _convert_scalar(value: object) -> object:
     match value:
         case Enum():
             return value.value
         case timedelta():
-            return f"{_digits(value.total_seconds())}s"
+            return f"{_format_number(value.total_seconds())}s"
         case os.PathLike():
             return os.fspath(value)
         case IPv4Address() | IPv6Address() | IPv4Network() | IPv6Network():
@@ -169,15 +171,15 @@ def _scalar(value: object) -> object:
             return value
 
 
-def _without_numbers(value: object) -> object:
+def _convert_numbers_to_text(value: object) -> object:
     if isinstance(value, dict):
-        return {str(key): _without_numbers(item) for key, item in value.items()}
+        return {str(key): _convert_numbers_to_text(item) for key, item in value.items()}
     if isinstance(value, list):
-        return [_without_numbers(item) for item in value]
+        return [_convert_numbers_to_text(item) for item in value]
     if isinstance(value, int | float) and not isinstance(value, bool):
-        return _digits(value)
+        return _format_number(value)
     return value
 
 
-def _digits(number: float) -> str:
+def _format_number(number: float) -> str:
     return f"{number:.9f}".rstrip("0").rstrip(".")

@@ -48,21 +48,21 @@ class Children:
         self._program = program
         self._component = component
         self._name = name
-        self.warn = self._logger(pulumi.log.warn)
-        self.info = self._logger(pulumi.log.info)
+        self.warn = self._make_logger(pulumi.log.warn)
+        self.info = self._make_logger(pulumi.log.info)
         outside = program.outside
         self.reader = ComponentReader(outside.environment, self.warn, self.info, outside.connect)
 
-    def _logger(self, log: Callable[[str, pulumi.Resource], None]) -> Callable[[str], None]:
+    def _make_logger(self, log: Callable[[str, pulumi.Resource], None]) -> Callable[[str], None]:
         loop = asyncio.get_running_loop()
         context = copy_context()
 
-        def tell(message: str) -> None:
+        def log_message(message: str) -> None:
             loop.call_soon_threadsafe(log, message, self._component, context=context)
 
-        return tell
+        return log_message
 
-    async def keep(
+    async def register_unchanged(
         self, past: ComponentState, cluster: ProviderCluster, objects: Sequence[Object]
     ) -> None:
         """Declare what the state has, where there is nothing to plan from or no use for a plan.
@@ -72,12 +72,14 @@ class Children:
         """
         self._check_moved(past, ())
         if past.children:
-            provider = kubernetes.provider(past.cluster_id, Settings())
-            declared = [*repairing.unchanged(past.children, provider)]
-            place = await self._place(cluster, declared)
-            batches = stack_resources.batched(declared, self._program.hooks, place, events=False)
+            provider = kubernetes.build_provider(past.cluster_id, Settings())
+            declared = [*repairing.build_stored_declarations(past.children, provider)]
+            place = await self._prepare_resource_place(cluster, declared)
+            batches = stack_resources.declare_providers(
+                declared, self._program.hooks, place, events=False
+            )
             await registration.register_all(batches)
-            await self._guard(past, declared, objects)
+            await self._register_protection(past, declared, objects)
 
     async def deploy(self, request: ComponentRequest) -> Raw:
         """Plan, ask the guard and register; return the outputs of the component.
@@ -87,35 +89,44 @@ class Children:
         """
         past = request.past
         self._check_moved(past, ())
-        final, record = await asyncio.to_thread(self.reader.plan, request)
+        final, record = await asyncio.to_thread(self.reader.read_and_plan, request)
         plan = final.context.plan
         asked = plan.hosts | {it.host for it in plan.records}
         asked |= {it.host for it in plan.notices if it.host}
         self._check_moved(past, asked)
-        outputs = await self._register(final, request)
+        outputs = await self._register_plan(final, request)
         hosts = outputs.pop(hosts_output.NAME)
         outputs.pop(fingerprint.HELD, None)  # Only a stack has this output.
         # A preview would print all of the record for each changed host.
         stored = past.record if request.is_preview else replace(record, outputs=outputs)
         return {hosts_output.NAME: hosts, components.OUTPUT: stored.stored if stored else None}
 
-    async def _register(self, final: FinalPlan, request: ComponentRequest) -> dict[str, object]:
+    async def _register_plan(
+        self, final: FinalPlan, request: ComponentRequest
+    ) -> dict[str, object]:
         outside = self._program.outside
         hooks = self._program.hooks
         changes = final.context.changes
-        writes_hosts = bool(stack_outputs.written(changes))
+        writes_hosts = bool(stack_outputs.collect_written_hosts(changes))
         is_selective = selection.may_skip(outside.command_line(), outside.environment)
         # A run that writes nothing keeps its outputs, also if it targets other resources.
         may_skip = (
             not request.is_preview and (writes_hosts or bool(changes.register)) and is_selective
         )
         if request.is_preview:
-            engine_pass = EnginePass.deploying(final)
+            engine_pass = EnginePass.for_deployment(final)
         else:
-            engine_pass = await asyncio.to_thread(stack_resources.begun, final, self.warn)
+            engine_pass = await asyncio.to_thread(
+                stack_resources.record_pending_writes, final, self.warn
+            )
         context = engine_pass.context
-        declared = repairing.counted(scope.declarations(context), context, request.past)
-        outputs = {**stack_outputs.of(context), **stack_outputs.hosts(context, ())}
+        declared = repairing.with_repair_counts(
+            scope.build_declarations(context), context, request.past
+        )
+        outputs = {
+            **stack_outputs.build_outputs(context),
+            **stack_outputs.build_hosts_output(context, ()),
+        }
         view = PlanView(
             may_skip=is_selective,
             details=not any(it.has_secret for it in (*request.objects, *request.awaited)),
@@ -125,22 +136,24 @@ class Children:
             notes_failures=True,
             may_skip=may_skip,
             export=outputs.update,
-            place=await self._place(request.cluster, declared),
+            place=await self._prepare_resource_place(request.cluster, declared),
             warn=self.warn,
             info=self.info,
             fail=self.errors.append,
         )
-        stack_resources.bind(engine_pass, hooks)
-        batches = stack_resources.guarded(engine_pass, declared, hooks, checks)
+        stack_resources.bind_hook_context(engine_pass, hooks)
+        batches = stack_resources.check_plan_and_declare_providers(
+            engine_pass, declared, hooks, checks
+        )
         await stack_resources.register(engine_pass, batches, hooks, checks)
-        await self._guard(request.past, declared, request.objects)
+        await self._register_protection(request.past, declared, request.objects)
         if may_skip and writes_hosts:
-            outputs |= await asyncio.to_thread(_observed, context, outside.environment)
-        for failure in kept_resources.failures(context.deferred):
+            outputs |= await asyncio.to_thread(_reread_hosts_output, context, outside.environment)
+        for failure in kept_resources.make_deferral_failures(context.deferred):
             self.warn(f"{failure.host}: {failure.message}")
         return outputs
 
-    async def _guard(
+    async def _register_protection(
         self, past: ComponentState, declared: Sequence[Declarations], objects: Sequence[Object]
     ) -> None:
         if self._protect or protection.is_stored(past):
@@ -153,17 +166,17 @@ class Children:
         is_stored = not pulumi.runtime.is_dry_run()
         pasts.check_moved(past, hosts, others, is_stored=is_stored)
 
-    async def _place(
+    async def _prepare_resource_place(
         self, cluster: ProviderCluster, declared: Sequence[Declarations]
     ) -> ResourcePlace:
         outside = self._program.outside
         packages = {it.provider.package for it in declared}
         version = await asyncio.to_thread(outside.install, packages, outside.environment)
-        kubeconfig = _input(cluster.kubeconfig)
+        kubeconfig = _convert_to_input(cluster.kubeconfig)
         is_secret = cluster.is_secret or cluster.has_content
         inputs = {
             "kubeconfig": pulumi.Output.secret(kubeconfig) if is_secret else kubeconfig,
-            "context": _input(cluster.context) or None,
+            "context": _convert_to_input(cluster.context) or None,
         }
         prefix = f"{self._name}{components.SEPARATOR}"
         readers = (it.provider.package for it in declared if READS_SECRETS in it.provider.inputs)
@@ -171,12 +184,14 @@ class Children:
         return ResourcePlace(self._component, prefix, reaching, version)
 
 
-def _observed(context: RunContext, environment: Mapping[str, str]) -> Mapping[str, object]:
+def _reread_hosts_output(
+    context: RunContext, environment: Mapping[str, str]
+) -> Mapping[str, object]:
     """Return the output `hosts` by a second reading: the engine may have skipped any step."""
     after = run_context.read_and_plan(context.config, context.transport, environment)
-    return stack_outputs.hosts(context if after.unread_targets else after, None)
+    return stack_outputs.build_hosts_output(context if after.unread_targets else after, None)
 
 
-def _input(value: str) -> object:
+def _convert_to_input(value: str) -> object:
     """Return a value of the engine as an Input."""
     return pulumi.Output.from_input(pulumi.UNKNOWN) if value == UNKNOWN else value

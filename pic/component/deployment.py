@@ -19,20 +19,20 @@ from pic.component.program import Program
 from pic.component.wire import UNKNOWN
 from pic.core import component_wording, wording
 from pic.core.errors import EngineError, FailureClass, PicError, SettingsError, TargetError
-from pic.core.json_values import Raw, mapping
+from pic.core.json_values import Raw, as_map
 from pic.engine.drive import selection
 from pic.model.names import BUCKET_TYPE, SERVICE
 from pic.model.notices import Ref
 from pic.report.hosts_output import NAME as HOSTS
 
 
-def claim(name: str, opts: pulumi.ResourceOptions | None) -> None:
+def claim_name(name: str, opts: pulumi.ResourceOptions | None) -> None:
     """Take a name for a component. It marks hosts and register, whatever the parent is.
 
     Raises:
         pulumi.RunError: Another component of this program has it.
     """
-    program = programs.running()
+    program = programs.get_running_program()
     names = program.names
     # Unit tests declare the same component again and again, in one stack.
     if name in names and not program.outside.is_mocked:
@@ -54,21 +54,23 @@ def start(
 ) -> pulumi.Output[Any]:
     """Begin the work of a component that is registered, and return its output `hosts`."""
     depends_on = () if opts is None or opts.depends_on is None else opts.depends_on
-    deployment = _Deployment(programs.running(), component, name, ingresses, depends_on, values)
+    deployment = _Deployment(
+        programs.get_running_program(), component, name, ingresses, depends_on, values
+    )
     outputs = asyncio.ensure_future(deployment.run(protect=bool(opts and opts.protect)))
 
-    def output(key: str) -> pulumi.Output[Any]:
-        async def value() -> object:
+    def make_output(key: str) -> pulumi.Output[Any]:
+        async def await_value() -> object:
             found = (await outputs).get(key)
             return pulumi.UNKNOWN if found == UNKNOWN else found
 
         # After a failure nothing awaits the last argument, and Python would warn of a coroutine.
         is_known: asyncio.Future[bool] = asyncio.Future()
         is_known.set_result(True)
-        return pulumi.Output({component}, value(), is_known)
+        return pulumi.Output({component}, await_value(), is_known)
 
-    hosts = output(HOSTS)
-    component.register_outputs({HOSTS: hosts, components.OUTPUT: output(components.OUTPUT)})
+    hosts = make_output(HOSTS)
+    component.register_outputs({HOSTS: hosts, components.OUTPUT: make_output(components.OUTPUT)})
     return hosts
 
 
@@ -88,43 +90,43 @@ class _Deployment:
             pulumi.RunError: With the whole message. The engine then deletes nothing.
         """
         try:
-            return await self._run(
+            return await self._resolve_and_deploy(
                 Children(self.program, self.component, self.name, protect=protect)
             )
         except PicError as error:
             raise pulumi.RunError(f"pic.Exposure({self.name!r}): {error}") from error
 
-    async def _run(self, children: Children) -> Raw:
+    async def _resolve_and_deploy(self, children: Children) -> Raw:
         # The URN comes only after all of `depends_on`.
         urn = await self.component.urn.future() or ""
         is_mocked = self.program.outside.is_mocked
-        look_up = mocked.looked_up if is_mocked else given.looked_up
+        look_up = mocked.fetch_resource if is_mocked else given.fetch_resource
         listed = () if self.ingresses is None else self.ingresses
-        objects = await given.collect(listed, look_up, is_strict=True)
-        awaited = await given.collect(self.depends_on, look_up, is_strict=False)
-        values = await _resolved(self.values)
+        objects = await given.collect_objects(listed, look_up, is_strict=True)
+        awaited = await given.collect_objects(self.depends_on, look_up, is_strict=False)
+        values = await _resolve_settings(self.values)
         if is_mocked:
-            return self._under_mocks(children, objects, awaited, values)
-        cluster, clusters = await self._clusters(objects, awaited)
-        past = await self._past(urn)
-        operation = selection.operation(self.program.outside.command_line())
+            return self._plan_under_mocks(children, objects, awaited, values)
+        cluster, clusters = await self._fetch_clusters(objects, awaited)
+        past = await self._read_component_state(urn)
+        operation = selection.parse_operation(self.program.outside.command_line())
         if operation == "destroy":
             await asyncio.to_thread(children.reader.check_destroy, past, cluster)
         if operation in ("refresh", "destroy"):
-            await children.keep(past, cluster, objects.objects)
+            await children.register_unchanged(past, cluster, objects.objects)
             return {HOSTS: {}, **past.outputs}
         # A source whose name is unknown may be any of the earlier ones.
         earlier = past.record.sources if past.record else None
         is_blind = not objects.is_complete and bool(past.children) and earlier is None
         if is_blind or UNKNOWN in values.values() or not all(map(_is_known, clusters.values())):
-            await children.keep(past, cluster, objects.objects)
-            return _left_open(children, {HOSTS: {}, **past.outputs}, "its arguments")
-        sources = _sources(objects, earlier, values)
+            await children.register_unchanged(past, cluster, objects.objects)
+            return _report_incomplete_plan(children, {HOSTS: {}, **past.outputs}, "its arguments")
+        sources = _select_sources(objects, earlier, values)
         here = [it for it in awaited.objects if clusters[it.provider] == cluster]
         others = ((clusters[it.provider], it.ref) for it in objects.objects)
         request = ComponentRequest(
-            past.identity(f"{pulumi.get_project()}.{pulumi.get_stack()}.{self.name}"),
-            _settings(values),
+            past.choose_identity(f"{pulumi.get_project()}.{pulumi.get_stack()}.{self.name}"),
+            _build_raw_settings(values),
             cluster,
             past,
             None if self.ingresses is None else sources,
@@ -141,16 +143,22 @@ class _Deployment:
             async with self.program.turn:
                 raise TargetError("\n".join(children.errors), kind=FailureClass.AUTH)
         unknown = ", ".join(sorted({*objects.unknown}))
-        return _left_open(children, outputs, unknown) if unknown else outputs
+        return _report_incomplete_plan(children, outputs, unknown) if unknown else outputs
 
-    def _under_mocks(self, children: Children, objects: Given, awaited: Given, values: Raw) -> Raw:
+    def _plan_under_mocks(
+        self, children: Children, objects: Given, awaited: Given, values: Raw
+    ) -> Raw:
         """Return the outputs in a unit test, which has no cluster, state or target."""
         if UNKNOWN in values.values():
             return {HOSTS: UNKNOWN}
         listed = None if self.ingresses is None else objects
-        return {HOSTS: mocked.hosts(self.name, _settings(values), listed, awaited, children.warn)}
+        return {
+            HOSTS: mocked.plan_hosts_output(
+                self.name, _build_raw_settings(values), listed, awaited, children.warn
+            )
+        }
 
-    async def _clusters(
+    async def _fetch_clusters(
         self, objects: Given, awaited: Given
     ) -> tuple[ProviderCluster, dict[str, ProviderCluster]]:
         """Return the cluster of the component, and that of each provider by its URN."""
@@ -158,22 +166,22 @@ class _Deployment:
         urns = [it.provider for it in objects.objects]
         own = (await provider.urn.future() or "") if provider else next(iter(urns), "")
         every = {own, *urns, *(it.provider for it in awaited.objects)}
-        clusters = {urn: await given.cluster_of(urn) for urn in every}
+        clusters = {urn: await given.fetch_provider_cluster(urn) for urn in every}
         return clusters[own], clusters
 
-    async def _past(self, urn: str) -> ComponentState:
-        outputs = mapping((await given.looked_up(urn)).get("state"), "outputs")
+    async def _read_component_state(self, urn: str) -> ComponentState:
+        outputs = as_map((await given.fetch_resource(urn)).get("state"), "outputs")
         outside = self.program.outside
         try:
             export = await asyncio.to_thread(outside.exported, outside.environment)
         except EngineError as error:
-            raise pasts.unreadable(str(error)) from error
-        return pasts.of(urn, outputs, export)
+            raise pasts.make_unreadable_error(str(error)) from error
+        return pasts.parse_component_state(urn, outputs, export)
 
 
-def _sources(objects: Given, earlier: frozenset[Ref] | None, values: Raw) -> frozenset[Ref]:
+def _select_sources(objects: Given, earlier: frozenset[Ref] | None, values: Raw) -> frozenset[Ref]:
     """Return the sources that count: the given ones, and earlier ones that may be among them."""
-    sources = objects.sources(every_service=bool(values.get("portPolicy")))
+    sources = objects.select_sources(every_service=bool(values.get("portPolicy")))
     if earlier and not objects.is_complete:
         sources |= earlier
     if earlier and objects.has_unnamed_service:
@@ -185,7 +193,7 @@ def _is_known(cluster: ProviderCluster) -> bool:
     return UNKNOWN not in (cluster.kubeconfig, cluster.context)
 
 
-def _left_open(children: Children, outputs: Raw, what: str) -> Raw:
+def _report_incomplete_plan(children: Children, outputs: Raw, what: str) -> Raw:
     """Return the outputs of a run that could not plan all hosts."""
     if not pulumi.runtime.is_dry_run():
         children.warn(
@@ -198,25 +206,25 @@ def _left_open(children: Children, outputs: Raw, what: str) -> Raw:
     return {**outputs, HOSTS: UNKNOWN}
 
 
-async def _resolved(values: Mapping[str, object]) -> dict[str, object]:
+async def _resolve_settings(values: Mapping[str, object]) -> dict[str, object]:
     outputs = {key: pulumi.Output.from_input(value) for key, value in values.items()}
     if secret := [key for key, it in outputs.items() if await it.is_secret()]:
         raise SettingsError(
             [
                 (
-                    f"{wording.setting(key)} is a secret, but the state stores pic's settings in"
+                    f"{wording.name_setting(key)} is a secret, but the state stores pic's settings in"
                     " clear text. If the value may be stored there, "
-                    f"{component_wording.current().pass_in_clear()}"
+                    f"{component_wording.get_renderer().advise_plain_value()}"
                 )
                 for key in secret
             ]
         )
-    return {key: await given.resolved(it) for key, it in outputs.items()}
+    return {key: await given.resolve_input(it) for key, it in outputs.items()}
 
 
-def _settings(values: Raw) -> Raw:
+def _build_raw_settings(values: Raw) -> Raw:
     """Return the unparsed settings, in which the Gateways imply their routes."""
-    settings = arguments.settings(values)
+    settings = arguments.build_raw_settings(values)
     if settings.get("gateways"):
         return {"sources": ["ingress", "httproute"], **settings}
     return settings

@@ -309,11 +309,11 @@ class Exposure(pulumi.ComponentResource):
         Raises:
             pulumi.RunError: An argument is wrong. Nothing is registered then.
         """
-        values = arguments.by_key(locals())
+        values = arguments.select_settings(locals())
         # Most of the work happens after this call has returned, so the choice must last.
-        wording.choose(component_wording.current())
+        wording.set_renderer(component_wording.get_renderer())
         arguments.check(name, values, others, ingresses)
-        deployment.claim(name, opts)
+        deployment.claim_name(name, opts)
         # The engine would show each changed input as a change of the component itself.
         super().__init__(components.TYPE, name, None, opts)
         self.hosts = deployment.start(self, name, ingresses, values, opts)

@@ -18,12 +18,12 @@ from pic.component import wire
 from pic.component.wire import UNKNOWN, GroupMembers
 from pic.core import component_wording, wording
 from pic.core.errors import EngineError, SettingsError
-from pic.core.json_values import Raw, sequence, text
+from pic.core.json_values import Raw, as_list, as_str
 from pic.engine.drive import private_kubeconfig
 from pic.model.names import GATEWAY_API, SERVICE, SOURCE_KINDS
 from pic.model.notices import Ref
 from pic.settings.kinds import BY_NAME, RESOURCE
-from pic.snapshot.loose import part
+from pic.snapshot.loose import get_map
 from pic.snapshot.parse import lists_ports
 
 _RELEASE = "kubernetes:helm.sh/v3:Release"
@@ -76,7 +76,7 @@ class Given:
     """What a component has been given.
 
     Attributes:
-        look_up: Returns a resource by its URN, as `looked_up` does.
+        look_up: Returns a resource by its URN, as `fetch_resource` does.
         unknown: What only a deployment will know, by the name of its resource.
         is_complete: Whether the names of all sources are known.
         released: The Services of Helm releases.
@@ -92,7 +92,7 @@ class Given:
     has_unnamed_service: bool = False
     memberless: list[str] = field(default_factory=list)
 
-    def sources(self, *, every_service: bool) -> frozenset[Ref]:
+    def select_sources(self, *, every_service: bool) -> frozenset[Ref]:
         """Return its Ingresses, its HTTPRoutes and its Services that list ports.
 
         Args:
@@ -107,7 +107,7 @@ class Given:
         return sources | self.released if every_service else sources
 
 
-async def resolved(value: object) -> object:
+async def resolve_input(value: object) -> object:
     """Return the value of an Input, or `UNKNOWN`."""
     if isinstance(value, pulumi.Resource | GroupMembers | str):
         return value
@@ -115,7 +115,7 @@ async def resolved(value: object) -> object:
     return await output.future() if await output.is_known() else UNKNOWN
 
 
-async def collect(value: object, look_up: LookUp, *, is_strict: bool) -> Given:
+async def collect_objects(value: object, look_up: LookUp, *, is_strict: bool) -> Given:
     """Return the objects among resources, and within charts and groups of files.
 
     Args:
@@ -128,17 +128,17 @@ async def collect(value: object, look_up: LookUp, *, is_strict: bool) -> Given:
         EngineError: A resource has failed.
     """
     given = Given(look_up)
-    await _add(given, value, is_strict=is_strict)
+    await _add_input(given, value, is_strict=is_strict)
     given.objects.sort(key=lambda it: it.urn)
     return given
 
 
-async def _add(given: Given, value: object, *, is_strict: bool) -> None:
+async def _add_input(given: Given, value: object, *, is_strict: bool) -> None:
     # A list is not resolved as a whole, since one unknown item would hide all others.
-    value = value if isinstance(value, list | tuple | Mapping) else await resolved(value)
+    value = value if isinstance(value, list | tuple | Mapping) else await resolve_input(value)
     if isinstance(value, list | tuple | Mapping):
         items = value.values() if isinstance(value, Mapping) else value
-        await asyncio.gather(*(_add(given, it, is_strict=is_strict) for it in items))
+        await asyncio.gather(*(_add_input(given, it, is_strict=is_strict) for it in items))
     elif isinstance(value, pulumi.Resource):
         await _add_resource(given, value, is_strict=is_strict)
     elif isinstance(value, GroupMembers):
@@ -162,7 +162,7 @@ async def _add_resource(given: Given, resource: pulumi.Resource, *, is_strict: b
         await _add_group(given, urn, resource, is_strict=is_strict)
     elif token == _RELEASE:
         _add_release(given, name, await given.look_up(urn))
-    elif kind in BY_NAME and kind != RESOURCE and BY_NAME[kind].is_in(group):
+    elif kind in BY_NAME and kind != RESOURCE and BY_NAME[kind].is_in_group(group):
         _add_object(given, kind, await given.look_up(urn), is_alone=is_strict)
     elif is_strict and wire.is_group(token):
         # Only the program's own SDK knows the members: the plugin does not tell the engine.
@@ -183,23 +183,23 @@ async def _add_group(given: Given, urn: str, group: pulumi.Resource, *, is_stric
     listed = pulumi.Output.from_input(getattr(group, "resources", ()))
     members = await listed.future(with_unknowns=True)
     if members is None:
-        given.memberless.append(_name(urn))
+        given.memberless.append(_parse_urn_name(urn))
     if isinstance(members, list):
         items = [UNKNOWN if isinstance(it, pulumi.output.Unknown) else it for it in members]
         await _add_members(given, GroupMembers([urn], items), is_strict=is_strict)
     else:
-        await _add(given, listed, is_strict=False)
+        await _add_input(given, listed, is_strict=False)
 
 
 async def _add_members(given: Given, members: GroupMembers, *, is_strict: bool) -> None:
-    name = _name(members.groups[0])
+    name = _parse_urn_name(members.groups[0])
     if any(isinstance(it, Mapping) for it in members.items):
         raise SettingsError(
             [
                 f"in YAML, Pulumi does not tell pic which objects {name} has. Pass {name} in"
-                f" {component_wording.argument('dependsOn')}, leave out ingresses, and choose the"
-                f" Ingresses with {wording.setting('namespaces')} and"
-                f" {wording.setting('ingressClasses')}"
+                f" {component_wording.format_argument('dependsOn')}, leave out ingresses, and choose the"
+                f" Ingresses with {wording.name_setting('namespaces')} and"
+                f" {wording.name_setting('ingressClasses')}"
             ]
         )
     known = [
@@ -207,10 +207,10 @@ async def _add_members(given: Given, members: GroupMembers, *, is_strict: bool) 
         for it in members.items
         if it != UNKNOWN
     ]
-    await _add(given, known, is_strict=False)
-    urns = [text(await it.urn.future()) for it in known if isinstance(it, pulumi.Resource)]
+    await _add_input(given, known, is_strict=False)
+    urns = [as_str(await it.urn.future()) for it in known if isinstance(it, pulumi.Resource)]
     ids = [it for it in known if isinstance(it, str)]
-    routes = await _routes(given.look_up, members.groups, urns, ids)
+    routes = await _fetch_member_routes(given.look_up, members.groups, urns, ids)
     for route in routes:
         _add_object(given, "HTTPRoute", route, is_alone=False)
     if len(known) < len(members.items):
@@ -220,13 +220,13 @@ async def _add_members(given: Given, members: GroupMembers, *, is_strict: bool) 
         raise SettingsError(
             [
                 f"ingresses has {name}, in which pic finds no Ingress, HTTPRoute or Service. If it"
-                f" has only routes, remove its {component_wording.argument('resourcePrefix')}, or"
-                f" else pass it in {component_wording.argument('dependsOn')}"
+                f" has only routes, remove its {component_wording.format_argument('resourcePrefix')}, or"
+                f" else pass it in {component_wording.format_argument('dependsOn')}"
             ]
         )
 
 
-async def _routes(
+async def _fetch_member_routes(
     look_up: LookUp, groups: Sequence[str], members: Sequence[str], ids: Sequence[str]
 ) -> list[Raw]:
     """Return the HTTPRoutes among the members of groups that have only an id.
@@ -235,7 +235,10 @@ async def _routes(
     member is new. So the id is looked up under each URN that a route could have.
     """
     # No SDK keeps `resource_prefix`, but the name of each other member begins with it.
-    prefixes = {*map(_name, groups), *(_name(it).partition(":")[0] for it in members)}
+    prefixes = {
+        *map(_parse_urn_name, groups),
+        *(_parse_urn_name(it).partition(":")[0] for it in members),
+    }
     parents = {"::".join(it.split("::", 3)[:3]) for it in groups}
     routes = []
     for parent, token, prefix, member in product(parents, _ROUTES, prefixes, ids):
@@ -244,24 +247,26 @@ async def _routes(
     return routes
 
 
-def _name(urn: str) -> str:
+def _parse_urn_name(urn: str) -> str:
     return urn.split("::", 3)[3]
 
 
 def _add_object(given: Given, kind: str, found: Raw, *, is_alone: bool) -> None:
-    urn = text(found.get("urn"))
-    body = part(wire.revealed(found.get("state")))
-    metadata = part(body, "metadata")
-    names = text(metadata.get("namespace")), text(metadata.get("name"))
+    urn = as_str(found.get("urn"))
+    body = get_map(wire.unwrap_value(found.get("state")))
+    metadata = get_map(body, "metadata")
+    names = as_str(metadata.get("namespace")), as_str(metadata.get("name"))
     is_named = bool(names[1]) and UNKNOWN not in names
-    is_known = is_named and not wire.has_unknown(shape(body))
+    is_known = is_named and not wire.has_unknown(select_declared_fields(body))
     if not is_known:
         given.unknown.append(urn.rpartition("::")[2])
     if is_named:
         ref = Ref(kind, *names)
         has_secret = body != found.get("state")
         known = body if is_known else {}
-        given.objects.append(Object(urn, ref, known, _provider(found), is_alone, has_secret))
+        given.objects.append(
+            Object(urn, ref, known, _get_provider_urn(found), is_alone, has_secret)
+        )
     elif kind in SOURCE_KINDS:
         given.is_complete = False
     elif kind == SERVICE:
@@ -270,7 +275,7 @@ def _add_object(given: Given, kind: str, found: Raw, *, is_alone: bool) -> None:
 
 def _add_release(given: Given, name: str, found: Raw) -> None:
     """Add the sources of a Helm release, of which the engine knows only the names."""
-    listed = part(wire.revealed(found.get("state"))).get("resourceNames")
+    listed = get_map(wire.unwrap_value(found.get("state"))).get("resourceNames")
     if not isinstance(listed, Mapping) or wire.has_unknown(listed):
         given.is_complete = False
         given.unknown.append(name)
@@ -278,24 +283,26 @@ def _add_release(given: Given, name: str, found: Raw) -> None:
     for type_name, names in listed.items():
         kind, _, rest = type_name.partition(".")
         if type_name == f"{SERVICE}/v1":
-            given.released.update(_released(SERVICE, names, found))
-        elif kind in SOURCE_KINDS and BY_NAME[kind].is_in(rest.partition("/")[0]):
-            refs = _released(kind, names, found)
-            given.objects += [Object(text(found["urn"]), it, {}, _provider(found)) for it in refs]
+            given.released.update(_parse_release_refs(SERVICE, names, found))
+        elif kind in SOURCE_KINDS and BY_NAME[kind].is_in_group(rest.partition("/")[0]):
+            refs = _parse_release_refs(kind, names, found)
+            given.objects += [
+                Object(as_str(found["urn"]), it, {}, _get_provider_urn(found)) for it in refs
+            ]
 
 
-def _released(kind: str, names: object, release: Raw) -> list[Ref]:
-    default = text(part(release, "state").get("namespace"))
-    parts = (text(it).rpartition("/") for it in sequence(names, "resourceNames"))
+def _parse_release_refs(kind: str, names: object, release: Raw) -> list[Ref]:
+    default = as_str(get_map(release, "state").get("namespace"))
+    parts = (as_str(it).rpartition("/") for it in as_list(names, "resourceNames"))
     return [Ref(kind, namespace or default, short) for namespace, _, short in parts]
 
 
-def shape(body: Raw) -> Sequence[object]:
+def select_declared_fields(body: Raw) -> Sequence[object]:
     """Return what a program decides of an object."""
-    return [*map(part(body, "metadata").get, _SHAPING), body.get("spec")]
+    return [*map(get_map(body, "metadata").get, _SHAPING), body.get("spec")]
 
 
-async def cluster_of(provider: str) -> ProviderCluster:
+async def fetch_provider_cluster(provider: str) -> ProviderCluster:
     """Return the cluster of a Kubernetes provider by its URN; that of the default one without.
 
     Raises:
@@ -303,10 +310,10 @@ async def cluster_of(provider: str) -> ProviderCluster:
     """
     keys = "kubeconfig", "context", "cluster", "renderYamlToDirectory"
     if provider:
-        stored = part(await looked_up(provider), "state")
+        stored = get_map(await fetch_resource(provider), "state")
     else:
         stored = {key: pulumi.runtime.get_config(f"kubernetes:{key}") for key in keys}
-    kubeconfig, context, *others = (text(wire.revealed(stored.get(key))) for key in keys)
+    kubeconfig, context, *others = (as_str(wire.unwrap_value(stored.get(key))) for key in keys)
     if named := [key for key, value in zip(keys[2:], others, strict=True) if value]:
         raise SettingsError(
             [
@@ -319,7 +326,7 @@ async def cluster_of(provider: str) -> ProviderCluster:
     )
 
 
-async def looked_up(urn: str) -> Raw:
+async def fetch_resource(urn: str) -> Raw:
     """Return `urn`, `id`, `provider` and `state` of a resource that this run has registered.
 
     The outputs of the SDK would have other keys than the object, and in a preview they show a
@@ -343,6 +350,6 @@ async def looked_up(urn: str) -> Raw:
     return MessageToDict(getattr(response, "return"))
 
 
-def _provider(found: Raw) -> str:
+def _get_provider_urn(found: Raw) -> str:
     # A reference ends with the id of the provider.
-    return text(found.get("provider")).rpartition("::")[0]
+    return as_str(found.get("provider")).rpartition("::")[0]

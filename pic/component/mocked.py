@@ -10,7 +10,7 @@ from pic.backend.components import ComponentRecord
 from pic.component import given, planning
 from pic.component.given import Given
 from pic.core.errors import EngineError, SettingsError
-from pic.core.json_values import Raw, mapping
+from pic.core.json_values import Raw, as_map
 from pic.model.notices import Level
 from pic.report import hosts_output
 from pic.report.plans import text as text_report
@@ -20,7 +20,7 @@ from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import branch
 
 
-async def looked_up(urn: str) -> Raw:
+async def fetch_resource(urn: str) -> Raw:
     """Return a resource as the mocks have it, with the defaults that a cluster would add.
 
     Raises:
@@ -29,19 +29,19 @@ async def looked_up(urn: str) -> Raw:
     """
     name = urn.split("::", 3)[3]
     try:
-        found = await given.looked_up(urn)
+        found = await given.fetch_resource(urn)
     except Exception as error:  # Pulumi's mocks raise no narrower class
         raise EngineError(f"the mocks do not know {name}") from error
-    state = mapping(found.get("state"), "state")
+    state = as_map(found.get("state"), "state")
     if not state:
         raise SettingsError(
             [f"the mocks have returned no outputs for {name}: let new_resource return args.inputs"]
         )
-    metadata = {"name": name, "namespace": "default", **mapping(state.get("metadata"), "metadata")}
+    metadata = {"name": name, "namespace": "default", **as_map(state.get("metadata"), "metadata")}
     return {**found, "state": {**state, "metadata": metadata}}
 
 
-def hosts(
+def plan_hosts_output(
     name: str, values: Raw, listed: Given | None, awaited: Given, warn: Callable[[str], None]
 ) -> Mapping[str, object]:
     """Return the output `hosts` as a first deployment would have it, and warn as that would.
@@ -57,26 +57,30 @@ def hosts(
         SettingsError: A setting is wrong.
     """
     objects = listed.objects if listed else []
-    sources = listed.sources(every_service=bool(values.get("portPolicy"))) if listed else None
-    config = stack_config.of_component(ComponentRecord("", name, values, sources))
-    if problems := [*planning.route_problems(objects, config.settings)]:
+    sources = (
+        listed.select_sources(every_service=bool(values.get("portPolicy"))) if listed else None
+    )
+    config = stack_config.build_for_component(ComponentRecord("", name, values, sources))
+    if problems := [*planning.check_route_settings(objects, config.settings)]:
         raise SettingsError(problems)
     bodies: dict[str, list[Raw]] = {}
     for it in {it.urn: it for it in (*objects, *awaited.objects) if it.body}.values():
         bodies.setdefault(it.ref.kind, []).append(it.body)
-    raw = RawSnapshot(bodies, schema=branch.offline_schema(config.settings))
-    context = run_context.gather(config, Reading(branch.as_cluster(raw, config.settings)))
+    raw = RawSnapshot(bodies, schema=branch.choose_offline_schema(config.settings))
+    context = run_context.gather_context(
+        config, Reading(branch.build_offline_snapshot(raw, config.settings))
+    )
     notices = (it for it in context.plan.notices if it.level is Level.WARNING)
     for message in (
-        *_unseen(listed, awaited),
-        *map(text_report.notice_text, notices),
-        *planning.unused(objects, context),
+        *_describe_unseen_hosts(listed, awaited),
+        *map(text_report.format_notice_text, notices),
+        *planning.describe_unused_sources(objects, context),
     ):
         warn(message)
-    return hosts_output.of(context.plan.resources)
+    return hosts_output.serialise_hosts(context.plan.resources)
 
 
-def _unseen(listed: Given | None, awaited: Given) -> Iterator[str]:
+def _describe_unseen_hosts(listed: Given | None, awaited: Given) -> Iterator[str]:
     """Yield why the test may see fewer hosts than a deployment would expose."""
     if listed is None:
         yield (

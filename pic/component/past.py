@@ -9,7 +9,7 @@ from pic.backend.components import ComponentRecord, StoredComponent
 from pic.backend.state import PROVIDER_TYPE, StackState
 from pic.core import component_wording
 from pic.core.errors import EngineError, RefusedError
-from pic.core.json_values import MalformedError, Raw, mapping, text
+from pic.core.json_values import MalformedError, Raw, as_map, as_str
 from pic.report import hosts_output
 from pic.snapshot import register
 
@@ -39,24 +39,24 @@ class ComponentState:
     def cluster_id(self) -> str:
         """The cluster of its children; empty without any."""
         providers = (it for it in self.children if it.get("type") == PROVIDER_TYPE)
-        inputs = (mapping(it.get("inputs"), "inputs") for it in providers)
-        return next((text(it.get("clusterIdentifier")) for it in inputs), "")
+        inputs = (as_map(it.get("inputs"), "inputs") for it in providers)
+        return next((as_str(it.get("clusterIdentifier")) for it in inputs), "")
 
     @property
     def stack_id(self) -> str:
         """The id that its hosts bear, also after a first run that failed; empty without any."""
         registers = register.read(self.state.config_maps).values()
         ids = (bucket.stack_id for it in registers for bucket in it.buckets.values())
-        return text(self.record.settings.get("stackId")) if self.record else next(ids, "")
+        return as_str(self.record.settings.get("stackId")) if self.record else next(ids, "")
 
-    def identity(self, usual: str) -> str:
+    def choose_identity(self, usual: str) -> str:
         """Return its identity. A renamed component keeps its own, so the usual one may be taken."""
         taken = {it.record.identity for it in self.others if it.record}
         free = (it for it in chain([usual], (f"{usual}.{n}" for n in count(2))) if it not in taken)
         return self.record.identity if self.record else next(free)
 
 
-def of(urn: str, outputs: Raw, export: Raw | None) -> ComponentState:
+def parse_component_state(urn: str, outputs: Raw, export: Raw | None) -> ComponentState:
     """Return the past of a component.
 
     Args:
@@ -69,8 +69,8 @@ def of(urn: str, outputs: Raw, export: Raw | None) -> ComponentState:
         EngineError: That is not the state which the engine works on.
     """
     try:
-        record = components.record(outputs)
-        entries = components.entries(export or {})
+        record = components.parse_record(outputs)
+        entries = components.list_resources(export or {})
         found = dict(components.find(entries))
         urns = {urn, record.urn if record else urn}
         own = [found.pop(it) for it in sorted(urns & found.keys())]
@@ -78,18 +78,18 @@ def of(urn: str, outputs: Raw, export: Raw | None) -> ComponentState:
         stored = dict(record.outputs if record else {})
         if hosts_output.NAME in outputs:
             stored[hosts_output.NAME] = outputs[hosts_output.NAME]
-        state = components.as_stack(children, stored)
+        state = components.build_stack_state(children, stored)
     except MalformedError as error:
-        raise unreadable(str(error)) from error
+        raise make_unreadable_error(str(error)) from error
     if export is None or (record and not own):
-        raise unreadable(
+        raise make_unreadable_error(
             "the state backend that this program finds does not have the stack. Set"
             " PULUMI_BACKEND_URL to the state backend that pulumi uses"
         )
     return ComponentState(urn, outputs, record, children, state, entries, [*found.values()])
 
 
-def unreadable(reason: str) -> EngineError:
+def make_unreadable_error(reason: str) -> EngineError:
     """Return the error for a state that cannot be read."""
     return EngineError(
         f"pic cannot read the state of this stack, and so changes no host: {reason.rstrip('.')}"
@@ -135,13 +135,13 @@ def check_moved(
         is_aliased = any(other.name in earlier for earlier in names.values())
         if other.name in names or (is_aliased and not is_same):
             continue
-        theirs = {components.name_of(it).partition("/")[0] for it in other.children}
+        theirs = {components.get_child_name(it).partition("/")[0] for it in other.children}
         shared = sorted(theirs.intersection(hosts))
         if other.children and (is_same or shared):
-            raise RefusedError(_moved(past, other, shared, is_stored=is_stored))
+            raise RefusedError(_describe_moved_component(past, other, shared, is_stored=is_stored))
 
 
-def _moved(
+def _describe_moved_component(
     past: ComponentState, other: StoredComponent, shared: Sequence[str], *, is_stored: bool
 ) -> str:
     what = f"host {shared[0]}" if shared else "its hosts"
@@ -150,8 +150,8 @@ def _moved(
     # Without --force, the CLI refuses a protected component.
     forget = f"first run pulumi state delete --force '{past.urn}', which has no host. Then "
     forget = forget if is_stored and not past.children else ""
-    renderer = component_wording.current()
-    aliases = renderer.assignment("aliases", f'["{other.urn}"]')
+    renderer = component_wording.get_renderer()
+    aliases = renderer.format_assignment("aliases", f'["{other.urn}"]')
     message = (
         f"The state has {what} under another URN, which the engine would delete. Nothing was"
         f" changed.\nIf the component has a new name or parent, {forget}add"

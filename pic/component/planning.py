@@ -26,13 +26,13 @@ from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
-from pic.planning.sources.unused import way_to_expose
+from pic.planning.sources.unused import describe_how_to_expose
 from pic.run import pending_deletions, readers, run_context, stack_config
 from pic.run.readers import DetailReader
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings, parse
-from pic.snapshot.loose import part
+from pic.snapshot.loose import get_map
 
 Connect: TypeAlias = Callable[[Settings, Mapping[str, str]], Transport]
 
@@ -79,7 +79,7 @@ class ComponentReader:
     info: Callable[[str], None]
     connect: Connect = listing.connect
 
-    def plan(self, request: ComponentRequest) -> tuple[FinalPlan, ComponentRecord]:
+    def read_and_plan(self, request: ComponentRequest) -> tuple[FinalPlan, ComponentRecord]:
         """Return what a component should declare, and its record but for the outputs.
 
         Raises:
@@ -88,25 +88,29 @@ class ComponentReader:
         past = request.past
         settings, _ = parse(request.values, {})
         migration.refuse(settings)
-        transport = self._connected(request.cluster, settings)
-        cluster_id = self._cluster_id(transport, settings, request)
+        transport = self._connect_to_cluster(request.cluster, settings)
+        cluster_id = self._read_checked_cluster_id(transport, settings, request)
         # An id that followed from the names would give a new stack the hosts of a renamed one.
         values = {"stackId": past.stack_id or secrets.token_hex(8), **request.values}
-        values |= {"clusterId": cluster_id, **_place(request.cluster)}
+        values |= {"clusterId": cluster_id, **_build_cluster_settings(request.cluster)}
         record = ComponentRecord(past.urn, request.identity, values, request.sources)
-        config = stack_config.of_component(record)
-        problems = stack_config.target_problems(config.settings, self.environment)
-        if problems := [*problems, *route_problems(request.objects, config.settings)]:
+        config = stack_config.build_for_component(record)
+        problems = stack_config.find_target_problems(config.settings, self.environment)
+        if problems := [*problems, *check_route_settings(request.objects, config.settings)]:
             raise SettingsError(problems)
-        if dropped := unread.unlisted(config.settings, past.state):
-            raise SettingsError([unread.not_in_targets(name) for name in dropped])
-        final = FinalPlan(self._gathered(config, transport, request), past.state, RunMode.COMPONENT)
+        if dropped := unread.find_unlisted_targets(config.settings, past.state):
+            raise SettingsError([unread.describe_unlisted_target(name) for name in dropped])
+        final = FinalPlan(
+            self._read_run_context(config, transport, request), past.state, RunMode.COMPONENT
+        )
         context = final.context
         # Not earlier, since only the state may know why Pangolin does not answer.
-        _refuse_unread(context.unread_targets)
-        for message in unused(request.objects, final.requested):
+        _refuse_unread_targets(context.unread_targets)
+        for message in describe_unused_sources(request.objects, final.requested):
             self.warn(message)
-        if untracked := repair.Untracked.of(context.changes, final.state, context.settings):
+        if untracked := repair.Untracked.from_changes(
+            context.changes, final.state, context.settings
+        ):
             self.warn(
                 f"the state does not have {', '.join(untracked.hosts)}, which nothing asks for."
                 " This run imports it, and the next pulumi up deletes it"
@@ -119,49 +123,55 @@ class ComponentReader:
         """Raise a `RefusedError` if a destroy would delete a register that pic may not list."""
         if past.record is None or not past.state.buckets:
             return
-        settings = stack_config.of_component(past.record).settings
+        settings = stack_config.build_for_component(past.record).settings
         # Whether a cluster that is gone stops a destroy is up to the user's provider.
         with contextlib.suppress(ClusterError, SettingsError):
-            if not listing.read_register(self._connected(cluster, settings), settings):
-                raise unread_register.refusal(settings)
+            if not listing.read_register(self._connect_to_cluster(cluster, settings), settings):
+                raise unread_register.make_refusal_error(settings)
 
-    def _gathered(
+    def _read_run_context(
         self, config: StackConfig, transport: Transport, request: ComponentRequest
     ) -> RunContext:
         mode = ReadMode.REFRESH if request.may_refresh else ReadMode.PLAN
         detail_reader = DetailReader(self.environment, read_options=ReadOptions(mode), deploys=True)
         if not request.is_preview:
-            context = run_context.gather(config, readers.ClusterReader(transport, detail_reader))
+            context = run_context.gather_context(
+                config, readers.ClusterReader(transport, detail_reader)
+            )
             return pending_deletions.wait_and_replan(context, self.environment, Clock(self.info))
-        objects = previewing.changing([*request.objects, *request.awaited], request.past.entries)
+        objects = previewing.select_changing_objects(
+            [*request.objects, *request.awaited], request.past.entries
+        )
         preview = previewing.PreviewReader(transport, detail_reader, objects, self.info)
-        context = run_context.gather(config, preview)
+        context = run_context.gather_context(config, preview)
         for key in sorted(context.detail_reader.future_secrets - {*context.snapshot.secrets}):
             self.info(
                 f"pic cannot use the Secret {'/'.join(key)} yet, and this preview assumes that it"
                 " will. If the program makes the Secret, pic waits for it only if it is in"
-                f" {component_wording.argument('dependsOn')}"
+                f" {component_wording.format_argument('dependsOn')}"
             )
         return context
 
-    def _connected(self, cluster: ProviderCluster, settings: Settings) -> Transport:
+    def _connect_to_cluster(self, cluster: ProviderCluster, settings: Settings) -> Transport:
         with contextlib.ExitStack() as stack:
             path = cluster.kubeconfig
             if cluster.has_content:
-                path = str(stack.enter_context(private_kubeconfig.written(cluster.kubeconfig)))
+                path = str(
+                    stack.enter_context(private_kubeconfig.write_temporary_file(cluster.kubeconfig))
+                )
             settings = replace(settings, kubeconfig=path, context=cluster.context)
-            if not path and (problems := access.plugin_problems(settings, self.environment)):
+            if not path and (problems := access.find_plugin_problems(settings, self.environment)):
                 raise SettingsError(problems)
             return self.connect(settings, self.environment)
 
-    def _cluster_id(
+    def _read_checked_cluster_id(
         self, transport: Transport, settings: Settings, request: ComponentRequest
     ) -> str:
         cluster_id = listing.read_cluster_id(transport, settings)
         guard.check_cluster(cluster_id, settings)
         pasts.check_cluster(request.past, cluster_id)
         for cluster, ref in request.elsewhere.items():
-            other = listing.read_cluster_id(self._connected(cluster, settings), settings)
+            other = listing.read_cluster_id(self._connect_to_cluster(cluster, settings), settings)
             if other != cluster_id:
                 raise RefusedError(
                     f"{ref.title} is in cluster {other}, and this component works in cluster"
@@ -171,37 +181,37 @@ class ComponentReader:
         return cluster_id
 
 
-def _place(cluster: ProviderCluster) -> dict[str, object]:
+def _build_cluster_settings(cluster: ProviderCluster) -> dict[str, object]:
     """Return the settings with which the verbs find the cluster, as far as they are no secret."""
     path = "" if cluster.has_content or cluster.is_secret else cluster.kubeconfig
     return {key: it for key, it in (("kubeconfig", path), ("context", cluster.context)) if it}
 
 
-def route_problems(objects: Sequence[Object], settings: Settings) -> Iterator[str]:
+def check_route_settings(objects: Sequence[Object], settings: Settings) -> Iterator[str]:
     """Yield what the settings lack for the HTTPRoutes that the program names."""
-    if settings.capabilities.records and settings.reads(HTTP_ROUTE):
+    if settings.capabilities.records and settings.reads_kind(HTTP_ROUTE):
         # A DNS record needs no entry in pic:gateways, which would expose the routes of the Gateway.
         objects = [
             it
             for it in objects
-            if it.body and DNS_REGISTER not in part(it.body, "metadata", "annotations")
+            if it.body and DNS_REGISTER not in get_map(it.body, "metadata", "annotations")
         ]
     routes = [it.ref for it in objects if it.is_alone and it.ref.kind == HTTP_ROUTE]
-    if routes and not (settings.gateways and settings.reads(HTTP_ROUTE)):
+    if routes and not (settings.gateways and settings.reads_kind(HTTP_ROUTE)):
         yield (
-            f"ingresses has {routes[0].title}: name its Gateway in {wording.setting('gateways')},"
-            f' such as ["infra/public"], and leave out {wording.setting("sources")} or add'
+            f"ingresses has {routes[0].title}: name its Gateway in {wording.name_setting('gateways')},"
+            f' such as ["infra/public"], and leave out {wording.name_setting("sources")} or add'
             ' "httproute" to it'
         )
 
 
-def _refuse_unread(errors: Mapping[str, TargetError]) -> None:
+def _refuse_unread_targets(errors: Mapping[str, TargetError]) -> None:
     if errors:
         causes = "".join(f"{name} was not read: {error}\n" for name, error in errors.items())
         raise TargetError(f"{causes}No host was changed.", kind=next(iter(errors.values())).kind)
 
 
-def unused(objects: Sequence[Object], context: RunContext) -> Iterator[str]:
+def describe_unused_sources(objects: Sequence[Object], context: RunContext) -> Iterator[str]:
     """Yield why a source that the program names has no host, where the plan does not say it."""
     plan = context.plan
     settings = context.settings
@@ -211,22 +221,22 @@ def unused(objects: Sequence[Object], context: RunContext) -> Iterator[str]:
     accounted |= {owner.about for it in plan.records for owner in it.owners}
     for ref in (it.ref for it in objects if it.body and it.ref.kind in SOURCE_KINDS):
         source = read.get(ref)
-        if ref in accounted or (ref.kind == HTTP_ROUTE and not settings.reads(HTTP_ROUTE)):
+        if ref in accounted or (ref.kind == HTTP_ROUTE and not settings.reads_kind(HTTP_ROUTE)):
             continue
         if settings.namespaces and ref.namespace not in settings.namespaces:
             yield (
                 f"{ref.title} is not exposed: add {ref.namespace} to"
-                f" {wording.setting('namespaces')}"
+                f" {wording.name_setting('namespaces')}"
             )
         elif source is None:
             yield f"{ref.title} is not in the cluster: pulumi up --refresh creates it again"
         elif settings.capabilities.hosts and not source.route:
-            name = selection.class_of(source)
-            if selection.controller_of(source, settings):
+            name = selection.get_class_name(source)
+            if selection.find_controller(source, settings):
                 yield f'{ref.title} stays local. To expose it, set {PREFIX}enabled to "true"'
             elif not selection.is_ours(name, settings):
                 has = f"class {name}" if name else "no class"
                 yield (
                     f"{ref.title} is not exposed, because it has {has}. To expose it,"
-                    f" {way_to_expose(source, settings)}"
+                    f" {describe_how_to_expose(source, settings)}"
                 )

@@ -4,8 +4,8 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from pic.cluster.listing import CORE, StatusError, Transport
-from pic.component.given import Object, shape
-from pic.core.json_values import Raw, mapping
+from pic.component.given import Object, select_declared_fields
+from pic.core.json_values import Raw, as_map
 from pic.model.ingress import Ingress, Service, ServiceBackend, ServicePort
 from pic.model.plan import Snapshot
 from pic.planning.sources import credentials
@@ -15,22 +15,27 @@ from pic.settings.kinds import INGRESS, NAMESPACE
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import branch, overlay
-from pic.snapshot.loose import part
+from pic.snapshot.loose import get_map
 
 
-def changing(objects: Sequence[Object], entries: Sequence[Raw]) -> list[Object]:
+def select_changing_objects(objects: Sequence[Object], entries: Sequence[Raw]) -> list[Object]:
     """Return the objects that the engine will write. The others stay as they are live.
 
     Args:
         objects: Those of the program.
         entries: The resources of the state.
     """
-    stored = {it.get("urn"): mapping(it.get("outputs"), "outputs") for it in entries}
-    return [it for it in objects if it.body and _form(it.body) != _form(stored.get(it.urn, {}))]
+    stored = {it.get("urn"): as_map(it.get("outputs"), "outputs") for it in entries}
+    return [
+        it
+        for it in objects
+        if it.body
+        and _select_compared_fields(it.body) != _select_compared_fields(stored.get(it.urn, {}))
+    ]
 
 
-def _form(body: Raw) -> Sequence[object]:
-    return [shape(body), part(body, "metadata").get("uid")]
+def _select_compared_fields(body: Raw) -> Sequence[object]:
+    return [select_declared_fields(body), get_map(body, "metadata").get("uid")]
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,36 +48,38 @@ class PreviewReader:
     tell: Callable[[str], None]
 
     def read(self, settings: Settings) -> Reading:
-        """Read the cluster and the targets; raises as `readers.read` does."""
+        """Read the cluster and the targets; raises as `readers.read_raw_snapshot` does."""
         coming = {it.ref.name for it in self.objects if it.ref.kind == NAMESPACE}
         transport = _WithNamespaces(self.transport, {*coming, *settings.namespaces})
-        raw = readers.read(transport, settings, self.detail_reader.environment or {})
+        raw = readers.read_raw_snapshot(transport, settings, self.detail_reader.environment or {})
         bodies: dict[str, list[Raw]] = {}
         for it in self.objects:
             bodies.setdefault(it.ref.kind, []).append(it.body)
         if INGRESS in bodies:
-            raw = readers.with_classes(raw, transport)
-        files = branch.as_read(RawSnapshot(bodies), settings)
-        snapshot = readers.assembled(overlay.lay_over(raw, files))
+            raw = readers.read_ingress_classes(raw, transport)
+        files = branch.restrict_to_stack(RawSnapshot(bodies), settings)
+        snapshot = readers.assemble_snapshot(overlay.lay_over(raw, files))
         refs = {it.ref for it in self.objects}
         changed = tuple(it for it in snapshot.ingresses if it.about in refs)
         # The program may also make the Secrets that new or changed sources name.
         secrets = frozenset(
-            credentials.needed_secrets(replace(snapshot, ingresses=changed), settings)
+            credentials.list_needed_secrets(replace(snapshot, ingresses=changed), settings)
             if settings.reads_secrets
             else ()
         )
         detail_reader = replace(self.detail_reader, future_secrets=secrets)
-        return Reading(self._with_services(snapshot, changed), self.transport, detail_reader)
+        return Reading(
+            self._assume_missing_services(snapshot, changed), self.transport, detail_reader
+        )
 
-    def _with_services(self, snapshot: Snapshot, changed: Sequence[Ingress]) -> Snapshot:
+    def _assume_missing_services(self, snapshot: Snapshot, changed: Sequence[Ingress]) -> Snapshot:
         """Add the Services that new backends name: the program need not have given them."""
         if snapshot.services is None:
             return snapshot
         ports: dict[tuple[str, str], set[int]] = {}
-        live = snapshot.services_by_key()
+        live = snapshot.index_services()
         for source in changed:
-            for backend in _backends(source):
+            for backend in _list_service_backends(source):
                 key = backend.namespace or source.namespace, backend.service
                 if key not in live and isinstance(backend.port, int):
                     ports.setdefault(key, set()).add(backend.port)
@@ -89,7 +96,7 @@ class PreviewReader:
         return replace(snapshot, services=(*snapshot.services, *coming))
 
 
-def _backends(source: Ingress) -> Iterator[ServiceBackend]:
+def _list_service_backends(source: Ingress) -> Iterator[ServiceBackend]:
     paths = [path for rule in (source.route or source).rules for path in rule.paths]
     backends = [
         source.default_backend,

@@ -23,12 +23,12 @@ from pic.engine.drive.engine import Engine
 from pic.settings import project_file
 
 
-def _exported(environment: Mapping[str, str]) -> Raw | None:
+def _export_state(environment: Mapping[str, str]) -> Raw | None:
     stack = f"{pulumi.get_organization()}/{pulumi.get_project()}/{pulumi.get_stack()}"
-    return Engine(_root(), stack, environment).exported()
+    return Engine(_get_root_directory(), stack, environment).export_state()
 
 
-def _root() -> Path:
+def _get_root_directory() -> Path:
     return Path(pulumi.get_root_directory() or ".").absolute()
 
 
@@ -44,16 +44,16 @@ class Outside:
     """
 
     environment: Mapping[str, str] = field(default_factory=lambda: os.environ, repr=False)
-    exported: Callable[[Mapping[str, str]], Raw | None] = _exported
+    exported: Callable[[Mapping[str, str]], Raw | None] = _export_state
     connect: Connect = listing.connect
     install: Callable[[Collection[str], Mapping[str, str]], str] = plugins.install
-    command_line: Callable[[], Sequence[str] | None] = processes.command_line
+    command_line: Callable[[], Sequence[str] | None] = processes.read_cli_arguments
     is_mocked: bool = field(default_factory=lambda: isinstance(get_monitor(), MockMonitor))
 
     def may_refresh(self) -> bool:
         """Say whether the engine may read the live resources in this run."""
         is_asked = selection.may_refresh(self.command_line(), self.environment)
-        return is_asked or project_file.refreshes(_root())
+        return is_asked or project_file.asks_for_refresh(_get_root_directory())
 
 
 @dataclass
@@ -81,7 +81,7 @@ _PROGRAMS: "WeakKeyDictionary[pulumi.Resource, Program]" = WeakKeyDictionary()
 CALLER: ContextVar[Program | None] = ContextVar("CALLER", default=None)
 
 
-def running() -> Program:
+def get_running_program() -> Program:
     """Return the program that is running."""
     root = pulumi.runtime.get_root_resource()
     if root is None:

@@ -57,6 +57,6 @@ async def register(
 async def _is_made(urn: str) -> bool:
     """Say whether this run has a resource. To depend on one that failed would damage the state."""
     try:
-        return bool((await given.looked_up(urn)).get("id"))
+        return bool((await given.fetch_resource(urn)).get("id"))
     except EngineError:
         return False

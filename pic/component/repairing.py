@@ -11,11 +11,11 @@ from dataclasses import replace
 
 from pic.backend import components
 from pic.component.past import ComponentState
-from pic.core.json_values import Raw, mapping, text
-from pic.engine.prepare.forced_updates import next_count
+from pic.core.json_values import Raw, as_map, as_str
+from pic.engine.prepare.forced_updates import increment_count
 from pic.engine.prepare.kept_resources import find_old_names
 from pic.model.names import BUCKET_TYPE, REPAIRS_ANNOTATION
-from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE, REPAIRS, record_id
+from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE, REPAIRS, make_record_id
 from pic.run.run_context import RunContext
 from pic.targets.base.interface import Declaration, Declarations, Provider
 
@@ -26,11 +26,11 @@ _FIRST = "0"
 _REPAIR_SECONDS = 60
 
 
-def counted(
+def with_repair_counts(
     declared: Sequence[Declarations], context: RunContext, past: ComponentState
 ) -> list[Declarations]:
     """Return declarations that differ from the state wherever what is live differs from both."""
-    stored = {(it.get("type"), components.name_of(it)): it for it in past.children}
+    stored = {(it.get("type"), components.get_child_name(it)): it for it in past.children}
     live = {it.identity for it in context.snapshot.live}
     missing_hosts = {host for host, it in past.state.resources.items() if it.identity not in live}
     missing_hosts |= find_old_names(context, past.state)
@@ -39,88 +39,92 @@ def counted(
     changes = context.changes
     edited = {
         *(it.resource.host for it in changes.updated),
-        *(record_id(it.record) for it in changes.records.updated),
+        *(make_record_id(it.record) for it in changes.records.updated),
     }
-    planned = {*map(record_id, context.plan.records)}
+    planned = {*map(make_record_id, context.plan.records)}
 
-    def repaired(token: str, new: Declaration) -> Declaration:
+    def build_repair_declaration(token: str, new: Declaration) -> Declaration:
         entry = stored.get((token, new.name))
         if entry is None:
             return replace(new, trigger=_FIRST)
-        last = _as_stored(entry)
+        last = _parse_stored_declaration(entry)
         if new.ignored:
             # A register that pic may not list is not lost.
             return replace(last, ignored=new.ignored)
-        repairs = text(_annotations(last.inputs).get(REPAIRS_ANNOTATION))
+        repairs = as_str(_get_annotations(last.inputs).get(REPAIRS_ANNOTATION))
         new = replace(new, inputs=_with_repairs(new.inputs, repairs), trigger=last.trigger)
         if token == RECORD_TYPE:
             is_lost = new.name in planned and not new.import_id
-            return _rewritten(new, entry) if is_lost or new.name in edited else new
+            return _with_forced_update(new, entry) if is_lost or new.name in edited else new
         # To create first under the old name would end with the deletion of the new object.
-        is_renamed = _key(new.inputs) != _key(last.inputs)
+        is_renamed = _get_object_key(new.inputs) != _get_object_key(last.inputs)
         if token != PUBLIC_TYPE:
             new = replace(new, creates_first=is_renamed)
         if not new.import_id and (token == BUCKET_TYPE or new.name in missing_hosts):
             patience = new.patience if new.creates_first else _REPAIR_SECONDS
-            return replace(new, trigger=next_count(last.trigger), patience=patience)
+            return replace(new, trigger=increment_count(last.trigger), patience=patience)
         if token != PUBLIC_TYPE and new.name in edited and new.inputs == last.inputs:
-            return replace(new, inputs=_with_repairs(new.inputs, next_count(repairs)))
+            return replace(new, inputs=_with_repairs(new.inputs, increment_count(repairs)))
         return new
 
     return [
-        replace(group, resources=[repaired(group.token, it) for it in group.resources])
+        replace(
+            group, resources=[build_repair_declaration(group.token, it) for it in group.resources]
+        )
         for group in declared
     ]
 
 
-def unchanged(children: Sequence[Raw], kubernetes: Provider) -> Iterator[Declarations]:
+def build_stored_declarations(
+    children: Sequence[Raw], kubernetes: Provider
+) -> Iterator[Declarations]:
     """Yield all that the state has of a component, as it has it."""
     providers = {"kubernetes": kubernetes}
     groups: dict[str, list[Raw]] = {}
     for entry in children:
-        token = text(entry.get("type"))
+        token = as_str(entry.get("type"))
         if not token.startswith(_PROVIDER):
             groups.setdefault(token, []).append(entry)
             continue
-        inputs = mapping(entry.get("inputs"), "inputs")
+        inputs = as_map(entry.get("inputs"), "inputs")
         own = {key: value for key, value in inputs.items() if not key.startswith("__")}
         package = token.removeprefix(_PROVIDER)
-        providers.setdefault(package, Provider(package, components.name_of(entry), own))
+        providers.setdefault(package, Provider(package, components.get_child_name(entry), own))
     for package, provider in providers.items():
         yield Declarations(f"{package}:", "", provider, "")
     for token, entries in groups.items():
-        seconds = mapping(entries[0].get("customTimeouts"), "customTimeouts").get("delete")
+        seconds = as_map(entries[0].get("customTimeouts"), "customTimeouts").get("delete")
         provider = providers[token.partition(":")[0]]
         timeout = f"{seconds}s" if seconds else ""
-        yield Declarations(token, "", provider, timeout, [*map(_as_stored, entries)])
+        yield Declarations(token, "", provider, timeout, [*map(_parse_stored_declaration, entries)])
 
 
-def _as_stored(entry: Raw) -> Declaration:
-    inputs = mapping(entry.get("inputs"), "inputs")
+def _parse_stored_declaration(entry: Raw) -> Declaration:
+    inputs = as_map(entry.get("inputs"), "inputs")
     trigger = entry.get("replacementTrigger")
-    return Declaration(components.name_of(entry), inputs, trigger=text(trigger) or _FIRST)
+    return Declaration(components.get_child_name(entry), inputs, trigger=as_str(trigger) or _FIRST)
 
 
-def _rewritten(record: Declaration, entry: Raw) -> Declaration:
+def _with_forced_update(record: Declaration, entry: Raw) -> Declaration:
     """Return a DNS record for which the engine calls an update, which writes it in any case."""
-    count = text(mapping(entry.get("outputs"), "outputs").get(REPAIRS))
-    return replace(record, inputs={**record.inputs, REPAIRS: next_count(count)})
+    count = as_str(as_map(entry.get("outputs"), "outputs").get(REPAIRS))
+    return replace(record, inputs={**record.inputs, REPAIRS: increment_count(count)})
 
 
-def _key(inputs: Raw) -> tuple[object, object]:
-    metadata = mapping(inputs.get("metadata"), "metadata")
+def _get_object_key(inputs: Raw) -> tuple[object, object]:
+    metadata = as_map(inputs.get("metadata"), "metadata")
     return metadata.get("namespace"), metadata.get("name")
 
 
 def _with_repairs(inputs: Raw, count: str) -> Raw:
     if not count:
         return inputs
-    annotations = {**_annotations(inputs), REPAIRS_ANNOTATION: count}
+    annotations = {**_get_annotations(inputs), REPAIRS_ANNOTATION: count}
     return {
         **inputs,
-        "metadata": {**mapping(inputs["metadata"], "metadata"), "annotations": annotations},
+        "metadata": {**as_map(inputs["metadata"], "metadata"), "annotations": annotations},
     }
 
 
-def _annotations(inputs: Raw) -> Mapping[str, object]:
-    return mapping(mapping(inputs.get("metadata"), "metadata").get("annotations"), "annotations")
+def _get_annotations(inputs: Raw) -> Mapping[str, object]:
+    return as_map(as_map(inputs.get("metadata"), "metadata").get("annotations"), "annotations")

@@ -30,14 +30,14 @@ class GroupMembers:
     items: Sequence[object]
 
 
-def revealed(value: object) -> object:
+def unwrap_value(value: object) -> object:
     """Return a value of the engine as JSON would have it: without secrets' wrappers and floats."""
     if isinstance(value, Mapping):
         if value.get(_SIGNATURE) == _SECRET:
-            return revealed(value.get("value"))
-        return {key: revealed(item) for key, item in value.items()}
+            return unwrap_value(value.get("value"))
+        return {key: unwrap_value(item) for key, item in value.items()}
     if isinstance(value, list):
-        return [revealed(item) for item in value]
+        return [unwrap_value(item) for item in value]
     return int(value) if isinstance(value, float) and value.is_integer() else value
 
 
@@ -53,7 +53,7 @@ def is_group(token: str) -> bool:
     return bool(_GROUP.fullmatch(token))
 
 
-def resources(value: object) -> list[object]:
+def flatten_resources(value: object) -> list[object]:
     """Return the resources in lists, maps and Outputs as one list, with any other item as it is.
 
     The SDK would drop the URN of a resource for which it has no class, such as an HTTPRoute.
@@ -62,15 +62,15 @@ def resources(value: object) -> list[object]:
         if value.get(_SIGNATURE) == _RESOURCE:
             return [DependencyResource(value["urn"])]
         if value.get(_SIGNATURE) in (_SECRET, _OUTPUT):
-            items = resources(value.get("value", UNKNOWN))
-            groups = [it for it in value.get("dependencies", ()) if is_group(token_of(it))]
+            items = flatten_resources(value.get("value", UNKNOWN))
+            groups = [it for it in value.get("dependencies", ()) if is_group(parse_type_token(it))]
             return [GroupMembers(groups, items)] if groups else items
         value = list(value.values())
     if not isinstance(value, list):
         return [value]
-    return [it for item in value for it in ([item] if item == {} else resources(item))]
+    return [it for item in value for it in ([item] if item == {} else flatten_resources(item))]
 
 
-def token_of(urn: str) -> str:
+def parse_type_token(urn: str) -> str:
     """Return the type of a resource."""
     return urn.split("::")[2].rpartition("$")[2]

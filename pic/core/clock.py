@@ -23,7 +23,7 @@ class Clock:
     progress: Callable[[str], None] | None = None
 
 
-def boot_clock() -> float:
+def read_boot_clock() -> float:
     """Return seconds that no adjustment of the clock changes, and that include suspend."""
     if sys.platform == "linux":
         clock = time.CLOCK_BOOTTIME

@@ -12,59 +12,59 @@ class ComponentRenderer(wording.Renderer):
 
     is_component = True
 
-    def argument(self, key: str) -> str:
+    def format_argument(self, key: str) -> str:
         """Return the name of an argument or of a resource option, given in camel case."""
         return "".join(f"_{it.lower()}" if it.isupper() else it for it in key)
 
-    def assignment(self, key: str, value: str) -> str:
+    def format_assignment(self, key: str, value: str) -> str:
         """Return an argument with its value, as a program has it."""
-        return f"{self.argument(key)}={value}"
+        return f"{self.format_argument(key)}={value}"
 
-    def setting(self, key: str) -> str:
+    def name_setting(self, key: str) -> str:
         """Return the argument that takes a setting."""
         if key in OF_PROVIDER:
             return f"the {key} of the Kubernetes provider"
-        return self.argument(key)
+        return self.format_argument(key)
 
-    def command(self, verb: str, arguments: str = "") -> str:
+    def format_command(self, verb: str, arguments: str = "") -> str:
         """Return a command line. Only Pulumi deploys a component, and it lacks pic's flags."""
         if verb in ("up", "destroy"):
             return f"pulumi {verb}"
-        return super().command(verb, arguments)
+        return super().format_command(verb, arguments)
 
-    def approval(self, digest: str) -> str:
+    def format_approval(self, digest: str) -> str:
         """Return the argument that approves a digest."""
-        return self.assignment("acknowledge", f'"{digest}"')
+        return self.format_assignment("acknowledge", f'"{digest}"')
 
-    def how_to_approve(self, digest: str) -> str:
+    def advise_approval(self, digest: str) -> str:
         """Return a whole clause, since the argument alone would look like a line for a shell."""
-        return self.step(Approve(digest))
+        return self.advise(Approve(digest))
 
-    def passing_check(self, digest: str, quote: wording.Quote = str) -> str:
+    def advise_passing_check(self, digest: str, quote: wording.Quote = str) -> str:
         """Return the flag, since a component takes no setting from the environment."""
         return f"add {quote(f'--config acknowledge={digest}')} to this check"
 
-    def step(self, remedy: Remedy) -> str:
+    def advise(self, remedy: Remedy) -> str:
         """Return a remedy as an imperative clause."""
         match remedy:
             case Approve(digest):
-                return f"pass {self.approval(digest)}"
+                return f"pass {self.format_approval(digest)}"
             case Init(key):
-                return f"set {self.setting(key)}"
+                return f"set {self.name_setting(key)}"
             case Adopt():
                 return "destroy that stack first"
             case _:
-                return super().step(remedy)
+                return super().advise(remedy)
 
-    def pass_option(self, key: str, value: str = "…") -> str:
+    def advise_option(self, key: str, value: str = "…") -> str:
         """Return how to pass one of Pulumi's resource options."""
-        return f"pass opts=pulumi.ResourceOptions({self.assignment(key, value)})"
+        return f"pass opts=pulumi.ResourceOptions({self.format_assignment(key, value)})"
 
-    def pass_in_clear(self) -> str:
+    def advise_plain_value(self) -> str:
         """Return how to pass a secret as a plain value."""
         return "pass pulumi.Output.unsecret(…)"
 
-    def group(self) -> str:
+    def describe_chart_objects(self) -> str:
         """Return what `ingresses` takes for the objects of a chart."""
         return "the Chart, ConfigFile or ConfigGroup"
 
@@ -72,33 +72,33 @@ class ComponentRenderer(wording.Renderer):
 class Package(ComponentRenderer):
     """Advises the author of a program in any language, so it shows no Python."""
 
-    def argument(self, key: str) -> str:
+    def format_argument(self, key: str) -> str:
         """Return the name as the schema has it."""
         return key
 
-    def assignment(self, key: str, value: str) -> str:
+    def format_assignment(self, key: str, value: str) -> str:
         """Return an argument with its value, as in YAML or TypeScript."""
         return f"{key}: {value}"
 
-    def pass_option(self, key: str, value: str = "…") -> str:  # noqa: ARG002
+    def advise_option(self, key: str, value: str = "…") -> str:  # noqa: ARG002
         """Return how to pass one of Pulumi's resource options."""
         return f"pass it in the resource option {key}"
 
-    def pass_in_clear(self) -> str:
+    def advise_plain_value(self) -> str:
         """Return how to pass a secret as a plain value."""
         return "pass it without the mark as a secret"
 
-    def group(self) -> str:
+    def describe_chart_objects(self) -> str:
         """Return what `ingresses` takes for the objects of a chart."""
         return "the output resources of the chart"
 
 
-def current() -> ComponentRenderer:
+def get_renderer() -> ComponentRenderer:
     """Return the renderer of the package if that is chosen, and otherwise the one for Python."""
-    chosen = wording.current()
+    chosen = wording.get_renderer()
     return chosen if isinstance(chosen, ComponentRenderer) else ComponentRenderer()
 
 
-def argument(key: str) -> str:
+def format_argument(key: str) -> str:
     """Return the name of an argument or of a resource option, such as `depends_on`."""
-    return current().argument(key)
+    return get_renderer().format_argument(key)

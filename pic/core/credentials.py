@@ -15,17 +15,17 @@ class UnreadableError(Exception):
     """The file of a secret cannot be read. The text never quotes its content."""
 
 
-def file_of(variable: str, environment: Mapping[str, str]) -> str:
+def get_file_path(variable: str, environment: Mapping[str, str]) -> str:
     """Return the path of the file that stands in for a variable; empty if there is none."""
     return environment.get(f"{variable}_FILE", "")
 
 
 def is_given(variable: str, environment: Mapping[str, str]) -> bool:
     """Say whether the user has set the variable, or named its file."""
-    return bool(environment.get(variable) or file_of(variable, environment))
+    return bool(environment.get(variable) or get_file_path(variable, environment))
 
 
-def pihole_variable(environment: Mapping[str, str]) -> str:
+def choose_pihole_variable(environment: Mapping[str, str]) -> str:
     """Return which of its two variables has the password of Pi-hole; the usual one for neither."""
     if environment.get(PIHOLE_TOKEN) and not is_given(PIHOLE_PASSWORD, environment):
         return PIHOLE_TOKEN
@@ -38,7 +38,7 @@ def read(variable: str, environment: Mapping[str, str]) -> str:
     Raises:
         UnreadableError: The file is missing, or is no text.
     """
-    path = file_of(variable, environment)
+    path = get_file_path(variable, environment)
     if not path:
         return environment.get(variable, "")
     try:

@@ -5,7 +5,7 @@ from dataclasses import fields, is_dataclass
 from functools import cache
 from typing import Any, TypeVar, cast, get_args, get_origin, get_type_hints
 
-from pic.core.json_values import MalformedError, mapping, sequence
+from pic.core.json_values import MalformedError, as_list, as_map
 
 T = TypeVar("T")
 
@@ -19,27 +19,27 @@ def restore(kind: type[T], value: object) -> T:
         MalformedError: The value has another form.
     """
     try:
-        return cast("T", _restored(kind, value))
+        return cast("T", _restore_value(kind, value))
     except (TypeError, ValueError) as error:
         raise MalformedError(str(error)) from error
 
 
-def _restored(kind: Any, value: object) -> object:
+def _restore_value(kind: Any, value: object) -> object:
     origin = get_origin(kind)
     arguments = get_args(kind)
     if origin in (dict, Mapping):
-        return {key: _restored(arguments[1], it) for key, it in mapping(value, "a map").items()}
+        return {key: _restore_value(arguments[1], it) for key, it in as_map(value, "a map").items()}
     if origin in (tuple, Sequence):
-        return tuple(_restored(arguments[0], it) for it in sequence(value, "a list"))
+        return tuple(_restore_value(arguments[0], it) for it in as_list(value, "a list"))
     if is_dataclass(kind) and isinstance(kind, type):
-        given = mapping(value, kind.__name__)
-        hints = _hints(kind)
+        given = as_map(value, kind.__name__)
+        hints = _resolve_type_hints(kind)
         restored = (it.name for it in fields(kind) if it.metadata.get("restored", True))
         known = (name for name in restored if name in given)
-        return kind(**{name: _restored(hints[name], given[name]) for name in known})
+        return kind(**{name: _restore_value(hints[name], given[name]) for name in known})
     return value if kind in (object, Any) else kind(value)
 
 
 @cache
-def _hints(kind: type) -> Mapping[str, Any]:
+def _resolve_type_hints(kind: type) -> Mapping[str, Any]:
     return get_type_hints(kind)

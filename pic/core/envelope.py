@@ -44,7 +44,7 @@ def unpack(packed: str) -> tuple[str, Mapping[str, str]]:
     return packed, fields
 
 
-def of_error(error: PicError) -> str:
+def pack_error(error: PicError) -> str:
     """Return the message of an error with the fields that say whether to retry, and when."""
     fields: dict[str, object] = {CLASS: FailureClass.INVALID.value}
     if isinstance(error, TargetError):

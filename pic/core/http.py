@@ -101,10 +101,10 @@ class Response:
         location = self.headers.get("Location") or "nowhere"
         return location[:LONGEST_QUOTE] if 300 <= self.status < 400 else ""
 
-    def object_or_quote(self) -> tuple[Raw | None, str]:
+    def decode_or_quote(self) -> tuple[Raw | None, str]:
         """Return the body if it is a JSON object, or else its beginning."""
         try:
-            body = decode(self.content)
+            body = decode_json(self.content)
         except ValueError:
             body = None
         if isinstance(body, dict):
@@ -145,7 +145,7 @@ class TooLargeError(LimitError):
     """An answer has too many bytes."""
 
 
-def decode(content: bytes) -> Any:
+def decode_json(content: bytes) -> Any:
     """Return the value of JSON.
 
     Raises:
@@ -157,7 +157,7 @@ def decode(content: bytes) -> Any:
         raise ValueError("the JSON is nested too deeply") from None
 
 
-def tls(
+def make_tls_context(
     *, ca_file: str = "", ca_text: str = "", verify: bool = True, common_name: bool = False
 ) -> ssl.SSLContext:
     """Return the settings of TLS; without certificates they trust the authorities of this machine.
@@ -184,7 +184,7 @@ def tls(
     return context
 
 
-def pool(
+def make_pool(
     context: ssl.SSLContext | None,
     *,
     proxy: str = "",
@@ -228,13 +228,13 @@ def pool(
     if context and context.verify_mode == ssl.CERT_NONE:
         options["assert_hostname"] = False
     options["ssl_context"] = context
-    made = _through(proxy, options) if proxy else urllib3.PoolManager(**options)
+    made = _make_proxy_pool(proxy, options) if proxy else urllib3.PoolManager(**options)
     classes: Any = {"http": HTTPConnectionPool, "https": HTTPSConnectionPool}
     made.pool_classes_by_scheme = classes
     return made
 
 
-def _through(url: str, options: dict[str, Any]) -> Pool:
+def _make_proxy_pool(url: str, options: dict[str, Any]) -> Pool:
     proxy = urlsplit(url)
     if proxy.username:
         login = base64.b64encode(unquote_to_bytes(f"{proxy.username}:{proxy.password or ''}"))
@@ -260,17 +260,17 @@ def send(connections: Pool, policy: Policy, request: Request) -> Response:
         allowed_methods=None,
         raise_on_status=False,
     )
-    with _failures():
+    with _translate_errors():
         while True:
-            response = _open(connections, policy, request, retries=retries)
+            response = _send_request(connections, policy, request, retries=retries)
             try:
-                return _complete(response, policy.largest)
+                return _read_body(response, policy.largest)
             except exceptions.HTTPError as error:
                 retries = (response.retries or retries).increment(request.method, error=error)
                 retries.sleep()
 
 
-def follow(ask: Callable[[str], Response], url: str, *, to_any_host: bool) -> Response:
+def follow_redirects(ask: Callable[[str], Response], url: str, *, to_any_host: bool) -> Response:
     """Ask for a URL and for each that it redirects to; return a redirect that is not followed."""
     response = ask(url)
     for _ in range(_MOST_REDIRECTS):
@@ -286,26 +286,26 @@ def follow(ask: Callable[[str], Response], url: str, *, to_any_host: bool) -> Re
     return response
 
 
-def begin(connections: Pool, policy: Policy, request: Request) -> OpenResponse:
+def open_response(connections: Pool, policy: Policy, request: Request) -> OpenResponse:
     """Send a request once, and return its answer before the body. The caller closes it."""
-    with _failures():
-        return _open(connections, policy, request, retries=False)
+    with _translate_errors():
+        return _send_request(connections, policy, request, retries=False)
 
 
-def next_bytes(response: OpenResponse, most: int = CHUNK) -> bytes:
+def read_chunk(response: OpenResponse, most: int = CHUNK) -> bytes:
     """Return more of a body as soon as any has arrived, and nothing at its end."""
-    with _failures():
+    with _translate_errors():
         return response.read1(most)
 
 
-def finish(response: OpenResponse, largest: int) -> Response:
+def finish_response(response: OpenResponse, largest: int) -> Response:
     """Read the rest of an answer."""
-    with _failures():
-        return _complete(response, largest)
+    with _translate_errors():
+        return _read_body(response, largest)
 
 
 @contextmanager
-def _failures() -> Iterator[None]:
+def _translate_errors() -> Iterator[None]:
     try:
         yield
     except exceptions.MaxRetryError as error:
@@ -314,7 +314,7 @@ def _failures() -> Iterator[None]:
         raise NoResponseError(error) from error
 
 
-def _open(
+def _send_request(
     connections: Pool, policy: Policy, request: Request, *, retries: urllib3.Retry | bool
 ) -> OpenResponse:
     token = _policy.set(policy)
@@ -335,7 +335,7 @@ def _open(
         _policy.reset(token)
 
 
-def _complete(response: OpenResponse, largest: int) -> Response:
+def _read_body(response: OpenResponse, largest: int) -> Response:
     content = io.BytesIO()
     while content.tell() + (response.length_remaining or 0) <= largest:
         if not content.write(response.read(CHUNK)):

@@ -37,7 +37,7 @@ class MalformedError(ValueError):
     """A value whose type the API server would refuse; the text names the field and the type."""
 
 
-def mapping(value: object, where: str) -> Raw:
+def as_map(value: object, where: str) -> Raw:
     """Return a map; an absent one is empty.
 
     Args:
@@ -51,10 +51,10 @@ def mapping(value: object, where: str) -> Raw:
         return _NOTHING
     if isinstance(value, _MAPS):
         return value
-    raise MalformedError(f"{where} is {_kind(value)}, not a map")
+    raise MalformedError(f"{where} is {_describe_type(value)}, not a map")
 
 
-def sequence(value: object, where: str) -> Sequence[object]:
+def as_list(value: object, where: str) -> Sequence[object]:
     """Return a list; an absent one is empty.
 
     Args:
@@ -68,15 +68,15 @@ def sequence(value: object, where: str) -> Sequence[object]:
         return ()
     if isinstance(value, list):
         return value
-    raise MalformedError(f"{where} is {_kind(value)}, not a list")
+    raise MalformedError(f"{where} is {_describe_type(value)}, not a list")
 
 
-def maps(value: object, where: str) -> list[Raw]:
+def as_maps(value: object, where: str) -> list[Raw]:
     """Return a list of maps; arguments and errors as in `sequence`."""
-    return [mapping(item, f"{where}[{at}]") for at, item in enumerate(sequence(value, where))]
+    return [as_map(item, f"{where}[{at}]") for at, item in enumerate(as_list(value, where))]
 
 
-def text(value: object) -> str:
+def as_str(value: object) -> str:
     """Return a scalar as text, as if it had been quoted in YAML; an absent one is empty.
 
     An unquoted `true` or `80` in YAML is a boolean or a number where text is meant. A map or a list
@@ -89,19 +89,19 @@ def text(value: object) -> str:
     if isinstance(value, bool):
         return "true" if value else "false"
     try:
-        return str(value) if isinstance(value, int | float) else f"({_kind(value)})"
+        return str(value) if isinstance(value, int | float) else f"({_describe_type(value)})"
     except ValueError:  # Python refuses to print an integer of more than 4300 digits.
         return "(a number)"
 
 
-def string_map(value: object, where: str) -> dict[str, str]:
+def as_str_map(value: object, where: str) -> dict[str, str]:
     """Return a map of texts; a null becomes an empty text."""
     if value is None:
         return {}
-    return {text(key): text(item) for key, item in mapping(value, where).items()}
+    return {as_str(key): as_str(item) for key, item in as_map(value, where).items()}
 
 
-def integer(value: object) -> int | None:
+def as_int(value: object) -> int | None:
     """Return a whole number of 32 bits, the type of ports and priorities; None for others."""
     # A bool is an int in Python. NaN and infinity are not equal to `value // 1`.
     if (
@@ -114,7 +114,7 @@ def integer(value: object) -> int | None:
     return int(value) if -_INT32 <= value < _INT32 else None
 
 
-def _kind(value: object) -> str:
+def _describe_type(value: object) -> str:
     # The words of JSON and YAML, because the author of a file does not know Python's.
     kinds = {str: "text", bool: "a boolean", list: "a list", dict: "a map"}
     return kinds.get(type(value), "a number")

@@ -23,25 +23,25 @@ _TOKEN = re.compile(
 )
 
 
-def items(text: str) -> list[str]:
+def split_items(text: str) -> list[str]:
     """Return the items of a list in their order. An item is empty only if it is written as `""`."""
     bracketed = _IN_BRACKETS.fullmatch(text.strip())
     tokens = _TOKEN.findall(bracketed[1] if bracketed else text)
-    return [_unquoted(token.strip()) for token in tokens if token]
+    return [_unquote_item(token.strip()) for token in tokens if token]
 
 
-def with_commas(text: str) -> str:
+def format_with_commas(text: str) -> str:
     """Return a list on one line, with commas between its items.
 
     A text that is already written so stays as it is, because it may be one name with a comma.
     """
-    listed = items(text)
+    listed = split_items(text)
     plain = [part.strip() for part in text.split(",")]
     is_plain = "\n" not in text and listed == [part for part in plain if part]
     return text if is_plain else ", ".join(listed)
 
 
-def _unquoted(item: str) -> str:
+def _unquote_item(item: str) -> str:
     if not _IN_QUOTES.fullmatch(item):
         return item
     if item.startswith("'"):

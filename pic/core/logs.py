@@ -14,7 +14,7 @@ from datetime import UTC, datetime
 from enum import StrEnum
 from typing import TextIO, TypeAlias
 
-from pic.core.text import visible
+from pic.core.text import make_visible
 
 DEBUG = logging.DEBUG
 INFO = logging.INFO
@@ -57,7 +57,7 @@ def configure(
     """
     handler = _Handler(stream or sys.stderr)
     handler.wrap = None if form else wrap
-    handler.setFormatter(_formatter(form))
+    handler.setFormatter(_make_formatter(form))
     # The root logger gets the handler, so that lines of libraries have the same form. A second call
     # replaces the handler of the first one, and handlers of others, such as a test runner, stay.
     root = logging.getLogger()
@@ -83,18 +83,18 @@ def log(level: int, message: str, /, **fields: Field) -> None:
     _LOGGER.log(level, "%s", message, extra={"fields": fields})
 
 
-def progress(text: str) -> bool:
+def show_progress(text: str) -> bool:
     """Show what pic does now in place of the last such line, and say whether a terminal got it.
 
     The next log line replaces the line. Call `end_progress` before printing anything else.
     """
     handlers = [it for it in logging.getLogger().handlers if isinstance(it, _Handler)]
-    return _LOGGER.isEnabledFor(INFO) and any(it.show(text) for it in handlers)
+    return _LOGGER.isEnabledFor(INFO) and any(it.show_progress(text) for it in handlers)
 
 
 def end_progress() -> None:
     """Remove the progress line from the terminal."""
-    progress("")
+    show_progress("")
 
 
 class _Handler(logging.StreamHandler[TextIO]):
@@ -108,16 +108,16 @@ class _Handler(logging.StreamHandler[TextIO]):
     def format(self, record: logging.LogRecord) -> str:
         """Return a line, which only a terminal gets in several rows."""
         line = super().format(record)
-        return self.wrap(line, columns(self.stream)) if self.wrap else line
+        return self.wrap(line, read_terminal_width(self.stream)) if self.wrap else line
 
-    def show(self, text: str) -> bool:
+    def show_progress(self, text: str) -> bool:
         """Replace the progress line, and say whether the stream is a terminal of a user."""
         self.acquire()  # the events of the engine arrive in another thread
         try:
             if not (isinstance(self.formatter, _Plain) and self.stream.isatty()):
                 return False
-            width = columns(self.stream) or _USUAL_COLUMNS
-            line = text and _shortened(f"{visible(text)} …", width - 1)
+            width = read_terminal_width(self.stream) or _USUAL_COLUMNS
+            line = text and _shorten_line(f"{make_visible(text)} …", width - 1)
             if line != self._shown:
                 # Spaces erase the old line also on a terminal that knows no escape sequences.
                 self.stream.write(f"\r{' ' * len(self._shown)}\r" * bool(self._shown) + line)
@@ -132,21 +132,21 @@ class _Handler(logging.StreamHandler[TextIO]):
     def emit(self, record: logging.LogRecord) -> None:
         """Write a line where the progress line was."""
         if self._shown:
-            self.show("")
+            self.show_progress("")
         super().emit(record)
 
     def handleError(self, record: logging.LogRecord) -> None:  # noqa: N802 - the name in logging
         """Drop the line instead of printing a traceback."""
 
 
-def columns(stream: TextIO) -> int:
+def read_terminal_width(stream: TextIO) -> int:
     """Return the width of the terminal of a stream; 0 if it has none, or that does not say."""
     with contextlib.suppress(OSError, ValueError):
         return os.get_terminal_size(stream.fileno()).columns
     return 0
 
 
-def _shortened(line: str, width: int) -> str:
+def _shorten_line(line: str, width: int) -> str:
     """Return a line that fits one row, since a carriage return only reaches the last row."""
     return line if len(line) <= width else f"{line[: width - 1].rpartition(' ')[0]} …"
 
@@ -156,8 +156,12 @@ class _Json(logging.Formatter):
 
     def format(self, record: logging.LogRecord) -> str:
         """Return the line; time, level and message have the names that slog in Go gives them."""
-        line = {"time": _time(record), "level": _level(record), "msg": record.getMessage()}
-        return json.dumps({**line, **_fields(record)}, ensure_ascii=False, default=str)
+        line = {
+            "time": _format_time(record),
+            "level": _format_level(record),
+            "msg": record.getMessage(),
+        }
+        return json.dumps({**line, **_get_extra_fields(record)}, ensure_ascii=False, default=str)
 
 
 class _Text(logging.Formatter):
@@ -165,8 +169,8 @@ class _Text(logging.Formatter):
 
     def format(self, record: logging.LogRecord) -> str:
         """Return the line."""
-        message = _one_line(record.getMessage())
-        return f"{_time(record)} {_level(record)} {message}{_pairs(record)}"
+        message = _join_lines(record.getMessage())
+        return f"{_format_time(record)} {_format_level(record)} {message}{_format_fields(record)}"
 
 
 class _Plain(logging.Formatter):
@@ -174,10 +178,10 @@ class _Plain(logging.Formatter):
 
     def format(self, record: logging.LogRecord) -> str:
         """Return the message, which may have several lines, and the fields."""
-        return f"pic: {record.getMessage()}{_pairs(record)}"
+        return f"pic: {record.getMessage()}{_format_fields(record)}"
 
 
-def _formatter(form: LogFormat | None) -> logging.Formatter:
+def _make_formatter(form: LogFormat | None) -> logging.Formatter:
     match form:
         case LogFormat.JSON:
             return _Json()
@@ -187,31 +191,33 @@ def _formatter(form: LogFormat | None) -> logging.Formatter:
             return _Plain()
 
 
-def _time(record: logging.LogRecord) -> str:
+def _format_time(record: logging.LogRecord) -> str:
     """Return the time of a line as RFC 3339 in UTC, with milliseconds."""
     moment = datetime.fromtimestamp(record.created, UTC)
     return moment.isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
-def _level(record: logging.LogRecord) -> str:
+def _format_level(record: logging.LogRecord) -> str:
     return _NAMES.get(record.levelno, record.levelname)
 
 
-def _fields(record: logging.LogRecord) -> Mapping[str, Field]:
+def _get_extra_fields(record: logging.LogRecord) -> Mapping[str, Field]:
     fields: Mapping[str, Field] = getattr(record, "fields", {})
     return fields
 
 
-def _pairs(record: logging.LogRecord) -> str:
-    return "".join(f" {key}={_value(value)}" for key, value in _fields(record).items())
+def _format_fields(record: logging.LogRecord) -> str:
+    return "".join(
+        f" {key}={_format_value(value)}" for key, value in _get_extra_fields(record).items()
+    )
 
 
-def _value(value: Field) -> str:
+def _format_value(value: Field) -> str:
     """Return a value as one word, in quotes if it has spaces, quotes or `=`, or is empty."""
-    text = _one_line(str(value))
+    text = _join_lines(str(value))
     return text if text and not set(text) & set(' "=') else json.dumps(text, ensure_ascii=False)
 
 
-def _one_line(text: str) -> str:
+def _join_lines(text: str) -> str:
     """Return a text as one line, so that no value can fake another log line."""
-    return visible(" ".join(text.splitlines()))
+    return make_visible(" ".join(text.splitlines()))

@@ -41,17 +41,19 @@ class Origin:
         return f"{DISTRIBUTION} @ git+{url}@{self.commit}{below}"
 
 
-def origin() -> Origin:
+def find_origin() -> Origin:
     """Say where the running pic came from. No URL in the answer holds a credential."""
     if (_ROOT / "pyproject.toml").is_file() and not (_ROOT / "pic_files").is_dir():
-        return of_checkout(_ROOT)
+        return inspect_checkout(_ROOT)
     try:
-        return of_record(metadata.distribution(DISTRIBUTION).read_text("direct_url.json") or "{}")
+        return parse_direct_url(
+            metadata.distribution(DISTRIBUTION).read_text("direct_url.json") or "{}"
+        )
     except metadata.PackageNotFoundError:
         return Origin("unknown")
 
 
-def of_record(text: str) -> Origin:
+def parse_direct_url(text: str) -> Origin:
     """Read the text of a direct_url.json."""
     try:
         record = json.loads(text)
@@ -70,16 +72,16 @@ def of_record(text: str) -> Origin:
     return Origin("wheel", url, path=path)
 
 
-def of_checkout(root: Path) -> Origin:
+def inspect_checkout(root: Path) -> Origin:
     """Ask git about a checkout; a copy without .git has neither URL nor commit."""
     if not (root / ".git").exists():
         return Origin("checkout", path=root)
     try:
         # Not `remote get-url`: it applies insteadOf, which is this machine's own.
-        url = without_credentials(_git(root, "config", "--get", "remote.origin.url"))
+        url = without_credentials(_run_git(root, "config", "--get", "remote.origin.url"))
     except ValueError:
         url = ""
-    return Origin("checkout", url, _git(root, "rev-parse", "--verify", "HEAD"), root)
+    return Origin("checkout", url, _run_git(root, "rev-parse", "--verify", "HEAD"), root)
 
 
 def without_credentials(address: str) -> str:
@@ -100,7 +102,7 @@ def without_credentials(address: str) -> str:
     return urlunsplit((parts.scheme, host, parts.path, "", ""))
 
 
-def _git(root: Path, *arguments: str) -> str:
+def _run_git(root: Path, *arguments: str) -> str:
     try:
         done = subprocess.run(  # noqa: S603 - fixed arguments
             ["git", "-C", str(root), *arguments],  # noqa: S607 - the user's own git

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pic.core import credentials
 from pic.core.dataclass_json import restore
 from pic.core.errors import SettingsError
-from pic.core.json_values import MalformedError, mapping
+from pic.core.json_values import MalformedError, as_map
 from pic.core.remedies import (
     Approve,
     CreateSite,
@@ -85,59 +85,63 @@ class Pod(Renderer):
     chart: Chart | None = None
     has_key_file: bool = False
 
-    def setting(self, key: str) -> str:
+    def name_setting(self, key: str) -> str:
         """Return the chart's value, if the stack file comes from the values."""
         if self.chart is None:
-            return super().setting(key)
+            return super().name_setting(key)
         if key in _VALUES and self.chart.secret:
             return _VALUES[key]
         return f"settings.{key}"
 
-    def api_key(self) -> str:
+    def name_api_key(self) -> str:
         """Return the Secret, if its name is known."""
         if self.chart and self.chart.secret:
             return f"the Secret {self.chart.secret}"
-        return "the mounted Secret" if self.has_key_file else super().api_key()
+        return "the mounted Secret" if self.has_key_file else super().name_api_key()
 
-    def pihole_password(self) -> str:
+    def name_pihole_password(self) -> str:
         """Return the entry of the Secret, if its name is known."""
         if self.chart and self.chart.pihole_secret:
             return f"the entry password of the Secret {self.chart.pihole_secret}"
-        return super().pihole_password()
+        return super().name_pihole_password()
 
-    def command(self, verb: str, arguments: str = "") -> str:
+    def format_command(self, verb: str, arguments: str = "") -> str:
         """Return a command line that works on the user's machine."""
         if verb in _FROM_ANYWHERE and self.watcher:
             flag = "" if self.watcher == USUAL_NAMESPACE else f"--watcher {self.watcher}"
             return " ".join(filter(None, (self.program, verb, flag, arguments)))
         if verb in (*_FROM_ANYWHERE, *_WITH_THE_STACK) and self.chart and self.chart.workload:
             into_pod = f"kubectl -n {self.chart.namespace} exec {self.chart.workload} --"
-            return f"{into_pod} {Renderer().command(verb, arguments)}"
-        return super().command(verb, arguments)
+            return f"{into_pod} {Renderer().format_command(verb, arguments)}"
+        return super().format_command(verb, arguments)
 
-    def overview(self) -> str:
+    def format_overview_command(self) -> str:
         """Return the verb that needs no project, if a watcher publishes its status."""
-        return self.command("status", "--all") if self.watcher else super().overview()
+        return (
+            self.format_command("status", "--all")
+            if self.watcher
+            else super().format_overview_command()
+        )
 
-    def deployer(self) -> str:
+    def name_deployer(self) -> str:
         """Return the watcher, or else the next run of the pod."""
         return "the watcher" if self.watcher else "the next run"
 
-    def approval(self, digest: str) -> str:
+    def format_approval(self, digest: str) -> str:
         """Return `pic acknowledge`, or the chart's value if no watcher takes approvals."""
         if self.watcher:
-            return self.command("acknowledge", digest)
-        return f'{self.setting("acknowledge")}: "{digest}"'
+            return self.format_command("acknowledge", digest)
+        return f'{self.name_setting("acknowledge")}: "{digest}"'
 
-    def passing_check(self, digest: str, quote: Quote = str) -> str:  # noqa: ARG002 - overrides
+    def advise_passing_check(self, digest: str, quote: Quote = str) -> str:  # noqa: ARG002 - overrides
         """Return nothing, since no pipeline waits for a review in the pod."""
         return ""
 
-    def step(self, remedy: Remedy) -> str:
+    def advise(self, remedy: Remedy) -> str:
         """Return the step that works for a pod."""
         match remedy:
             case Approve(digest) if not self.watcher:
-                return f"upgrade the release with {self.approval(digest)}"
+                return f"upgrade the release with {self.format_approval(digest)}"
             case Deploy(flags=""):
                 whose = "the watcher's" if self.watcher else "the"
                 return f"wait for {whose} next run"
@@ -145,20 +149,20 @@ class Pod(Renderer):
                 # Its audit finds the edits that otherwise only a full run reads.
                 return "wait for the watcher to repair it"
             case NewKey():
-                return self._new_key()
+                return self._advise_new_key()
             case _ if self.chart:
-                return self._with_values(remedy, self.chart)
+                return self._advise_for_chart(remedy, self.chart)
             case _:
-                return super().step(remedy)
+                return super().advise(remedy)
 
-    def _new_key(self) -> str:
-        step = f"put a valid key into {self.api_key()}"
+    def _advise_new_key(self) -> str:
+        step = f"put a valid key into {self.name_api_key()}"
         # The user may have stored a new key already, and then only the restart is missing.
         if self.chart is None and not self.has_key_file:
             step += ", and then restart the watcher, which keeps the key that it started with"
         return f"{step}. You can create a key {KEY_PAGE}"
 
-    def _with_values(self, remedy: Remedy, chart: Chart) -> str:
+    def _advise_for_chart(self, remedy: Remedy, chart: Chart) -> str:
         """Return the step that works under Helm."""
         match remedy:
             case CreateSite(name) if name in chart.sites:
@@ -172,41 +176,41 @@ class Pod(Renderer):
             case UseSite():
                 return "set site.create to false"
             case Init(key):
-                return self.step(Set(key))
+                return self.advise(Set(key))
             case Set("pangolinCa"):
                 # The setting names a file, but the value has the content.
                 return "set pangolin.ca to the certificate of its issuer"
             case _:
-                return super().step(remedy)
+                return super().advise(remedy)
 
 
 class FromVariables(Pod):
     """Advises the user of a watcher that has no stack file."""
 
-    def setting(self, key: str) -> str:
+    def name_setting(self, key: str) -> str:
         """Return the variable, or else the flag."""
         return _VARIABLES.get(key, f"--config {key}")
 
-    def step(self, remedy: Remedy) -> str:
+    def advise(self, remedy: Remedy) -> str:
         """Return a flag as it has to be typed. No shell removes quotes from a pod's arguments."""
         if isinstance(remedy, Set) and remedy.value and remedy.key not in _VARIABLES:
             value = remedy.value.strip('"')
             return f"add --config={remedy.key}={value} to the watcher's arguments"
-        return super().step(remedy)
+        return super().advise(remedy)
 
-    def pihole_password(self) -> str:
+    def name_pihole_password(self) -> str:
         """Return the variable that goes with the other two."""
         return credentials.PIHOLE_TOKEN
 
 
-def inherited(environment: Mapping[str, str]) -> Renderer:
+def make_inherited_renderer(environment: Mapping[str, str]) -> Renderer:
     """Return the renderer of a provider, whose engine has passed on the variables of the run."""
     kind = find_job_renderer(environment) or Renderer
     base = kind(program=environment.get(PROGRAM_VARIABLE) or Renderer.program)
-    return for_pod(base, environment, USUAL_NAMESPACE)
+    return make_pod_renderer(base, environment, USUAL_NAMESPACE)
 
 
-def for_pod(base: Renderer, environment: Mapping[str, str], namespace: str) -> Renderer:
+def make_pod_renderer(base: Renderer, environment: Mapping[str, str], namespace: str) -> Renderer:
     """Return the renderer of the pod that the variables describe; `base` if they describe none.
 
     Args:
@@ -217,7 +221,7 @@ def for_pod(base: Renderer, environment: Mapping[str, str], namespace: str) -> R
     Raises:
         SettingsError: The chart's variable is damaged.
     """
-    chart = described_chart(environment)
+    chart = parse_chart_variable(environment)
     watcher = namespace if environment.get(WATCHER_VARIABLE) == "true" else ""
     if environment.get(VARIABLES_VARIABLE):
         return FromVariables(program=base.program, stack_flags=base.stack_flags, watcher=watcher)
@@ -228,11 +232,11 @@ def for_pod(base: Renderer, environment: Mapping[str, str], namespace: str) -> R
         stack_flags=base.stack_flags,
         watcher=watcher,
         chart=chart,
-        has_key_file=bool(credentials.file_of(credentials.API_KEY, environment)),
+        has_key_file=bool(credentials.get_file_path(credentials.API_KEY, environment)),
     )
 
 
-def described_chart(environment: Mapping[str, str]) -> Chart | None:
+def parse_chart_variable(environment: Mapping[str, str]) -> Chart | None:
     """Return the release that the chart's variable describes; None if it is not set.
 
     Raises:
@@ -242,7 +246,7 @@ def described_chart(environment: Mapping[str, str]) -> Chart | None:
     if not described:
         return None
     try:
-        values = mapping(json.loads(described), "its value")
+        values = as_map(json.loads(described), "its value")
         return restore(Chart, {**values, "pihole_secret": values.get("piholeSecret", "")})
     except (MalformedError, ValueError) as error:
         problem = f"{CHART_VARIABLE} cannot be read ({error}). Only the Helm chart may set it"

@@ -18,16 +18,16 @@ _MODE = 0o700
 _OTHERS = 0o077  # a bit such as setgid, which a volume passes on, opens it to no other user
 
 
-def shared(environment: Mapping[str, str] = os.environ) -> Path:
+def locate_parent(environment: Mapping[str, str] = os.environ) -> Path:
     """Return the folder that holds the private folders: that of PIC_RUNTIME_DIR, or a temporary."""
     # On macOS each user has another TMPDIR, and a cron job has none.
     temporary = "/tmp" if sys.platform == "darwin" else None  # noqa: S108 - `prepare` checks the owner
     return Path(environment.get(VARIABLE) or temporary or tempfile.gettempdir())
 
 
-def path(environment: Mapping[str, str] = os.environ) -> Path:
+def locate(environment: Mapping[str, str] = os.environ) -> Path:
     """Return the private folder of this user, which may not exist yet."""
-    return shared(environment) / f"pic-{os.getuid()}"
+    return locate_parent(environment) / f"pic-{os.getuid()}"
 
 
 def prepare(folder: Path) -> Path:

@@ -16,7 +16,7 @@ STOP_SIGNALS = tuple(it for it in signal.Signals if it.name in ("SIGINT", "SIGTE
 
 def interrupt(leader: "subprocess.Popen[AnyStr]") -> None:
     """Ask the processes of a group to stop, if any is left."""
-    _send(leader.pid, signal.SIGINT)
+    _send_signal(leader.pid, signal.SIGINT)
 
 
 def kill(leader: "subprocess.Popen[AnyStr]") -> None:
@@ -24,10 +24,10 @@ def kill(leader: "subprocess.Popen[AnyStr]") -> None:
     if sys.platform == "win32":
         leader.kill()
     else:
-        _send(leader.pid, signal.SIGKILL)
+        _send_signal(leader.pid, signal.SIGKILL)
 
 
-def _send(group: int, number: signal.Signals) -> None:
+def _send_signal(group: int, number: signal.Signals) -> None:
     # macOS answers EPERM for a group whose processes have all ended, but are not yet waited for.
     with contextlib.suppress(ProcessLookupError, PermissionError):
         os.killpg(group, number)

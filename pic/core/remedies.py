@@ -85,6 +85,6 @@ class UseSite:
 Remedy = Approve | Deploy | Set | Init | Adopt | NewKey | CreateSite | RenameSite | UseSite
 
 
-def offered(remedy: Remedy | None) -> str:
+def get_offered_digest(remedy: Remedy | None) -> str:
     """Return the digest that a remedy approves; empty for any other remedy."""
     return remedy.digest if isinstance(remedy, Approve) else ""

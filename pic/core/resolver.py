@@ -21,7 +21,7 @@ def resolve(
     """Ask for all names at the same time, and return the answers that came in time."""
     addresses: dict[str, frozenset[str]] = {}
 
-    def ask(name: str) -> None:
+    def look_up_name(name: str) -> None:
         try:
             # With the last dot, the search domains of a pod or a LAN cannot answer for the name.
             found = lookup(f"{name}.", None, type=socket.SOCK_STREAM)
@@ -32,7 +32,7 @@ def resolve(
             addresses[name] = frozenset(address[0] for *_, address in found)
 
     # A lookup cannot be interrupted, and the process would wait for the threads of an executor.
-    threads = [threading.Thread(target=ask, args=(name,), daemon=True) for name in names]
+    threads = [threading.Thread(target=look_up_name, args=(name,), daemon=True) for name in names]
     for thread in threads:
         thread.start()
     deadline = time.monotonic() + seconds

@@ -27,7 +27,7 @@ PR_SET_CHILD_SUBREAPER = 36
 # The time between SIGTERM and SIGKILL, and between one SIGKILL and the next.
 GRACE_SECONDS = 3.0
 REPEAT_SECONDS = 0.1
-# Blocked, so that `next_end` can wait for both. A handler alone would miss a SIGTERM that arrives
+# Blocked, so that `wait_for_child` can wait for both. A handler alone would miss a SIGTERM that arrives
 # just before a blocking waitpid: Python runs handlers between two of its own instructions only.
 WAITED_FOR = (signal.SIGCHLD, signal.SIGTERM)
 Mask = tuple[int, ...]
@@ -54,23 +54,23 @@ def main(arguments: list[str], calls: "SystemCalls") -> None:
     if calls.parent() != parent:  # The parent died before the line above.
         sys.exit("the parent process has ended")
     # The program does not inherit the variable, so it cannot record its own children by mistake.
-    child = start(program, calls, inherited, os.environ.pop(RECORD, ""))
+    child = start_program(program, calls, inherited, os.environ.pop(RECORD, ""))
     try:
-        code = os.waitstatus_to_exitcode(wait_for(child, calls))
+        code = os.waitstatus_to_exitcode(wait_for_program(child, calls))
     finally:
         # A second SIGTERM must not interrupt the end of the children.
         signal.signal(signal.SIGTERM, signal.SIG_IGN)
-        calls.end_all(child)
+        calls.end_processes(child)
     sys.exit(code if code >= 0 else 128 - code)
 
 
-def start(program: list[str], calls: "SystemCalls", mask: "Mask", record: str = "") -> int:
+def start_program(program: list[str], calls: "SystemCalls", mask: "Mask", record: str = "") -> int:
     """Start the program with a signal mask, and return its pid."""
     child = calls.fork()
     if child == 0:
         calls.set_mask(mask)
         if record:
-            add_process(record)
+            record_process(record)
         try:
             os.execvp(program[0], program)  # noqa: S606 - a shell is not needed
         except OSError as error:
@@ -80,18 +80,18 @@ def start(program: list[str], calls: "SystemCalls", mask: "Mask", record: str = 
     return child
 
 
-def add_process(record: str) -> None:
+def record_process(record: str) -> None:
     """Add this process to a record; running a program changes neither its pid nor its start."""
     with contextlib.suppress(OSError):
-        fields = stat_fields(os.getpid())
+        fields = read_stat_fields(os.getpid())
         with open(record, "a") as file:  # noqa: PTH123 - pathlib is slow to import
             file.write(f'{{"pid": {os.getpid()}, "start": {fields[19]}}}\n')
 
 
-def wait_for(child: int, calls: "SystemCalls") -> int:
+def wait_for_program(child: int, calls: "SystemCalls") -> int:
     """Wait for the program and return its wait status; reap other children on the way."""
     while True:
-        pid, status = calls.next_end()
+        pid, status = calls.wait_for_child()
         if pid == child:
             return status
 
@@ -107,7 +107,7 @@ def end_children(program: int, calls: "SystemCalls") -> None:
     signalled: set[int] = set()
     with contextlib.suppress(ChildProcessError):
         while True:
-            for pid in set(calls.children()) - signalled:
+            for pid in set(calls.list_children()) - signalled:
                 calls.kill(pid, signal.SIGKILL if pid == program else signal.SIGTERM)
                 signalled.add(pid)
             calls.wait(-1, 0)
@@ -117,7 +117,7 @@ def end_children(program: int, calls: "SystemCalls") -> None:
 
 def kill_children(calls: "SystemCalls") -> None:
     """Kill the children that have not ended in time."""
-    for pid in calls.children():
+    for pid in calls.list_children():
         calls.kill(pid, signal.SIGKILL)
 
 
@@ -134,7 +134,7 @@ class SystemCalls:
         """Block some signals and no others, and return those that were blocked before."""
         return tuple(signal.pthread_sigmask(signal.SIG_SETMASK, signals))
 
-    def next_end(self) -> tuple[int, int]:
+    def wait_for_child(self) -> tuple[int, int]:
         """Wait until a child ends, and return its pid and wait status; exit on SIGTERM."""
         while True:
             pid, status = self.wait(-1, os.WNOHANG)
@@ -148,12 +148,12 @@ class SystemCalls:
         if ctypes.CDLL(None, use_errno=True).prctl(option, value, 0, 0, 0) != 0:
             sys.exit(f"prctl: {os.strerror(ctypes.get_errno())}")
 
-    def children(self) -> list[int]:
+    def list_children(self) -> list[int]:
         """Return the pids of the child processes."""
         pids = [int(name) for name in os.listdir("/proc") if name.isdigit()]  # noqa: PTH208 - pathlib is slow to import
-        return [pid for pid in pids if parent_of(pid) == os.getpid()]
+        return [pid for pid in pids if read_parent_pid(pid) == os.getpid()]
 
-    def end_all(self, program: int) -> None:
+    def end_processes(self, program: int) -> None:
         """End the program and every process that it has left."""
         end_children(program, self)
 
@@ -167,7 +167,7 @@ class PortableCalls(SystemCalls):
     def set_option(self, option: int, value: int) -> None:
         """Set nothing: the other methods make up for the options."""
 
-    def next_end(self) -> tuple[int, int]:
+    def wait_for_child(self) -> tuple[int, int]:
         """Wait until a child ends; exit on SIGTERM, and when the parent has ended."""
         while True:
             pid, status = self.wait(-1, os.WNOHANG)
@@ -177,12 +177,12 @@ class PortableCalls(SystemCalls):
                 sys.exit(128 + signal.SIGTERM)
             time.sleep(POLL_SECONDS)
 
-    def end_all(self, program: int) -> None:
+    def end_processes(self, program: int) -> None:
         """End the same processes as `end_children`, with the same signals in the same order."""
         family = ProcessTree(os.getpid())
         asked = {program}
         # Before the program ends: nothing else ties a child in another session to it.
-        living = family.among(process_table())
+        living = family.track_members(read_process_table())
         with contextlib.suppress(ChildProcessError):
             if self.wait(program, os.WNOHANG) == (0, 0):
                 self.kill(program, signal.SIGKILL)
@@ -190,18 +190,18 @@ class PortableCalls(SystemCalls):
         deadline = time.monotonic() + GRACE_SECONDS
         while living and time.monotonic() < deadline:
             orphans = {pid for pid, parent in living.items() if parent not in living}
-            self._send(orphans - asked, signal.SIGTERM)
+            self._send_signal(orphans - asked, signal.SIGTERM)
             asked |= orphans
             time.sleep(POLL_SECONDS)
-            living = family.among(process_table())
+            living = family.track_members(read_process_table())
         killed: set[int] = set()
         # Once each, or a process of another user would keep this one here for ever.
         while stubborn := living.keys() - killed:
-            self._send(stubborn, signal.SIGKILL)
+            self._send_signal(stubborn, signal.SIGKILL)
             killed |= stubborn
-            living = family.among(process_table())
+            living = family.track_members(read_process_table())
 
-    def _send(self, pids: set[int], number: signal.Signals) -> None:
+    def _send_signal(self, pids: set[int], number: signal.Signals) -> None:
         for pid in sorted(pids):
             with contextlib.suppress(ProcessLookupError, PermissionError):
                 self.kill(pid, number)
@@ -217,14 +217,14 @@ class ProcessTree:
         self._root = root
         self._known = {root}
 
-    def among(self, table: Table) -> dict[int, int]:
+    def track_members(self, table: Table) -> dict[int, int]:
         """Return the members in a table, each with its parent, and remember them."""
         while new := {pid for pid in table.keys() - self._known if self._known & {*table[pid]}}:
             self._known |= new
         return {pid: table[pid][0] for pid in (self._known & table.keys()) - {self._root}}
 
 
-def process_table() -> Table:
+def read_process_table() -> Table:
     """Return the running processes of this machine; none if ps cannot run."""
     import subprocess  # noqa: PLC0415 - slow to import, and Linux does without it
 
@@ -241,15 +241,15 @@ def process_table() -> Table:
     return table
 
 
-def parent_of(pid: int) -> int:
+def read_parent_pid(pid: int) -> int:
     """Return the pid of the parent of a process; 0 if the process has ended."""
     try:
-        return int(stat_fields(pid)[1])
+        return int(read_stat_fields(pid)[1])
     except OSError:
         return 0
 
 
-def stat_fields(pid: int) -> list[str]:
+def read_stat_fields(pid: int) -> list[str]:
     """Return what the kernel tells about a process, from its state on."""
     with open(f"/proc/{pid}/stat") as stat:  # noqa: PTH123 - pathlib is slow to import
         # The second field is the name of the program, in parentheses. It may contain spaces and

@@ -16,31 +16,31 @@ def is_visible(text: str) -> bool:
     return text.isprintable()
 
 
-def visible(text: str) -> str:
+def make_visible(text: str) -> str:
     """Return a text with the code point of each invisible character in its place."""
-    return _replaced(text, lambda char: f"\\u{ord(char):04x}")
+    return _replace_invisible(text, lambda char: f"\\u{ord(char):04x}")
 
 
-def blanked(text: str) -> str:
+def blank_invisible(text: str) -> str:
     """Return a text with a space for each invisible character, for prose in a narrow column."""
-    return _replaced(text, lambda _: " ")
+    return _replace_invisible(text, lambda _: " ")
 
 
-def last_words(text: str, longest: int) -> str:
+def take_last_words(text: str, longest: int) -> str:
     """Return the whole words at the end of a long text, after a space; empty if none fits."""
     _, space, words = text[-longest:].partition(" ")
     return space + words
 
 
-def shortened(text: str, longest: int) -> str:
+def shorten_middle(text: str, longest: int) -> str:
     """Return a message without its middle if it is too long, because its end says what to do."""
     if len(text) <= longest:
         return text
-    end = last_words(text, longest // 4)
+    end = take_last_words(text, longest // 4)
     return f"{text[: longest - 1 - len(end)]}…{end}"
 
 
-def _replaced(text: str, substitute: Callable[[str], str]) -> str:
+def _replace_invisible(text: str, substitute: Callable[[str], str]) -> str:
     # Nearly every text is visible as a whole, and one call for it is fast.
     if is_visible(text):
         return text
@@ -57,14 +57,14 @@ _VARIABLE = re.compile(
 _LONGEST = 80
 
 
-def enumerated(phrases: Sequence[str]) -> str:
+def join_with_and(phrases: Sequence[str]) -> str:
     """Return at least one word as a part of a sentence, such as "a, b and c"."""
     if len(phrases) == 1:
         return phrases[0]
     return f"{', '.join(phrases[:-1])} and {phrases[-1]}"
 
 
-def duration(seconds: int) -> str:
+def format_duration(seconds: int) -> str:
     """Return a length of time in the largest unit of which it has two."""
     for size, unit in ((86_400, "days"), (3_600, "hours"), (60, "minutes")):
         if seconds >= 2 * size:
@@ -72,21 +72,21 @@ def duration(seconds: int) -> str:
     return f"{seconds} s"
 
 
-def json_text(document: object) -> str:
+def format_json(document: object) -> str:
     """Return a document as the indented JSON that the verbs print."""
     return json.dumps(document, indent=2, ensure_ascii=False)
 
 
-def variable_in(text: str) -> str:
+def find_variable(text: str) -> str:
     """Return the first variable in a text as it is written; an empty text if there is none."""
     # The expression is tried at each character, and few texts have one that begins a variable.
     match = ("$" in text or "{" in text or "<" in text) and _VARIABLE.search(text)
     return match.group()[:_LONGEST] if match else ""
 
 
-def not_filled_in(text: str) -> str:
+def describe_unfilled(text: str) -> str:
     """Return what to say about the first variable in a text; an empty text if there is none."""
-    variable = variable_in(text)
+    variable = find_variable(text)
     return f"variable not filled in: {variable}" if variable else ""
 
 
@@ -102,7 +102,7 @@ EMPTY = frozenset({"", "-"})
 Row = Mapping[str, str]
 
 
-def table(rows: Sequence[Row], width: int = 0) -> str:
+def render_table(rows: Sequence[Row], width: int = 0) -> str:
     """Return rows as a plain table whose header is their keys; empty without rows.
 
     Args:
@@ -116,9 +116,9 @@ def table(rows: Sequence[Row], width: int = 0) -> str:
     if not rows:
         return ""
     limits = None
-    if width and _total(_widths(rows)) > width:
-        rows = _telling(rows)
-        limits = _limits(rows, width)
+    if width and _compute_table_width(_measure_columns(rows)) > width:
+        rows = _drop_empty_columns(rows)
+        limits = _compute_width_limits(rows, width)
     lines = tabulate(
         list(rows),
         headers="keys",
@@ -129,18 +129,18 @@ def table(rows: Sequence[Row], width: int = 0) -> str:
     return "\n".join(line.rstrip() for line in lines.splitlines())
 
 
-def _telling(rows: Sequence[Row]) -> Sequence[Row]:
+def _drop_empty_columns(rows: Sequence[Row]) -> Sequence[Row]:
     """Return the rows without the columns that are empty in each of them."""
     names = [name for name in rows[0] if any(row[name] not in EMPTY for row in rows)]
     return [{name: row[name] for name in names} for row in rows] if names else rows
 
 
-def _limits(rows: Sequence[Row], width: int) -> list[int]:
+def _compute_width_limits(rows: Sequence[Row], width: int) -> list[int]:
     """Return how wide each column may be."""
     least = [max(len(name) + MIN_PADDING, NARROWEST) for name in rows[0]]
-    pairs = zip(_widths(rows), least, strict=True)
+    pairs = zip(_measure_columns(rows), least, strict=True)
     widths = [min(natural, max(width, floor)) for natural, floor in pairs]
-    while _total(widths) > width:
+    while _compute_table_width(widths) > width:
         spare = [at for at, floor in enumerate(least) if widths[at] > floor]
         if not spare:
             break
@@ -150,16 +150,16 @@ def _limits(rows: Sequence[Row], width: int) -> list[int]:
     return widths
 
 
-def _widths(rows: Sequence[Row]) -> list[int]:
+def _measure_columns(rows: Sequence[Row]) -> list[int]:
     return [
-        max(len(name) + MIN_PADDING, *(_longest_line(row[name]) for row in rows))
+        max(len(name) + MIN_PADDING, *(_measure_cell(row[name]) for row in rows))
         for name in rows[0]
     ]
 
 
-def _longest_line(cell: str) -> int:
+def _measure_cell(cell: str) -> int:
     return max(map(len, cell.splitlines()), default=0)
 
 
-def _total(widths: Sequence[int]) -> int:
+def _compute_table_width(widths: Sequence[int]) -> int:
     return sum(widths) + GAP * (len(widths) - 1)

@@ -15,17 +15,17 @@ _PACKAGE = Path(__file__).parents[1]
 def installed_version(package: Path = _PACKAGE) -> str:
     """Return a version such as `0.6.0+1f3a9c2e`, which is the same wherever one commit runs."""
     digest = hashlib.sha256()
-    for name in sorted(_sources(package)):
+    for name in sorted(_list_sources(package)):
         with open(f"{package}/{name}", "rb", buffering=0) as file:  # noqa: PTH123 - see _sources
             digest.update(b"\0".join((name.encode(), file.read(), b"")))
     return f"{RELEASE}+{digest.hexdigest()[:8]}"
 
 
-def _sources(package: Path, folder: str = "") -> Iterator[str]:
+def _list_sources(package: Path, folder: str = "") -> Iterator[str]:
     """Yield the relative paths of the source files. With pathlib, each run would be slower."""
     with os.scandir(f"{package}/{folder}") as entries:
         for entry in entries:
             if entry.is_dir(follow_symlinks=False) and entry.name != "__pycache__":
-                yield from _sources(package, f"{folder}{entry.name}/")
+                yield from _list_sources(package, f"{folder}{entry.name}/")
             elif entry.name.endswith(".py"):
                 yield folder + entry.name

@@ -4,7 +4,7 @@ The entry point chooses one renderer, as it would choose a locale. A message ask
 it is made, so it cannot be a constant of a module. Nothing changes a message afterwards.
 
 No code searches a message either: a fact such as the digest is in the `remedy` of a notice or an
-error. A new remedy is a class in `pic.core.remedies` and a case in `Renderer.step`. A watcher and
+error. A new remedy is a class in `pic.core.remedies` and a case in `Renderer.advise`. A watcher and
 its runs compare hashes of their warnings, so they must choose the same renderer.
 """
 
@@ -65,80 +65,80 @@ class Renderer:
     password_variable: str = credentials.PIHOLE_PASSWORD
     is_offline: bool = False
 
-    def for_stack(self, stack: str) -> Self:
+    def with_stack(self, stack: str) -> Self:
         """Return a renderer that names the stack, even if the user has not."""
         if "--stack " in self.stack_flags:
             return self
         return replace(self, stack_flags=f"--stack {stack} {self.stack_flags}".rstrip())
 
-    def setting(self, key: str) -> str:
+    def name_setting(self, key: str) -> str:
         """Return the name under which the user sets a setting."""
         return f"pic:{key}"
 
-    def api_key(self) -> str:
+    def name_api_key(self) -> str:
         """Return where the user keeps Pangolin's API key."""
         return "PANGOLIN_API_KEY"
 
-    def pihole_password(self) -> str:
+    def name_pihole_password(self) -> str:
         """Return where the user keeps the password of Pi-hole."""
         return self.password_variable
 
-    def choose_api(self) -> str:
+    def advise_api(self) -> str:
         """Return the clause that advises the Integration API in place of an operator."""
         if self.is_offline:
             return "plan for the Integration API with --config targets=pangolin-api"
         return "use the target pangolin-api"
 
-    def command(self, verb: str, arguments: str = "") -> str:
+    def format_command(self, verb: str, arguments: str = "") -> str:
         """Return a command line of pic."""
         # A command with flags is there to be copied, so it must not change another stack.
         names_stack = verb in ("up", "destroy") and arguments
         parts = (self.program, verb, self.stack_flags if names_stack else "", arguments)
         return " ".join(filter(None, parts))
 
-    def command_for_stack(self, verb: str, arguments: str = "") -> str:
+    def format_stack_command(self, verb: str, arguments: str = "") -> str:
         """Return a command line that names the stack if the user must."""
-        return " ".join(filter(None, (self.command(verb), self.stack_flags, arguments)))
+        return " ".join(filter(None, (self.format_command(verb), self.stack_flags, arguments)))
 
-    def overview(self) -> str:
+    def format_overview_command(self) -> str:
         """Return the command that lists every source with its hosts."""
-        return self.command("plan", "--all")
+        return self.format_command("plan", "--all")
 
-    def deployer(self) -> str:
+    def name_deployer(self) -> str:
         """Return what deploys the stack, as the subject of a sentence."""
-        return self.command("up")
+        return self.format_command("up")
 
-    def approval(self, digest: str) -> str:
+    def format_approval(self, digest: str) -> str:
         """Return the text that the user copies to approve a digest."""
-        return self.command("up", f"--acknowledge {digest}")
+        return self.format_command("up", f"--acknowledge {digest}")
 
-    def how_to_approve(self, digest: str) -> str:
+    def advise_approval(self, digest: str) -> str:
         """Return what follows a lead such as `To approve:`. A command needs no more words."""
-        return self.approval(digest)
+        return self.format_approval(digest)
 
-    def passing_check(self, digest: str, quote: Quote = str) -> str:
+    def advise_passing_check(self, digest: str, quote: Quote = str) -> str:
         """Return the clause that says how a refused review passes; empty if none has to."""
         return f"set {quote(f'PIC_ACKNOWLEDGE={digest}')} in the environment of this check"
 
-    def step(self, remedy: Remedy) -> str:  # noqa: C901, PLR0911 - one for each remedy
+    def advise(self, remedy: Remedy) -> str:  # noqa: C901, PLR0911 - one for each remedy
         """Return a remedy as an imperative clause, without a capital or a full stop."""
         match remedy:
             case Approve(digest):
-                return f"run {self.approval(digest)}"
+                return f"run {self.format_approval(digest)}"
             case Deploy(flags):
-                return f"run {self.command('up', flags)}"
+                return f"run {self.format_command('up', flags)}"
             case Set(key, value):
-                return f"set {self.setting(key)}" + (f" to {value}" if value else "")
+                return f"set {self.name_setting(key)}" + (f" to {value}" if value else "")
             case Init(_, flags):
-                return f"run {self.command('init', flags)}"
+                return f"run {self.format_command('init', flags)}"
             case Adopt(stack):
-                return self.step(Set("adoptFrom", stack))
+                return self.advise(Set("adoptFrom", stack))
             case NewKey():
                 return f"create a new key {KEY_PAGE}"
             case CreateSite():
                 return (
                     "create the site in Pangolin's dashboard, or correct the name in"
-                    f" {self.setting('defaultTunnel')} or in the Ingress"
+                    f" {self.name_setting('defaultTunnel')} or in the Ingress"
                 )
             case RenameSite():
                 return "choose another name for the site"
@@ -151,7 +151,7 @@ class Renderer:
 class PlainPulumi(Renderer):
     """Advises a user who runs `pulumi up` in a project of pic."""
 
-    def approval(self, digest: str) -> str:
+    def format_approval(self, digest: str) -> str:
         """Return the command with the digest in its environment, since Pulumi has no such flag."""
         return f"PIC_ACKNOWLEDGE={digest} pulumi up {self.stack_flags}".rstrip()
 
@@ -162,34 +162,34 @@ class Schedule(Renderer):
     is_scheduled = True
     place = "input acknowledge"
 
-    def command(self, verb: str, arguments: str = "") -> str:
+    def format_command(self, verb: str, arguments: str = "") -> str:
         """Name the job in place of `pic up`."""
         # A lock is in the state that this process has read, which need not be the job's.
         if verb != "up" or arguments == "--steal-locks":
-            return super().command(verb, arguments)
+            return super().format_command(verb, arguments)
         if arguments in ("", "--yes"):
             return "the scheduled job"
         return f"the scheduled job once with {arguments} added to its command"
 
-    def command_for_stack(self, verb: str, arguments: str = "") -> str:
+    def format_stack_command(self, verb: str, arguments: str = "") -> str:
         """Return a command line that names the stack. The job knows its stack."""
         if verb == "up":
-            return self.command(verb, arguments)
-        return super().command_for_stack(verb, arguments)
+            return self.format_command(verb, arguments)
+        return super().format_stack_command(verb, arguments)
 
-    def approval(self, digest: str) -> str:
+    def format_approval(self, digest: str) -> str:
         """Name the manual start of the job."""
         return f"start the scheduled job by hand, with {digest} in the {self.place}"
 
-    def passing_check(self, digest: str, quote: Quote = str) -> str:  # noqa: ARG002 - overrides
+    def advise_passing_check(self, digest: str, quote: Quote = str) -> str:  # noqa: ARG002 - overrides
         """Return nothing, since the job waits for no review."""
         return ""
 
-    def step(self, remedy: Remedy) -> str:
+    def advise(self, remedy: Remedy) -> str:
         """Approve through the job."""
         if isinstance(remedy, Approve):
-            return self.approval(remedy.digest)
-        return super().step(remedy)
+            return self.format_approval(remedy.digest)
+        return super().advise(remedy)
 
 
 class GitLabSchedule(Schedule):
@@ -209,26 +209,26 @@ def find_job_renderer(environment: Mapping[str, str]) -> type[Schedule] | None:
 _renderer = Renderer()
 
 
-def current() -> Renderer:
+def get_renderer() -> Renderer:
     """Return the renderer of this process."""
     return _renderer
 
 
-def choose(renderer: Renderer) -> None:
+def set_renderer(renderer: Renderer) -> None:
     """Word all further messages of this process with a renderer."""
     global _renderer  # noqa: PLW0603 - a process has one way to run
     _renderer = renderer
 
 
 @contextmanager
-def using(renderer: Renderer) -> Iterator[None]:
+def use_renderer(renderer: Renderer) -> Iterator[None]:
     """Choose a renderer, and return to the former one after the block."""
-    former = current()
-    choose(renderer)
+    former = get_renderer()
+    set_renderer(renderer)
     try:
         yield
     finally:
-        choose(former)
+        set_renderer(former)
 
 
 def is_component() -> bool:
@@ -241,58 +241,58 @@ def render(text: Text) -> str:
     return text if isinstance(text, str) else text()
 
 
-def setting(key: str) -> str:
+def name_setting(key: str) -> str:
     """Return the name of a setting, such as `pic:maxRemovals`."""
-    return _renderer.setting(key)
+    return _renderer.name_setting(key)
 
 
-def api_key() -> str:
+def name_api_key() -> str:
     """Return the place of Pangolin's API key, such as `PANGOLIN_API_KEY`."""
-    return _renderer.api_key()
+    return _renderer.name_api_key()
 
 
-def pihole_password() -> str:
+def name_pihole_password() -> str:
     """Return the place of Pi-hole's password, such as `PIHOLE_PASSWORD`."""
-    return _renderer.pihole_password()
+    return _renderer.name_pihole_password()
 
 
-def choose_api(*, begins_sentence: bool = False) -> str:
+def advise_api(*, begins_sentence: bool = False) -> str:
     """Return how to leave the operator, such as `use the target pangolin-api`."""
-    clause = _renderer.choose_api()
+    clause = _renderer.advise_api()
     return clause[0].upper() + clause[1:] if begins_sentence else clause
 
 
-def command(verb: str, arguments: str = "") -> str:
+def format_command(verb: str, arguments: str = "") -> str:
     """Return a command line, such as `pic explain HOST`."""
-    return _renderer.command(verb, arguments)
+    return _renderer.format_command(verb, arguments)
 
 
-def for_stack(verb: str, arguments: str = "") -> str:
+def format_stack_command(verb: str, arguments: str = "") -> str:
     """Return a command line that names the stack if the user must, such as `pic init --stack a`."""
-    return _renderer.command_for_stack(verb, arguments)
+    return _renderer.format_stack_command(verb, arguments)
 
 
-def deployer() -> str:
+def name_deployer() -> str:
     """Return what deploys the stack, such as `pic up`."""
-    return _renderer.deployer()
+    return _renderer.name_deployer()
 
 
-def local_deployer() -> str:
+def name_local_deployer() -> str:
     """Return what deploys with the tools and the state that this process sees. A job has others."""
-    return f"{_renderer.program} up" if _renderer.is_scheduled else deployer()
+    return f"{_renderer.program} up" if _renderer.is_scheduled else name_deployer()
 
 
-def approval(digest: str) -> str:
+def advise_approval(digest: str) -> str:
     """Return the text that approves a digest, such as `pic up --acknowledge DIGEST`."""
-    return _renderer.how_to_approve(digest)
+    return _renderer.advise_approval(digest)
 
 
-def step(remedy: Remedy) -> str:
+def advise(remedy: Remedy) -> str:
     """Return a remedy as a clause, such as `run pic up`."""
-    return _renderer.step(remedy)
+    return _renderer.advise(remedy)
 
 
-def sentence(remedy: Remedy) -> str:
+def format_sentence(remedy: Remedy) -> str:
     """Return a remedy as a sentence without its full stop, such as `Run pic up`."""
-    clause = step(remedy)
+    clause = advise(remedy)
     return clause[0].upper() + clause[1:]

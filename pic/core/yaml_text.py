@@ -54,23 +54,23 @@ def parse(text: str, loader: type[Loader] = Loader) -> object:
     Raises:
         YamlError: The text is not YAML.
     """
-    with _worded(text):
+    with _translate_errors(text):
         document: object = yaml.load(text, Loader=loader)  # noqa: S506 - it is a SafeLoader
     return document
 
 
 @contextmanager
-def _worded(text: str) -> Iterator[None]:
+def _translate_errors(text: str) -> Iterator[None]:
     try:
         yield
     except RecursionError:
         raise YamlError("it is nested too deeply") from None
     except yaml.reader.ReaderError as error:
-        raise YamlError(f"{_place(text[: error.position])}: {_NOT_ALLOWED}") from None
+        raise YamlError(f"{_format_position(text[: error.position])}: {_NOT_ALLOWED}") from None
     except yaml.MarkedYAMLError as error:
-        mark = mark_of(error)
+        mark = get_problem_mark(error)
         place = f"line {mark.line + 1}, column {mark.column + 1}: " if mark else ""
-        raise YamlError(f"{place}{problem_of(error, text)}") from None
+        raise YamlError(f"{place}{describe_problem(error, text)}") from None
 
 
 def read(path: Path) -> object:
@@ -80,7 +80,7 @@ def read(path: Path) -> object:
         OSError: The file cannot be read.
         YamlError: It is not YAML, or not UTF-8.
     """
-    return parse(_text(path))
+    return parse(_read_utf8(path))
 
 
 def read_with_lines(path: Path, loader: type[Loader] = Loader) -> tuple[object, dict[KeyPath, int]]:
@@ -90,7 +90,7 @@ def read_with_lines(path: Path, loader: type[Loader] = Loader) -> tuple[object, 
         OSError: The file cannot be read.
         YamlError: It is not YAML, or not UTF-8, or a map has a key twice.
     """
-    return parse_with_lines(_text(path), loader)
+    return parse_with_lines(_read_utf8(path), loader)
 
 
 def parse_with_lines(text: str, loader: type[Loader] = Loader) -> tuple[object, dict[KeyPath, int]]:
@@ -99,16 +99,16 @@ def parse_with_lines(text: str, loader: type[Loader] = Loader) -> tuple[object, 
     Raises:
         YamlError: It is not YAML, or a map has a key twice.
     """
-    with _worded(text):
+    with _translate_errors(text):
         reader = loader(text)
         root = reader.get_single_node()
         # The lines come first, because making the values rewrites the maps that have `<<`.
-        lines = _lines(root)
+        lines = _find_key_lines(root)
         document: object = None if root is None else reader.construct_document(root)
     return document, lines
 
 
-def _lines(root: yaml.Node | None) -> dict[KeyPath, int]:
+def _find_key_lines(root: yaml.Node | None) -> dict[KeyPath, int]:
     lines: dict[KeyPath, int] = {}
     waiting: list[tuple[KeyPath, object]] = [((), root)]
     seen: set[int] = set()
@@ -129,18 +129,18 @@ def _lines(root: yaml.Node | None) -> dict[KeyPath, int]:
     return lines
 
 
-def _text(path: Path) -> str:
+def _read_utf8(path: Path) -> str:
     data = path.read_bytes()
     if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) or b"\0" in data[:2]:
         raise YamlError("it is UTF-16: save it as UTF-8")
     try:
         return data.decode()
     except UnicodeDecodeError as error:
-        place = _place(data[: error.start].decode())
+        place = _format_position(data[: error.start].decode())
         raise YamlError(f"{place}: this is not UTF-8") from None
 
 
-def problem_of(error: yaml.MarkedYAMLError, text: str = "") -> str:
+def describe_problem(error: yaml.MarkedYAMLError, text: str = "") -> str:
     """Return the problem in the words of the library, without those of the text.
 
     Args:
@@ -151,27 +151,27 @@ def problem_of(error: yaml.MarkedYAMLError, text: str = "") -> str:
     if problem == "but found another document":
         return "a second document begins here: remove the ---"
     problem = _QUOTED.sub(lambda quoted: quoted[1] or "…", problem)
-    mark = mark_of(error)
-    cause = _cause(text, mark.line) if mark else ""
+    mark = get_problem_mark(error)
+    cause = _guess_cause(text, mark.line) if mark else ""
     if not cause and problem.startswith(_OF_INDENTATION):
         cause = "check the indentation of this line and the one above, and quote a value with ': '"
     return f"{problem}; {cause}" if cause else problem
 
 
-def _cause(text: str, index: int) -> str:
+def _guess_cause(text: str, index: int) -> str:
     # The parser may notice a mistake only in the next line.
     lines = text.split("\n", index + 1)[max(index - 1, 0) : index + 1]
     for number, line in reversed(list(enumerate(lines, max(index, 1)))):
         if line.lstrip().startswith(("```", "~~~")):
             return f"line {number} is a Markdown fence: remove it"
-        if space := odd_space(line):
+        if space := describe_odd_space(line):
             return f"in line {number}, {space}: replace it by a plain space"
         if "\t" in line:
             return f"line {number} has a tab: YAML takes spaces"
     return ""
 
 
-def odd_space(text: str) -> str:
+def describe_odd_space(text: str) -> str:
     """Name the first character that only looks like a space or like nothing; empty without one."""
     match = _ODD_SPACE.search(text)
     if not match:
@@ -179,14 +179,14 @@ def odd_space(text: str) -> str:
     return f"there is a {unicodedata.name(match[0]).lower()} (U+{ord(match[0]):04X})"
 
 
-def mark_of(error: yaml.MarkedYAMLError) -> yaml.Mark | None:
+def get_problem_mark(error: yaml.MarkedYAMLError) -> yaml.Mark | None:
     """Return the place of the problem, which is None for some."""
     # The parser notices a key without a colon only some lines later. Its context is the key.
     in_key = error.context == "while scanning a simple key"
     return error.context_mark if in_key else error.problem_mark
 
 
-def _place(before: str) -> str:
+def _format_position(before: str) -> str:
     """Return the place that follows a text."""
     lines = before.split("\n")
     return f"line {len(lines)}, column {len(lines[-1]) + 1}"

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from pic.backend.state import StackState
-from pic.engine.outcome.events import owner_of, target_of
+from pic.engine.outcome.events import find_target_name, load_urn_target
 from pic.engine.prepare import repair
 from pic.model import field_paths
 from pic.model.host_kinds import OF_OPERATOR, HostKind
@@ -18,9 +18,9 @@ from pic.model.published import Published
 from pic.model.resource_id import ResourceId
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
-from pic.report.plans.ingress_words import name_of, shown_value
+from pic.report.plans.ingress_words import format_field_name, format_visible_value
 from pic.run.run_context import RunContext
-from pic.targets.registry import active
+from pic.targets.registry import load_active_targets
 
 NOTHING_PUBLISHED = Published()
 IN_FORCE = "access in force"
@@ -99,13 +99,16 @@ def find(state: StackState, context: RunContext) -> Drift:
     compared = {
         name: it
         for name, it in state.resources.items()
-        if target_of(it.urn) not in silent and not (is_blind and it.pangolin_id.private)
+        if find_target_name(it.urn) not in silent and not (is_blind and it.pangolin_id.private)
     }
     objects = [it for it in snapshot.live if not (is_blind and it.spec.access.private)]
     records = None
     if snapshot.records is not None:
         settings = context.settings
-        own = (it.own_records(state, snapshot.records, settings) for it in active(settings))
+        own = (
+            it.select_own_records(state, snapshot.records, settings)
+            for it in load_active_targets(settings)
+        )
         records = [record for target_records in own for record in target_records]
     unread = sorted(silent)
     if is_blind:
@@ -130,7 +133,10 @@ def find_objects(
 ) -> tuple[DriftedObject, ...]:
     """Compare the objects of the last deployment with the live ones, by host."""
     by_identity = {live.identity: live for live in objects}
-    drifted = [*_declared(state, by_identity, published), *_untracked(state, objects, memory)]
+    drifted = [
+        *_compare_declared_objects(state, by_identity, published),
+        *_find_untracked_objects(state, objects, memory),
+    ]
     return tuple(sorted(drifted, key=lambda entry: (entry.host, entry.key)))
 
 
@@ -151,13 +157,13 @@ def find_records(
         addresses.setdefault(live.key, []).append(live.ip)
     # An interrupted update leaves two addresses of ours for one key, so each key has a list.
     drifted = (
-        _record(key[0], declared.get(key), tuple(sorted(addresses.get(key, ()))))
+        _compare_record(key[0], declared.get(key), tuple(sorted(addresses.get(key, ()))))
         for key in sorted(declared.keys() | addresses.keys())
     )
     return tuple(filter(None, drifted))
 
 
-def _record(host: str, declared: str | None, live: tuple[str, ...]) -> DriftedRecord | None:
+def _compare_record(host: str, declared: str | None, live: tuple[str, ...]) -> DriftedRecord | None:
     if live == (declared,):
         return None
     if declared is None:
@@ -165,12 +171,12 @@ def _record(host: str, declared: str | None, live: tuple[str, ...]) -> DriftedRe
     return DriftedRecord(host, DriftKind.CHANGED if live else DriftKind.MISSING, declared, live)
 
 
-def _declared(
+def _compare_declared_objects(
     state: StackState,
     by_identity: Mapping[ResourceId | tuple[str, str], LiveResource],
     published: Published,
 ) -> Iterator[DriftedObject]:
-    by_hand = repair.relocked(state, published)
+    by_hand = repair.find_overwritten_credentials(state, published)
     for host, resource in state.resources.items():
         live = by_identity.get(resource.identity)
         if live is None:
@@ -178,20 +184,24 @@ def _declared(
         elif live.going:
             yield DriftedObject(host, resource.key, DriftKind.GOING)
         else:
-            declared = owner_of(resource.urn).decode(host, resource, published)
+            declared = load_urn_target(resource.urn).decode(host, resource, published)
             credentials = (
                 FieldChange(
-                    field_paths.of_lock(it),
+                    field_paths.make_credential_path(it),
                     "set by others",
                     declared.spec.access.credentials.get(it),
                 )
                 for it in by_hand.get(host, ())
             )
-            if fields := (*live.differences(declared), *credentials, *_bypassed(declared, live)):
+            if fields := (
+                *live.find_differences(declared),
+                *credentials,
+                *_find_bypassed_protection(declared, live),
+            ):
                 yield DriftedObject(host, resource.key, DriftKind.CHANGED, fields)
 
 
-def _bypassed(declared: Resource, live: LiveResource) -> Iterator[FieldChange]:
+def _find_bypassed_protection(declared: Resource, live: LiveResource) -> Iterator[FieldChange]:
     """Yield that a protection has no effect because of something that pic did not set."""
     asked = declared.policy
     # What pic has set and someone has removed is a difference of its own.
@@ -204,7 +214,7 @@ def _bypassed(declared: Resource, live: LiveResource) -> Iterator[FieldChange]:
         yield FieldChange(IN_FORCE, live.policy.label, asked.label)
 
 
-def _untracked(
+def _find_untracked_objects(
     state: StackState, objects: Sequence[LiveResource], memory: Memory
 ) -> Iterator[DriftedObject]:
     known = state.identities
@@ -213,22 +223,22 @@ def _untracked(
             yield DriftedObject(live.host, live.key, DriftKind.UNTRACKED)
 
 
-def as_text(drift: Drift, kind: HostKind = OF_OPERATOR) -> str:
+def format_text(drift: Drift, kind: HostKind = OF_OPERATOR) -> str:
     """Return the drift as text, one line for each host and record.
 
     Args:
         drift: The drift.
         kind: What the stack makes of a host.
     """
-    lines = [_object_line(it, kind) for it in drift.objects]
-    lines += map(_record_line, drift.records)
+    lines = [_format_object_line(it, kind) for it in drift.objects]
+    lines += map(_format_record_line, drift.records)
     lines += [
         f"? {target} was not compared, because it did not answer" for target in drift.unread_targets
     ]
     return "\n".join(lines) or "Nothing differs from the last deployment."
 
 
-def _record_line(drifted: DriftedRecord) -> str:
+def _format_record_line(drifted: DriftedRecord) -> str:
     live = ", ".join(drifted.live)
     if drifted.kind is DriftKind.MISSING:
         return f"- DNS record {drifted.host} {drifted.declared} is missing"
@@ -237,7 +247,7 @@ def _record_line(drifted: DriftedRecord) -> str:
     return f"~ DNS record {drifted.host} was deployed as {drifted.declared}, and is now {live}"
 
 
-def _object_line(drifted: DriftedObject, kind: HostKind) -> str:
+def _format_object_line(drifted: DriftedObject, kind: HostKind) -> str:
     name = f"{drifted.host} ({kind.place.format(*drifted.key)})"
     if drifted.kind is DriftKind.MISSING:
         return f"- {name} is missing"
@@ -245,13 +255,13 @@ def _object_line(drifted: DriftedObject, kind: HostKind) -> str:
         return f"- {name} is being deleted"
     if drifted.kind is DriftKind.UNTRACKED:
         return f"? {name} {UNTRACKED}"
-    return f"~ {name}: {'; '.join(map(_field, drifted.fields))}"
+    return f"~ {name}: {'; '.join(map(_describe_field_change, drifted.fields))}"
 
 
-def _field(field: FieldChange) -> str:
-    declared = shown_value(field.new)
-    live = shown_value(field.old)
-    return f"{name_of(field.path)} was deployed as {declared}, and is now {live}"
+def _describe_field_change(field: FieldChange) -> str:
+    declared = format_visible_value(field.new)
+    live = format_visible_value(field.old)
+    return f"{format_field_name(field.path)} was deployed as {declared}, and is now {live}"
 
 
 def as_json(drift: Drift) -> dict[str, object]:
@@ -267,13 +277,13 @@ def as_json(drift: Drift) -> dict[str, object]:
     ]
     return {
         "version": 1,
-        "drift": list(map(_json_object, drift.objects)),
+        "drift": list(map(_serialise_object, drift.objects)),
         **({"records": records} if records else {}),
         **({"notCompared": list(drift.unread_targets)} if drift.unread_targets else {}),
     }
 
 
-def _json_object(drifted: DriftedObject) -> dict[str, object]:
+def _serialise_object(drifted: DriftedObject) -> dict[str, object]:
     return {
         "host": drifted.host,
         "namespace": drifted.key[0],

@@ -28,7 +28,13 @@ from pic.engine.declare import registration, stack_outputs
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.hooks import Hooks
 from pic.engine.declare.plan_messages import PlanView
-from pic.engine.declare.stack_resources import Checks, begun, bind, declare, release
+from pic.engine.declare.stack_resources import (
+    Checks,
+    bind_hook_context,
+    declare,
+    prepare_full_deletion,
+    record_pending_writes,
+)
 from pic.engine.drive import migration, selection
 from pic.engine.drive.engine import Engine
 from pic.engine.prepare import kept_resources, unread, unread_register
@@ -43,7 +49,7 @@ from pic.run import fingerprint, pending_deletions, stack_config
 from pic.run.run_context import RunContext, read_and_plan
 from pic.run.stack_config import StackConfig
 from pic.settings import project_file
-from pic.settings.kinds import CONFIG_MAP, register_namespace
+from pic.settings.kinds import CONFIG_MAP, choose_register_namespace
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.snapshot.register import read as read_registers
@@ -79,25 +85,25 @@ def run(
     """
     # A run is short and frees little memory, so garbage collection only costs time.
     gc.disable()
-    argv = processes.command_line()
+    argv = processes.read_cli_arguments()
     renderer = project_file.find_schedule(Path(), pulumi.get_stack()) or wording.PlainPulumi
-    wording.choose(renderer(stack_flags=selection.stack_flags(argv)))
+    wording.set_renderer(renderer(stack_flags=selection.find_stack_flag(argv)))
     _record_cli(environment)
     hooks = Hooks()
     try:
-        config = _config(environment, service_account)
-        _prune(config.settings, environment)
+        config = _load_stack_config(environment, service_account)
+        _prune_history(config.settings, environment)
         migration.refuse(config.settings)
         resolve = partial(
-            access.resolve, config.settings, environment, service_account=service_account
+            access.resolve_access, config.settings, environment, service_account=service_account
         )
         cluster = resolve()
-        transport = listing.connect_to(cluster)
-        operation = selection.operation(argv)
+        transport = listing.connect_to_cluster(cluster)
+        operation = selection.parse_operation(argv)
         if environment.get(RELEASE) == "1" or operation == "destroy":
-            _destroy(config, transport, hooks, environment, new_engine)
+            _prepare_destroy(config, transport, hooks, environment, new_engine)
         else:
-            context = _planned(config, transport, environment)
+            context = _read_and_plan_for_refresh(config, transport, environment)
             if operation == "up" and pulumi.runtime.is_dry_run():
                 # After its preview, the update would refresh here first, and empty the state.
                 guard.check_cluster(context.snapshot.cluster_id, config.settings)
@@ -106,21 +112,21 @@ def run(
                     context, environment, Clock(pulumi.log.info)
                 )
             final = FinalPlan(context, _find_state(new_engine), RunMode.PULUMI)
-            bind(EnginePass.deploying(final), hooks)
-            checks = _checks(lambda: cluster.check_unchanged(resolve()), argv, environment)
-            engine_pass, shown = _for_operation(final, checks)
+            bind_hook_context(EnginePass.for_deployment(final), hooks)
+            checks = _build_checks(lambda: cluster.check_unchanged(resolve()), argv, environment)
+            engine_pass, shown = _begin_pass(final, checks)
             declare(engine_pass, hooks, checks, shown)
-            for failure in kept_resources.failures(final.context.deferred):
+            for failure in kept_resources.make_deferral_failures(final.context.deferred):
                 pulumi.log.warn(f"{failure.host}: {failure.message}")
     except PicError as error:
         raise pulumi.RunError(str(error)) from error
 
 
-def _checks(
+def _build_checks(
     check_cluster: Callable[[], None], argv: Sequence[str] | None, environment: Mapping[str, str]
 ) -> Checks:
     may_skip = selection.may_skip(argv, environment)
-    is_refresh = selection.operation(argv) == "refresh"
+    is_refresh = selection.parse_operation(argv) == "refresh"
     return Checks(
         check_cluster,
         plan_view=None if is_refresh else PlanView(may_skip),
@@ -130,26 +136,26 @@ def _checks(
     )
 
 
-def _destroy(
+def _prepare_destroy(
     config: StackConfig,
     transport: Transport,
     hooks: Hooks,
     environment: Mapping[str, str],
     new_engine: NewEngine,
 ) -> None:
-    release(config, transport, hooks)
-    unread.refuse(unread.probed(config, environment))
+    prepare_full_deletion(config, transport, hooks)
+    unread.check_targets_read(unread.probe_targets(config, environment))
     listed = listing.read_register(transport, config.settings)
     if CONFIG_MAP in listed:
-        _refuse_shared(config, read_registers(listed[CONFIG_MAP]))
-    elif register_namespace(config.settings):
+        _refuse_shared_records(config, read_registers(listed[CONFIG_MAP]))
+    elif choose_register_namespace(config.settings):
         state = _find_state(new_engine)
         if state is None or state.buckets:
-            raise unread_register.refusal(config.settings)
+            raise unread_register.make_refusal_error(config.settings)
     pulumi.run(partial(_refuse_update, config.settings))
 
 
-def _planned(
+def _read_and_plan_for_refresh(
     config: StackConfig, transport: Transport, environment: Mapping[str, str]
 ) -> RunContext:
     # The guard must see each block that the refresh finds, or the engine would lift it.
@@ -171,7 +177,7 @@ def _find_state(new_engine: NewEngine) -> StackState | None:
     return state
 
 
-def _refuse_shared(config: StackConfig, registers: Mapping[str, Register]) -> None:
+def _refuse_shared_records(config: StackConfig, registers: Mapping[str, Register]) -> None:
     """Refuse a plain `pulumi destroy` that would delete records of another stack with our id.
 
     Raises:
@@ -180,19 +186,19 @@ def _refuse_shared(config: StackConfig, registers: Mapping[str, Register]) -> No
     settings = config.settings
     if not settings.capabilities.records:
         return
-    theirs = markers.records_of_same_id(registers, config.ownership, settings)
+    theirs = markers.find_records_with_same_stack_id(registers, config.ownership, settings)
     if shared := theirs.keys() & registers.get(config.label, Register()).records.keys():
         raise RefusedError(
-            f"Stack {theirs[min(shared)]} has the same {wording.setting('stackId')}, and also has"
-            f" these records: {markers.listed(shared)}. Nothing was changed. Run"
-            f" {wording.command('destroy')}, which leaves them."
+            f"Stack {theirs[min(shared)]} has the same {wording.name_setting('stackId')}, and also has"
+            f" these records: {markers.format_name_list(shared)}. Nothing was changed. Run"
+            f" {wording.format_command('destroy')}, which leaves them."
         )
 
 
-def _for_operation(final: FinalPlan, checks: Checks) -> tuple[EnginePass, Mapping[str, object]]:
+def _begin_pass(final: FinalPlan, checks: Checks) -> tuple[EnginePass, Mapping[str, object]]:
     """Return what to declare, and the outputs that differ from those of a whole deployment."""
     stored = final.state.outputs
-    whole = EnginePass.deploying(final)
+    whole = EnginePass.for_deployment(final)
     if checks.is_refresh:
         # The engine stores what the program of a refresh exports, though it deploys nothing.
         kept = {name: stored[name] for name in stored if name in obstacles.OUTPUTS}
@@ -201,19 +207,21 @@ def _for_operation(final: FinalPlan, checks: Checks) -> tuple[EnginePass, Mappin
         # Even in a first preview, no list of hosts stands between the plan and the question.
         kept = {name: stored[name] for name in stored if name in stack_outputs.BOOKKEEPING}
         return whole, {hosts_output.NAME: None, fingerprint.HELD: None, **kept}
-    return begun(final, checks.warn), {}
+    return record_pending_writes(final, checks.warn), {}
 
 
 def _record_cli(environment: Mapping[str, str]) -> None:
     """Record the CLI that runs this program, so that a later run knows whether its lock is dead."""
     try:
-        key = stores.stack_key(location.backend_url(Path.cwd(), environment), pulumi.get_stack())
-        run_records.record_cli(private_folder.path(environment), key)
+        key = stores.make_stack_key(
+            location.find_backend_url(Path.cwd(), environment), pulumi.get_stack()
+        )
+        run_records.record_cli(private_folder.locate(environment), key)
     except PicError as error:
         pulumi.log.info(f"if this run is killed, its lock stays: {error}")
 
 
-def _prune(settings: Settings, environment: Mapping[str, str]) -> None:
+def _prune_history(settings: Settings, environment: Mapping[str, str]) -> None:
     """Make room in the history for the entry that this run adds, even if it fails.
 
     The engine holds the lock of the stack now, and writes to the history only after the program.
@@ -223,10 +231,12 @@ def _prune(settings: Settings, environment: Mapping[str, str]) -> None:
         return
     # Users of Pulumi expect their history to stay. The operator adds an entry every few minutes.
     is_asked = CONFIG.get().get(f"{PROJECT}:keepHistory") is not None
-    is_operator = any(argument.startswith(_OPERATOR) for argument in processes.command_line() or ())
+    is_operator = any(
+        argument.startswith(_OPERATOR) for argument in processes.read_cli_arguments() or ()
+    )
     if not is_asked and not is_operator:
         return
-    backend = location.backend_url(Path.cwd(), environment)
+    backend = location.find_backend_url(Path.cwd(), environment)
     keep = max(settings.keep_history - 1, 0)
     history.prune(backend, PROJECT, pulumi.get_stack(), keep, pulumi.log.warn)
 
@@ -241,15 +251,19 @@ async def _refuse_update(settings: Settings) -> None:
         pulumi.RunError: It is an update. One with `--continue-on-error` outlasts the hook alone.
     """
     # With `--target`, an update skips the ConfigMap too.
-    is_update = processes.is_targeted_update(processes.command_line() or ())
+    is_update = processes.is_targeted_update(processes.read_cli_arguments() or ())
 
-    def refuse(_: pulumi.ResourceHookArgs) -> None:
+    def refuse_creation(_: pulumi.ResourceHookArgs) -> None:
         nonlocal is_update
         is_update = True
         raise RefusedError(ONLY_DESTROY)
 
-    hook = pulumi.ResourceHook("pic:release", refuse, pulumi.ResourceHookOptions(on_dry_run=True))
-    cluster = registration.provider_resource(kubernetes.provider(settings.cluster_id, settings))
+    hook = pulumi.ResourceHook(
+        "pic:release", refuse_creation, pulumi.ResourceHookOptions(on_dry_run=True)
+    )
+    cluster = registration.declare_provider(
+        kubernetes.build_provider(settings.cluster_id, settings)
+    )
     binding = pulumi.ResourceHookBinding(before_create=[hook])
     options = pulumi.ResourceOptions(provider=cluster, hooks=binding)
     inputs = {"apiVersion": "v1", "kind": "ConfigMap"}
@@ -258,7 +272,7 @@ async def _refuse_update(settings: Settings) -> None:
         raise pulumi.RunError(ONLY_DESTROY)
 
 
-def _config(environment: Mapping[str, str], service_account: Path) -> StackConfig:
+def _load_stack_config(environment: Mapping[str, str], service_account: Path) -> StackConfig:
     prefix = f"{PROJECT}:"
     values = {
         key.removeprefix(prefix): value
@@ -266,6 +280,6 @@ def _config(environment: Mapping[str, str], service_account: Path) -> StackConfi
         if key.startswith(prefix)
     }
     find_problems = partial(
-        access.plugin_problems, environment=environment, service_account=service_account
+        access.find_plugin_problems, environment=environment, service_account=service_account
     )
-    return stack_config.deployable(values, pulumi.get_stack(), environment, find_problems)
+    return stack_config.load_for_deployment(values, pulumi.get_stack(), environment, find_problems)

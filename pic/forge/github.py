@@ -10,7 +10,7 @@ from functools import cached_property
 from pathlib import Path
 
 from pic.core.errors import ForgeError, SettingsError
-from pic.core.json_values import mapping
+from pic.core.json_values import as_map
 from pic.forge.http import LARGEST, ForgeClient, Json, MissingError, ResponseTooLargeError
 from pic.forge.interface import (
     LABEL,
@@ -21,7 +21,7 @@ from pic.forge.interface import (
     Comment,
     PullRequest,
     Report,
-    variable,
+    require_variable,
 )
 
 # The second is what Gitea calls a push to a pull request.
@@ -37,23 +37,25 @@ class GitHub:
     def __init__(self, environment: Mapping[str, str]) -> None:
         self.absence = ""
         self._environment = environment
-        server = variable(environment, "GITHUB_API_URL")
-        repository = variable(environment, "GITHUB_REPOSITORY")
-        token = ("Authorization", f"Bearer {variable(environment, 'PIC_COMMENT_TOKEN')}")
+        server = require_variable(environment, "GITHUB_API_URL")
+        repository = require_variable(environment, "GITHUB_REPOSITORY")
+        token = ("Authorization", f"Bearer {require_variable(environment, 'PIC_COMMENT_TOKEN')}")
         self._api_root = ForgeClient(server, token)
         self._api = ForgeClient(f"{server}/repos/{repository}", token)
 
-    def bot(self) -> str:
+    def fetch_bot_user(self) -> str:
         """Return the user of the token that every job gets."""
         return "github-actions[bot]"
 
-    def snapshot(self, stack: str) -> bytes | None:
+    def fetch_snapshot(self, stack: str) -> bytes | None:
         """Return the file of a scheduled run: a pull request can start runs of other events."""
         self.absence = "Run this check again after the first scheduled snapshot."
-        run = self._scheduled(f"pic-snapshot-{stack}.yml") or self._scheduled("pic-snapshot.yml")
+        run = self._fetch_last_scheduled_run(
+            f"pic-snapshot-{stack}.yml"
+        ) or self._fetch_last_scheduled_run("pic-snapshot.yml")
         if run is None:
             return None
-        content = self._artifact(run, f"pic-snapshot-{stack}", SNAPSHOT, LARGEST)
+        content = self._fetch_artifact(run, f"pic-snapshot-{stack}", SNAPSHOT, LARGEST)
         if content is None:
             self.absence = (
                 "The last snapshot has expired, or its run wrote none for this stack. Look at the"
@@ -61,7 +63,7 @@ class GitHub:
             )
         return content
 
-    def _scheduled(self, workflow: str) -> Json | None:
+    def _fetch_last_scheduled_run(self, workflow: str) -> Json | None:
         path = f"actions/workflows/{workflow}/runs"
         try:
             response = self._api.get(path, event="schedule", status="success", per_page=1)
@@ -70,15 +72,15 @@ class GitHub:
         runs: list[Json] = response["workflow_runs"]
         return runs[0] if runs else None
 
-    def share(self, stack: str, snapshot: bytes) -> str:  # noqa: ARG002 - the interface
+    def share_snapshot(self, stack: str, snapshot: bytes) -> str:  # noqa: ARG002 - the interface
         """Do nothing: each review can read the artifact of the job."""
         return ""
 
     @cached_property
     def _event(self) -> Json:
-        path = variable(self._environment, "GITHUB_EVENT_PATH")
+        path = require_variable(self._environment, "GITHUB_EVENT_PATH")
         try:
-            return dict(mapping(json.loads(Path(path).read_bytes()), "the event"))
+            return dict(as_map(json.loads(Path(path).read_bytes()), "the event"))
         except (OSError, ValueError) as error:
             raise SettingsError([f"GITHUB_EVENT_PATH names no readable event: {error}"]) from error
 
@@ -89,18 +91,18 @@ class GitHub:
             raise SettingsError(["pic comment needs the event workflow_run of a pull request"])
         return run
 
-    def reviewed(self) -> Iterator[PullRequest]:
+    def fetch_reviewed_pull_requests(self) -> Iterator[PullRequest]:
         """Yield the pull request of the run that has ended, unless it has a newer commit."""
         run = self._run
         # A fork that was deleted is null.
         if not run["head_repository"]:
             return
         head = f"{run['head_repository']['owner']['login']}:{run['head_branch']}"
-        for pull in self._api.items("pulls", state="open", head=head):
+        for pull in self._api.fetch_items("pulls", state="open", head=head):
             if pull["head"]["sha"] == run["head_sha"]:
                 yield PullRequest(pull["number"], run["head_sha"])
 
-    def own_pull_request(self) -> PullRequest | None:
+    def fetch_own_pull_request(self) -> PullRequest | None:
         """Return the pull request that started this job; None if it has a newer commit by now.
 
         Raises:
@@ -114,33 +116,33 @@ class GitHub:
             return None
         return PullRequest(own["number"], commit)
 
-    def own_run(self) -> str:
+    def build_own_run_url(self) -> str:
         """Return the address of the page with the log of this job."""
-        run = variable(self._environment, "GITHUB_RUN_ID")
+        run = require_variable(self._environment, "GITHUB_RUN_ID")
         return f"{self._event['repository']['html_url']}/actions/runs/{run}"
 
-    def report(self, pull: PullRequest, stack: str) -> Report:
+    def fetch_report(self, pull: PullRequest, stack: str) -> Report:
         """Return what the run that has ended left."""
         run = self._run
         if pull.commit != run["head_sha"]:
             return Report()
-        content = self._artifact(run, f"pic-diff-{stack}", REPORT, LONGEST_REPORT)
+        content = self._fetch_artifact(run, f"pic-diff-{stack}", REPORT, LONGEST_REPORT)
         return Report(content or b"", run["html_url"] if run.get("conclusion") in _FAILED else "")
 
-    def _artifact(self, run: Json, name: str, file: str, limit: int) -> bytes | None:
+    def _fetch_artifact(self, run: Json, name: str, file: str, limit: int) -> bytes | None:
         artifacts = self._api.get(f"actions/runs/{run['id']}/artifacts", name=name)["artifacts"]
         if not artifacts or artifacts[0]["expired"]:
             return None
         try:
             path = f"actions/artifacts/{artifacts[0]['id']}/zip"
-            return _unpacked(self._api.send("GET", path, limit=limit), file, limit)
+            return _unpack_file(self._api.send("GET", path, limit=limit), file, limit)
         except MissingError:
             return None
 
-    def merged(self, since: datetime) -> Iterator[PullRequest]:
+    def fetch_merged_pull_requests(self, since: datetime) -> Iterator[PullRequest]:
         """Yield what was merged into the branch of this job."""
-        base = variable(self._environment, "GITHUB_REF_NAME")
-        latest = self._api.items(
+        base = require_variable(self._environment, "GITHUB_REF_NAME")
+        latest = self._api.fetch_items(
             "pulls", state="closed", base=base, sort="updated", direction="desc"
         )
         for pull in latest:
@@ -149,25 +151,25 @@ class GitHub:
             if pull["merged_at"] and datetime.fromisoformat(pull["merged_at"]) >= since:
                 yield PullRequest(pull["number"], pull["head"]["sha"])
 
-    def comments(self, number: int) -> Iterator[Comment]:
+    def fetch_comments(self, number: int) -> Iterator[Comment]:
         """Yield the comments of a pull request, the oldest first."""
-        for item in self._api.items(f"issues/{number}/comments"):
+        for item in self._api.fetch_items(f"issues/{number}/comments"):
             changed = datetime.fromisoformat(item["updated_at"])
-            yield Comment(item["id"], item["body"], _act(item, "user"), changed)
+            yield Comment(item["id"], item["body"], _parse_act(item, "user"), changed)
 
-    def write(self, number: int, text: str, replacing: Comment | None) -> None:
+    def write_comment(self, number: int, text: str, replacing: Comment | None) -> None:
         """Post a comment, or edit one."""
         if replacing:
             self._api.send("PATCH", f"issues/comments/{replacing.id}", {"body": text})
         else:
             self._api.send("POST", f"issues/{number}/comments", {"body": text})
 
-    def labelled(self, number: int) -> Act | None:
+    def fetch_label_event(self, number: int) -> Act | None:
         """Return who set the label; None if the pull request does not have it."""
-        events = self._api.items(f"issues/{number}/events")
+        events = self._api.fetch_items(f"issues/{number}/events")
         ours = [event for event in events if (event.get("label") or {}).get("name") == LABEL]
         last = max(ours, key=lambda event: event["id"], default=None)
-        return _act(last, "actor") if last and last["event"] == "labeled" else None
+        return _parse_act(last, "actor") if last and last["event"] == "labeled" else None
 
     def may_write(self, user: str) -> bool:
         """Say whether a user may push. The role Triage can set labels, but may not."""
@@ -178,13 +180,13 @@ class GitHub:
         return access["permission"] in {"admin", "write"}
 
 
-def _act(item: Json, role: str) -> Act:
+def _parse_act(item: Json, role: str) -> Act:
     # A deleted account is null.
     user = item[role]["login"] if item[role] else "ghost"
     return Act(user, datetime.fromisoformat(item["created_at"]))
 
 
-def _unpacked(archive: bytes, name: str, limit: int) -> bytes:
+def _unpack_file(archive: bytes, name: str, limit: int) -> bytes:
     """Read one file in memory, so that no link or path of the archive reaches the disk."""
     try:
         with zipfile.ZipFile(io.BytesIO(archive)) as files, files.open(name) as file:

@@ -14,7 +14,7 @@ from urllib.parse import quote
 
 from pic.core.errors import ForgeError
 from pic.forge.http import DeniedError, ForgeClient, MissingError
-from pic.forge.interface import SNAPSHOT, variable
+from pic.forge.interface import SNAPSHOT, require_variable
 from pic.snapshot import snapshot_file
 
 # A package never expires, and neither does the artifact of the newest pipeline.
@@ -26,7 +26,7 @@ class Snapshots:
     """The snapshots of one stack."""
 
     def __init__(self, environment: Mapping[str, str], stack: str) -> None:
-        self._variable = partial(variable, environment)
+        self._variable = partial(require_variable, environment)
         self._name = f"pic-snapshot-{stack}"
         self._package = f"packages/generic/{self._name}/latest/{SNAPSHOT}"
         self._may_share = (
@@ -34,13 +34,13 @@ class Snapshots:
             or environment.get(SHARE) == "true"
         )
 
-    def _api(self, project: str) -> ForgeClient:
+    def _make_client(self, project: str) -> ForgeClient:
         server = f"{self._variable('CI_API_V4_URL')}/projects/{self._variable(project)}"
         return ForgeClient(server, ("JOB-TOKEN", self._variable("CI_JOB_TOKEN")))
 
-    def latest(self, now: datetime) -> bytes | str:
+    def fetch_latest(self, now: datetime) -> bytes | str:
         """Return the snapshot for a merge request, or else why there is none."""
-        api = self._api("CI_MERGE_REQUEST_PROJECT_ID")
+        api = self._make_client("CI_MERGE_REQUEST_PROJECT_ID")
         ref = quote(self._variable("CI_MERGE_REQUEST_TARGET_BRANCH_NAME"), safe="")
         query = f"job={self._name}&search_recent_successful_pipelines=true"
         paths = [f"jobs/artifacts/{ref}/raw/{SNAPSHOT}?{query}"]
@@ -59,7 +59,7 @@ class Snapshots:
                     " project."
                 )
                 continue
-            written = snapshot_file.written_at(content)
+            written = snapshot_file.parse_write_time(content)
             if written is None or now - written <= VALID_FOR:
                 return content
             why = f"The last snapshot, of `{written.date()}`, has expired. Look at its schedule."
@@ -73,7 +73,7 @@ class Snapshots:
                 "The snapshot is not in the package registry: this project is not private, so"
                 f" outsiders could read it there. {without}. To share it, set {SHARE} to true."
             )
-        api = self._api("CI_PROJECT_ID")
+        api = self._make_client("CI_PROJECT_ID")
         try:
             response = api.send("PUT", f"{self._package}?select=package_file", snapshot)
         except ForgeError as error:
@@ -83,13 +83,13 @@ class Snapshots:
             )
         shared = f"The snapshot is in the package {self._name}."
         try:
-            _delete_older(api, response)
+            _delete_older_files(api, response)
         except ForgeError as error:
             return f"{shared} Older copies stay, unless a Maintainer owns the schedule: {error}."
         return shared
 
 
-def _delete_older(api: ForgeClient, response: bytes) -> None:
+def _delete_older_files(api: ForgeClient, response: bytes) -> None:
     try:
         upload = json.loads(response)
         files = f"packages/{upload['package_id']}/package_files"
@@ -97,6 +97,6 @@ def _delete_older(api: ForgeClient, response: bytes) -> None:
     except (ValueError, KeyError) as error:
         raise ForgeError("GitLab did not name the new file") from error
     # The whole list first: a deletion shifts its pages.
-    for file in list(api.items(files)):
+    for file in list(api.fetch_items(files)):
         if file["id"] < newest and file["file_name"] == SNAPSHOT:
             api.send("DELETE", f"{files}/{file['id']}")

@@ -64,27 +64,31 @@ class ForgeClient:
         """
         for _ in range(RETRIES):
             try:
-                return self._once(method, path, body, limit)
+                return self._send_once(method, path, body, limit)
             except RateLimitError as error:
                 if error.seconds is None or error.seconds > LONGEST_WAIT:
                     raise
                 time.sleep(error.seconds)
-        return self._once(method, path, body, limit)
+        return self._send_once(method, path, body, limit)
 
-    def _once(self, method: str, path: str, body: object, limit: int) -> bytes:
+    def _send_once(self, method: str, path: str, body: object, limit: int) -> bytes:
         data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
         kind = "application/octet-stream" if isinstance(body, bytes) else "application/json"
         # A rate limit lasts longer than the pause before a retry, so `send` waits for it.
         policy = http.Policy(TIMEOUTS, limit, ("GET",), http.SERVER_FAULTS, reuse=False)
         first = f"{self.server}/{path}"
 
-        def ask(url: str) -> http.Response:
+        def send_request(url: str) -> http.Response:
             # A download redirects to an object store, which must not see the token.
             headers = dict([("Content-Type", kind), *([self.token] if url == first else [])])
-            return http.send(_pool(url), policy, http.Request(method, url, headers, data))
+            return http.send(_make_pool(url), policy, http.Request(method, url, headers, data))
 
         try:
-            response = http.follow(ask, first, to_any_host=True) if method == "GET" else ask(first)
+            response = (
+                http.follow_redirects(send_request, first, to_any_host=True)
+                if method == "GET"
+                else send_request(first)
+            )
         except http.TooLargeError as error:
             raise ResponseTooLargeError(f"{path} has more than {limit:,} bytes") from error
         except http.NoResponseError as error:
@@ -93,17 +97,19 @@ class ForgeClient:
             # Its text would quote the token, or the password of the proxy.
             raise ForgeError(f"{method} {path}: the token or the proxy is malformed") from None
         if response.status >= 300:
-            raise _refusal(f"{method} {path}", response)
+            raise _make_status_error(f"{method} {path}", response)
         return response.content
 
     def get(self, path: str, **query: object) -> Any:
         """Return an answer in JSON."""
         try:
-            return http.decode(self.send("GET", f"{path}?{urlencode(query)}" if query else path))
+            return http.decode_json(
+                self.send("GET", f"{path}?{urlencode(query)}" if query else path)
+            )
         except ValueError as error:
             raise ForgeError(f"GET {path}: the answer is not JSON") from error
 
-    def items(self, path: str, **query: object) -> Iterator[Json]:
+    def fetch_items(self, path: str, **query: object) -> Iterator[Json]:
         """Yield the items of all pages of a list."""
         page = 1
         size = PAGE
@@ -114,16 +120,18 @@ class ForgeClient:
             size = len(items)
 
 
-def _pool(url: str) -> http.Pool:
+def _make_pool(url: str) -> http.Pool:
     place = urlsplit(url)
     proxy = getproxies().get(place.scheme, "")
     if proxy and proxy_bypass(place.netloc):
         proxy = ""
-    context = http.tls(common_name=True) if place.scheme == "https" else None
-    return http.pool(context, proxy=f"http://{proxy}" if proxy and "://" not in proxy else proxy)
+    context = http.make_tls_context(common_name=True) if place.scheme == "https" else None
+    return http.make_pool(
+        context, proxy=f"http://{proxy}" if proxy and "://" not in proxy else proxy
+    )
 
 
-def _refusal(request: str, response: http.Response) -> ForgeError:
+def _make_status_error(request: str, response: http.Response) -> ForgeError:
     # GitHub answers 403 for a rate limit as well. Only headers or the message tell it apart.
     if response.status in {403, 429}:
         after, reset = (response.headers.get(it, "") for it in ("Retry-After", "X-RateLimit-Reset"))

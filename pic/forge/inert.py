@@ -28,7 +28,7 @@ _BLOCK = re.compile(
 )
 
 
-def pieces(report: str) -> Iterator[str]:
+def split_and_escape(report: str) -> Iterator[str]:
     """Yield the report in lines, or a few at once. A comment may end after each piece."""
     start = 0
     while start < len(report):
@@ -40,7 +40,7 @@ def pieces(report: str) -> Iterator[str]:
             end = report.find("\n", start)
             end = len(report) if end < 0 else end
             line = report[start:end]
-            yield line if _is_inert(line) else markup.code(line)
+            yield line if _is_inert(line) else markup.format_code(line)
         start = end + 1
 
 

@@ -63,38 +63,38 @@ class Forge(Protocol):
     # How to acknowledge a change where no label or comment can; otherwise empty.
     instead_of_label: str
 
-    def bot(self) -> str:
+    def fetch_bot_user(self) -> str:
         """Return the user that posts the reports."""
 
-    def snapshot(self, stack: str) -> bytes | None:
+    def fetch_snapshot(self, stack: str) -> bytes | None:
         """Return the latest snapshot; None if there is none, it expired, or it is not for us."""
 
-    def share(self, stack: str, snapshot: bytes) -> str:
+    def share_snapshot(self, stack: str, snapshot: bytes) -> str:
         """Put a snapshot where reviews find it, and return lines for the log, also of a failure."""
 
-    def reviewed(self) -> Iterator[PullRequest]:
+    def fetch_reviewed_pull_requests(self) -> Iterator[PullRequest]:
         """Yield the open pull requests whose comments this job keeps up to date."""
 
-    def report(self, pull: PullRequest, stack: str) -> Report:
+    def fetch_report(self, pull: PullRequest, stack: str) -> Report:
         """Return the report of exactly the commit of this pull request."""
 
-    def merged(self, since: datetime) -> Iterator[PullRequest]:
+    def fetch_merged_pull_requests(self, since: datetime) -> Iterator[PullRequest]:
         """Yield what was merged into the branch of this job."""
 
-    def comments(self, number: int) -> Iterator[Comment]:
+    def fetch_comments(self, number: int) -> Iterator[Comment]:
         """Yield the comments of a pull request, the oldest first."""
 
-    def write(self, number: int, text: str, replacing: Comment | None) -> None:
+    def write_comment(self, number: int, text: str, replacing: Comment | None) -> None:
         """Post a comment, or edit one."""
 
-    def labelled(self, number: int) -> Act | None:
+    def fetch_label_event(self, number: int) -> Act | None:
         """Return who set the label; None if the pull request does not have it."""
 
     def may_write(self, user: str) -> bool:
         """Say whether a user has write access now."""
 
 
-def variable(environment: Mapping[str, str], name: str) -> str:
+def require_variable(environment: Mapping[str, str], name: str) -> str:
     """Return a variable of the job.
 
     Raises:

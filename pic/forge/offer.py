@@ -13,7 +13,7 @@ from itertools import takewhile
 
 from pic.forge import earlier_comments, inert
 from pic.model.notices import Held
-from pic.report.layout.blocks import counted
+from pic.report.layout.blocks import format_count
 from pic.report.plans import change_rows, markdown
 from pic.settings.stack_file import PROJECT
 
@@ -33,23 +33,27 @@ _BY_HAND = "For any other held change, see `pic help pipelines#approve-by-hand`.
 _TRIMMED = "\n**Trimmed.** The artifact of the job has the whole report."
 
 
-def marker(stack: str) -> str:
+def format_marker(stack: str) -> str:
     """Return the first line of a report and of its comment."""
     return f"<!-- pic:review:{PROJECT}.{stack} -->\n"
 
 
-def _opening(stack: str, commit: str) -> str:
-    return f"{marker(stack)}<!-- pic:planned for commit {commit} -->\n"
+def _format_opening(stack: str, commit: str) -> str:
+    return f"{format_marker(stack)}<!-- pic:planned for commit {commit} -->\n"
 
 
-def comment(stack: str, commit: str, report: str, instead_of_label: str = "") -> str:
+def format_comment(stack: str, commit: str, report: str, instead_of_label: str = "") -> str:
     """Return the comment for a report."""
-    lead, rows, rest = _split(earlier_comments.upgraded(report.removeprefix(marker(stack))))
-    digests = [digest for digest, _ in _offered(rows)]
-    head = _opening(stack, commit) + "\n".join(lead)
+    lead, rows, rest = _split_report(
+        earlier_comments.upgrade_report(report.removeprefix(format_marker(stack)))
+    )
+    digests = [digest for digest, _ in _find_offered_changes(rows)]
+    head = _format_opening(stack, commit) + "\n".join(lead)
     if digests:
         verb = "needs" if len(digests) == 1 else "need"
-        head += f"\n\n**{counted(len(digests), 'held change')} in this table {verb} approval.**"
+        head += (
+            f"\n\n**{format_count(len(digests), 'held change')} in this table {verb} approval.**"
+        )
     if rows:
         head += _TABLE + "\n".join(rows)
     if digests and markdown.APPROVAL in rest:
@@ -57,28 +61,28 @@ def comment(stack: str, commit: str, report: str, instead_of_label: str = "") ->
         start = rest.index(markdown.APPROVAL)
         box = list(takewhile(bool, rest[start:]))
         del rest[start : start + len(box) + 1]
-        head += f"\n\n{markdown.APPROVAL}\n> {instead_of_label or _how_to_approve(digests, rows)}"
+        head += f"\n\n{markdown.APPROVAL}\n> {instead_of_label or _describe_how_to_approve(digests, rows)}"
     head += f"\n\n{_END}"
-    shown = _fitting(rest, LONGEST - len(head.encode()))
+    shown = _select_fitting_pieces(rest, LONGEST - len(head.encode()))
     if len(shown) < len(rest):
         shown.append(_TRIMMED)
     return "\n".join([head, *shown]).strip() + f"\n\n<sub>Planned for commit {commit}.</sub>"
 
 
-def _split(report: str) -> tuple[list[str], list[str], list[str]]:
+def _split_report(report: str) -> tuple[list[str], list[str], list[str]]:
     """Return what stands above the table, the rows, and the rest, all of them inert."""
     above, table, below = report.partition(_TABLE)
-    lead = list(inert.pieces(above))
-    is_short = len(lead) <= _MOST_LEAD_LINES and lead == _fitting(lead, _LONGEST_LEAD)
+    lead = list(inert.split_and_escape(above))
+    is_short = len(lead) <= _MOST_LEAD_LINES and lead == _select_fitting_pieces(lead, _LONGEST_LEAD)
     if not table or not is_short or any(it.startswith("<details>") or "|" in it for it in lead):
-        return [], [], list(inert.pieces(report))
-    pieces = list(inert.pieces(below))
-    lines = takewhile(_facts, pieces[: 2 * markdown.MOST_ROWS])
-    rows = _fitting(lines, _LONGEST_HEAD - len("\n".join(lead).encode()))
+        return [], [], list(inert.split_and_escape(report))
+    pieces = list(inert.split_and_escape(below))
+    lines = takewhile(_parse_facts, pieces[: 2 * markdown.MOST_ROWS])
+    rows = _select_fitting_pieces(lines, _LONGEST_HEAD - len("\n".join(lead).encode()))
     return lead, rows, pieces[len(rows) :]
 
 
-def _fitting(pieces: Iterable[str], room: int) -> list[str]:
+def _select_fitting_pieces(pieces: Iterable[str], room: int) -> list[str]:
     """Return the first pieces. A cut within one could open code, and its text would be markup."""
     found = []
     for piece in pieces:
@@ -89,7 +93,7 @@ def _fitting(pieces: Iterable[str], room: int) -> list[str]:
     return found
 
 
-def _facts(row: str) -> list[str]:
+def _parse_facts(row: str) -> list[str]:
     """Return the cells that an approval is about; nothing for a line that is no whole row."""
     match row.split("|"):
         case ["", host, change, before, after, _, ""]:
@@ -98,15 +102,15 @@ def _facts(row: str) -> list[str]:
             return []
 
 
-def _offered(rows: Iterable[str]) -> Iterator[tuple[str, list[str]]]:
+def _find_offered_changes(rows: Iterable[str]) -> Iterator[tuple[str, list[str]]]:
     """Yield the digest and the facts of each held change that the rows show in full."""
-    for facts in filter(None, map(_facts, rows)):
+    for facts in filter(None, map(_parse_facts, rows)):
         digest = _DIGEST.search(facts[1])
         if digest and all(len(it) <= _LONGEST_FACT for it in facts):
             yield digest[1], facts
 
 
-def _how_to_approve(digests: Sequence[str], rows: Sequence[str]) -> str:
+def _describe_how_to_approve(digests: Sequence[str], rows: Sequence[str]) -> str:
     text = (
         "A deployment leaves out what is held. To approve it, write this comment:\n>\n"
         f"> ```\n> {COMMAND} {' '.join(digests)}\n> ```\n>\n"
@@ -114,47 +118,50 @@ def _how_to_approve(digests: Sequence[str], rows: Sequence[str]) -> str:
     )
     if len(digests) > 1:
         text += " Leave out a digest to keep its change held."
-    held = sum(bool(_DIGEST.search(_facts(it)[1])) for it in rows)
+    held = sum(bool(_DIGEST.search(_parse_facts(it)[1])) for it in rows)
     if held > len(digests) or held >= markdown.MOST_ROWS:
         text += f" {_BY_HAND}"
     return text
 
 
-def failure(stack: str, commit: str, run: str) -> str:
+def format_failure_comment(stack: str, commit: str, run: str) -> str:
     """Return the comment for a review that failed without a report."""
     return (
-        f"{marker(stack)}**The review of stack `{stack}` failed** for commit {commit}, so there is"
+        f"{format_marker(stack)}**The review of stack `{stack}` failed** for commit {commit}, so there is"
         f" no report and nothing to approve. [The log of the run]({run}) says why."
     )
 
 
-def outdated(stack: str, commit: str) -> str:
+def format_outdated_comment(stack: str, commit: str) -> str:
     """Return what replaces the comment of an earlier commit while this one has no report."""
     return (
-        f"{marker(stack)}**Stack `{stack}` has no report** for commit {commit}, so there is nothing"
+        f"{format_marker(stack)}**Stack `{stack}` has no report** for commit {commit}, so there is nothing"
         " to approve. If no review is running, start one."
     )
 
 
-def is_about(text: str, stack: str, commit: str) -> bool:
+def is_about_commit(text: str, stack: str, commit: str) -> bool:
     """Say whether a comment is about this commit. Its second line is never the author's."""
-    return commit in text.removeprefix(marker(stack)).partition("\n")[0]
+    return commit in text.removeprefix(format_marker(stack)).partition("\n")[0]
 
 
-def shows(text: str, stack: str, commit: str, held: Held) -> bool:
+def shows_change(text: str, stack: str, commit: str, held: Held) -> bool:
     """Say whether the head of a comment shows exactly this change, for this commit."""
     head, end, _ = text.partition(f"\n{_END}")
     if not end:
         return False
-    if not head.startswith(_opening(stack, commit)):
-        return earlier_comments.shows(head.removeprefix(marker(stack)), commit, held)
+    if not head.startswith(_format_opening(stack, commit)):
+        return earlier_comments.shows_change(head.removeprefix(format_marker(stack)), commit, held)
     rows = head.partition(_TABLE)[2].split("\n")
     # Up to release 0.5, a row named only the added members, and not the lists.
-    forms = map(change_rows.of_held, (held, replace(held, member_lists=())))
-    return any((held.digest, markdown.facts(row)) in _offered(rows) for row in forms)
+    forms = map(change_rows.build_held_row, (held, replace(held, member_lists=())))
+    return any(
+        (held.digest, markdown.format_fact_cells(row)) in _find_offered_changes(rows)
+        for row in forms
+    )
 
 
-def named(text: str) -> set[str]:
+def parse_acknowledged_digests(text: str) -> set[str]:
     """Return the digests of a comment that begins with the command. A quotation names none."""
     match = re.fullmatch(rf"{COMMAND} ([0-9a-f, ]+)", text.partition("\n")[0].rstrip())
     return set(match[1].replace(",", " ").split()) if match else set()

@@ -15,13 +15,13 @@ from pic.model.notices import Held
 VALID_FOR = timedelta(days=7)
 
 
-def forge_of(environment: Mapping[str, str]) -> Forge:
+def detect_forge(environment: Mapping[str, str]) -> Forge:
     """Return the forge that runs this job.
 
     Raises:
         SettingsError: This is not a job, or it lacks a variable.
     """
-    if gitea.runs(environment):
+    if gitea.is_gitea_job(environment):
         return gitea.Gitea(environment)
     if environment.get("GITHUB_ACTIONS"):
         return GitHub(environment)
@@ -31,16 +31,16 @@ def forge_of(environment: Mapping[str, str]) -> Forge:
     raise SettingsError([f"this command runs only in a job of {forges}. See docs/pipelines.md"])
 
 
-def post(forge: Forge, stack: str) -> Iterator[str]:
+def post_reports(forge: Forge, stack: str) -> Iterator[str]:
     """Give each pull request one comment with its report, and yield what happened.
 
     Raises:
         ForgeError: A pull request did not get its comment. The others did, short of a rate limit.
     """
     problems = []
-    for pull in forge.reviewed():
+    for pull in forge.fetch_reviewed_pull_requests():
         try:
-            if outcome := _post(forge, stack, pull):
+            if outcome := _fetch_and_post_report(forge, stack, pull):
                 yield f"#{pull.number}: {outcome}"
         except RateLimitError:
             # GitHub may ban a client that goes on.
@@ -51,7 +51,7 @@ def post(forge: Forge, stack: str) -> Iterator[str]:
         raise ForgeError("; ".join(problems))
 
 
-def post_own(forge: Forge, stack: str, content: bytes) -> str:
+def post_own_report(forge: Forge, stack: str, content: bytes) -> str:
     """Post the report that this job has written, or that it has none; return what happened.
 
     Raises:
@@ -61,77 +61,83 @@ def post_own(forge: Forge, stack: str, content: bytes) -> str:
     if not isinstance(forge, GitHub):
         problem = "on GitLab, a branch could read the token of a job that posts its own report"
         raise SettingsError([f"{problem}. Leave out --report, and post from a schedule"])
-    pull = forge.own_pull_request()
+    pull = forge.fetch_own_pull_request()
     if pull is None:
         return "The report is not posted, because the pull request has a newer commit."
-    outcome = _show(forge, stack, pull, Report(content, failed_run=forge.own_run()))
-    if content and not content.startswith(offer.marker(stack).encode()):
+    outcome = _update_comment(
+        forge, stack, pull, Report(content, failed_run=forge.build_own_run_url())
+    )
+    if content and not content.startswith(offer.format_marker(stack).encode()):
         problem = f"the file of --report is not a review of stack {stack}"
         raise SettingsError([f"{problem}. Write it with --stack {stack} --output markdown"])
     return f"#{pull.number}: {outcome}"
 
 
-def _post(forge: Forge, stack: str, pull: PullRequest) -> str:
+def _fetch_and_post_report(forge: Forge, stack: str, pull: PullRequest) -> str:
     try:
-        report = forge.report(pull, stack)
+        report = forge.fetch_report(pull, stack)
     except RateLimitError:
         raise
     except ForgeError:
         # An artifact that is broken on purpose must not keep the report of another commit.
-        _show(forge, stack, pull, Report())
+        _update_comment(forge, stack, pull, Report())
         raise
-    return _show(forge, stack, pull, report)
+    return _update_comment(forge, stack, pull, report)
 
 
-def _show(forge: Forge, stack: str, pull: PullRequest, report: Report) -> str:
-    earlier = _own(forge.comments(pull.number), forge.bot(), stack)
+def _update_comment(forge: Forge, stack: str, pull: PullRequest, report: Report) -> str:
+    earlier = _find_own_comment(forge.fetch_comments(pull.number), forge.fetch_bot_user(), stack)
     content = report.content.decode("utf-8", "replace")
-    is_current = earlier is not None and offer.is_about(earlier.text, stack, pull.commit)
-    if content.startswith(offer.marker(stack)):
-        text = offer.comment(stack, pull.commit, content, forge.instead_of_label)
+    is_current = earlier is not None and offer.is_about_commit(earlier.text, stack, pull.commit)
+    if content.startswith(offer.format_marker(stack)):
+        text = offer.format_comment(stack, pull.commit, content, forge.instead_of_label)
         remark = ""
     elif is_current and report.may_be_posted:
         return "unchanged: the review has posted its report itself"
     elif report.failed_run:
-        text = offer.failure(stack, pull.commit, report.failed_run)
+        text = offer.format_failure_comment(stack, pull.commit, report.failed_run)
         remark = ": the review failed"
     elif earlier and not is_current:
-        text = offer.outdated(stack, pull.commit)
+        text = offer.format_outdated_comment(stack, pull.commit)
         remark = ": its last commit has no report"
     else:
         return "not posted: the artifact is not a report of this stack" if content else ""
     if earlier and earlier.text == text:
         return f"unchanged{remark}"
-    forge.write(pull.number, text, earlier)
+    forge.write_comment(pull.number, text, earlier)
     return f"{'edited' if earlier else 'posted'}{remark}"
 
 
-def _own(comments: Iterable[Comment], bot: str, stack: str) -> Comment | None:
+def _find_own_comment(comments: Iterable[Comment], bot: str, stack: str) -> Comment | None:
     ours = (comment for comment in comments if comment.written.user == bot)
-    return next((comment for comment in ours if comment.text.startswith(offer.marker(stack))), None)
+    return next(
+        (comment for comment in ours if comment.text.startswith(offer.format_marker(stack))), None
+    )
 
 
-def acknowledged(forge: Forge, stack: str, held: Sequence[Held], now: datetime) -> dict[str, str]:
+def fetch_acknowledged_digests(
+    forge: Forge, stack: str, held: Sequence[Held], now: datetime
+) -> dict[str, str]:
     """Return the digests that merged pull requests acknowledge, each with who did it and where."""
     return {
         digest: f"user {user} in #{pull.number}"
-        for pull in forge.merged(now - VALID_FOR)
-        for digest, user in _acknowledged(forge, stack, pull, held)
+        for pull in forge.fetch_merged_pull_requests(now - VALID_FOR)
+        for digest, user in _fetch_pull_request_approvals(forge, stack, pull, held)
     }
 
 
-def _acknowledged(
+def _fetch_pull_request_approvals(
     forge: Forge, stack: str, pull: PullRequest, held: Sequence[Held]
 ) -> Iterator[tuple[str, str]]:
-    comments = list(forge.comments(pull.number))
-    report = _own(comments, forge.bot(), stack)
+    comments = list(forge.fetch_comments(pull.number))
+    report = _find_own_comment(comments, forge.fetch_bot_user(), stack)
     if report is None:
         return
-    shown = {it.digest for it in held if offer.shows(report.text, stack, pull.commit, it)}
+    shown = {it.digest for it in held if offer.shows_change(report.text, stack, pull.commit, it)}
     # Another user can edit a comment, and it keeps its author.
     unedited = [it for it in comments if it.changed == it.written.time]
-    acts = [(it.written, shown & offer.named(it.text)) for it in unedited]
-    if shown and (label := forge.labelled(pull.number)):
+    acts = [(it.written, shown & offer.parse_acknowledged_digests(it.text)) for it in unedited]
+    if shown and (label := forge.fetch_label_event(pull.number)):
         acts.append((label, shown))
     for act, digests in acts:
         # An act before the last change of the report was about another text.

@@ -1,7 +1,7 @@
 """Defines a backend and its health check, and the JSON keys of a backend. No I/O.
 
 Pangolin and its operators call a backend a *target*. A plan, a PangolinResource, the inputs of the
-provider and the Integration API all use the keys of `route_json`. Each adds its own form of the
+provider and the Integration API all use the keys of `serialise_route`. Each adds its own form of the
 site and the health check.
 """
 
@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from operator import attrgetter
 
-from pic.core.json_values import Raw, integer, text
+from pic.core.json_values import Raw, as_int, as_str
 
 # Stands for a named port of a Service that the files of a review lack. It is never deployed.
 UNKNOWN_PORT = 0
@@ -139,7 +139,7 @@ ROUTE_KEYS = tuple(_KEYS.values())
 _ROUTE = attrgetter(*_KEYS)
 
 
-def route_json(backend: Backend) -> dict[str, object]:
+def serialise_route(backend: Backend) -> dict[str, object]:
     """Return the address, the path and the rewrite of a backend as JSON, without unset fields."""
     route: dict[str, object] = {}
     for key, value in zip(ROUTE_KEYS, _ROUTE(backend), strict=True):
@@ -157,15 +157,15 @@ def from_json(row: Raw, health: HealthCheck | None) -> Backend:
     """
     ip, port, method, path, match, priority, rewrite, rewrite_type = map(row.get, ROUTE_KEYS)
     return Backend(
-        ip=text(ip),
-        port=integer(port) or 0,
-        method=text(method) or None,
-        path=text(path) or None,
-        match=text(match) or None,
-        priority=integer(priority),
-        rewrite=text(rewrite) or None,
-        rewrite_type=text(rewrite_type) or None,
+        ip=as_str(ip),
+        port=as_int(port) or 0,
+        method=as_str(method) or None,
+        path=as_str(path) or None,
+        match=as_str(match) or None,
+        priority=as_int(priority),
+        rewrite=as_str(rewrite) or None,
+        rewrite_type=as_str(rewrite_type) or None,
         health=health,
-        site=integer(row.get("siteId")) or 0,
+        site=as_int(row.get("siteId")) or 0,
         enabled=row.get("enabled") in (None, True),
     )

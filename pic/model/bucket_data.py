@@ -15,7 +15,7 @@ import zlib
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
-from pic.core.json_values import MalformedError, Raw, mapping, text
+from pic.core.json_values import MalformedError, Raw, as_map, as_str
 from pic.model import access, names, unmanaged
 from pic.model.ports import Port
 from pic.model.register import AnyEntry, Bucket, HostEntry, ProxyEntry, RecordEntry
@@ -27,15 +27,15 @@ MOST_UNPACKED = 64 * 2**20
 _PACKED = "packed"
 
 
-def data(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
+def serialise(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
     """Return the `data` of the ConfigMap for a bucket with these entries.
 
     If the readable form takes more than half of what a ConfigMap holds, the emails and rules of all
     hosts move into the head, compressed. They stay in place if `unpacked` would refuse their size.
     """
     entries = sorted(entries, key=lambda it: it.host)
-    readable = _config_map_data(_head_value(bucket), entries)
-    if size(readable) <= _MOST_READABLE:
+    readable = _build_config_map_data(_serialise_head(bucket), entries)
+    if count_bytes(readable) <= _MOST_READABLE:
         return readable
     # Roles and users stay readable: a run looks for them to decide what it asks Pangolin for.
     lists = {
@@ -43,7 +43,7 @@ def data(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
         for it in entries
         if isinstance(it, HostEntry) and (it.access.emails or it.access.rules)
     }
-    lists_json = encoded(lists).encode()
+    lists_json = encode_value(lists).encode()
     if not lists or len(lists_json) > MOST_UNPACKED:
         return readable
     without_lists = (
@@ -53,10 +53,10 @@ def data(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
         for it in entries
     )
     packed = base64.b64encode(zlib.compress(lists_json)).decode()
-    return _config_map_data({**_head_value(bucket), _PACKED: packed}, without_lists)
+    return _build_config_map_data({**_serialise_head(bucket), _PACKED: packed}, without_lists)
 
 
-def unpacked(head: Raw) -> Raw:
+def unpack_lists(head: Raw) -> Raw:
     """Return the emails and rules that `data` has compressed into a bucket's head, by host.
 
     The result is empty if the head has none.
@@ -68,21 +68,21 @@ def unpacked(head: Raw) -> Raw:
         return {}
     stream = zlib.decompressobj()
     try:
-        compressed = base64.b64decode(text(head[_PACKED]))
+        compressed = base64.b64decode(as_str(head[_PACKED]))
         lists_json = stream.decompress(compressed, max_length=MOST_UNPACKED + 1)
     except zlib.error as error:
         raise MalformedError("the packed lists are damaged") from error
     if not stream.eof:
         raise MalformedError("the packed lists are incomplete, or too long")
-    return mapping(json.loads(lists_json), _PACKED)
+    return as_map(json.loads(lists_json), _PACKED)
 
 
-def size(content: Mapping[str, str]) -> int:
+def count_bytes(content: Mapping[str, str]) -> int:
     """Return the size of a ConfigMap's ASCII data in bytes, with keys, unlike the API server."""
     return sum(len(key) + len(value) for key, value in content.items())
 
 
-def _config_map_data(head: Raw, entries: Iterable[AnyEntry]) -> dict[str, str]:
+def _build_config_map_data(head: Raw, entries: Iterable[AnyEntry]) -> dict[str, str]:
     """Return the keys and values of a ConfigMap: the head, and one line of JSON for each host.
 
     A host's DNS records are in the host's value, under their type, such as `A`.
@@ -91,48 +91,48 @@ def _config_map_data(head: Raw, entries: Iterable[AnyEntry]) -> dict[str, str]:
     for entry in entries:
         value = values.setdefault(entry.host, {})
         if isinstance(entry, HostEntry):
-            value.update(_host_value(entry))
+            value.update(_serialise_host(entry))
         else:
             record_type = entry.record.rpartition("/")[2]
-            value[record_type] = _record_value(entry)
+            value[record_type] = _serialise_record(entry)
     # The name of a port, such as `tcp:5432`, has a colon, which no key of a ConfigMap may have.
-    by_key = {host.replace(":", "_"): encoded(value) for host, value in values.items()}
-    return {HEAD: encoded(head), **by_key}
+    by_key = {host.replace(":", "_"): encode_value(value) for host, value in values.items()}
+    return {HEAD: encode_value(head), **by_key}
 
 
-def host_of(key: str) -> str:
+def parse_host_key(key: str) -> str:
     """Return the host or port that a key of the ConfigMap stands for: `tcp_22` is `tcp:22`."""
     port = key.replace("_", ":")
-    return port if Port.named(port) else key
+    return port if Port.parse(port) else key
 
 
-def usual_name(namespace: str, source: str, host: str) -> str:
+def make_usual_name(namespace: str, source: str, host: str) -> str:
     """Return the name that pic gives the object of a host. An entry stores only other names.
 
     `source` is the kind and name of what asks for the host, such as `Ingress/web`.
     """
-    return names.object_name(namespace, source.partition("/")[2], host)
+    return names.make_object_name(namespace, source.partition("/")[2], host)
 
 
-def _head_value(bucket: Bucket) -> dict[str, object]:
+def _serialise_head(bucket: Bucket) -> dict[str, object]:
     """Return the fields that describe the bucket itself, under their stored keys."""
-    return _without_empty(
+    return _drop_empty_fields(
         stack=bucket.stack_id, cluster=bucket.cluster_id, serial=bucket.serial, pihole=bucket.pihole
     )
 
 
-def _host_value(entry: HostEntry) -> dict[str, object]:
+def _serialise_host(entry: HostEntry) -> dict[str, object]:
     """Return the entry of a host as it is stored: its fields that are not empty, by JSON key.
 
     `HostEntry` explains the fields, and `pic.snapshot.register` reads them back.
     """
-    usual = usual_name(entry.namespace, entry.source, entry.host)
+    usual = make_usual_name(entry.namespace, entry.source, entry.host)
     last_move = None
     if move := entry.last_move:
         last_move = {"namespace": move.namespace, "backends": " ".join(move.backends)}
     # The key `namespace` tells a host's entry from a value with only DNS records. So it is written
     # even if it is empty.
-    return {"namespace": entry.namespace} | _without_empty(
+    return {"namespace": entry.namespace} | _drop_empty_fields(
         name="" if entry.name == usual else entry.name,
         source=entry.source,
         tunnel=entry.tunnel,
@@ -146,7 +146,7 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
         gateways=" ".join(entry.gateways),
         lastMove=last_move,
         held=" ".join(entry.held),
-        proxy=_proxy_value(entry.proxy) if entry.proxy else None,
+        proxy=_serialise_proxy(entry.proxy) if entry.proxy else None,
         movedFrom=entry.moved_from,
         secondNameOf=entry.second_name_of,
         formerUid=entry.former_uid,
@@ -166,9 +166,9 @@ def _host_value(entry: HostEntry) -> dict[str, object]:
     )
 
 
-def _proxy_value(proxy: ProxyEntry) -> dict[str, object]:
+def _serialise_proxy(proxy: ProxyEntry) -> dict[str, object]:
     """Return, in stored form, what pic last saw at a host's ingress controller or Gateway."""
-    return _without_empty(
+    return _drop_empty_fields(
         address=proxy.address,
         logins=proxy.logins,
         filters=proxy.filters,
@@ -182,9 +182,9 @@ def _proxy_value(proxy: ProxyEntry) -> dict[str, object]:
     )
 
 
-def _record_value(entry: RecordEntry) -> dict[str, object]:
+def _serialise_record(entry: RecordEntry) -> dict[str, object]:
     """Return the entry of a DNS record as it is stored: its fields that are not empty."""
-    return _without_empty(
+    return _drop_empty_fields(
         ip=entry.ip,
         proxy=entry.proxy,
         namespace=entry.namespace,
@@ -197,11 +197,11 @@ def _record_value(entry: RecordEntry) -> dict[str, object]:
     )
 
 
-def _without_empty(**fields: object) -> dict[str, object]:
+def _drop_empty_fields(**fields: object) -> dict[str, object]:
     """Return the fields that are not empty, zero or false, to save room in the ConfigMap."""
     return {name: value for name, value in fields.items() if value}
 
 
-def encoded(value: Mapping[str, object]) -> str:
+def encode_value(value: Mapping[str, object]) -> str:
     """Return a map as compact JSON, as each value of the ConfigMap is written."""
     return json.dumps(value, separators=(",", ":"))

@@ -32,7 +32,7 @@ class Endpoints:
     selectors: Mapping[tuple[str, str], str] = field(default_factory=dict)
     unread: Mapping[str, str] = field(default_factory=dict)
 
-    def why_unread(self, namespace: str) -> str:
+    def get_unread_reason(self, namespace: str) -> str:
         """Return why the endpoints of a namespace are unknown; empty if pic has listed them."""
         return self.unread.get(namespace) or self.unread.get("", "")
 

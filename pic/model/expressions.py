@@ -13,7 +13,7 @@ _INNERMOST_GROUP = re.compile(r"\([^()]*\)")
 
 
 @lru_cache(maxsize=256)
-def bounds(expression: str) -> tuple[bytes, bytes]:
+def compute_bounds(expression: str) -> tuple[bytes, bytes]:
     """Return two texts between which every matching path lies, in the order of their bytes.
 
     For `^/(login|logout)`, that is from `/login` to about `/logouu`. An expression that is not

@@ -40,7 +40,7 @@ class BackendField(NamedTuple):
     key: str | None
 
 
-def backend_field(path: str) -> BackendField | None:
+def parse_backend_field(path: str) -> BackendField | None:
     """Return the backend and the key that a path names; None if it is not about backends."""
     found = _BACKEND.fullmatch(path)
     if found is None:
@@ -48,24 +48,24 @@ def backend_field(path: str) -> BackendField | None:
     return BackendField(position=int(found["index"] or 0), key=found["key"])
 
 
-def of_access(key: str) -> str:
+def make_access_path(key: str) -> str:
     """Return the path of a part of the access settings, from its JSON key, such as `emails`."""
     return f"{ACCESS}.{key}"
 
 
-def of_lock(credential: str) -> str:
+def make_credential_path(credential: str) -> str:
     """Return the path of a password, a PIN code or basic authentication; see `access.LOCKS`."""
-    return of_access(NAMES[credential])
+    return make_access_path(NAMES[credential])
 
 
-def of_label(label: str) -> str:
+def make_label_path(label: str) -> str:
     """Return the path of a label."""
     return f"metadata.labels.{label}"
 
 
 def is_backend(path: str) -> bool:
     """Say whether a path names the list of backends, one of them, or a field of one."""
-    return backend_field(path) is not None
+    return parse_backend_field(path) is not None
 
 
 def is_site(path: str) -> bool:
@@ -88,6 +88,6 @@ def is_metadata(path: str) -> bool:
     return path.startswith("metadata.")
 
 
-def short(path: str) -> str:
+def strip_section(path: str) -> str:
     """Return a path without its section: `sso` for `spec.httpConfig.sso`."""
     return _SECTION.sub("", path)

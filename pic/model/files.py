@@ -261,15 +261,15 @@ class FilesRead:
         return sum(self.classes.values())
 
 
-def _plan_command() -> str:
-    return wording.command("plan", "--offline --manifests -")
+def _format_plan_command() -> str:
+    return wording.format_command("plan", "--offline --manifests -")
 
 
-def helm_command(chart: str) -> str:
+def format_helm_command(chart: str) -> str:
     """Return the command that plans from the rendered chart in a folder."""
-    return f"helm template {shlex.quote(chart)} | {_plan_command()}"
+    return f"helm template {shlex.quote(chart)} | {_format_plan_command()}"
 
 
-def kustomize_command(folder: str) -> str:
+def format_kustomize_command(folder: str) -> str:
     """Return the command that plans from the rendered kustomization in a folder."""
-    return f"kustomize build {shlex.quote(folder)} | {_plan_command()}"
+    return f"kustomize build {shlex.quote(folder)} | {_format_plan_command()}"

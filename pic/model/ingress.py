@@ -56,16 +56,16 @@ class Owner:
     kind: str = names.INGRESS
 
     @classmethod
-    def of_labels(cls, namespace: str, labels: Mapping[str, str]) -> tuple["Owner", ...]:
+    def from_labels(cls, namespace: str, labels: Mapping[str, str]) -> tuple["Owner", ...]:
         """Return the owner that the labels of an object name, if they name one."""
         name = labels.get(names.NAME_LABEL)
         uid = labels.get(names.UID_LABEL, "")
         kind = labels.get(names.KIND_LABEL, names.INGRESS)
         return (cls(namespace, name, uid, kind),) if name else ()
 
-    def labels(self, stack: str, stack_id: str) -> dict[str, str]:
+    def make_labels(self, stack: str, stack_id: str) -> dict[str, str]:
         """Return the labels for an object that a stack makes for this owner."""
-        labels = names.labels(stack, self.namespace, self.name, self.uid, stack_id)
+        labels = names.make_labels(stack, self.namespace, self.name, self.uid, stack_id)
         return labels if self.kind == names.INGRESS else {**labels, names.KIND_LABEL: self.kind}
 
     @property
@@ -94,7 +94,7 @@ class ServiceBackend:
     namespace: str = ""
 
 
-def services_at(addresses: Iterable[str]) -> list[ServiceBackend]:
+def parse_service_addresses(addresses: Iterable[str]) -> list[ServiceBackend]:
     """Return the Services among some addresses, by their DNS names `<service>.<namespace>.svc`."""
     services = []
     for address in addresses:
@@ -270,7 +270,7 @@ class Ingress:
     @property
     def key(self) -> Key:
         """Namespace and name; that of a route has its kind."""
-        return names.source_key(self.kind, self.namespace, self.name)
+        return names.make_source_key(self.kind, self.namespace, self.name)
 
     @property
     def foreground(self) -> bool:
@@ -415,7 +415,7 @@ class Requirement(NamedTuple):
     values: tuple[str, ...] | None
     negated: bool = False
 
-    def holds(self, labels: Mapping[str, str]) -> bool:
+    def is_met_by(self, labels: Mapping[str, str]) -> bool:
         """Say whether the labels of an object fulfil this term."""
         matches = self.key in labels and (self.values is None or labels[self.key] in self.values)
         return matches != self.negated
@@ -569,7 +569,7 @@ class RouteRule(NamedTuple):
     response_headers: tuple[str, ...] | None = None
 
     @property
-    def for_host(self) -> Access:
+    def host_access(self) -> Access:
         """The header changes of this rule, which Pangolin can only apply to a whole host."""
         return Access(
             pass_through=OptionValues({HOST_HEADER: self.host_header}),
@@ -595,7 +595,7 @@ class HttpRoute(NamedTuple):
     tls_policies: tuple[str, ...] = ()
 
 
-def managed_hosts(ingresses: Iterable[Ingress]) -> frozenset[str]:
+def parse_managed_hosts(ingresses: Iterable[Ingress]) -> frozenset[str]:
     """Return the hosts whose DNS records pic has made, according to an annotation of Ingresses.
 
     Whoever may edit an Ingress can write that annotation, so it proves nothing
@@ -605,7 +605,7 @@ def managed_hosts(ingresses: Iterable[Ingress]) -> frozenset[str]:
     for ingress in ingresses:
         for name in (ingress.annotations.get(names.DNS_MANAGED_HOSTS) or "").split(","):
             try:
-                managed.add(names.normalise(name.strip()))
+                managed.add(names.normalise_host(name.strip()))
             except names.UnusableHostError:
                 continue
     return frozenset(managed)

@@ -10,7 +10,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING
 from uuid import NAMESPACE_URL, uuid5
 
-from pic.core.text import not_filled_in, visible
+from pic.core.text import describe_unfilled, make_visible
 
 if TYPE_CHECKING:
     from publicsuffixlist import PublicSuffixList
@@ -79,31 +79,31 @@ def is_label_name(text: str) -> bool:
     return bool(_LABEL_NAME.fullmatch(text))
 
 
-def object_name(namespace: str, ingress: str, host: str) -> str:
+def make_object_name(namespace: str, ingress: str, host: str) -> str:
     """Return `pic-<namespace>-<ingress>-<hash>`; a long Ingress name is cut, but not the hash.
 
     The hash covers the host too, so each host of an Ingress has an object of its own.
     """
-    tail = "-" + _short_hash(f"{namespace}/{ingress}/{host}")
+    tail = "-" + _hash_text(f"{namespace}/{ingress}/{host}")
     head = f"pic-{namespace}-{ingress}"
     # A name may not have `.-` in it, which the cut could cause.
     return head[: LONGEST_NAME - len(tail)].rstrip(".-") + tail
 
 
-def label_value(text: str) -> str:
+def make_label_value(text: str) -> str:
     """Return the text itself if it is a legal label value, else a prefix and a hash of it."""
     # The hash keeps two long texts apart that begin with the same characters.
     if _LABEL_VALUE.fullmatch(text):
         return text
     prefix = re.sub(r"[^-A-Za-z0-9_.]", "-", text)[: LONGEST_LABEL - HASH_LENGTH - 1]
-    return f"{prefix.strip('-_.') or 'x'}-{_short_hash(text)}"
+    return f"{prefix.strip('-_.') or 'x'}-{_hash_text(text)}"
 
 
 # For namespaces and the stack, whose few values repeat in the labels of all objects.
-_make_cached_label_value = lru_cache(maxsize=256)(label_value)
+_make_cached_label_value = lru_cache(maxsize=256)(make_label_value)
 
 
-def labels(
+def make_labels(
     stack: str, namespace: str, ingress: str, uid: str, stack_id: str = ""
 ) -> dict[str, str]:
     """Return the labels of an object that pic makes, which name its stack and its Ingress.
@@ -112,22 +112,22 @@ def labels(
     the stack's id is left out if the stack has none.
     """
     return {
-        NAME_LABEL: label_value(ingress),
+        NAME_LABEL: make_label_value(ingress),
         NAMESPACE_LABEL: _make_cached_label_value(namespace),
         STACK_LABEL: _make_cached_label_value(stack),
         **({STACK_ID_LABEL: stack_id} if stack_id else {}),
-        UID_LABEL: label_value(uid),
+        UID_LABEL: make_label_value(uid),
     }
 
 
-def api_version(kind: str) -> str:
+def get_api_version(kind: str) -> str:
     """Return the apiVersion of an Ingress, an HTTPRoute, a Gateway, a Service or a Pod."""
     if kind in (SERVICE, POD):
         return "v1"
     return "networking.k8s.io/v1" if kind == INGRESS else f"{GATEWAY_API}/v1"
 
 
-def source_key(kind: str, namespace: str, name: str) -> tuple[str, str]:
+def make_source_key(kind: str, namespace: str, name: str) -> tuple[str, str]:
     """Return the key of an object that asks for hosts or ports, unique across kinds.
 
     The Ingress shop/web has `("shop", "web")`, and the HTTPRoute has `("shop", "HTTPRoute/web")`.
@@ -142,7 +142,7 @@ def is_port_list(key: object) -> bool:
     return isinstance(key, str) and _PORT_LIST.fullmatch(key) is not None
 
 
-def register_name(stack: str, bucket: str) -> str:
+def make_register_name(stack: str, bucket: str) -> str:
     """Return the name of the ConfigMap of a bucket: `pic-<stack>-<bucket>`.
 
     A bucket is one part of the register, in which a stack remembers its hosts.
@@ -151,29 +151,29 @@ def register_name(stack: str, bucket: str) -> str:
         stack: The name of the stack, or the value of its label.
         bucket: A hexadecimal digit.
     """
-    return name_of_stack(stack, bucket)
+    return make_stack_object_name(stack, bucket)
 
 
-def name_of_stack(stack: str, part: str) -> str:
+def make_stack_object_name(stack: str, part: str) -> str:
     """Return the name of a stack's own object, such as a ConfigMap: `pic-<stack>-<part>`.
 
     A stack name that is not legal in Kubernetes is replaced by its hash, and a long one is cut.
     """
     tail = f"-{part}"
-    legal = stack if is_object_name(stack) else _short_hash(stack)
+    legal = stack if is_object_name(stack) else _hash_text(stack)
     return f"pic-{legal}"[: LONGEST_NAME - len(tail)].rstrip(".-") + tail
 
 
-def derived_uid(kind: str, namespace: str, name: str) -> str:
+def derive_uid(kind: str, namespace: str, name: str) -> str:
     """Return a stable uid for an object of a manifest file, which has none yet."""
     return str(uuid5(NAMESPACE_URL, f"{kind}/{namespace}/{name}"))
 
 
-def _short_hash(text: str) -> str:
+def _hash_text(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()[:HASH_LENGTH]
 
 
-def bucket_name(digit: str) -> str:
+def make_bucket_name(digit: str) -> str:
     """Return the name in Pulumi of the register's ConfigMap with a hexadecimal digit."""
     return f"register-{digit}"
 
@@ -193,7 +193,7 @@ class UnusableHostError(ValueError):
 
 
 @lru_cache(maxsize=65536)
-def normalise(text: str) -> str:
+def normalise_host(text: str) -> str:
     """Return the normal form of a host: lower case, no trailing dot, IDNA A-labels.
 
     Follows IDNA 2008 with the non-transitional mapping of UTS 46. Single labels pass.
@@ -205,27 +205,27 @@ def normalise(text: str) -> str:
     # label that begins with xn-- goes through IDNA too, because it may encode what IDNA forbids.
     host = text.lower() if text.isascii() else text
     if not host.isascii() or "xn--" in host:
-        host = _to_ascii(host)
+        host = _encode_idna(host)
     host = host.removesuffix(".")
-    if problem := _problem(host):
+    if problem := _find_host_problem(host):
         # A template variable that nobody has filled in is the likelier cause, so it is named first.
         # It may contain a colon, for example, which would otherwise be reported.
-        raise UnusableHostError(not_filled_in(text) or problem)
+        raise UnusableHostError(describe_unfilled(text) or problem)
     return host
 
 
-def normalised(host: str) -> str:
-    """Return the normal form of a host, like `normalise`, but never raise.
+def normalise_or_keep(host: str) -> str:
+    """Return the normal form of a host, like `normalise_host`, but never raise.
 
     Text that is not a host name is returned as it is written, cut to 253 characters.
     """
     try:
-        return normalise(host)
+        return normalise_host(host)
     except UnusableHostError:
         return host[:253]
 
 
-def public(text: str) -> str:
+def normalise_public_host(text: str) -> str:
     """Return the normal form of a host that can be public, which needs at least two labels.
 
     Raises:
@@ -235,13 +235,13 @@ def public(text: str) -> str:
         raise UnusableHostError(
             "wildcards are not supported, because they need Pangolin's licence. Name each host"
         )
-    host = normalise(text)
+    host = normalise_host(text)
     if "." not in host:
         raise UnusableHostError("a public host needs a domain, and this name has no dot")
     return host
 
 
-def _to_ascii(host: str) -> str:
+def _encode_idna(host: str) -> str:
     """Return a host in IDNA's ASCII form: `bücher.example` becomes `xn--bcher-kva.example`.
 
     Raises:
@@ -252,11 +252,15 @@ def _to_ascii(host: str) -> str:
     try:
         return idna.encode(host, uts46=True, transitional=False, std3_rules=True).decode("ascii")
     except idna.IDNAError as error:
-        problem = not_filled_in(host) or _problem(host) or f"it is not a valid IDNA name: {error}"
+        problem = (
+            describe_unfilled(host)
+            or _find_host_problem(host)
+            or f"it is not a valid IDNA name: {error}"
+        )
         raise UnusableHostError(problem) from error
 
 
-def _problem(host: str) -> str:
+def _find_host_problem(host: str) -> str:
     """Return what is wrong with a lower-case ASCII host; an empty string if it is valid."""
     has_host_syntax = _HOST_SYNTAX.fullmatch(host) is not None
     if has_host_syntax and len(host) <= 253 and not host[-1].isdigit():
@@ -271,7 +275,7 @@ def _problem(host: str) -> str:
         return "it contains a colon; write it without a port"
     if len(host) > 253:
         return "it is longer than 253 characters"
-    return "" if has_host_syntax else _label_problem(host)
+    return "" if has_host_syntax else _describe_syntax_problem(host)
 
 
 def _is_address(host: str) -> bool:
@@ -284,7 +288,7 @@ def _is_address(host: str) -> bool:
     return True
 
 
-def _label_problem(host: str) -> str:
+def _describe_syntax_problem(host: str) -> str:
     """Return why a host does not match `_HOST_SYNTAX`: a bad label, or else a bad character.
 
     A label here is a part of the name between dots.
@@ -302,10 +306,10 @@ def _label_problem(host: str) -> str:
     wrong = next(char for char in host if not _HOST_CHARACTER.fullmatch(char))
     # Some characters look like others, such as a dot.
     code_point = "" if wrong.isascii() and wrong.isprintable() else f" (U+{ord(wrong):04X})"
-    return f"it contains '{visible(wrong)}'{code_point}, which host names do not allow"
+    return f"it contains '{make_visible(wrong)}'{code_point}, which host names do not allow"
 
 
-def suffix_of(host: str, domains: tuple[str, ...]) -> str | None:
+def find_longest_domain(host: str, domains: tuple[str, ...]) -> str | None:
     """Return the longest of `domains` that the host is or is below; None if no domain fits."""
     suffix = host
     while suffix and suffix not in domains:
@@ -319,17 +323,17 @@ def is_under(host: str, domain: str) -> bool:
 
 
 @lru_cache(maxsize=65536)
-def registrable(host: str) -> str:
+def find_registrable_domain(host: str) -> str:
     """Return the public suffix of the host and one more label, by the Public Suffix List.
 
     The private section of the list counts as well. A host that is itself a public suffix is
     returned whole, since nothing shorter can be registered.
     """
-    return _suffixes().privatesuffix(host) or host
+    return _load_public_suffixes().privatesuffix(host) or host
 
 
 @lru_cache(maxsize=1)
-def _suffixes() -> "PublicSuffixList":
+def _load_public_suffixes() -> "PublicSuffixList":
     """Return the Public Suffix List, which says that `co.uk` is a suffix, for example."""
     # The list is parsed only if a host needs it: one below a verified domain does not.
     from publicsuffixlist import PublicSuffixList  # noqa: PLC0415
@@ -337,6 +341,6 @@ def _suffixes() -> "PublicSuffixList":
     return PublicSuffixList()
 
 
-def subdomain(host: str, domain: str) -> str | None:
+def strip_domain(host: str, domain: str) -> str | None:
     """Return what precedes the domain in the host; None for the domain itself."""
     return None if host == domain else host.removesuffix(f".{domain}")

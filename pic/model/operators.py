@@ -52,30 +52,30 @@ BOVF = KnownOperator("bovf/pangolin-operator", (*_COMMON_LIMITS, *_OLDER_CRD_LIM
 OPERATORS = (STEFB69, NIKI, BOVF)
 
 
-def use_the_api() -> str:
+def advise_integration_api() -> str:
     """Return the step from an operator to the Integration API, as a clause."""
-    return f"use Pangolin's Integration API, with pangolin-api in {wording.setting('targets')}"
+    return f"use Pangolin's Integration API, with pangolin-api in {wording.name_setting('targets')}"
 
 
-def way_out() -> str:
+def advise_way_out() -> str:
     """Return the advice that follows `FAILURE`."""
-    help_command = wording.command("help")
+    help_command = wording.format_command("help")
     return (
-        f"Instead, {use_the_api()} ({help_command} pangolin-api). If the stack has hosts already,"
+        f"Instead, {advise_integration_api()} ({help_command} pangolin-api). If the stack has hosts already,"
         f" see {help_command} operator#from-the-operator-to-the-integration-api"
     )
 
 
-def or_the_api(pangolin_org: str | None) -> str:
+def format_api_hint(pangolin_org: str | None) -> str:
     """Return a hint to append to the error about a missing tunnel; empty if none applies.
 
     A user who has set the Pangolin organisation may have meant the Integration API, not an
     operator.
     """
-    return f". Or {use_the_api()}" if pangolin_org else ""
+    return f". Or {advise_integration_api()}" if pangolin_org else ""
 
 
-def of_image(image: str) -> KnownOperator | None:
+def identify_by_image(image: str) -> KnownOperator | None:
     """Return the operator of a container image; None if the name of the image does not tell."""
     for operator in OPERATORS:
         repository_owner = operator.name.partition("/")[0]
@@ -84,12 +84,12 @@ def of_image(image: str) -> KnownOperator | None:
     return None
 
 
-def of_crd(*, single_target: bool) -> KnownOperator:
+def identify_by_crd(*, single_target: bool) -> KnownOperator:
     """Return the operator that the installed CRD suggests. bovf's has one target for a host."""
     return BOVF if single_target else STEFB69
 
 
-def described(finalizers: tuple[str, ...]) -> Iterator[str]:
+def describe_finalizers(finalizers: tuple[str, ...]) -> Iterator[str]:
     """Yield finalizers, each with its owner if pic knows it."""
     for finalizer in finalizers:
         owner = " of the Pangolin operator" if finalizer == FINALIZER else ""

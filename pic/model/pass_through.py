@@ -17,7 +17,7 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from pic.core.json_values import integer, text
+from pic.core.json_values import as_int, as_str
 
 Value = str | bool | int
 
@@ -58,8 +58,8 @@ class ValueType:
         if self.python is bool:
             return value is True
         if self.python is int:
-            return integer(value) or 0
-        return text(value)
+            return as_int(value) or 0
+        return as_str(value)
 
     def to_pangolin(self, value: Value) -> Value | None:
         """Return a value for a request. Pangolin unsets a text or a number by null."""
@@ -190,17 +190,17 @@ class OptionValues(Mapping[Option, Value]):
     @property
     def provider(self) -> str:
         """The identity provider that visitors go straight to; empty for none."""
-        return text(self._values.get(SSO_PROVIDER))
+        return as_str(self._values.get(SSO_PROVIDER))
 
-    def updated(self, values: Mapping[Option, Value | None]) -> "OptionValues":
+    def with_values(self, values: Mapping[Option, Value | None]) -> "OptionValues":
         """Return a copy with some options set, or removed by None."""
         return OptionValues({**self._values, **values})
 
-    def by_field(self) -> dict[str, Value]:
+    def index_by_field(self) -> dict[str, Value]:
         """Return the values by the names of Pangolin's fields."""
         return {option.field: value for option, value in self._values.items()}
 
-    def found_in(self, fields: Mapping[str, object]) -> "OptionValues":
+    def parse_live_values(self, fields: Mapping[str, object]) -> "OptionValues":
         """Return the live values of the options that are set here, from a resource's JSON."""
         return OptionValues({it: it.type.from_json(fields.get(it.field)) for it in self._values})
 

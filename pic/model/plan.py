@@ -44,7 +44,7 @@ from pic.model.ingress import (
 from pic.model.knowledge import Knowledge
 from pic.model.notices import Held, Notice, Ref, SourceAccount
 from pic.model.operators import CURRENT_CRD, Organization, Schema, Tunnel
-from pic.model.policy import OPEN, AccessPolicy, Part, declared
+from pic.model.policy import OPEN, AccessPolicy, Part, make_declared_policy
 from pic.model.ports import HostOrPort
 from pic.model.proxies import IngressRoute, ProxyRule
 from pic.model.published import Published
@@ -111,7 +111,7 @@ class ReadFailure:
         return f"{self.target} was {extent}: {self.error}"
 
 
-def hosts_unread(read_failures: Sequence[ReadFailure]) -> bool:
+def are_hosts_unread(read_failures: Sequence[ReadFailure]) -> bool:
     """Say whether the live hosts are unknown, because their target could not be read at all."""
     return any(
         read_failure.target != PIHOLE and not read_failure.partly for read_failure in read_failures
@@ -128,7 +128,7 @@ def require_read(read_failures: Sequence[ReadFailure]) -> None:
         raise TargetError("\n".join(map(str, read_failures)), kind=read_failures[0].error.kind)
 
 
-def read_failures_json(read_failures: Sequence[ReadFailure]) -> dict[str, object]:
+def serialise_read_failures(read_failures: Sequence[ReadFailure]) -> dict[str, object]:
     """Return the key `unread` of a JSON document, which is absent if all was read."""
     rows = [
         {"target": it.target, "partly": it.partly, "message": str(it.error)} for it in read_failures
@@ -189,12 +189,12 @@ class TunnelRef:
         object.__setattr__(self, "sites", tuple(self.name.split(",")))
 
     @classmethod
-    def of_sites(cls, names: Iterable[str]) -> "TunnelRef":
+    def from_sites(cls, names: Iterable[str]) -> "TunnelRef":
         """Return the reference to some sites, by `Site.reference`, which has no comma."""
         return cls(",".join(sorted(set(names))))
 
     @classmethod
-    def of_entry(cls, entry: HostEntry) -> "TunnelRef | None":
+    def from_entry(cls, entry: HostEntry) -> "TunnelRef | None":
         """Return the tunnel that the register has for a host; None if it has none.
 
         The entry stores it as `NAMESPACE/NAME`.
@@ -206,7 +206,7 @@ class TunnelRef:
         return cls(name, None if is_in_namespace_of_host else namespace)
 
 
-def listed_sites(text: str) -> tuple[str, ...]:
+def parse_site_list(text: str) -> tuple[str, ...]:
     """Return the names in a list of sites, as an annotation or a setting writes it."""
     return tuple(name.strip() for name in text.split(","))
 
@@ -258,7 +258,9 @@ class Spec:
         sso = bool(self.http.sso)
         blocked = bool(self.http.block_access)
         # In the CRD, an absent `enabled` means true.
-        return declared(self.access, sso=sso, blocked=blocked, enabled=self.enabled is not False)
+        return make_declared_policy(
+            self.access, sso=sso, blocked=blocked, enabled=self.enabled is not False
+        )
 
     def with_policy(self, policy: AccessPolicy) -> "Spec":
         """Return a copy that declares a policy's login, block, `enabled` and managed parts.
@@ -268,7 +270,7 @@ class Spec:
         """
         current = self.policy
         http = self.http
-        access = policy.into(self.access)
+        access = policy.to_access(self.access)
         # A switch that is absent stays so while it is off.
         if policy.sso != current.sso:
             http = replace(http, sso=policy.sso)
@@ -351,11 +353,11 @@ class LiveResource(HostOrPort):
     kind: ClassVar[HostKind] = OF_OPERATOR
     is_observed: ClassVar[bool] = False
 
-    def differences(self, resource: "Resource") -> Iterator[FieldChange]:
+    def find_differences(self, resource: "Resource") -> Iterator[FieldChange]:
         """Yield the fields that pic plans for it and whose live value differs."""
         raise NotImplementedError
 
-    def knowledge(self, part: Part) -> Knowledge:
+    def get_knowledge(self, part: Part) -> Knowledge:
         """Return whether a part of `policy` was read, is only remembered, or is unknown."""
         del part
         return self.access
@@ -418,7 +420,7 @@ class LiveResource(HostOrPort):
     @property
     def sources(self) -> tuple[Owner, ...]:
         """Its owners; without owner references, the one that its labels name."""
-        return self.owners or Owner.of_labels(self.namespace, self.labels)
+        return self.owners or Owner.from_labels(self.namespace, self.labels)
 
     @property
     def about(self) -> Ref:
@@ -573,16 +575,16 @@ class Snapshot:
     ingress_routes: tuple[IngressRoute, ...] = ()
     traefik_services: Mapping[Key, ProxyRule] = field(default_factory=dict)
 
-    def sources_by_key(self) -> dict[Key, Ingress]:
+    def index_sources(self) -> dict[Key, Ingress]:
         """Return a new index of `ingresses`."""
         return {source.key: source for source in self.ingresses}
 
-    def services_by_key(self) -> dict[Key, Service]:
+    def index_services(self) -> dict[Key, Service]:
         """Return a new index of the Services, by namespace and name; empty if none were read."""
         return {(it.namespace, it.name): it for it in self.services or ()}
 
     @property
-    def shows_what_is_new(self) -> bool:
+    def knows_deployed_hosts(self) -> bool:
         """Whether the snapshot says what is deployed, which the files of one commit do not."""
         return bool(self.cluster_id or (self.files and self.files.compared))
 
@@ -655,8 +657,8 @@ class Resource(HostOrPort):
         own = self.spec.policy
         if self.unmanaged.shared:
             # A shared policy of Pangolin decides login and rules. pic can only block or disable.
-            return self.unmanaged.taking(own, (Part.ENABLED, Part.BLOCKED))
-        return own.filled_from(self.unmanaged)
+            return self.unmanaged.with_parts_from(own, (Part.ENABLED, Part.BLOCKED))
+        return own.with_unmanaged_from(self.unmanaged)
 
     @property
     def key(self) -> Key:
@@ -754,7 +756,7 @@ class _RecordKey(Protocol):
 RECORD_ORDER = attrgetter("key", "ip")
 
 
-def record_id(record: _RecordKey) -> str:
+def make_record_id(record: _RecordKey) -> str:
     """Return the Pulumi name of a record, which is also its resource id: `app.example.com/A`."""
     host, family = record.key
     return f"{host}/{family}"

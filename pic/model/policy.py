@@ -155,19 +155,21 @@ class AccessPolicy:
             return AccessLevel.PRIVATE
         if self.certificate:
             return AccessLevel.LOGIN
-        return _level_by_login_and_rules(self)
+        return _classify_login_and_rules(self)
 
     @property
     def label(self) -> str:
         """The level as reports show it: unknown if something that pic has not read may decide."""
         level = self.level
-        if level in (AccessLevel.OFF, AccessLevel.BLOCKED) and not self.unread(Part.BLOCKED):
+        if level in (AccessLevel.OFF, AccessLevel.BLOCKED) and not self.get_unread_reason(
+            Part.BLOCKED
+        ):
             return level.value  # The host is surely closed, so its rules do not matter.
         if self.unseen_login and level is not AccessLevel.PUBLIC:
             return UNKNOWN
-        return UNKNOWN if self.unread(Part.RULES) else level.value
+        return UNKNOWN if self.get_unread_reason(Part.RULES) else level.value
 
-    def unread(self, part: Part) -> str:
+    def get_unread_reason(self, part: Part) -> str:
         """Return why pic failed to read a part; empty if it has read it, or has not tried."""
         return self.unknown.get(part, "")
 
@@ -175,12 +177,12 @@ class AccessPolicy:
         """Say whether a part is neither remembered nor unknown."""
         return part not in self.remembered and part not in self.unknown
 
-    def failing(self, reasons: Mapping[Part, str]) -> "AccessPolicy":
+    def with_unknown_parts(self, reasons: Mapping[Part, str]) -> "AccessPolicy":
         """Return a copy in which some parts are unknown, each with why pic failed to read it."""
         remembered = self.remembered.difference(reasons)
         return replace(self, unknown={**self.unknown, **reasons}, remembered=remembered)
 
-    def taking(self, other: "AccessPolicy", parts: Iterable[Part]) -> "AccessPolicy":
+    def with_parts_from(self, other: "AccessPolicy", parts: Iterable[Part]) -> "AccessPolicy":
         """Return a copy that takes some parts from `other`.
 
         Each part brings along its value, and whether it is managed, unknown or remembered.
@@ -193,21 +195,21 @@ class AccessPolicy:
         remembered = (self.remembered - taken) | (other.remembered & taken)
         return replace(self, **values, managed=managed, unknown=unknown, remembered=remembered)
 
-    def setting(self, part: Part, value: object) -> "AccessPolicy":
+    def with_part(self, part: Part, value: object) -> "AccessPolicy":
         """Return a copy in which a part has a value, and is managed by pic."""
         values: dict[str, Any] = {part.value: value}
-        return self.taking(AccessPolicy(**values, managed=frozenset({part})), [part])
+        return self.with_parts_from(AccessPolicy(**values, managed=frozenset({part})), [part])
 
-    def filled_from(self, found: "AccessPolicy") -> "AccessPolicy":
+    def with_unmanaged_from(self, found: "AccessPolicy") -> "AccessPolicy":
         """Return the policy in force after pic writes this one to a resource that has `found`.
 
         The managed parts come from this policy, and all others from `found`.
         """
         if found is OPEN:
             return self
-        return replace(found, managed=_NO_PARTS).taking(self, self.managed)
+        return replace(found, managed=_NO_PARTS).with_parts_from(self, self.managed)
 
-    def into(self, access: Access) -> Access:
+    def to_access(self, access: Access) -> Access:
         """Return a copy of `access` with the rules, members, whitelist and locks of this policy.
 
         The locks are the password, the PIN and the basic login. A part that this policy does not
@@ -230,7 +232,9 @@ _NO_PARTS: frozenset[Part] = frozenset()
 
 
 @lru_cache(maxsize=1024)  # most hosts share a few values, and a run asks several times for each
-def declared(access: Access, *, sso: bool, blocked: bool, enabled: bool = True) -> AccessPolicy:
+def make_declared_policy(
+    access: Access, *, sso: bool, blocked: bool, enabled: bool = True
+) -> AccessPolicy:
     """Return the policy that a declaration sets.
 
     The policy manages the `SWITCHES`, and each optional part that is not None in `access`.
@@ -261,7 +265,7 @@ def drop_origin_rules(policy: AccessPolicy) -> AccessPolicy:
     return replace(policy, rules=tuple(rule for rule in policy.rules if not rule.names_origin))
 
 
-def reached(rules: tuple[AccessRule, ...]) -> tuple[AccessRule, ...]:
+def select_reachable_rules(rules: tuple[AccessRule, ...]) -> tuple[AccessRule, ...]:
     """Return the rules that a request can reach.
 
     The first rule that fits decides. So the list ends at a total rule, or once all addresses of
@@ -277,7 +281,7 @@ def reached(rules: tuple[AccessRule, ...]) -> tuple[AccessRule, ...]:
 
 def refuses_everyone(rules: tuple[AccessRule, ...]) -> bool:
     """Say whether some rules deny every request."""
-    rules = reached(rules)
+    rules = select_reachable_rules(rules)
     if not is_exhaustive(rules):
         return False
     for position, rule in enumerate(rules):
@@ -295,7 +299,7 @@ def has_only_denials(rules: Iterable[AccessRule]) -> bool:
 
 def lets_everyone_in(rules: tuple[AccessRule, ...]) -> bool:
     """Say whether some rules let about every visitor skip the login."""
-    allowing = [it for it in reached(rules) if it.action == ALLOW]
+    allowing = [it for it in select_reachable_rules(rules) if it.action == ALLOW]
     return any(it.concerns_everyone for it in allowing) or _is_vast(allowing)
 
 
@@ -308,18 +312,18 @@ def is_evadable(policy: AccessPolicy) -> bool:
     """Say whether only `deny path /*` keeps strangers out. Pangolin gives up on very long paths."""
     if not policy.rules or policy.level not in (AccessLevel.PUBLIC, AccessLevel.RULES_ONLY):
         return False
-    last = reached(policy.rules)[-1]
+    last = select_reachable_rules(policy.rules)[-1]
     is_relied_on = last.is_total and last.action == DENY and not policy.has_login
     return is_relied_on and not DENY_EVERY_ADDRESS.issubset(policy.rules)
 
 
-def _level_by_login_and_rules(policy: AccessPolicy) -> AccessLevel:
+def _classify_login_and_rules(policy: AccessPolicy) -> AccessLevel:
     """Return the level of a host that is served on the internet, and needs no certificate.
 
     An `allow` rule lets visitors skip the login, so one that fits everyone makes the host public.
     So does a list that allows some countries and refuses the rest, since nobody meets the login.
     """
-    rules = reached(policy.rules)
+    rules = select_reachable_rules(policy.rules)
     if not policy.has_login:
         return AccessLevel.RULES_ONLY if _is_allow_list(rules) else AccessLevel.PUBLIC
     allowing = [rule for rule in rules if rule.action == ALLOW]

@@ -26,7 +26,7 @@ class Port(NamedTuple):
         return f"{self.protocol}:{self.number}"
 
     @classmethod
-    def named(cls, name: str) -> "Port | None":
+    def parse(cls, name: str) -> "Port | None":
         """Return the port with a name; None for a host."""
         protocol, _, number = name.partition(":")
         is_port = protocol in (TCP, UDP) and number.isascii() and number.isdecimal()
@@ -47,4 +47,4 @@ class HostOrPort:
     @property
     def port(self) -> Port | None:
         """The port that `host` names; None for a host."""
-        return Port.named(self.host) if ":" in self.host else None
+        return Port.parse(self.host) if ":" in self.host else None

@@ -92,9 +92,9 @@ class HostProblem:
         """The readiness as `pic explain` shows it."""
         return _STATES[self.readiness]
 
-    def cured_by(self, remedy: Remedy) -> "HostProblem":
+    def with_remedy(self, remedy: Remedy) -> "HostProblem":
         """Return a copy that advises a remedy, both as text and as a value for code."""
-        return replace(self, advice=wording.sentence(remedy), remedy=remedy)
+        return replace(self, advice=wording.format_sentence(remedy), remedy=remedy)
 
     @property
     def text(self) -> str:
@@ -107,7 +107,7 @@ class HostProblem:
         return list(ReadyState).index(self.readiness), list(Link).index(self.link)
 
 
-def not_in_force(message: str, advice: str = "") -> HostProblem:
+def make_not_in_force(message: str, advice: str = "") -> HostProblem:
     """Return the error that a protection is asked for, and lets in more than it should."""
     return HostProblem(
         link=Link.PROTECTION,
@@ -118,16 +118,16 @@ def not_in_force(message: str, advice: str = "") -> HostProblem:
     )
 
 
-def unverified(message: str) -> HostProblem:
+def make_unverified(message: str) -> HostProblem:
     """Return the error that pic cannot tell whether a protection is in force."""
     return HostProblem(Link.PROTECTION, ReadyState.ERROR, message, Risk.UNVERIFIED)
 
 
-def remark(message: str, advice: str = "") -> HostProblem:
+def make_remark(message: str, advice: str = "") -> HostProblem:
     """Return something about the protection of a host that leaves the host ready."""
     return HostProblem(Link.PROTECTION, ReadyState.READY, message, advice=advice)
 
 
-def worst(states: Iterable[ReadyState]) -> ReadyState:
+def choose_worst_state(states: Iterable[ReadyState]) -> ReadyState:
     """Return the worst of some states; READY for none."""
     return min(states, key=list(ReadyState).index, default=ReadyState.READY)

@@ -29,7 +29,7 @@ ADDRESS_HEADER = re.compile(
 CERTIFICATE = "requires a client certificate"
 
 
-def coarse_ranges(written: Iterable[str]) -> tuple[str, ...]:
+def coarsen_ranges(written: Iterable[str]) -> tuple[str, ...]:
     """Return the well-known blocks that stand for the ranges of a proxy's address allow list.
 
     `10.42.0.0/16` becomes `10.0.0.0/8`, and a range outside the usual networks of pods becomes
@@ -86,7 +86,7 @@ class Filter:
         detail: Why it has its kind, as it completes "NAME, which …"; empty if the name says it.
         content: A hash or a summary of what it holds, so that an approval ends when that changes.
         spec_hash: A hash of its whole configuration; empty if `content` covers that.
-        ranges: What a list admits, from `coarse_ranges`; empty if pic cannot tell.
+        ranges: What a list admits, from `coarsen_ranges`; empty if pic cannot tell.
         section: The listener or the rule that a policy names; empty for the whole object.
         whole_host: Whether it also applies to the other routes of the host.
         is_unread: Whether pic cannot find or read the object that defines it.
@@ -103,7 +103,7 @@ class Filter:
     spec_hash: str = ""
 
     @classmethod
-    def unread(cls, name: str) -> "Filter":
+    def make_unread(cls, name: str) -> "Filter":
         """Return a filter that a route names, and that pic has not seen."""
         return cls(FilterKind.UNKNOWN, name, "pic cannot find or cannot read", is_unread=True)
 

@@ -259,7 +259,7 @@ class HostReading:
     problem: str = ""
     failure: str = ""
 
-    def answers(self, question: Question) -> bool:
+    def covers(self, question: Question) -> bool:
         """Say whether this reading has all that a question asks for, so pic need not read again."""
         asked = self.question
         if asked.level < question.level or asked.row != question.row:
@@ -316,17 +316,17 @@ class Published:
     providers_unread: str = ""
     own_providers: tuple[str, ...] | None = None
 
-    def level(self, resource: ResourceId) -> DetailLevel:
+    def get_level(self, resource: ResourceId) -> DetailLevel:
         """Return how much pic has asked about a resource."""
         reading = self.readings.get(resource)
         return reading.question.level if reading else DetailLevel.LIST
 
-    def detail(self, resource: ResourceId) -> Detail | None:
+    def get_detail(self, resource: ResourceId) -> Detail | None:
         """Return the settings of a resource, if they were read."""
         reading = self.readings.get(resource)
         return reading.detail if reading else None
 
-    def site_named(self, text: str) -> tuple[Site, ...]:
+    def find_sites_by_name(self, text: str) -> tuple[Site, ...]:
         """Return the sites whose niceId is `text`, or else those whose name is.
 
         Several sites can have one name, and the text is then ambiguous.
@@ -334,11 +334,11 @@ class Published:
         by_nice_id = tuple(site for site in self.sites if site.nice_id == text)
         return by_nice_id or tuple(site for site in self.sites if site.name == text)
 
-    def sites_of(self, references: Iterable[str]) -> list[Site]:
+    def resolve_sites(self, references: Iterable[str]) -> list[Site]:
         """Return the sites of a `TunnelRef`, as far as they exist."""
         return [site for it in references for site in self.sites if site.reference == it]
 
-    def domain_named(self, base: str) -> BaseDomain | None:
+    def find_verified_domain(self, base: str) -> BaseDomain | None:
         """Return the verified base domain with a name, or None."""
         return next((it for it in self.domains if it.verified and it.base == base), None)
 

@@ -28,24 +28,27 @@ class PathRoute:
     priority: int = 0
 
 
-def gained(before: Collection[PathRoute], after: Collection[PathRoute]) -> list[PathRoute]:
+def find_gained_routes(
+    before: Collection[PathRoute], after: Collection[PathRoute]
+) -> list[PathRoute]:
     """Return the routes of `after` by which a request may reach a backend that it did not reach.
 
     Such a request had no answer `before`, or went to another backend. Routes with the same match
     and priority share its requests.
     """
-    paths = _sample_paths((*before, *after))
+    paths = _list_sample_paths((*before, *after))
     return [
         route
         for route in dict.fromkeys(after)
         if any(
-            _may_get(route, path, after) and not _had_same_backend(route, path, before, after)
+            _may_get_request(route, path, after)
+            and not _had_same_backend(route, path, before, after)
             for path in paths
         )
     ]
 
 
-def _sample_paths(routes: Iterable[PathRoute]) -> set[str]:
+def _list_sample_paths(routes: Iterable[PathRoute]) -> set[str]:
     """Return a few paths that stand for all: the routes treat any other like one of these.
 
     For a route of `/api`, they are `/`, `/api` and `/api/`, each also with an arbitrary ending.
@@ -58,7 +61,7 @@ def _sample_paths(routes: Iterable[PathRoute]) -> set[str]:
     return {path + ending for path in absolute for ending in ("", _ANY_OTHER)}
 
 
-def _may_get(route: PathRoute, path: str, routes: Iterable[PathRoute]) -> bool:
+def _may_get_request(route: PathRoute, path: str, routes: Iterable[PathRoute]) -> bool:
     """Say whether a route may get a request for a path, since no other one surely takes it."""
     if not _may_match(route.match, path):
         return False
@@ -111,15 +114,15 @@ def _may_overlap(one: PathMatch, other: PathMatch) -> bool:
     """Say whether a path may exist that both match. `^/(login|logout)` and `/api` have none."""
     if MatchKind.EXPRESSION not in (one.kind, other.kind):
         return True
-    first, last = _bounds(one)
-    other_first, other_last = _bounds(other)
+    first, last = _compute_bounds(one)
+    other_first, other_last = _compute_bounds(other)
     return first <= other_last and other_first <= last
 
 
-def _bounds(match: PathMatch) -> tuple[bytes, bytes]:
+def _compute_bounds(match: PathMatch) -> tuple[bytes, bytes]:
     """Return two texts between which every matching path lies, in the order of their bytes."""
     if match.kind is MatchKind.EXPRESSION:
-        return expressions.bounds(match.path)
+        return expressions.compute_bounds(match.path)
     start = match.path.rstrip("/").encode()
     return start, start + expressions.LAST_BYTE
 
@@ -143,10 +146,10 @@ def _beats(one: PathRoute, other: PathRoute) -> bool:
         return one.priority > other.priority > 0
     if MatchKind.EXPRESSION in (one.match.kind, other.match.kind):
         return False
-    return _specificity(one.match) > _specificity(other.match)
+    return _compute_specificity(one.match) > _compute_specificity(other.match)
 
 
-def _specificity(match: PathMatch) -> tuple[bool, int]:
+def _compute_specificity(match: PathMatch) -> tuple[bool, int]:
     """Return the rank of a match among routes without priority: exact first, then longest."""
     path = match.path.rstrip("/") if match.kind is MatchKind.ELEMENTS else match.path
     return match.kind is MatchKind.EXACT, len(path)

@@ -45,33 +45,33 @@ class Advice:
         return wording.render(self.remedy_text)
 
 
-def _warning(
+def _declare_warning(
     name: str, cause: str, remedy: wording.Text, outcome: ReasonOutcome = ReasonOutcome.NONE
 ) -> tuple[str, Level, Advice]:
     """Declare a reason whose notices are warnings."""
     return name, Level.WARNING, Advice(cause, remedy, outcome)
 
 
-def _normal(name: str, cause: str, remedy: wording.Text) -> tuple[str, Level, Advice]:
+def _declare_normal(name: str, cause: str, remedy: wording.Text) -> tuple[str, Level, Advice]:
     """Declare a reason whose notices need no action, unless a notice is marked as urgent."""
     return name, Level.NORMAL, Advice(cause, remedy)
 
 
-def _set_stack_id() -> str:
+def _advise_setting_stack_id() -> str:
     """Return the advice on how to give a stack its id. The component has no `pic init`."""
     if wording.is_component():
-        return f"Set {wording.setting('stackId')}."
+        return f"Set {wording.name_setting('stackId')}."
     return (
-        f"Run {wording.command('init')}, which writes {wording.setting('stackId')} into the stack"
+        f"Run {wording.format_command('init')}, which writes {wording.name_setting('stackId')} into the stack"
         " file."
     )
 
 
-def _delete_orphan() -> str:
+def _advise_deleting_orphan() -> str:
     """Return the advice on how to delete an object of pic that Pulumi's state lacks."""
     if wording.is_component():
         return "Delete the object with kubectl."
-    return f"{wording.sentence(Deploy())}, which removes it. A plain pulumi up does not."
+    return f"{wording.format_sentence(Deploy())}, which removes it. A plain pulumi up does not."
 
 
 class Reason(StrEnum):
@@ -93,7 +93,7 @@ class Reason(StrEnum):
         return member
 
     # Alerts and scripts use these names, so they never change. The form is that of Kubernetes.
-    ACCESS_NOT_MANAGED = _warning(
+    ACCESS_NOT_MANAGED = _declare_warning(
         "AccessNotManaged",
         "Someone has attached a shared policy to the host in Pangolin's dashboard, or pic could"
         " not read who has access. pic can still block such a host, but cannot set its login,"
@@ -101,16 +101,16 @@ class Reason(StrEnum):
         "Detach the policy in the dashboard, or do what the message says. While the host may be"
         " more open than its Ingress asks, pic does not change its backends.",
     )
-    ACKNOWLEDGEMENT_UNUSED = _warning(
+    ACKNOWLEDGEMENT_UNUSED = _declare_warning(
         "AcknowledgementUnused",
         "A digest that you gave to approve a held change matches no such change. The digest was"
         " already used, or someone has edited the change since.",
         lambda: (
-            f"Remove the digest from {wording.setting('acknowledge')}. If a change is still held,"
+            f"Remove the digest from {wording.name_setting('acknowledge')}. If a change is still held,"
             " approve it with its current digest."
         ),
     )
-    ADDRESS_GUESS = _normal(
+    ADDRESS_GUESS = _declare_normal(
         "AddressGuess",
         "The record in Pi-hole has the address in pic:piholeTargetIp, which is usually that of your"
         " ingress controller. But the Ingress has a class of pic, so that controller may not serve"
@@ -118,7 +118,7 @@ class Reason(StrEnum):
         "Set the annotation pihole.io/target-ip to an address that serves the host, such as that"
         " of Pangolin. Or remove the annotation pihole.io/register.",
     )
-    ALLOW_LIST_BYPASSED = _warning(
+    ALLOW_LIST_BYPASSED = _declare_warning(
         "AllowListBypassed",
         "Your ingress controller or Gateway protects a route of this host with an address allow"
         " list or a client certificate. Every visitor arrives there from the local address of"
@@ -127,7 +127,7 @@ class Reason(StrEnum):
         "Protect the host in Pangolin, with a login or with rules that end by denying every"
         " address.",
     )
-    ANNOTATION_CONFLICT = _warning(
+    ANNOTATION_CONFLICT = _declare_warning(
         "AnnotationConflict",
         "Ingresses that share a host have different annotations.",
         "Give the Ingresses the same values. Until then, `true` wins for sso and block-access, a"
@@ -135,7 +135,7 @@ class Reason(StrEnum):
         " everything else. If one Ingress asks only for a password and another only for SSO, no"
         " way to log in suits both, and the host stays as it is.",
     )
-    ANNOTATION_NOT_TEXT = _warning(
+    ANNOTATION_NOT_TEXT = _declare_warning(
         "AnnotationNotText",
         "The value of an annotation in a file has no quotes, and YAML reads it as a number, a"
         " date or a boolean. pic uses the value as written, but the API server refuses the"
@@ -143,7 +143,7 @@ class Reason(StrEnum):
         "Put the value in quotes. Flux drops the quotes around a variable, so with Flux write"
         " `${quote}${NAME}${quote}`, and set the variable `quote` to a double quote.",
     )
-    APEX_UNSUPPORTED = _warning(
+    APEX_UNSUPPORTED = _declare_warning(
         "ApexUnsupported",
         "The host is a base domain itself, such as example.com. The installed Pangolin operator"
         " needs a subdomain, such as www.example.com.",
@@ -151,7 +151,7 @@ class Reason(StrEnum):
         "Pangolin operator.",
         ReasonOutcome.HELD,
     )
-    API_HOST_PUBLISHED = _warning(
+    API_HOST_PUBLISHED = _declare_warning(
         "ApiHostPublished",
         "An earlier run exposed an Ingress under the host name of Pangolin's API, which is in"
         " pic:pangolinUrl. The Service of that Ingress may have received the API key. The warning"
@@ -160,55 +160,55 @@ class Reason(StrEnum):
         "API key, and delete the old one.",
         ReasonOutcome.DELETED,
     )
-    APP_PROTOCOL_IGNORED = _normal(
+    APP_PROTOCOL_IGNORED = _declare_normal(
         "AppProtocolIgnored",
         "The appProtocol of a Service port names neither HTTP nor HTTPS.",
         lambda: (
-            f"Nothing, if the port speaks the protocol in {wording.setting('backendScheme')}."
+            f"Nothing, if the port speaks the protocol in {wording.name_setting('backendScheme')}."
             " Otherwise set the annotation pangolin.ingress.k8s.io/backend-scheme, or appProtocol"
             " to http or https."
         ),
     )
-    AUTO_APPROVED = _warning(
+    AUTO_APPROVED = _declare_warning(
         "AutoApproved",
         "A new or changed annotation lets more visitors into the host. pic deploys that without a"
         " digest, because pic:autoApprove has the value `explicit`.",
         "If the edit was a mistake, undo it. Otherwise there is nothing to do.",
     )
-    BACKEND_INVALID = _warning(
+    BACKEND_INVALID = _declare_warning(
         "BackendInvalid",
         "A path of the Ingress names no usable port of its Service.",
         "Use a port that the Service has. A headless Service needs a numeric targetPort. If pic"
         " reads manifest files, add the Service to those files, or name the port by its number.",
         ReasonOutcome.HELD,
     )
-    BACKEND_NOT_FOUND = _warning(
+    BACKEND_NOT_FOUND = _declare_warning(
         "BackendNotFound",
         "The Service of a path does not exist.",
         "Create the Service, or correct its name. If a new host has other paths that work, pic"
         " exposes it with those.",
         ReasonOutcome.HELD,
     )
-    BEING_DELETED = _normal(
+    BEING_DELETED = _declare_normal(
         "BeingDeleted",
         "Kubernetes is deleting the Ingress, or its namespace. pic creates nothing new for the"
         " Ingress. Its hosts stay until the deletion is complete.",
         "Nothing. After ten minutes the notice becomes a warning. Then find out why the"
         " finalizers in the message have not been removed.",
     )
-    BLOCK_ACCESS = _normal(
+    BLOCK_ACCESS = _declare_normal(
         "BlockAccess",
         "The annotation block-access makes Pangolin turn every visitor away, even users who are"
         " logged in.",
         "Nothing, if you want that. To require a login instead, use the annotation"
         " pangolin.ingress.k8s.io/sso.",
     )
-    CANARY_IGNORED = _normal(
+    CANARY_IGNORED = _declare_normal(
         "CanaryIgnored",
         "The Ingress is a canary of ingress-nginx. Pangolin cannot split traffic by weight.",
         "Nothing. pic exposes the main Ingress of the host.",
     )
-    CONTROLLER_LOGIN = _normal(
+    CONTROLLER_LOGIN = _declare_normal(
         "ControllerLogin",
         "Pangolin sends the host's requests to your ingress controller or Gateway, which asks for"
         " a login of its own. pic's reports show only the protection in Pangolin, so they may call"
@@ -216,68 +216,68 @@ class Reason(StrEnum):
         "Nothing. If someone removes that login, pic cannot prevent it, but warns with"
         " ProxyLoginLost.",
     )
-    DOMAIN_NOT_VERIFIED = _warning(
+    DOMAIN_NOT_VERIFIED = _declare_warning(
         "DomainNotVerified",
         "The Pangolin organisation has no verified domain that covers the host.",
         "Verify the domain in Pangolin, or use a host below a verified domain.",
         ReasonOutcome.HELD,
     )
-    DUPLICATE_KEY = _warning(
+    DUPLICATE_KEY = _declare_warning(
         "DuplicateKey",
         "An object in a manifest file has the same access annotation twice, or has the key"
         " `annotations` twice. pic uses only the last one, as Kubernetes does.",
         "Remove the duplicate from the file.",
     )
-    DUPLICATE_PATH = _warning(
+    DUPLICATE_PATH = _declare_warning(
         "DuplicatePath",
         "The host has the same path and path type more than once.",
         "Remove the duplicate. Until then the first occurrence in the oldest Ingress wins.",
     )
-    EDITED_BY_HAND = _warning(
+    EDITED_BY_HAND = _declare_warning(
         "EditedByHand",
         "Someone used kubectl to change a PangolinResource that pic created. The message names"
         " the field, and the value that pic writes instead.",
         "To keep the change, make it in the Ingress. Otherwise pic reverts the field with its"
         " next update.",
     )
-    EMPTY_HOST = _warning(
+    EMPTY_HOST = _declare_warning(
         "EmptyHost",
         "A rule has no host, or the Ingress has only a default backend, so there is no host to "
         "expose.",
         "Set the host of the rule. Other rules of the Ingress are exposed.",
     )
-    EXTERNAL_NAME_REFUSED = _warning(
+    EXTERNAL_NAME_REFUSED = _declare_warning(
         "ExternalNameRefused",
         "The Service has the type ExternalName, so it could lead visitors to any machine that the"
         " site can reach. pic's settings do not allow its address and port in this namespace.",
         lambda: (
             "Use a Service with a selector, or list the address and the port in"
-            f" {wording.setting('addressPolicy')}."
+            f" {wording.name_setting('addressPolicy')}."
         ),
         ReasonOutcome.DELETED,
     )
-    FILES_EXCLUDED = _normal(
+    FILES_EXCLUDED = _declare_normal(
         "FilesExcluded",
         "The flag --exclude left files out, so a report does not show what they contain.",
         "Nothing, if kubectl does not apply these files either.",
     )
-    FILE_SKIPPED = _normal(
+    FILE_SKIPPED = _declare_normal(
         "FileSkipped",
         "A manifest file cannot be read, or defines an object differently than another file does,"
         " and pic has left the file out. If the flag --skip-broken caused that, the notice is a"
         " warning. If pic is reviewing a branch that does not change the file, it is a remark.",
         "Correct the file, or leave it out with --exclude. A template has to be rendered first.",
     )
-    FOREIGN_ANNOTATION = _normal(
+    FOREIGN_ANNOTATION = _declare_normal(
         "ForeignAnnotation",
         "The Ingress or its Service has annotations of another ingress controller, such as"
         " ingress-nginx. Pangolin does not apply them.",
         lambda: (
             "Use the replacements that the message names, or remove the annotations."
-            f" `{wording.command('plan')} --from CONTROLLER` lists all replacements."
+            f" `{wording.format_command('plan')} --from CONTROLLER` lists all replacements."
         ),
     )
-    FOREIGN_PROTECTION = _warning(
+    FOREIGN_PROTECTION = _declare_warning(
         "ForeignProtection",
         "An annotation of another controller, a policy or client certificate of a Gateway, or the"
         " load balancer of a Service restricts access to the host or port. Pangolin does not apply"
@@ -290,29 +290,29 @@ class Reason(StrEnum):
         " SecurityPolicy applies if you use `target: gateway`. For a port, set that annotation to"
         ' "false" on the Service to confirm that everyone may connect.',
     )
-    HELD = _warning(
+    HELD = _declare_warning(
         "Held",
         "pic does not deploy this change until you approve it. For example, the host would lose"
         " its login, move to another namespace, be removed together with too many others, or take"
         " the name of a server that pic depends on.",
         lambda: (
             "If the change is intended, ask the platform team to approve it."
-            f" {wording.command('status')} shows the command. Otherwise change the Ingress back."
+            f" {wording.format_command('status')} shows the command. Otherwise change the Ingress back."
         ),
         ReasonOutcome.HELD,
     )
-    HELD_BY_FINALIZER = _normal(
+    HELD_BY_FINALIZER = _declare_normal(
         "HeldByFinalizer",
         "Kubernetes is deleting a PangolinResource that pic created, and waits for its"
         " finalizers. pic already treats the object as deleted.",
         lambda: (
             "Nothing. After ten minutes the notice becomes a warning. Then check that the Pangolin"
             " operator is running, because the operator removes the finalizer. If an Ingress asks"
-            f" for the host, `{wording.command('up')}` exits with code 6 until the object is"
+            f" for the host, `{wording.format_command('up')}` exits with code 6 until the object is"
             " deleted."
         ),
     )
-    HOST_CONFLICT = _warning(
+    HOST_CONFLICT = _declare_warning(
         "HostConflict",
         "The Ingress asks for a host that belongs to someone else. The owner is another"
         " namespace, another stack of pic, or a resource that someone created in Pangolin.",
@@ -322,98 +322,98 @@ class Reason(StrEnum):
             " Otherwise remove the host from its owner, or use another host. If the owner gives"
             " the host up, the next Ingress gets it. A move between namespaces is held until you"
             " approve it. Another stack gives up a host only when it runs. If that stack will"
-            f" never run again, see {wording.command('help')} state#an-abandoned-stack."
+            f" never run again, see {wording.format_command('help')} state#an-abandoned-stack."
         ),
         ReasonOutcome.HELD,
     )
-    CREATED_TWICE = _warning(
+    CREATED_TWICE = _declare_warning(
         "CreatedTwice",
         "Two stacks created the same host or DNS record at the same moment. This stack keeps it.",
         lambda: (
             "Deploy the other stack, which removes its own copy. Check that the right namespace"
             " owns the host, and remove the host from the other Ingress."
-            f" {wording.setting('hostPolicy')} prevents such a race."
+            f" {wording.name_setting('hostPolicy')} prevents such a race."
         ),
     )
-    HOST_FAILED = _warning(
+    HOST_FAILED = _declare_warning(
         "HostFailed",
         "Kubernetes, Pangolin or Pi-hole did not accept pic's last change to the host.",
-        lambda: f"Correct what the message names, and {wording.step(Deploy())}.",
+        lambda: f"Correct what the message names, and {wording.advise(Deploy())}.",
     )
-    HOST_NOT_ALLOWED = _warning(
+    HOST_NOT_ALLOWED = _declare_warning(
         "HostNotAllowed",
         "The setting pic:hostPolicy does not allow the host in this namespace. Or the Ingress"
         " asks for the host name of Pangolin's API, which pic never exposes.",
         "Use another host.",
         ReasonOutcome.DELETED,
     )
-    HOST_SHARED = _normal(
+    HOST_SHARED = _declare_normal(
         "HostShared",
         "Pangolin sends all requests for the host to your ingress controller or Gateway. Visitors"
         " therefore also reach the paths that other Ingresses or routes have on that host.",
         "Nothing, if visitors of the host may reach those paths. Otherwise move those paths to"
         " another host.",
     )
-    INVALID_ANNOTATION = _warning(
+    INVALID_ANNOTATION = _declare_warning(
         "InvalidAnnotation",
         "An annotation has a value that pic does not accept.",
         "Correct the value. The message says what is allowed. pic treats an invalid value of sso"
         " or block-access as true, so the host gets the login or the block.",
         ReasonOutcome.HELD,
     )
-    INVALID_HOST = _warning(
+    INVALID_HOST = _declare_warning(
         "InvalidHost",
         "The host is not a public host name. For example, it is a wildcard or an IP address, or "
         "it has a port.",
         "Write a full host name. Other hosts of the Ingress are exposed.",
         ReasonOutcome.DELETED,
     )
-    INVALID_OBJECT = _warning(
+    INVALID_OBJECT = _declare_warning(
         "InvalidObject",
         "A field of the object has the wrong form, such as a text where Kubernetes expects a list.",
         "Correct the field that the message names. Other objects are not affected.",
         ReasonOutcome.HELD,
     )
-    INVALID_PATH = _warning(
+    INVALID_PATH = _declare_warning(
         "InvalidPath",
         "Pangolin cannot use a path of the Ingress. The path contains an unsafe character, or is"
         " not a valid regular expression.",
         "Correct the path. Other paths of the host are exposed.",
         ReasonOutcome.HELD,
     )
-    INVALID_TARGET_IP = _warning(
+    INVALID_TARGET_IP = _declare_warning(
         "InvalidTargetIP",
         "pic has no usable IP address for the host's record in Pi-hole. The address is missing or"
         " invalid, or the route has several Gateways with different addresses.",
         lambda: (
             "Set or correct the annotation pihole.io/target-ip, or the setting"
-            f" {wording.setting('piholeTargetIp')}."
+            f" {wording.name_setting('piholeTargetIp')}."
         ),
         ReasonOutcome.HELD,
     )
-    IPV6_UNSUPPORTED = _warning(
+    IPV6_UNSUPPORTED = _declare_warning(
         "IPv6Unsupported",
         "The Ingress asks for a record with an IPv6 address. pic cannot create one while"
         " pic:piholeApi is dns-local.",
         lambda: (
             "Nothing, if IPv4 is enough. pic still creates the IPv4 record. Otherwise set"
-            f" {wording.setting('piholeApi')} to v6."
+            f" {wording.name_setting('piholeApi')} to v6."
         ),
     )
-    INVISIBLE_CHARACTER = _warning(
+    INVISIBLE_CHARACTER = _declare_warning(
         "InvisibleCharacter",
         "A password or a user name in a Secret has an invisible character, such as a byte order"
         " mark or a no-break space. pic deploys the value as it is, so visitors who type only what"
         " they see cannot log in.",
         "Type the value again, for example with printf %s or --from-literal.",
     )
-    LABELS_REPAIRED = _normal(
+    LABELS_REPAIRED = _declare_normal(
         "LabelsRepaired",
         "A PangolinResource that pic created has lost its labels.",
         "Nothing. pic sets them again. If it happens repeatedly, find out which client removes "
         "them.",
     )
-    LEFT_BEHIND = _warning(
+    LEFT_BEHIND = _declare_warning(
         "LeftBehind",
         "Pangolin still serves a host that this stack does not manage. Either you asked pic to"
         " take the host over, with pic:adoptFrom or pic:takeOver, but no Ingress of this stack"
@@ -422,21 +422,21 @@ class Reason(StrEnum):
         lambda: (
             "Nothing, if another stack still runs the host. Otherwise the host stays exposed until"
             " you delete its resource, with kubectl or in Pangolin's dashboard. For a host in"
-            f" {wording.setting('takeOver')}, add its Ingress, or remove the host from the"
+            f" {wording.name_setting('takeOver')}, add its Ingress, or remove the host from the"
             " setting."
         ),
     )
-    LEFT_OUTSIDE = _warning(
+    LEFT_OUTSIDE = _declare_warning(
         "LeftOutside",
         "pic has exposed a host of a namespace that pic:namespaces no longer lists. The host"
         " stays online until you approve its removal.",
         lambda: (
-            f"Add the namespace to {wording.setting('namespaces')}. To remove the host, approve"
-            f" that change. {wording.command('status')} shows the command."
+            f"Add the namespace to {wording.name_setting('namespaces')}. To remove the host, approve"
+            f" that change. {wording.format_command('status')} shows the command."
         ),
         ReasonOutcome.HELD,
     )
-    LOGIN_SKIPPED = _warning(
+    LOGIN_SKIPPED = _declare_warning(
         "LoginSkipped",
         "The host has a login, but someone has added an `allow` rule in Pangolin that lets"
         " visitors skip the login. Every run repeats this warning, without an Event. A watcher"
@@ -444,14 +444,14 @@ class Reason(StrEnum):
         "Delete the rule in Pangolin's dashboard. To keep a rule for one path or range, add it to"
         " the annotation pangolin.ingress.k8s.io/rules.",
     )
-    LOGIN_UNSEEN = _normal(
+    LOGIN_UNSEEN = _declare_normal(
         "LoginUnseen",
         "The host has the annotation `require-login`, and no annotation gives it a login. pic has"
         " not read Pangolin, so it cannot see whether the host has a login from the dashboard.",
         "Nothing, if the host exists and has such a login. A new or renamed host has none, so add"
         " `sso` or `password-secret-ref`.",
     )
-    MISSPELT_OBJECT = _warning(
+    MISSPELT_OBJECT = _declare_warning(
         "MisspeltObject",
         "An object in the manifest files looks like a misspelt Ingress, Service or other kind"
         " that pic reads.",
@@ -460,21 +460,21 @@ class Reason(StrEnum):
         " annotations, pic refuses new hosts of the Ingress, and changes its existing hosts only"
         " to add protection.",
     )
-    NAMESPACE_ASSUMED = _normal(
+    NAMESPACE_ASSUMED = _declare_normal(
         "NamespaceAssumed",
         "Objects in manifest files name no namespace, as in the output of helm template. pic puts"
         " them in the namespace default.",
         "Pass --namespace NAME, as to kubectl, or write metadata.namespace.",
     )
-    NAMESPACE_NOT_FOUND = _warning(
+    NAMESPACE_NOT_FOUND = _declare_warning(
         "NamespaceNotFound",
         "The setting pic:namespaces lists a namespace that the cluster does not have.",
         lambda: (
-            f"Correct the name, or remove it from {wording.setting('namespaces')}. If none of the"
+            f"Correct the name, or remove it from {wording.name_setting('namespaces')}. If none of the"
             " listed namespaces exists, pic exits with code 5."
         ),
     )
-    NOT_IN_FILES = _normal(
+    NOT_IN_FILES = _declare_normal(
         "NotInFiles",
         "pic is reading manifest files, and an Ingress refers to an object that they lack, such"
         " as a Service. The files do have other objects of that kind. pic assumes that the missing"
@@ -483,7 +483,7 @@ class Reason(StrEnum):
         " files should have every object, pass --complete, and pic treats an Ingress with a"
         " missing object as broken.",
     )
-    NOT_RENDERED = _normal(
+    NOT_RENDERED = _declare_normal(
         "NotRendered",
         "The manifest files contain something whose effect on hosts pic cannot work out, such as"
         " a patch, a HelmRelease, a values file or a variable without a value. If a branch changes"
@@ -491,34 +491,34 @@ class Reason(StrEnum):
         " notice is then a warning, unless only the version of a chart changes.",
         lambda: (
             "Render both branches with --render or --render-command. If the file is not applied,"
-            f" leave it out with --exclude. See {wording.command('help')}"
+            f" leave it out with --exclude. See {wording.format_command('help')}"
             " review-a-pull-request#helm-kustomize-argo-cd-and-flux."
         ),
     )
-    NO_HOSTS = _warning(
+    NO_HOSTS = _declare_warning(
         "NoHosts",
         "The Ingress asks for records in Pi-hole, but has no usable host name.",
         "Set the host of a rule, or list hosts in the annotation pihole.io/hosts.",
     )
-    NO_LONGER_OURS = _warning(
+    NO_LONGER_OURS = _declare_warning(
         "NoLongerOurs",
         "Someone changed the labels of a PangolinResource that pic created, and no Ingress asks"
         " for its host. pic no longer manages the object.",
         "Nothing, if another stack has taken over the object. Otherwise delete it with kubectl if"
         " nothing needs it. Until then its host stays exposed.",
     )
-    NO_PATHS = _warning(
+    NO_PATHS = _declare_warning(
         "NoPaths",
         "A rule has no paths and the Ingress has no default backend.",
         "Add a path to the rule, or a default backend to the Ingress.",
         ReasonOutcome.HELD,
     )
-    NO_RULES = _warning(
+    NO_RULES = _declare_warning(
         "NoRules",
         "The Ingress has no rules, so there is nothing to expose.",
         "Add a rule with a host, or change the class of the Ingress.",
     )
-    OBJECT_IGNORED = _normal(
+    OBJECT_IGNORED = _declare_normal(
         "ObjectIgnored",
         "An object has pic's class or annotations, or is attached to a Gateway of pic:gateways,"
         " but pic exposes nothing for it. The notice is a warning if pic does not expose that"
@@ -531,40 +531,40 @@ class Reason(StrEnum):
         " meant for pic, remove pic's annotations, or set the annotation"
         " pangolin.ingress.k8s.io/enabled to false.",
     )
-    OPENED_UNAPPROVED = _warning(
+    OPENED_UNAPPROVED = _declare_warning(
         "OpenedUnapproved",
         "The host loses a protection, such as its login, and pic deploys that without your"
         " approval. That happens because pic:tenants has the value `one`, and pic:maxWeakened is"
         " not set.",
         lambda: (
             "If that was a mistake, restore the annotation. To have such changes held, set"
-            f" {wording.setting('maxWeakened')} to 0. To allow them without this warning, set it"
+            f" {wording.name_setting('maxWeakened')} to 0. To allow them without this warning, set it"
             " to a higher number."
         ),
     )
-    ORGANIZATION_NOT_FOUND = _warning(
+    ORGANIZATION_NOT_FOUND = _declare_warning(
         "OrganizationNotFound",
         "The PangolinTunnel of the host names a PangolinOrganization that does not exist.",
         "Create the PangolinOrganization, or correct organizationRef in the PangolinTunnel.",
         ReasonOutcome.HELD,
     )
-    PATHS_MAY_MIX = _warning(
+    PATHS_MAY_MIX = _declare_warning(
         "PathsMayMix",
         "The host has paths with different backends. Some Pangolin operators ignore paths, so a"
         " request for /shop may reach the backend of /admin.",
         lambda: (
-            f"Check that your operator routes by path. Then set {wording.setting('pathRouting')}"
+            f"Check that your operator routes by path. Then set {wording.name_setting('pathRouting')}"
             " to trusted. If it does not, give each backend its own host."
         ),
     )
-    PATH_KEY_COLLISION = _warning(
+    PATH_KEY_COLLISION = _declare_warning(
         "PathKeyCollision",
         "Several long paths of the host begin with the same characters. Pangolin tells paths"
         " apart only by their beginning, so it serves only one of them.",
         "Make the paths differ nearer to their beginning, or use the target pangolin-api, which"
         " tells them apart.",
     )
-    PATH_PATTERN = _normal(
+    PATH_PATTERN = _declare_normal(
         "PathPattern",
         "A path looks like a pattern of another ingress controller. With the path type"
         " ImplementationSpecific, `/docs/*` matches all paths below /docs. Any other pattern, such"
@@ -572,24 +572,24 @@ class Reason(StrEnum):
         "To use a regular expression, set the annotation pangolin.ingress.k8s.io/path-regex to"
         ' "true" and the path type to ImplementationSpecific.',
     )
-    PATH_RULE_EVADABLE = _warning(
+    PATH_RULE_EVADABLE = _declare_warning(
         "PathRuleEvadable",
         "The host has no login, and only the rule `deny path /*` keeps strangers out. Pangolin"
         " skips that rule for a path of more than 100 segments, so such a request gets in.",
         "Add the rules `deny cidr 0.0.0.0/0` and `deny cidr ::/0` below it.",
     )
-    PATH_TOO_LONG = _warning(
+    PATH_TOO_LONG = _declare_warning(
         "PathTooLong",
         "Several paths of the host have about 450 characters or more, so they get the same priority"
         " in Pangolin. If a request matches more than one of them, either may answer.",
         "Shorten the paths to at most 448 characters each.",
     )
-    PIHOLE_UNREADABLE = _warning(
+    PIHOLE_UNREADABLE = _declare_warning(
         "PiholeUnreadable",
         "pic could not read the records of Pi-hole, so it does not know what would change there.",
         "Fix the cause that the message names. Until then pic changes nothing in Pi-hole.",
     )
-    POLICIES_UNREAD = _warning(
+    POLICIES_UNREAD = _declare_warning(
         "PoliciesUnread",
         "pic is not allowed to list a kind of object that the cluster has, such as SecurityPolicy"
         " or IngressRoute, or a snapshot file lacks that kind. So pic cannot see how your ingress"
@@ -597,14 +597,14 @@ class Reason(StrEnum):
         "Grant the permissions that the message names, for example by applying pic's roles again."
         " If you use a snapshot file, write a new one.",
     )
-    PORT_NOT_ALLOWED = _warning(
+    PORT_NOT_ALLOWED = _declare_warning(
         "PortNotAllowed",
         "The setting pic:portPolicy does not allow this namespace to open the TCP or UDP port. A"
         " port has no login, so by default no namespace may open one.",
         "Use a port that the policy allows, or ask the platform team to extend the policy.",
         ReasonOutcome.DELETED,
     )
-    PROXY_LOGIN_LOST = _warning(
+    PROXY_LOGIN_LOST = _declare_warning(
         "ProxyLoginLost",
         "At your ingress controller or Gateway, a route of the host has lost its login, or a"
         " plugin or other filter that may have protected it. The host is public in Pangolin, so"
@@ -612,7 +612,7 @@ class Reason(StrEnum):
         "Restore the filter, or add a login in Pangolin. If the route should be public, approve"
         " the digest in the message.",
     )
-    PROTECTION_MISSING = _warning(
+    PROTECTION_MISSING = _declare_warning(
         "ProtectionMissing",
         "The host would be public, although its Ingress asks for protection. For example, the"
         " Secret of its password is missing, or it has `require-login` and no login. pic blocks an"
@@ -620,7 +620,7 @@ class Reason(StrEnum):
         "Correct what this message or another warning about the host names. The block then ends"
         " by itself.",
     )
-    PROTECTION_UNSUPPORTED = _warning(
+    PROTECTION_UNSUPPORTED = _declare_warning(
         "ProtectionUnsupported",
         "The Ingress asks for a protection that pic cannot set. For example, a Pangolin operator"
         " does not support sso-roles, and a TCP port cannot have a login. If the host is already"
@@ -628,54 +628,54 @@ class Reason(StrEnum):
         "Do what the message says. pic does not expose a new host without its protection.",
         ReasonOutcome.HELD,
     )
-    RECORD_CONFLICT = _warning(
+    RECORD_CONFLICT = _declare_warning(
         "RecordConflict",
         "Pi-hole already has a record for the host with another address, and this stack did not"
         " create that record.",
         lambda: (
-            f"Remove that record in Pi-hole, or set {wording.setting('piholeTakeOver')} to let pic"
+            f"Remove that record in Pi-hole, or set {wording.name_setting('piholeTakeOver')} to let pic"
             " replace it. Until then the record stays unchanged."
         ),
     )
-    RECORD_EXISTS = _normal(
+    RECORD_EXISTS = _declare_normal(
         "RecordExists",
         "Pi-hole already has the requested record, which this stack did not create.",
         "Usually nothing. The record stays, even when the Ingress is deleted. If pic created the"
         " record before you rebuilt the cluster, see docs/state.md#a-new-cluster.",
     )
-    RECORD_LEFT = _warning(
+    RECORD_LEFT = _declare_warning(
         "RecordLeft",
         "No Ingress of this stack asks for a record in Pi-hole any more. pic does not delete the"
         " record, because another stack with the same pic:stackId also has it.",
         "Nothing, if the other stack needs the record. If that stack no longer exists, delete the"
         " ConfigMaps of its register. See docs/pihole.md.",
     )
-    RECORD_LINE_EDITED = _warning(
+    RECORD_LINE_EDITED = _declare_warning(
         "RecordLineEdited",
         "Someone added a name to a line that pic wrote in Pi-hole. pic no longer changes that"
         " line. Its records keep their address, and stay when their Ingress is deleted.",
         lambda: (
             "Delete the line, put your own names on a line without the comment, and"
-            f" {wording.step(Deploy())}. {wording.command('doctor')} shows the line."
+            f" {wording.advise(Deploy())}. {wording.format_command('doctor')} shows the line."
         ),
     )
-    RECORD_SHADOWED = _warning(
+    RECORD_SHADOWED = _declare_warning(
         "RecordShadowed",
         "Another setting of Pi-hole answers for the host: a CNAME in dns.cnameRecords, or a line "
         "in misc.dnsmasq_lines.",
         "Remove that setting in Pi-hole, or remove pihole.io/register from the Ingress. pic keeps "
         "its record.",
     )
-    RECORD_TAKEN_OVER = _normal(
+    RECORD_TAKEN_OVER = _declare_normal(
         "RecordTakenOver",
         "Pi-hole has a record for the host with another address, which this stack did not create."
         " pic replaces that record, because pic:piholeTakeOver allows it.",
         lambda: (
             "Nothing, if you want that. Otherwise remove the annotation pihole.io/register from"
-            f" the Ingress, or unset {wording.setting('piholeTakeOver')}."
+            f" the Ingress, or unset {wording.name_setting('piholeTakeOver')}."
         ),
     )
-    RECORDS_LOST = _warning(
+    RECORDS_LOST = _declare_warning(
         "RecordsLost",
         "Pi-hole does not have records that pic created. Someone deleted them, an old backup was"
         " restored, or Pi-hole could not save them.",
@@ -683,20 +683,20 @@ class Reason(StrEnum):
         " of Pi-hole, mount the folder /etc/pihole instead of the file pihole.toml, because"
         " Pi-hole has to replace that file.",
     )
-    REF_NOT_PERMITTED = _warning(
+    REF_NOT_PERMITTED = _declare_warning(
         "RefNotPermitted",
         "A rule of the HTTPRoute uses a Service of another namespace, and no ReferenceGrant"
         " allows it.",
         "Create a ReferenceGrant in the namespace of the Service, or remove the rule.",
         ReasonOutcome.HELD,
     )
-    REGISTER_BEGUN = _normal(
+    REGISTER_BEGUN = _declare_normal(
         "RegisterBegun",
         "The stack has no register yet. The register is pic's record of which namespace owns"
         " which host.",
-        lambda: f"Nothing. The next {wording.command('up').removeprefix('the ')} writes it.",
+        lambda: f"Nothing. The next {wording.format_command('up').removeprefix('the ')} writes it.",
     )
-    REGISTER_FULL = _warning(
+    REGISTER_FULL = _declare_warning(
         "RegisterFull",
         "The register is the set of ConfigMaps in which pic records its hosts. The ConfigMap for"
         " this host has no room for a new host or a larger entry. This affects the namespaces that"
@@ -705,16 +705,16 @@ class Reason(StrEnum):
         " the namespaces among several stacks. A removed host frees its room when pic forgets it.",
         ReasonOutcome.HELD,
     )
-    REGISTER_MISSING = _warning(
+    REGISTER_MISSING = _declare_warning(
         "RegisterMissing",
         "pic cannot find or read its register, the ConfigMaps that record which namespace owns"
         " which host. So pic infers each owner from the hosts that exist now.",
         lambda: (
-            f"{wording.sentence(Init('registerNamespace'))}, give pic access to the ConfigMaps"
+            f"{wording.format_sentence(Init('registerNamespace'))}, give pic access to the ConfigMaps"
             " that the message names, or find out who deleted them."
         ),
     )
-    REGISTER_STALE = _warning(
+    REGISTER_STALE = _declare_warning(
         "RegisterStale",
         "A ConfigMap of pic's register is older than the last deployment, or someone has edited"
         " it.",
@@ -722,41 +722,41 @@ class Reason(StrEnum):
         " state, and keeps the stricter protection where the two differ. Otherwise find out who"
         " may write ConfigMaps in the register's namespace.",
     )
-    RESOURCE_BACKEND = _warning(
+    RESOURCE_BACKEND = _declare_warning(
         "ResourceBackend",
         "The backend of the path is not a Service.",
         "Use a Service as the backend. Other paths of the host are exposed.",
         ReasonOutcome.HELD,
     )
-    RESOURCE_TAKEN_OVER = _normal(
+    RESOURCE_TAKEN_OVER = _declare_normal(
         "ResourceTakenOver",
         "pic begins to manage a resource that already exists in Pangolin. Either pic:takeOver"
         " names the host, or you are moving from a Pangolin operator, and pic:targets has both"
         " pangolin and pangolin-api.",
         lambda: (
             "Read what pic would change on the host. After the deployment, remove the host from"
-            f" {wording.setting('takeOver')}. If you are moving from an operator, remove pangolin"
-            f" from {wording.setting('targets')} once all hosts have moved (docs/operator.md)."
+            f" {wording.name_setting('takeOver')}. If you are moving from an operator, remove pangolin"
+            f" from {wording.name_setting('targets')} once all hosts have moved (docs/operator.md)."
         ),
     )
-    ROUTE_NOT_ATTACHED = _warning(
+    ROUTE_NOT_ATTACHED = _declare_warning(
         "RouteNotAttached",
         "The HTTPRoute names a Gateway of pic:gateways, but no listener of that Gateway serves"
         " its host now.",
         "The message says why the Gateway does not admit the route. See docs/gateway-api.md.",
         ReasonOutcome.HELD,
     )
-    ROUTE_UNSUPPORTED = _warning(
+    ROUTE_UNSUPPORTED = _declare_warning(
         "RouteUnsupported",
         "Pangolin does not support a rule of the HTTPRoute. pic does not expose the host with"
         " only the other rules, because the missing rule may protect a path.",
         lambda: (
             "Change the field that the message names. Or set target: gateway in"
-            f" {wording.setting('gateways')}, so that the Gateway applies the rules."
+            f" {wording.name_setting('gateways')}, so that the Gateway applies the rules."
         ),
         ReasonOutcome.HELD,
     )
-    RULE_CONFLICT = _warning(
+    RULE_CONFLICT = _declare_warning(
         "RuleConflict",
         "The Ingresses or routes of one host, or a route and its Gateway, have different lists in"
         " the annotation rules. Together, those lists would admit no visitor. pic refuses a new"
@@ -765,28 +765,28 @@ class Reason(StrEnum):
         "Use the same list everywhere. Or keep one list as it is, and leave only `deny` rules in"
         " the others.",
     )
-    RULES_ONLY_ALLOW = _warning(
+    RULES_ONLY_ALLOW = _declare_warning(
         "RulesOnlyAllow",
         "The host has no login, and all of its rules are `allow` rules. Pangolin also lets in a"
         " visitor whom no rule matches, so these rules keep nobody out.",
         "To refuse all other visitors, end the list with `deny cidr 0.0.0.0/0` and"
         " `deny cidr ::/0`. If the host should be public, remove the rules.",
     )
-    SCHEME_GUESS = _normal(
+    SCHEME_GUESS = _declare_normal(
         "SchemeGuess",
         "The port of a Service has the number 443 or the name https. No annotation or appProtocol"
         " says that it speaks HTTPS, so Pangolin connects to it with plain HTTP.",
         "If it speaks HTTPS, set the annotation pangolin.ingress.k8s.io/backend-scheme, or"
         " appProtocol of the Service port, to https.",
     )
-    SECRET_UNREAD = _normal(
+    SECRET_UNREAD = _declare_normal(
         "SecretUnread",
         "pic is only showing changes, and has not read the Secret for a new password, PIN or"
         " basic authentication. The report assumes that the Secret is usable.",
         "Nothing. The deployment reads the Secret, and refuses a new host if the Secret is"
         " unusable.",
     )
-    SECRET_UNUSABLE = _warning(
+    SECRET_UNUSABLE = _declare_warning(
         "SecretUnusable",
         "The Secret for a password, a PIN or basic authentication cannot be used. It is missing,"
         " lacks pic's label or the expected key, has a value that Pangolin refuses, or pic may not"
@@ -797,20 +797,20 @@ class Reason(StrEnum):
         " host keeps its current login. A host that would be public is blocked.",
         ReasonOutcome.HELD,
     )
-    SETTING_CHANGED = _normal(
+    SETTING_CHANGED = _declare_normal(
         "SettingChanged",
         "The branch that pic reviews changes one of pic's own settings. If that setting chooses a"
         " server, takes over hosts or changes what needs an approval, the notice is a warning, and"
         " --expect-no-changes fails.",
         "Review the setting itself. The report shows only what it does to the hosts in the files.",
     )
-    SETTING_DIFFERS = _warning(
+    SETTING_DIFFERS = _declare_warning(
         "SettingDiffers",
         "An environment variable and the stack file have different values for a setting. pic uses"
         " the value in the stack file.",
         "Remove one of the two, or give both the same value.",
     )
-    SHARED_UNAPPROVED = _warning(
+    SHARED_UNAPPROVED = _declare_warning(
         "SharedUnapproved",
         "The host leads to your ingress controller or Gateway, which serves a further route on"
         " that host. That route has not opted in to being exposed, or is new and has a filter that"
@@ -818,29 +818,29 @@ class Reason(StrEnum):
         "Move that route to another host. If visitors may reach the route, approve the digest in"
         " the message.",
     )
-    SINGLE_TARGET_ONLY = _warning(
+    SINGLE_TARGET_ONLY = _declare_warning(
         "SingleTargetOnly",
         "The installed Pangolin operator allows only one backend for each host, so pic leaves the"
         " other paths out.",
         "Upgrade the Pangolin operator, or give each path its own host.",
     )
-    SOLVER_IGNORED = _normal(
+    SOLVER_IGNORED = _declare_normal(
         "SolverIgnored",
         "The Ingress or the path serves a certificate challenge of cert-manager.",
         "Nothing. cert-manager removes it after the challenge.",
     )
-    SOURCES_DIFFER = _warning(
+    SOURCES_DIFFER = _declare_warning(
         "SourcesDiffer",
         "An Ingress and an HTTPRoute route the same path of a host to different backends.",
         "Make them agree, or delete one. Until then the older object decides where the path leads.",
     )
-    STACK_ID_MISSING = _warning(
+    STACK_ID_MISSING = _declare_warning(
         "StackIdMissing",
         "The stack has no id, so pic cannot tell its hosts from those of another stack with the"
         " same name.",
-        _set_stack_id,
+        _advise_setting_stack_id,
     )
-    STACK_REBUILT = _warning(
+    STACK_REBUILT = _declare_warning(
         "StackRebuilt",
         "Pangolin or Pi-hole has hosts or DNS records that look like this stack's, but have"
         " another stack id or come from another cluster. That is usual after you rebuild a"
@@ -848,18 +848,18 @@ class Reason(StrEnum):
         "If the old cluster is gone, change the settings that the message names. If it still runs"
         " pic, change nothing, because both stacks would then manage the same hosts.",
     )
-    STALE_ADDRESS = _warning(
+    STALE_ADDRESS = _declare_warning(
         "StaleAddress",
         "The status of the Ingress has an address that pic has not written, probably that of the"
         " ingress controller which served it before. Tools such as external-dns go on publishing"
         " that old address.",
         lambda: (
             "Clear the status with the command in the message. With"
-            f" {wording.setting('ingressStatus')}, the next run then writes the address of"
+            f" {wording.name_setting('ingressStatus')}, the next run then writes the address of"
             " Pangolin."
         ),
     )
-    TARGET_CANNOT = _warning(
+    TARGET_CANNOT = _declare_warning(
         "TargetCannot",
         "The Ingress asks for a feature that pic cannot set, or can set only in part. For"
         " example, a Pangolin operator has no health checks.",
@@ -867,17 +867,17 @@ class Reason(StrEnum):
         " the feature. If Pangolin could not reach the host's Gateway without the feature, the"
         " host stays as it is.",
     )
-    TOO_MANY_HOSTS = _warning(
+    TOO_MANY_HOSTS = _declare_warning(
         "TooManyHosts",
         "The cluster has more PangolinResources than the Pangolin operator can find. Even in an"
         " older Pangolin, it reads only the first page of the list, which has 20 resources."
         f" {operators.FAILURE}.",
         lambda: (
-            f"{operators.way_out()}. If your operator finds all resources, set"
-            f" {wording.setting('operatorLimit')} to 0."
+            f"{operators.advise_way_out()}. If your operator finds all resources, set"
+            f" {wording.name_setting('operatorLimit')} to 0."
         ),
     )
-    TUNNEL_FILTERED = _normal(
+    TUNNEL_FILTERED = _declare_normal(
         "TunnelFiltered",
         "Pangolin protects the host, and your ingress controller or Gateway has an address allow"
         " list for it too. That list sees only the address of newt, Pangolin's tunnel client. The"
@@ -886,26 +886,26 @@ class Reason(StrEnum):
         "Make sure that the list admits the address of newt's pod, and require no client"
         " certificate.",
     )
-    TUNNEL_NOT_FOUND = _warning(
+    TUNNEL_NOT_FOUND = _declare_warning(
         "TunnelNotFound",
         "The site that the host should use does not exist, its name is ambiguous, or the"
         " namespace of the Ingress may not use it. Or the site is of the wrong kind. WireGuard"
         " sites never work, and a private host needs a newt site.",
         lambda: (
             "Correct the name, and use a site of the kind newt. With a Pangolin operator, create"
-            f" the PangolinTunnel, or name its namespace in {wording.setting('tunnelNamespace')}"
-            f" or {wording.setting('tunnelNamespaces')}."
+            f" the PangolinTunnel, or name its namespace in {wording.name_setting('tunnelNamespace')}"
+            f" or {wording.name_setting('tunnelNamespaces')}."
         ),
         ReasonOutcome.HELD,
     )
-    TUNNEL_NOT_READY = _normal(
+    TUNNEL_NOT_READY = _declare_normal(
         "TunnelNotReady",
         "The site of the host exists, but is offline. With a Pangolin operator, the"
         " PangolinTunnel is not ready.",
         "Nothing, if newt is still starting. Otherwise read newt's log, or the status of the"
         " PangolinTunnel. pic still deploys the hosts of that site.",
     )
-    UNKNOWN_ANNOTATION = _warning(
+    UNKNOWN_ANNOTATION = _declare_warning(
         "UnknownAnnotation",
         "An annotation has pic's prefix, or looks like one of pic's annotations, but pic does not"
         " know it. The notice also appears if one of pic's annotations lacks its prefix, or is"
@@ -914,7 +914,7 @@ class Reason(StrEnum):
         " is blocked, or gets a login. A host with a login keeps it.",
         "Correct the name of the annotation. The message suggests the right one.",
     )
-    UNKNOWN_FILTER = _warning(
+    UNKNOWN_FILTER = _declare_warning(
         "UnknownFilter",
         "Your ingress controller or Gateway applies something to the host that pic cannot judge,"
         " such as forwardAuth, a plugin or a snippet. Or pic cannot read the policies of that kind"
@@ -922,11 +922,11 @@ class Reason(StrEnum):
         " trusts local addresses lets the whole internet in.",
         lambda: (
             "Add a login in Pangolin. Or check that the filter does not trust local addresses, and"
-            f" list it under `trusted` in {wording.setting('controllers')} or"
-            f" {wording.setting('gateways')}."
+            f" list it under `trusted` in {wording.name_setting('controllers')} or"
+            f" {wording.name_setting('gateways')}."
         ),
     )
-    UNSUPPORTED_PROTOCOL = _warning(
+    UNSUPPORTED_PROTOCOL = _declare_warning(
         "UnsupportedProtocol",
         "The port of the Service speaks HTTP/2 without TLS, as gRPC does. A Pangolin operator"
         " cannot forward that.",
@@ -934,10 +934,10 @@ class Reason(StrEnum):
         " pangolin.ingress.k8s.io/backend-scheme to http or https.",
         ReasonOutcome.HELD,
     )
-    UNTRACKED_ORPHAN = _warning(
+    UNTRACKED_ORPHAN = _declare_warning(
         "UntrackedOrphan",
         "A host or a DNS record that pic created still exists, although no Ingress asks for it any"
         " more, and Pulumi's state does not have it. The state may be new, or a run may have ended"
         " before it saved the state.",
-        _delete_orphan,
+        _advise_deleting_orphan,
     )

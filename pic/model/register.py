@@ -23,7 +23,7 @@ from typing import NamedTuple
 
 from pic.model.access import NO_ACCESS, Access, AccessRule
 from pic.model.names import GATEWAY
-from pic.model.policy import OPEN, AccessPolicy, declared
+from pic.model.policy import OPEN, AccessPolicy, make_declared_policy
 from pic.model.ports import HostOrPort
 from pic.model.published import Known
 
@@ -230,7 +230,7 @@ class HostEntry(HostOrPort):
     @property
     def declared(self) -> AccessPolicy:
         """The access policy that pic has set: `access`, the login and the block."""
-        return declared(self.access, sso=self.sso, blocked=self.block_access)
+        return make_declared_policy(self.access, sso=self.sso, blocked=self.block_access)
 
     @property
     def policy(self) -> AccessPolicy:
@@ -238,8 +238,8 @@ class HostEntry(HostOrPort):
         others = self.unmanaged
         sso = self.sso or others.sso
         blocked = self.block_access or others.blocked
-        policy = declared(self.access, sso=sso, blocked=blocked, enabled=others.enabled)
-        return policy.filled_from(others)
+        policy = make_declared_policy(self.access, sso=sso, blocked=blocked, enabled=others.enabled)
+        return policy.with_unmanaged_from(others)
 
     @property
     def key(self) -> tuple[str, str]:
@@ -265,7 +265,7 @@ class HostEntry(HostOrPort):
         """The host's owners as a report names them, such as "blog and shop"."""
         return " and ".join(self.tenants) or self.namespace or "an unknown namespace"
 
-    def passes_to(self, namespaces: Collection[str]) -> bool:
+    def is_owned_outside(self, namespaces: Collection[str]) -> bool:
         """Say whether the host has known owners, and none of them is among `namespaces`.
 
         Giving the host to `namespaces` would then take it away from all its owners.
@@ -367,12 +367,12 @@ class Register:
         written_in = self.buckets[digit].cluster_id
         return bool(written_in and cluster_id) and written_in != cluster_id
 
-    def by_bucket(self) -> dict[str, list[AnyEntry]]:
+    def group_by_bucket(self) -> dict[str, list[AnyEntry]]:
         """Return the entries of each bucket that has any, by its digit; hosts come first."""
         buckets: dict[str, list[AnyEntry]] = {}
         entries: list[AnyEntry] = [*self.hosts.values(), *self.records.values()]
         for entry in entries:
-            buckets.setdefault(bucket_of(entry.host), []).append(entry)
+            buckets.setdefault(choose_bucket(entry.host), []).append(entry)
         return buckets
 
 
@@ -396,12 +396,12 @@ class StateMemory:
 
 
 @lru_cache(maxsize=16384)  # a run asks several times for each host
-def bucket_of(host: str) -> str:
+def choose_bucket(host: str) -> str:
     """Return the hexadecimal digit of the bucket that remembers a host and its records."""
     return hashlib.sha256(host.encode()).hexdigest()[0]
 
 
-def expired(gone: str, now: str, age: timedelta) -> bool:
+def has_expired(gone: str, now: str, age: timedelta) -> bool:
     """Say whether a host or record has been gone for at least `age`.
 
     Args:
@@ -409,10 +409,10 @@ def expired(gone: str, now: str, age: timedelta) -> bool:
         now: The time of the API server; empty if it is unknown, and then nothing expires.
         age: How long pic remembers it.
     """
-    return bool(gone and now) and moment(gone) + age <= moment(now)
+    return bool(gone and now) and parse_time(gone) + age <= parse_time(now)
 
 
-def moment(text: str) -> datetime:
+def parse_time(text: str) -> datetime:
     """Parse a time in RFC 3339. Empty or invalid text gives the earliest possible time."""
     try:
         time = datetime.fromisoformat(text)
@@ -424,6 +424,6 @@ def moment(text: str) -> datetime:
     return min(_LATEST, time)
 
 
-def timestamp(time: datetime) -> str:
+def format_time(time: datetime) -> str:
     """Return a time in RFC 3339, in UTC and whole seconds."""
     return time.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%SZ")

@@ -16,7 +16,7 @@ from pic.model.access import ALLOW, DENY, OPENNESS, PASS, AccessRule
 Rules = tuple[AccessRule, ...]
 
 
-def openings(old: Rules, new: Rules, *, has_login: bool) -> Iterator[str]:
+def find_openings(old: Rules, new: Rules, *, has_login: bool) -> Iterator[str]:
     """Yield each difference by which a visitor may get further, such as `deny path /x removed`.
 
     Digests are made of these phrases, so they must stay.
@@ -30,34 +30,34 @@ def openings(old: Rules, new: Rules, *, has_login: bool) -> Iterator[str]:
         return
     # Without a login, and with only `allow` rules, everyone got in: no new rule admits more.
     kept_someone_out = has_login or any(rule.action != ALLOW for rule in old)
-    old_allows = _leading_allows(old)
+    old_allows = _select_leading_allows(old)
     # An `allow` that has become a `pass` counts as a kept rule, not as a removed and an added one.
-    old = tuple(_successor(rule, old, new) for rule in old)
+    old = tuple(_find_successor(rule, old, new) for rule in old)
     for position, rule in enumerate(new):
         is_new = rule not in old and not any(it.covers(rule) for it in old_allows)
         if is_new and kept_someone_out:
             kept_below = [it for it in new[position + 1 :] if it in old]
-            if _adding_opens(rule, kept_below):
+            if _may_open_if_added(rule, kept_below):
                 yield f"{rule.written} added"
-    yield from _removed(old, new)
-    yield from _reordered(old, new)
+    yield from _describe_opening_removals(old, new)
+    yield from _describe_opening_swaps(old, new)
 
 
-def _removed(old: Rules, new: Rules) -> Iterator[str]:
+def _describe_opening_removals(old: Rules, new: Rules) -> Iterator[str]:
     """Yield a phrase for each removed rule without which a visitor may get further."""
     for position, rule in enumerate(old):
         if rule not in new:
             kept_below = [it for it in old[position + 1 :] if it in new]
-            if _removing_opens(rule, kept_below):
+            if _may_open_if_removed(rule, kept_below):
                 yield f"{rule.written} removed"
 
 
-def _leading_allows(rules: Rules) -> Rules:
+def _select_leading_allows(rules: Rules) -> Rules:
     """Return the `allow` rules at the top. No stricter rule precedes, so their visitors get in."""
     return tuple(takewhile(lambda rule: rule.action == ALLOW, rules))
 
 
-def _successor(rule: AccessRule, old: Rules, new: Rules) -> AccessRule:
+def _find_successor(rule: AccessRule, old: Rules, new: Rules) -> AccessRule:
     """Return the `pass` rule that replaces an old `allow` in the new list; else the old rule.
 
     `pass path /api` in place of `allow path /api` only adds a login, and so opens nothing.
@@ -67,19 +67,19 @@ def _successor(rule: AccessRule, old: Rules, new: Rules) -> AccessRule:
     return stricter if is_replaced else rule
 
 
-def _adding_opens(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
+def _may_open_if_added(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
     """Say whether a new rule may let a visitor get further, given the kept rules below it."""
     # A new `pass` helps only a visitor whom a `deny` below it would have refused.
-    return rule.action == ALLOW or (rule.action == PASS and _has(DENY, below))
+    return rule.action == ALLOW or (rule.action == PASS and _has_action(DENY, below))
 
 
-def _removing_opens(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
+def _may_open_if_removed(rule: AccessRule, below: Sequence[AccessRule]) -> bool:
     """Say whether a rule's removal may let a visitor get further, given the kept rules below."""
     # Without the `pass`, an `allow` below it lets its visitors skip the login.
-    return rule.action == DENY or (rule.action == PASS and _has(ALLOW, below))
+    return rule.action == DENY or (rule.action == PASS and _has_action(ALLOW, below))
 
 
-def _has(action: str, rules: Sequence[AccessRule]) -> bool:
+def _has_action(action: str, rules: Sequence[AccessRule]) -> bool:
     return any(rule.action == action for rule in rules)
 
 
@@ -87,7 +87,7 @@ def _is_more_open(rule: AccessRule, other: AccessRule) -> bool:
     return OPENNESS.index(rule.action) > OPENNESS.index(other.action)
 
 
-def _reordered(old: Rules, new: Rules) -> Iterator[str]:
+def _describe_opening_swaps(old: Rules, new: Rules) -> Iterator[str]:
     """Yield a phrase for each kept rule that has moved ahead of a stricter kept rule."""
     kept = [(rule, old.index(rule)) for rule in new if rule in old]
     for (first, first_was_at), (second, second_was_at) in combinations(kept, 2):

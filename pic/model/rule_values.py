@@ -53,7 +53,7 @@ def parse_cidr(value: str) -> str:
     raise ValueError(f"an address inside a range. Write {enclosing_range}")
 
 
-def normal_cidr(value: str) -> str:
+def normalise_cidr(value: str) -> str:
     """Return an address range without host bits. A value that cannot be read stays."""
     with suppress(ValueError):
         return str(ip_network(value, strict=False))
@@ -68,7 +68,7 @@ def parse_ip(value: str) -> str:
         raise ValueError("not an IP address, such as 192.0.2.7") from None
 
 
-def normal_ip(value: str) -> str:
+def normalise_ip(value: str) -> str:
     """Return an IP address in its shortest form. A value that cannot be read stays."""
     with suppress(ValueError):
         return str(ip_address(value))
@@ -85,7 +85,7 @@ def parse_path(value: str) -> str:
     return f"/{value.removeprefix('/')}"
 
 
-def normal_path(value: str) -> str:
+def normalise_path(value: str) -> str:
     """Return a path with a slash at its start only. Pangolin compares just the segments."""
     return f"/{value.removeprefix('/').removesuffix('/')}"
 
@@ -95,7 +95,7 @@ def is_every_path(value: str) -> bool:
     return set(filter(None, value.split("/"))) == {"*"}
 
 
-def normal_code(value: str) -> str:
+def normalise_code(value: str) -> str:
     """Return the code of a country or a region in upper case."""
     return value.strip().upper()
 
@@ -118,26 +118,26 @@ def parse_asn(value: str) -> str:
     """Return an autonomous system number such as AS64500."""
     if not _ASN.fullmatch(value.upper()):
         raise ValueError("not an autonomous system number. Write a number such as AS64500, or ALL")
-    return normal_asn(value)
+    return normalise_asn(value)
 
 
-def normal_asn(value: str) -> str:
+def normalise_asn(value: str) -> str:
     """Return an autonomous system number with `AS` and without leading zeros. AS0 means ALL."""
-    number = normal_code(value).removeprefix("AS").lstrip("0")
-    if not number or normal_code(value) == "ALL":
+    number = normalise_code(value).removeprefix("AS").lstrip("0")
+    if not number or normalise_code(value) == "ALL":
         return "ALL"
     return f"AS{number}"
 
 
 def parse_methods(value: str) -> str:
     """Return a list of HTTP methods in normal form."""
-    methods = normal_methods(value)
+    methods = normalise_methods(value)
     if not set(methods.split(",")).issubset(_METHODS.split()):
         raise ValueError("not a list of HTTP methods. Write one such as POST, or POST,PUT,DELETE")
     return methods
 
 
-def normal_methods(value: str) -> str:
+def normalise_methods(value: str) -> str:
     """Return a list of HTTP methods in upper case, sorted, and with nothing but commas between."""
     methods = {it.strip().upper() for it in value.split(",")}
     return ",".join(sorted(methods - {""}))

@@ -10,7 +10,7 @@ import re
 from collections.abc import Mapping, Sequence
 
 from pic.model import access, names
-from pic.model.backends import Backend, route_json
+from pic.model.backends import Backend, serialise_route
 from pic.model.ingress import Owner
 from pic.model.notices import Held, Notice, Ref
 from pic.model.plan import Plan, Resource, Spec
@@ -23,21 +23,21 @@ _ABSENT: tuple[object, ...] = (None, {}, [])
 encode_canonical = json.JSONEncoder(sort_keys=True, check_circular=False).encode
 
 
-def spec(value: Spec) -> Json:
+def dump_spec(value: Spec) -> Json:
     """Return `.spec` of a PangolinResource, exactly as pic sends it."""
     http = value.http
-    backends = [target(backend) for backend in value.targets]
+    backends = [dump_backend(backend) for backend in value.targets]
     first_backend = backends[0] if backends else None
     tunnel = None
     if value.tunnel is not None:
-        tunnel = present({"name": value.tunnel.name, "namespace": value.tunnel.namespace})
-    return present(
+        tunnel = drop_absent({"name": value.tunnel.name, "namespace": value.tunnel.namespace})
+    return drop_absent(
         {
             "enabled": value.enabled,
             "name": value.name,
             "protocol": value.protocol,
             "tunnelRef": tunnel,
-            "httpConfig": present(
+            "httpConfig": drop_absent(
                 {
                     "domainName": http.domain_name,
                     "domainId": http.domain_id,
@@ -46,7 +46,7 @@ def spec(value: Spec) -> Json:
                     "blockAccess": http.block_access,
                 }
             ),
-            # An object has one of these two fields, and `present` drops the other.
+            # An object has one of these two fields, and `drop_absent` drops the other.
             "target": first_backend if value.single else None,
             "targets": None if value.single else backends,
             "access": access.as_json(value.access.in_force),
@@ -54,29 +54,29 @@ def spec(value: Spec) -> Json:
     )
 
 
-def target(value: Backend) -> Json:
+def dump_backend(value: Backend) -> Json:
     """Return a backend as an entry of `spec.targets`. A check that is switched off is absent."""
-    result = route_json(value)
+    result = serialise_route(value)
     check = value.health
     if check and check.enabled:
         path_or_mode = {"path": check.path} if check.mode == "http" else {"mode": check.mode}
         numbers = {"interval": check.interval, "port": check.port, "status": check.status}
-        result["healthCheck"] = present({**path_or_mode, **numbers})
+        result["healthCheck"] = drop_absent({**path_or_mode, **numbers})
     return result
 
 
-def as_text(value: object) -> str:
+def format_spec_value(value: object) -> str:
     """Return a value of a spec as text for a message."""
     return json.dumps(value, ensure_ascii=False)
 
 
-def present(fields: Mapping[str, object]) -> Json:
+def drop_absent(fields: Mapping[str, object]) -> Json:
     """Return the fields without those that are None, an empty map or an empty list."""
     # An empty field that the API server drops would differ from the live object in every run.
     return {key: value for key, value in fields.items() if value or value not in _ABSENT}
 
 
-def referenced(owners: Sequence[Owner]) -> list[Owner]:
+def select_referenced_owners(owners: Sequence[Owner]) -> list[Owner]:
     """Return the owners that get an owner reference: all but Gateways.
 
     With a reference, Kubernetes would delete the hosts of a Gateway together with it.
@@ -84,11 +84,11 @@ def referenced(owners: Sequence[Owner]) -> list[Owner]:
     return [owner for owner in owners if owner.kind != names.GATEWAY]
 
 
-def owner_references(owners: Sequence[Owner]) -> list[Json]:
+def dump_owner_references(owners: Sequence[Owner]) -> list[Json]:
     """Return `metadata.ownerReferences`; Kubernetes allows one controller, which is the first."""
     return [
         {
-            "apiVersion": names.api_version(owner.kind),
+            "apiVersion": names.get_api_version(owner.kind),
             "kind": owner.kind,
             "name": owner.name,
             "uid": owner.uid,
@@ -96,54 +96,54 @@ def owner_references(owners: Sequence[Owner]) -> list[Json]:
             # A deletion of the Ingress in the foreground waits until this object is deleted.
             "blockOwnerDeletion": True,
         }
-        for position, owner in enumerate(referenced(owners))
+        for position, owner in enumerate(select_referenced_owners(owners))
     ]
 
 
-def plan(value: Plan) -> Json:
+def dump_plan(value: Plan) -> Json:
     """Return the whole plan; its shape is versioned by `PLAN_VERSION`."""
     return {
         "version": PLAN_VERSION,
-        "resources": [resource(planned) for planned in value.resources],
+        "resources": [dump_resource(planned) for planned in value.resources],
         "records": [
-            {"host": record.host, "ip": record.ip, "owners": owners(record.owners)}
+            {"host": record.host, "ip": record.ip, "owners": dump_owners(record.owners)}
             for record in value.records
         ],
-        "notices": [notice(reported) for reported in value.notices],
+        "notices": [dump_notice(reported) for reported in value.notices],
     }
 
 
-def resource(value: Resource) -> Json:
+def dump_resource(value: Resource) -> Json:
     """Return one planned resource."""
     return {
         "host": value.host,
         "namespace": value.namespace,
         "name": value.name,
-        "owners": owners(value.owners),
+        "owners": dump_owners(value.owners),
         "held": value.held,
         "labels": dict(sorted(value.labels.items())),
-        "spec": spec(value.spec),
+        "spec": dump_spec(value.spec),
     }
 
 
-def owners(value: Sequence[Owner]) -> list[Json]:
+def dump_owners(value: Sequence[Owner]) -> list[Json]:
     """Return owners as the output of the plan names them."""
-    return [source(owner) for owner in value]
+    return [dump_source(owner) for owner in value]
 
 
-def source(value: Owner | Ref) -> Json:
+def dump_source(value: Owner | Ref) -> Json:
     """Return the name of a source; only another kind than Ingress is named."""
     named: Json = {"namespace": value.namespace, "name": value.name}
     return named if value.kind == names.INGRESS else {"kind": value.kind, **named}
 
 
-def place_json(key: tuple[str, str]) -> Json:
+def dump_key(key: tuple[str, str]) -> Json:
     """Return the namespace and the name of an object."""
     namespace, name = key
     return {"namespace": namespace, "name": name}
 
 
-def notice(value: Notice) -> Json:
+def dump_notice(value: Notice) -> Json:
     """Return one notice."""
     result: Json = {
         "level": value.level.value,
@@ -165,7 +165,7 @@ def notice(value: Notice) -> Json:
 Order = tuple[int, str, str, str, int]
 
 
-def order(backend: Backend) -> Order:
+def rank_backend(backend: Backend) -> Order:
     """Sort by descending priority, then by path; the target of the whole host comes last."""
     return (
         -(backend.priority or 0),
@@ -177,7 +177,7 @@ def order(backend: Backend) -> Order:
 
 
 # Pangolin's list of resources shows only the addresses of targets, and nothing of `Access`. So the
-# register keeps a `spec_hash` of both for each host, and pic reads a resource on its own if the
+# register keeps a `hash_spec` of both for each host, and pic reads a resource on its own if the
 # plan has another hash.
 
 _LENGTH = 12  # hexadecimal digits
@@ -190,17 +190,17 @@ UNSETTLED = f"{_PREFIX}unsettled"
 EDITED = "-edited"
 
 
-def spec_hash(spec: Spec) -> str:
+def hash_spec(spec: Spec) -> str:
     """Return a hash of a spec's targets, in any order, and of the access that is in force."""
-    content = list(map(target, sorted(spec.targets, key=order)))
+    content = list(map(dump_backend, sorted(spec.targets, key=rank_backend)))
     if stored_access := access.as_stored(spec.access.in_force):
         content.append(stored_access)
     digest = hashlib.sha256(encode_canonical(content).encode()).hexdigest()
     return f"{_PREFIX}{digest[:_LENGTH]}"
 
 
-def deployed_hash(text: str) -> str:
-    """Return the hash of what pic has deployed, from the `spec_hash` that the register has.
+def parse_deployed_hash(text: str) -> str:
+    """Return the hash of what pic has deployed, from the `hash_spec` that the register has.
 
     The result is empty if the text has no such hash, as for `UNSETTLED` or release 0.1.0.
     """
@@ -209,7 +209,7 @@ def deployed_hash(text: str) -> str:
 
 
 def is_of_old_release(text: str) -> bool:
-    """Say whether release 0.1.0 wrote a `spec_hash` of the register.
+    """Say whether release 0.1.0 wrote a `hash_spec` of the register.
 
     That release left Pangolin's default login on at a new host, so the host may have a login that
     no Ingress ever asked for.
@@ -217,7 +217,7 @@ def is_of_old_release(text: str) -> bool:
     return bool(text) and not text.startswith(_PREFIX)
 
 
-def held_json(held: Held) -> Json:
+def dump_held(held: Held) -> Json:
     """Return a change that waits for an acknowledgement as JSON."""
     result: Json = {
         "host": held.host,

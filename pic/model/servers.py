@@ -38,16 +38,16 @@ class Server(StrEnum):
 
 
 @lru_cache(maxsize=64)  # planning asks for each host
-def name_in(address: str) -> str:
+def parse_host(address: str) -> str:
     """Return the normal form of the host in a URL or in `host:port`; empty if it has no name."""
     try:
         host = urlsplit(address if "://" in address else f"//{address}").hostname
-        return names.normalise(unquote(host or ""))
+        return names.normalise_host(unquote(host or ""))
     except ValueError:
         return ""
 
 
-def key_of(name: str) -> str:
+def make_key(name: str) -> str:
     """Return the hash by which a snapshot names a server's host.
 
     Everyone who sees the review of a pull request may read the snapshot file, so the file does not

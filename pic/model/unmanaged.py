@@ -9,8 +9,8 @@ let visitors in, so they are not kept. A *lock* is a password, a PIN or a basic 
 from collections.abc import Iterator
 from typing import Any
 
-from pic.core.json_values import Raw, integer, sequence, text
-from pic.model.access import CREDENTIALS, AccessRule, rule
+from pic.core.json_values import Raw, as_int, as_list, as_str
+from pic.model.access import CREDENTIALS, AccessRule, parse_rule
 from pic.model.policy import OPEN, PART_LABELS, SECRETS, AccessPolicy, Part
 
 # A longer list of rules counts as unknown, and a longer whitelist is cut, so that nobody can fill
@@ -19,7 +19,7 @@ MOST = 20
 UNREAD = "pic could not read or keep them. The API key needs List Resource Rules to read them"
 
 
-def of(found: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
+def select_protection(found: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
     """Return the protection of a host in the parts that pic does not manage.
 
     Args:
@@ -39,7 +39,7 @@ def of(found: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
     rules: tuple[AccessRule, ...] = ()
     unknown: dict[Part, str] = {}
     if Part.RULES in unmanaged:
-        if len(found.rules) > MOST or found.unread(Part.RULES):
+        if len(found.rules) > MOST or found.get_unread_reason(Part.RULES):
             unknown[Part.RULES] = UNREAD
         else:
             rules = found.rules
@@ -54,7 +54,7 @@ def of(found: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
     return OPEN if kept == OPEN else kept
 
 
-def in_words(policy: AccessPolicy) -> Iterator[str]:
+def describe_protections(policy: AccessPolicy) -> Iterator[str]:
     """Yield each protection of a policy without its value, such as "its share links (2)"."""
     if policy.sso:
         yield "its login (sso)"
@@ -78,7 +78,7 @@ def as_json(policy: AccessPolicy) -> dict[str, object]:
         "login": policy.sso,
         "locks": [part.value for part in policy.credentials],
         "rules": [it.written for it in policy.rules],
-        "unreadRules": bool(policy.unread(Part.RULES)),
+        "unreadRules": bool(policy.get_unread_reason(Part.RULES)),
         "certificate": policy.certificate,
         "sharedPolicy": policy.shared,
     }
@@ -97,17 +97,17 @@ def from_json(value: Raw) -> AccessPolicy:
     """
     if not value:
         return OPEN
-    credential_names = sequence(value.get("locks"), "locks")
+    credential_names = as_list(value.get("locks"), "locks")
     credentials: dict[str, Any] = {part.value: "" for part in SECRETS if part in credential_names}
-    emails = tuple(map(text, sequence(value.get("whitelist"), "whitelist")))
+    emails = tuple(map(as_str, as_list(value.get("whitelist"), "whitelist")))
     return AccessPolicy(
         enabled=value.get("disabled") is not True,
         blocked=value.get("block") is True,
         sso=value.get("login") is True,
-        rules=tuple(rule(text(it)) for it in sequence(value.get("rules"), "rules")),
+        rules=tuple(parse_rule(as_str(it)) for it in as_list(value.get("rules"), "rules")),
         emails=emails if "whitelist" in value else None,
         certificate=value.get("certificate") is True,
-        shared=integer(value.get("sharedPolicy")) or 0,
+        shared=as_int(value.get("sharedPolicy")) or 0,
         unknown={Part.RULES: UNREAD} if value.get("unreadRules") is True else {},
         **credentials,
     )

@@ -44,7 +44,7 @@ class Widening:
         return f"{self.token} ({self.remark})" if self.remark else self.token
 
 
-def widenings(before: AccessPolicy, after: AccessPolicy) -> list[Widening]:
+def find_widenings(before: AccessPolicy, after: AccessPolicy) -> list[Widening]:
     """Return the reasons why a visitor might get in who could not before.
 
     If there is none, there is no such visitor. It may report too much: what changes behind a block
@@ -54,15 +54,15 @@ def widenings(before: AccessPolicy, after: AccessPolicy) -> list[Widening]:
     if before == after:
         return []
     return [
-        *_lifted_barriers(before, after),
-        *_added_logins(before, after),
-        *_opened_rules(before, after),
+        *_find_lifted_barriers(before, after),
+        *_find_added_logins(before, after),
+        *_find_opened_rules(before, after),
     ]
 
 
-def needing_approval(before: AccessPolicy, wanted: AccessPolicy) -> list[Widening]:
+def find_widenings_to_approve(before: AccessPolicy, wanted: AccessPolicy) -> list[Widening]:
     """Return the widenings of a change without those that docs/safety.md names as allowed."""
-    return [it for it in widenings(before, wanted) if not _is_allowed(it, before, wanted)]
+    return [it for it in find_widenings(before, wanted) if not _is_allowed(it, before, wanted)]
 
 
 def _is_allowed(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> bool:
@@ -93,13 +93,13 @@ def _makes_public_host_private(before: AccessPolicy, wanted: AccessPolicy) -> bo
     A private host has no rules. But to leave the internet is worth more than the rules of a host
     that anyone can open. The end of a list of admitted countries still needs an approval.
     """
-    if not wanted.private or before.has_login or before.unread(Part.RULES):
+    if not wanted.private or before.has_login or before.get_unread_reason(Part.RULES):
         return False
     served = replace(before, enabled=True, blocked=False)
     return drop_origin_rules(served).level is AccessLevel.PUBLIC
 
 
-def _lifted_barriers(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
+def _find_lifted_barriers(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
     """Yield each protection of the whole host that ends, such as its block or its last login."""
     if before.has_login and not after.has_login:
         yield Widening(Part.SSO, LOGIN)
@@ -115,7 +115,7 @@ def _lifted_barriers(before: AccessPolicy, after: AccessPolicy) -> Iterator[Wide
         yield Widening(Part.SHARED, f"shared policy {before.shared} detached")
 
 
-def _added_logins(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
+def _find_added_logins(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
     """Yield each new way to pass an existing login. Any one method lets a visitor in."""
     if not before.has_login:
         return  # Whoever passes the new login also got in without one.
@@ -131,24 +131,24 @@ def _added_logins(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widenin
                 remark="pic did not set the old one",
             )
     if after.sso and not before.sso:
-        why_unread = after.unread(Part.ROLES) or after.unread(Part.USERS)
+        why_unread = after.get_unread_reason(Part.ROLES) or after.get_unread_reason(Part.USERS)
         yield Widening(Part.SSO, SSO_ADDED, remark=why_unread, way_in="sso")
-    yield from _added_members(before, after)
+    yield from _find_added_members(before, after)
 
 
-def _added_members(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
+def _find_added_members(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
     """Yield each new role, user and whitelisted address, and any growth of links or clients."""
     for part, noun in _LIST_NOUNS.items():
-        admitted_before = _admitted(before, part)
-        for value in _admitted(after, part):
-            if not _is_among(value, admitted_before):
+        admitted_before = _list_admitted(before, part)
+        for value in _list_admitted(after, part):
+            if not _is_admitted(value, admitted_before):
                 yield Widening(part, f"{noun} {value} added", way_in=f"{noun} {value}")
     for part, noun in ((Part.LINKS, "share link"), (Part.CLIENTS, "machine client")):
         if getattr(after, part) > getattr(before, part):
             yield Widening(part, f"{noun} added")
 
 
-def _admitted(policy: AccessPolicy, part: Part) -> list[str]:
+def _list_admitted(policy: AccessPolicy, part: Part) -> list[str]:
     """Return the roles, users or addresses by which visitors pass the login.
 
     Roles and users count only while `sso` is on. The whitelist is a login method of its own.
@@ -157,7 +157,7 @@ def _admitted(policy: AccessPolicy, part: Part) -> list[str]:
     return sorted(getattr(policy, part) or ()) if is_in_force else []
 
 
-def _is_among(value: str, admitted: Collection[str]) -> bool:
+def _is_admitted(value: str, admitted: Collection[str]) -> bool:
     """Say whether a role, user or address is admitted; `*@example.com` admits a whole domain."""
     if value in admitted:
         return True
@@ -165,17 +165,17 @@ def _is_among(value: str, admitted: Collection[str]) -> bool:
     return bool(at_sign) and f"*@{domain}" in admitted
 
 
-def _opened_rules(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
+def _find_opened_rules(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widening]:
     """Yield each change of the rules that may let a visitor get further.
 
     To replace rules that pic could not read is a widening, since they may have refused anyone.
     """
-    why_unread = before.unread(Part.RULES)
-    if why_unread and not after.unread(Part.RULES):
+    why_unread = before.get_unread_reason(Part.RULES)
+    if why_unread and not after.get_unread_reason(Part.RULES):
         yield Widening(Part.RULES, "unread rules removed", remark=why_unread)
         return
     old, new = before.rules, after.rules
-    phrases = list(rule_lists.openings(old, new, has_login=before.has_login))
+    phrases = list(rule_lists.find_openings(old, new, has_login=before.has_login))
     if not phrases or rule_proof.admits_no_more(old, new, may_have_login=True):
         return
     remark = ""
@@ -187,18 +187,18 @@ def _opened_rules(before: AccessPolicy, after: AccessPolicy) -> Iterator[Widenin
         yield Widening(Part.RULES, phrase, remark)
 
 
-def restrict(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:
+def restrict_policy(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:
     """Return what to deploy while a change is held.
 
     It has no widening against `before`, and every part of `wanted` that only closes. The rules are
     one part: if their change opens anything, the old list stays as a whole.
     """
-    widened_parts = {it.part for it in widenings(before, wanted)}
+    widened_parts = {it.part for it in find_widenings(before, wanted)}
     if not widened_parts:
         return wanted
-    kept = wanted.taking(before, widened_parts - LOGINS)
+    kept = wanted.with_parts_from(before, widened_parts - LOGINS)
     if not widened_parts.isdisjoint(LOGINS):
-        kept = kept.taking(_common_login(before, wanted), LOGINS)
+        kept = kept.with_parts_from(_intersect_logins(before, wanted), LOGINS)
     if kept.private and not before.private and not _can_be_private(kept):
         return replace(kept, private=False)
     return kept
@@ -215,30 +215,34 @@ def _can_be_private(policy: AccessPolicy) -> bool:
     return policy.sso and not has_other_login and not has_other_protection
 
 
-def _common_login(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:
+def _intersect_logins(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:
     """Return a policy whose login admits only visitors who pass both the old and the new login.
 
     If the roles change from Devs and Ops to Ops and Sales, only Ops remains. If the two logins have
     no method in common, the result is `before`, so that the host keeps a login.
     """
-    widened_parts = {it.part for it in _added_logins(before, wanted)}
-    kept = wanted.taking(before, widened_parts.intersection((Part.SSO, *SECRETS)))
+    widened_parts = {it.part for it in _find_added_logins(before, wanted)}
+    kept = wanted.with_parts_from(before, widened_parts.intersection((Part.SSO, *SECRETS)))
     for part in widened_parts.intersection(_LIST_NOUNS):
         was_in_force = before.emails is not None if part is Part.EMAILS else before.sso
-        common = _admitted_by_both(before, wanted, part)
+        common = _list_admitted_by_both(before, wanted, part)
         if was_in_force and common != getattr(before, part):
-            kept = kept.setting(part, common)
+            kept = kept.with_part(part, common)
         else:
             # `taking` keeps who manages the list, so a list of others does not become pic's.
-            kept = kept.taking(before, [part])
+            kept = kept.with_parts_from(before, [part])
     return kept if kept.has_login else before
 
 
-def _admitted_by_both(before: AccessPolicy, wanted: AccessPolicy, part: Part) -> tuple[str, ...]:
+def _list_admitted_by_both(
+    before: AccessPolicy, wanted: AccessPolicy, part: Part
+) -> tuple[str, ...]:
     """Return the roles, users or addresses that both policies admit, sorted.
 
     For the whitelists `*@example.com` and `ann@example.com`, that is `ann@example.com`.
     """
-    old = _admitted(before, part)
-    new = _admitted(wanted, part)
-    return tuple(sorted({it for it in (*old, *new) if _is_among(it, old) and _is_among(it, new)}))
+    old = _list_admitted(before, part)
+    new = _list_admitted(wanted, part)
+    return tuple(
+        sorted({it for it in (*old, *new) if _is_admitted(it, old) and _is_admitted(it, new)})
+    )

@@ -13,7 +13,7 @@ import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
-from pic.core.json_values import MalformedError, mapping
+from pic.core.json_values import MalformedError, as_map
 from pic.model import access
 from pic.model.access import NO_ACCESS, Access
 from pic.model.resource_id import ResourceId
@@ -57,11 +57,11 @@ class Writes:
 NO_WRITES = Writes()
 
 
-def hash_marking_unconfirmed(ended: Access) -> str:
+def make_unconfirmed_hash(ended: Access) -> str:
     """Return a `spec_hash` by which a host's entry itself says that its write is unconfirmed.
 
     pic uses it if it cannot store the record of writes. `ended` has the parts of the access that
-    the write is to remove. They follow the prefix as JSON, and `access_to_clear` reads them back.
+    the write is to remove. They follow the prefix as JSON, and `parse_access_to_clear` reads them back.
     """
     parts = access.as_json(ended)
     if not parts:
@@ -69,21 +69,21 @@ def hash_marking_unconfirmed(ended: Access) -> str:
     return _UNCONFIRMED_PREFIX + json.dumps(parts, separators=(",", ":"))
 
 
-def access_to_clear(form: str) -> Access | None:
+def parse_access_to_clear(form: str) -> Access | None:
     """Return the access that an unconfirmed write was to remove, from an entry's `spec_hash`.
 
-    `form` is that `spec_hash`. The result is None unless `hash_marking_unconfirmed` made it. If its
+    `form` is that `spec_hash`. The result is None unless `make_unconfirmed_hash` made it. If its
     JSON is missing or damaged, the write is unconfirmed but removes nothing.
     """
     if not form.startswith(_UNCONFIRMED_PREFIX):
         return None
     with contextlib.suppress(MalformedError, ValueError):
         parts = json.loads(form.removeprefix(_UNCONFIRMED_PREFIX))
-        return only_empty(mapping(parts, "form"))
+        return parse_removals(as_map(parts, "form"))
     return NO_ACCESS
 
 
-def only_empty(parts: Mapping[str, object]) -> Access:
+def parse_removals(parts: Mapping[str, object]) -> Access:
     """Parse an access from JSON, and keep only its empty parts, which stand for removals.
 
     So even an edited record of writes can never grant access.

@@ -13,8 +13,10 @@ def main(argv: Sequence[str]) -> None:
     parser.add_argument("engine")
     parser.add_argument("--tracing")
     engine = parser.parse_known_args(argv)[0].engine
-    serving.run_servicer(PackageServicer(serving.installed_version(), engine), _nothing_to_cancel)
+    serving.run_servicer(
+        PackageServicer(serving.read_provider_version(), engine), _ignore_cancellation
+    )
 
 
-async def _nothing_to_cancel() -> None:
+async def _ignore_cancellation() -> None:
     """The providers of the children make every change, and the engine cancels those."""

@@ -15,7 +15,7 @@ from pic.component import program as programs
 from pic.component.exposure import Exposure
 from pic.component.program import Program
 from pic.core import component_wording, wording
-from pic.package.schema import schema
+from pic.package.schema import build_schema
 from pic.settings.fields import FIELDS
 
 _INGRESSES = "ingresses"
@@ -36,14 +36,16 @@ class PackageServicer(ProviderServicer):
         self._programs: dict[str, Program] = {}
 
     async def GetSchema(self, request: Any, context: Any) -> Any:  # noqa: D102, N802
-        self.provider.schema = json.dumps(schema(self._version))
+        self.provider.schema = json.dumps(build_schema(self._version))
         return await super().GetSchema(request, context)
 
     async def Construct(self, request: Any, context: Any) -> Any:  # noqa: D102, N802
-        wording.choose(component_wording.Package())
+        wording.set_renderer(component_wording.Package())
         program = self._programs.setdefault(request.monitorEndpoint, Program())
         programs.CALLER.set(program)
-        call = ProviderServicer(_Construction(_taken(request.inputs)), [], self.engine_address)
+        call = ProviderServicer(
+            _Construction(_pop_ingresses(request.inputs)), [], self.engine_address
+        )
         try:
             return await call.Construct(request, context)
         except pulumi.RunError as error:
@@ -56,14 +58,14 @@ class PackageServicer(ProviderServicer):
         return await context.abort(grpc.StatusCode.UNKNOWN, message)
 
 
-def _taken(inputs: Any) -> list[object] | None:
+def _pop_ingresses(inputs: Any) -> list[object] | None:
     """Take `ingresses` out of the inputs of a request, and return it as a Python program would."""
     listed = MessageToDict(inputs).get(_INGRESSES)
     if listed is None:
         return None
     del inputs[_INGRESSES]
     unknown = pulumi.Output.from_input(pulumi.UNKNOWN)
-    return [unknown if it == wire.UNKNOWN else it for it in wire.resources(listed)]
+    return [unknown if it == wire.UNKNOWN else it for it in wire.flatten_resources(listed)]
 
 
 class _Construction(Provider):

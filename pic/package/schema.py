@@ -6,7 +6,7 @@ from types import NoneType, UnionType
 from typing import get_args, get_origin, get_type_hints
 
 from pic.backend import components
-from pic.component.arguments import described
+from pic.component.arguments import describe_argument
 from pic.component.exposure import Access
 from pic.core.component_wording import Package
 from pic.core.json_values import Raw
@@ -76,13 +76,13 @@ _OF_CONTROLLER = {
 }
 
 
-def schema(version: str) -> Raw:
+def build_schema(version: str) -> Raw:
     """Return the schema. It has no enums, so that a wrong word gets pic's own message."""
     hints = get_type_hints(Settings)
     inputs = {
         it.key: {
-            **(_OWN_TYPES.get(it.key) or _type(hints[it.attribute])),
-            "description": described(it, Package()),
+            **(_OWN_TYPES.get(it.key) or _convert_type_hint(hints[it.attribute])),
+            "description": describe_argument(it, Package()),
         }
         for it in FIELDS
         if not it.not_in_component
@@ -103,9 +103,9 @@ def schema(version: str) -> Raw:
         "license": "Apache-2.0",
         "resources": {components.TYPE: exposure},
         "types": {
-            HOST: _object(_OF_HOST, ["url", "access", "namespace", "sources"]),
-            GATEWAY: _object(_OF_GATEWAY, ["gateway"]),
-            CONTROLLER: _object(_OF_CONTROLLER, ["class", "service"]),
+            HOST: _build_object_type(_OF_HOST, ["url", "access", "namespace", "sources"]),
+            GATEWAY: _build_object_type(_OF_GATEWAY, ["gateway"]),
+            CONTROLLER: _build_object_type(_OF_CONTROLLER, ["class", "service"]),
         },
         "language": {
             name: {"respectSchemaVersion": True} for name in ("nodejs", "python", "go", "csharp")
@@ -113,22 +113,22 @@ def schema(version: str) -> Raw:
     }
 
 
-def _object(properties: Mapping[str, tuple[Raw, str]], required: list[str]) -> Raw:
+def _build_object_type(properties: Mapping[str, tuple[Raw, str]], required: list[str]) -> Raw:
     typed = {name: {**kind, "description": text} for name, (kind, text) in properties.items()}
     return {"type": "object", "properties": typed, "required": required}
 
 
-def _type(hint: object) -> Raw:
+def _convert_type_hint(hint: object) -> Raw:
     """Return the type of the argument for the type of a setting."""
     parts = [part for part in get_args(hint) if part is not NoneType]
     if hint in _TYPES:
         return _TYPES[hint]
     if isinstance(hint, UnionType):
-        return _type(parts[0])
+        return _convert_type_hint(parts[0])
     if isinstance(hint, type) and issubclass(hint, str):
         return _STRING
     if get_origin(hint) is tuple:
-        return {"type": "array", "items": _type(parts[0])}
+        return {"type": "array", "items": _convert_type_hint(parts[0])}
     if get_origin(hint) is Mapping:
-        return {"type": "object", "additionalProperties": _type(parts[1])}
+        return {"type": "object", "additionalProperties": _convert_type_hint(parts[1])}
     raise TypeError(f"add the type of an argument for {hint} to pic/package/schema.py")

@@ -16,16 +16,16 @@ from pic.targets.pangolin_api.provider.operations import ReadSecret
 from pic.targets.pangolin_api.provider.provider import Connect, OpenSecrets, PangolinProvider
 
 
-def connector(environment: Mapping[str, str]) -> Connect:
+def make_connector(environment: Mapping[str, str]) -> Connect:
     """Return a function that connects with the key of the environment."""
 
-    def connect_to(server: ApiServer) -> Client:
+    def connect_to_server(server: ApiServer) -> Client:
         return connect(server, environment)
 
-    return connect_to
+    return connect_to_server
 
 
-def opener(environment: Mapping[str, str]) -> OpenSecrets:
+def make_secrets_opener(environment: Mapping[str, str]) -> OpenSecrets:
     """Return a function that leads to the Secrets of a cluster."""
 
     def open_secrets(kubeconfig: str, context: str) -> ReadSecret:
@@ -34,11 +34,11 @@ def opener(environment: Mapping[str, str]) -> OpenSecrets:
 
         secrets = Secrets(kubeconfig, context, environment)
 
-        def read(credential: str, stamp: str) -> CredentialValue:
+        def read_credential(credential: str, stamp: str) -> CredentialValue:
             login = secrets(credential, stamp)
             return CredentialValue(login.value, login.user)
 
-        return read
+        return read_credential
 
     return open_secrets
 
@@ -49,8 +49,10 @@ def main(environment: Mapping[str, str]) -> None:
     The engine passes its own address as an argument, for log lines that this provider does not
     send.
     """
-    wording.choose(pod_wording.inherited(environment))
-    serving.run(PangolinProvider(connector(environment), secrets=opener(environment)))
+    wording.set_renderer(pod_wording.make_inherited_renderer(environment))
+    serving.run_provider(
+        PangolinProvider(make_connector(environment), secrets=make_secrets_opener(environment))
+    )
 
 
 if __name__ == "__main__":

@@ -34,17 +34,17 @@ class Secrets:
             PangolinError: It cannot be read.
         """
         try:
-            return secrets.login(self._connected(), Stamp.of(stamp), credential)
+            return secrets.read_credential(self._connect_once(), Stamp.of(stamp), credential)
         except PicError as error:
             # The client would try a passing failure again, and a stamp never comes back.
             raise PangolinError(str(error), kind=FailureClass.INVALID) from None
 
-    def _connected(self) -> connection.Transport:
+    def _connect_once(self) -> connection.Transport:
         with self._lock, contextlib.ExitStack() as stack:
             if self._transport is None:
                 path = self._kubeconfig
                 if private_kubeconfig.is_content(path):
-                    path = str(stack.enter_context(private_kubeconfig.written(path)))
+                    path = str(stack.enter_context(private_kubeconfig.write_temporary_file(path)))
                 settings = Settings(kubeconfig=path, context=self._context)
                 self._transport = connection.connect(settings, self._environment)
             return self._transport

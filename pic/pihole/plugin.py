@@ -13,11 +13,11 @@ from pic.core import pod_wording, wording
 from pic.settings.parse import Settings
 from pic.targets.base import serving
 from pic.targets.pihole.client.protocol import LocalRecords
-from pic.targets.pihole.provider.batching import Owned, window_for
+from pic.targets.pihole.provider.batching import Owned, choose_window
 from pic.targets.pihole.provider.provider import OpenSession, PiholeProvider
 
 
-def session_opener(environment: Mapping[str, str]) -> OpenSession:
+def make_session_opener(environment: Mapping[str, str]) -> OpenSession:
     """Return a function that opens a session with the password of the environment."""
 
     def open_session(
@@ -37,9 +37,9 @@ def main(environment: Mapping[str, str]) -> None:
     The engine passes its own address as an argument, for log lines that this provider does not
     send.
     """
-    wording.choose(pod_wording.inherited(environment))
-    window = window_for(environment.get("PULUMI_PARALLEL", ""))
-    serving.run(PiholeProvider(session_opener(environment), window))
+    wording.set_renderer(pod_wording.make_inherited_renderer(environment))
+    window = choose_window(environment.get("PULUMI_PARALLEL", ""))
+    serving.run_provider(PiholeProvider(make_session_opener(environment), window))
 
 
 if __name__ == "__main__":

@@ -19,7 +19,7 @@ from pic.core import wording
 from pic.model import field_paths, serialise
 from pic.model.backends import Backend
 from pic.model.ingress import Key, Owner
-from pic.model.notices import Held, acknowledging, digest_of
+from pic.model.notices import Held, format_approval_digests, make_digest
 from pic.model.plan import (
     RECORD_ORDER,
     Family,
@@ -32,16 +32,16 @@ from pic.model.plan import (
     Resource,
     Snapshot,
     Spec,
-    record_id,
+    make_record_id,
 )
 from pic.model.register import HostEntry
 from pic.model.serialise import Json
-from pic.planning.hosts.effective_access import lost
+from pic.planning.hosts.effective_access import list_lost_protections
 from pic.planning.ownership import change_reasons, markers, unconfirmed_writes
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, OwnerKind
-from pic.planning.ownership.next_register import changed_buckets
-from pic.planning.sources.paths import as_written, unmarked
+from pic.planning.ownership.next_register import list_changed_buckets
+from pic.planning.sources.paths import format_as_written, strip_added_groups
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,7 +79,9 @@ class RecordChanges:
         return bool(self.created or self.updated or self.removed)
 
 
-def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record]) -> RecordChanges:
+def compute_record_changes(
+    live: Sequence[LiveRecord] | None, planned: Sequence[Record]
+) -> RecordChanges:
     """Return the DNS records to create, update and remove, so that Pi-hole matches the plan.
 
     Only the records that this stack manages count as live. A record's `key` is its host and its
@@ -92,7 +94,7 @@ def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record])
     if live is None:
         return RecordChanges(planned_count=len(planned))
     # Pi-hole keeps its records in a plain list, so the same line may occur twice.
-    unique = set(markers.managed_records(live, set(map(record_id, planned))))
+    unique = set(markers.select_managed_records(live, set(map(make_record_id, planned))))
     ours = sorted(unique, key=RECORD_ORDER)
     ordered = sorted(planned, key=RECORD_ORDER)
     live_keys = {record.key for record in ours}
@@ -101,13 +103,13 @@ def record_changes(live: Sequence[LiveRecord] | None, planned: Sequence[Record])
         live_count=len(ours),
         planned_count=len(planned),
         created=tuple(record for record in ordered if record.key not in live_keys),
-        updated=tuple(_record_updates(ordered, ours)),
+        updated=tuple(_find_record_updates(ordered, ours)),
         removed=tuple(record for record in ours if record.key not in planned_keys),
         compared=True,
     )
 
 
-def _record_updates(
+def _find_record_updates(
     planned: Sequence[Record], ours: Sequence[LiveRecord]
 ) -> Iterator[RecordUpdate]:
     """Yield an update for each planned DNS record that is live with an outdated address."""
@@ -126,21 +128,21 @@ _FIELDS_EXCEPT_BACKENDS = attrgetter(*(it.name for it in fields(Spec) if it.name
 _BACKEND_FIELDS = attrgetter(*(it.name for it in fields(Backend)))
 
 
-def _written_path(backend: Backend) -> str:
-    return as_written(backend.path and unmarked(backend.path), backend.match)
+def _format_path_as_written(backend: Backend) -> str:
+    return format_as_written(backend.path and strip_added_groups(backend.path), backend.match)
 
 
 # What two backends must share to count as one, the strongest sign first.
 _PAIRING: tuple[Callable[[Backend], object], ...] = (
     attrgetter("path", "match", "ip", "port"),
     attrgetter("path", "match"),
-    _written_path,  # pic writes a Prefix as an expression, and the dashboard does not
+    _format_path_as_written,  # pic writes a Prefix as an expression, and the dashboard does not
     attrgetter("ip", "port"),
     lambda _: None,
 )
 
 
-def paired(new: Sequence[Backend], old: Sequence[Backend]) -> tuple[Backend, ...]:
+def align_backends(new: Sequence[Backend], old: Sequence[Backend]) -> tuple[Backend, ...]:
     """Return the old backends in such an order that each has the place of its new form.
 
     Priorities and addresses decide the order of both lists, so a place says nothing about which
@@ -165,19 +167,19 @@ def paired(new: Sequence[Backend], old: Sequence[Backend]) -> tuple[Backend, ...
     return tuple(found[place] for place in range(len(new)))
 
 
-def comparable_json(spec: Spec) -> Json:
+def serialise_for_comparison(spec: Spec) -> Json:
     """Return a spec as JSON, with an explicit `path: None` in each target that has no path.
 
     Only the planned keys are compared. Without that key, a target that loses its path, and so
     serves the whole host, would look unchanged.
     """
-    view = serialise.spec(spec)
+    view = serialise.dump_spec(spec)
     if "targets" in view:
-        view["targets"] = [{"path": None, **serialise.target(it)} for it in spec.targets]
+        view["targets"] = [{"path": None, **serialise.dump_backend(it)} for it in spec.targets]
     return view
 
 
-def agree(planned: Spec, live: Spec) -> bool:
+def specs_agree(planned: Spec, live: Spec) -> bool:
     """Return True if the live spec certainly matches the planned spec.
 
     This is a fast check for unchanged hosts. After False, the caller compares field by field.
@@ -198,7 +200,9 @@ def _backend_agrees(planned: Backend, live: Backend) -> bool:
     return planned.path == live.path
 
 
-def unequal(new: object, old: object, path: str) -> Iterator[tuple[str, tuple[object, object]]]:
+def find_unequal_fields(
+    new: object, old: object, path: str
+) -> Iterator[tuple[str, tuple[object, object]]]:
     """Yield the path of each planned field that differs, with its planned and its live value.
 
     `new` is planned JSON, `old` is live JSON, and `path` says where both are, such as `spec`.
@@ -207,16 +211,16 @@ def unequal(new: object, old: object, path: str) -> Iterator[tuple[str, tuple[ob
     if isinstance(new, Mapping):
         values = old if isinstance(old, Mapping) else {}
         for key, value in new.items():
-            yield from unequal(value, values.get(key), f"{path}.{key}")
-    elif _are_maps(new) and _are_maps(old) and len(new) == len(old):
+            yield from find_unequal_fields(value, values.get(key), f"{path}.{key}")
+    elif _is_list_of_mappings(new) and _is_list_of_mappings(old) and len(new) == len(old):
         for index, value in enumerate(new):
-            yield from unequal(value, old[index], f"{path}[{index}]")
+            yield from find_unequal_fields(value, old[index], f"{path}[{index}]")
     # The list of targets is atomic in the CRD: whoever applies it owns all of it, its length too.
     elif new != old:
         yield path, (new, old)
 
 
-def _are_maps(value: object) -> TypeGuard[list[Mapping[str, object]]]:
+def _is_list_of_mappings(value: object) -> TypeGuard[list[Mapping[str, object]]]:
     """Say whether a value is a list of mappings."""
     return isinstance(value, list) and all(isinstance(it, Mapping) for it in value)
 
@@ -239,14 +243,14 @@ class Update:
         It ends with a warning if the update replaces all ownerReferences of the live object. Until
         that is deployed, Kubernetes would delete the object together with its old source.
         """
-        old = Owner.of_labels(self.live.namespace, self.live.labels)
-        new = Owner.of_labels(self.resource.namespace, self.resource.labels)
+        old = Owner.from_labels(self.live.namespace, self.live.labels)
+        new = Owner.from_labels(self.resource.namespace, self.resource.labels)
         if not old or not new or old[0].kind == new[0].kind:
             return ""
         text = f"{old[0].about.title} → {new[0].about.title}"
         if self.live.owners and set(self.live.owners).isdisjoint(self.resource.owners):
             text += (
-                f" (run {wording.command('up')} before the old one goes, or Kubernetes deletes the"
+                f" (run {wording.format_command('up')} before the old one goes, or Kubernetes deletes the"
                 " object with it)"
             )
         return text
@@ -366,8 +370,8 @@ class Changes:
         names = {it.host for it in self.created}
         names.update(it.resource.host for it in self.rewritten)
         names.update(it.host for it in self.removed)
-        names.update(map(record_id, self.records.written))
-        names.update(map(record_id, self.records.removed))
+        names.update(map(make_record_id, self.records.written))
+        names.update(map(make_record_id, self.records.removed))
         return frozenset(names)
 
     @property
@@ -399,7 +403,7 @@ class Changes:
         # A closed host keeps its uid when it opens again, so its version has to stand in.
         hosts += [[host, self.closing[host]] for host in sorted(self.closing)]
         records = [
-            [live.host, live.ip, self.record_versions.get(record_id(live), "")]
+            [live.host, live.ip, self.record_versions.get(make_record_id(live), "")]
             for live in self.records.removed
         ]
         if not hosts and not records:
@@ -408,7 +412,7 @@ class Changes:
             records = []
         if self.no_record_survives and not self.no_host_survives:
             hosts = []
-        return digest_of(self.stack, self.cluster_id, hosts, records)[:DIGEST_LENGTH]
+        return make_digest(self.stack, self.cluster_id, hosts, records)[:DIGEST_LENGTH]
 
     @property
     def earlier_digest(self) -> str:
@@ -433,7 +437,7 @@ class Changes:
     @property
     def acknowledge_all(self) -> str:
         """The digest that acknowledges everything that is held; empty if nothing is."""
-        return acknowledging(self.held)
+        return format_approval_digests(self.held)
 
     @property
     def needs_run(self) -> bool:
@@ -445,7 +449,7 @@ class Changes:
         return bool(self.created or self.updated or self.removed or self.moved or self.records)
 
 
-def between(
+def compute_changes(
     snapshot: Snapshot,
     plan: Plan,
     stack: str,
@@ -462,23 +466,25 @@ def between(
         memory: What pic remembers, and so which live objects are ours.
         owner_references: Whether pic declares objects with ownerReferences.
     """
-    changes = _host_changes(snapshot, plan, stack, memory, owner_references=owner_references)
-    records = record_changes(snapshot.records, plan.records)
+    changes = _compute_host_changes(
+        snapshot, plan, stack, memory, owner_references=owner_references
+    )
+    records = compute_record_changes(snapshot.records, plan.records)
     changes = replace(
         changes,
         records=records,
-        record_versions=dict(_record_versions(records.removed, memory)),
+        record_versions=dict(_list_record_versions(records.removed, memory)),
         no_host_survives=plan.no_host_survives,
         no_record_survives=plan.no_record_survives,
         other_stack_id=memory.other_stack_id,
         held=plan.held,
         # `memory.stored` is the register as the cluster has it now.
-        register=changed_buckets(plan.register, memory.stored),
-        removal_reasons={**_held_reasons(changes.removed, plan.held), **plan.removal_reasons},
+        register=list_changed_buckets(plan.register, memory.stored),
+        removal_reasons={**_find_hold_reasons(changes.removed, plan.held), **plan.removal_reasons},
         widening_reasons=plan.widening_reasons,
         unread=plan.unread,
         # The hosts that Kubernetes has deleted together with their sources since the last run.
-        collected=change_reasons.collected(plan, memory.stored, snapshot.live),
+        collected=change_reasons.find_garbage_collected_hosts(plan, memory.stored, snapshot.live),
         closing=plan.closing,
         deletion_losses=plan.deletion_losses,
     )
@@ -488,7 +494,7 @@ def between(
     return replace(changes, failed=failed)
 
 
-def _host_changes(
+def _compute_host_changes(
     snapshot: Snapshot, plan: Plan, stack: str, memory: Memory, *, owner_references: bool
 ) -> Changes:
     """Return the hosts to create, update, move and remove. The caller adds the other parts.
@@ -498,7 +504,7 @@ def _host_changes(
     inventory = Inventory(snapshot.live, memory)
     # This leaves out the objects that Kubernetes is deleting.
     ours = {live.key: live for live in inventory.ours}
-    adopted = _adopted(snapshot, plan, inventory)
+    adopted = _find_adopted_objects(snapshot, plan, inventory)
     # Once pic takes over an object of the stack in `pic:adoptFrom`, the object counts as ours.
     of_earlier_stack = sum(inventory.owner_kinds[it] is OwnerKind.EARLIER for it in adopted)
 
@@ -506,7 +512,7 @@ def _host_changes(
     declared = [it if owner_references else replace(it, owners=()) for it in plan.resources]
     new = [it for it in declared if it.key not in existing]
     unplanned = ours.keys() - {it.key for it in plan.resources}
-    moved = tuple(_moves(new, inventory, unplanned))
+    moved = tuple(_find_moves(new, inventory, unplanned))
     moved_hosts = {move.resource.host for move in moved}
     removed = [ours[key] for key in unplanned - {move.live.key for move in moved}]
     return Changes(
@@ -515,17 +521,19 @@ def _host_changes(
         live_count=len(ours) + of_earlier_stack,
         planned_count=len(plan.resources),
         created=tuple(it for it in new if it.host not in moved_hosts),
-        updated=tuple(_updates(declared, existing, memory)),
+        updated=tuple(_find_updates(declared, existing, memory)),
         removed=tuple(sorted(removed, key=attrgetter("host", "key"))),
         moved=moved,
-        weakened=tuple(_weakened(plan, inventory, adopted)),
+        weakened=tuple(_find_weakenings(plan, inventory, adopted)),
         going=inventory.going,
-        waiting=tuple(_waiting(new, inventory)),
-        closed_count=_closed_count(inventory, memory),
+        waiting=tuple(_find_waiting_resources(new, inventory)),
+        closed_count=_count_closed_hosts(inventory, memory),
     )
 
 
-def _adopted(snapshot: Snapshot, plan: Plan, inventory: Inventory) -> dict[Key, LiveResource]:
+def _find_adopted_objects(
+    snapshot: Snapshot, plan: Plan, inventory: Inventory
+) -> dict[Key, LiveResource]:
     """Return the live objects that the plan takes over: those that the stack does not own yet."""
     keys = {it.key for it in plan.resources if it.adopts} - {live.key for live in inventory.ours}
     # `owner_kinds` has the key of every object that can be taken over. Without such an object, the
@@ -534,29 +542,33 @@ def _adopted(snapshot: Snapshot, plan: Plan, inventory: Inventory) -> dict[Key, 
     return {live.key: live for live in snapshot.live if live.key in keys}
 
 
-def _held_reasons(removed: Sequence[LiveResource], held: Sequence[Held]) -> dict[Key, str]:
+def _find_hold_reasons(removed: Sequence[LiveResource], held: Sequence[Held]) -> dict[Key, str]:
     """Return the reason of the hold for each removed object whose host also has a held change."""
     reasons = {change.host: change.reason for change in held}
     return {live.key: reasons[live.host] for live in removed if live.host in reasons}
 
 
-def _closed_count(inventory: Inventory, memory: Memory) -> int:
+def _count_closed_hosts(inventory: Inventory, memory: Memory) -> int:
     """Return how many live hosts of this stack the register lists as closed."""
     entries = memory.register.hosts.values()
-    return sum(1 for it in entries if it.closed and inventory.ours_for(it.host))
+    return sum(1 for it in entries if it.closed and inventory.get_own_objects(it.host))
 
 
-def _record_versions(records: Sequence[LiveRecord], memory: Memory) -> Iterator[tuple[str, str]]:
+def _list_record_versions(
+    records: Sequence[LiveRecord], memory: Memory
+) -> Iterator[tuple[str, str]]:
     """Yield the id of each given DNS record that the register has, with its entry's version.
 
     The version is the time at which the entry began, and a number that rises with each change.
     """
-    for name in map(record_id, records):
+    for name in map(make_record_id, records):
         if entry := memory.register.records.get(name):
             yield name, f"{entry.since}/{entry.serial}"
 
 
-def _moves(new: Sequence[Resource], inventory: Inventory, unplanned: set[Key]) -> Iterator[Move]:
+def _find_moves(
+    new: Sequence[Resource], inventory: Inventory, unplanned: set[Key]
+) -> Iterator[Move]:
     """Yield a move for each new resource that replaces another object of ours for its host.
 
     The old object is no longer planned, so the run deletes it.
@@ -564,11 +576,13 @@ def _moves(new: Sequence[Resource], inventory: Inventory, unplanned: set[Key]) -
     for resource in new:
         # An object that is planned under its own name stays, even if a user edited its host to this
         # one.
-        if former := [live for live in inventory.ours_for(resource.host) if live.key in unplanned]:
+        if former := [
+            live for live in inventory.get_own_objects(resource.host) if live.key in unplanned
+        ]:
             yield Move(resource, former[0])
 
 
-def _updates(
+def _find_updates(
     declared: Sequence[Resource], existing: Mapping[Key, LiveResource], memory: Memory
 ) -> Iterator[Update]:
     """Yield an update for each declared resource that differs from its live object."""
@@ -576,12 +590,14 @@ def _updates(
         live = existing.get(resource.key)
         if live is None:
             continue
-        fields = list(live.differences(resource))
+        fields = list(live.find_differences(resource))
         if live.policy.credentials:
             # Pangolin never shows a password, a PIN or a basic login, so pic writes one again that
             # may not be the one that it has set.
-            for credential, why in unconfirmed_writes.unverified_locks(resource, live, memory):
-                path = field_paths.of_lock(credential)
+            for credential, why in unconfirmed_writes.find_unverified_credentials(
+                resource, live, memory
+            ):
+                path = field_paths.make_credential_path(credential)
                 if all(it.path != path for it in fields):
                     # The old value is unknown, so the reason for the doubt stands in its place.
                     fields.append(
@@ -591,7 +607,7 @@ def _updates(
             yield Update(resource, live, tuple(fields))
 
 
-def _weakened(
+def _find_weakenings(
     plan: Plan, inventory: Inventory, adopted: Mapping[Key, LiveResource]
 ) -> Iterator[Weakening]:
     """Yield each protection that a host has now, and that its planned resource loosens."""
@@ -599,14 +615,16 @@ def _weakened(
         # Objects of ours in two namespaces may serve the host. It counts as protected if any of
         # them protects it. Objects that Kubernetes is deleting count too: a host that loses its
         # object for a moment must not lose its login with it.
-        objects = inventory.ours_for(resource.host) + inventory.going_for(resource.host)
+        objects = inventory.get_own_objects(resource.host) + inventory.get_terminating_objects(
+            resource.host
+        )
         if live := adopted.get(resource.key):
             objects.append(live)
-        for protection in lost(resource, objects):
+        for protection in list_lost_protections(resource, objects):
             yield Weakening(resource, protection)
 
 
-def _waiting(new: Sequence[Resource], inventory: Inventory) -> Iterator[Waiting]:
+def _find_waiting_resources(new: Sequence[Resource], inventory: Inventory) -> Iterator[Waiting]:
     """Yield each new resource that must wait until Kubernetes has deleted an old object.
 
     The old object has the same name or the same host.
@@ -615,20 +633,23 @@ def _waiting(new: Sequence[Resource], inventory: Inventory) -> Iterator[Waiting]
     for resource in new:
         # When the operator cleans up the old object, it removes the host from Pangolin, even if a
         # new object with another name has the same host.
-        same_host = inventory.going_for(resource.host)
+        same_host = inventory.get_terminating_objects(resource.host)
         if live := being_deleted.get(resource.key) or next(iter(same_host), None):
             yield Waiting(resource, live)
 
 
-def spec_changes(new: Spec, old: Spec) -> Iterator[FieldChange]:
+def find_spec_changes(new: Spec, old: Spec) -> Iterator[FieldChange]:
     """Yield each field that the new spec sets to another value than the old spec."""
-    if agree(new, old):
+    if specs_agree(new, old):
         return
-    aligned = replace(old, targets=paired(new.targets, old.targets))
-    planned = comparable_json(new)
-    found = dict(unequal(planned, comparable_json(aligned), field_paths.SPEC))
+    aligned = replace(old, targets=align_backends(new.targets, old.targets))
+    planned = serialise_for_comparison(new)
+    found = dict(find_unequal_fields(planned, serialise_for_comparison(aligned), field_paths.SPEC))
     if aligned.targets != old.targets and not any(map(field_paths.is_backend, found)):
         # A PangolinResource stores the order, so a run that changes only that still writes it.
-        found[field_paths.BACKENDS] = planned.get("targets"), comparable_json(old).get("targets")
+        found[field_paths.BACKENDS] = (
+            planned.get("targets"),
+            serialise_for_comparison(old).get("targets"),
+        )
     for path, (value, before) in found.items():
         yield FieldChange(path, before, value)

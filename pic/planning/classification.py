@@ -65,14 +65,14 @@ class HostChange:
         return self.subject.host
 
 
-def classify(changes: Changes) -> list[HostChange]:
+def classify_changes(changes: Changes) -> list[HostChange]:
     """Return the change of each host, in this order: created, updated, moved, kept, removed."""
     # The protections that each host loses, in the words of reports: `login` for `sso`.
     losses: dict[str, list[str]] = {}
     for it in changes.weakened:
         losses.setdefault(it.host, []).append(_PROTECTION.get(it.field, it.field))
 
-    def change_of(
+    def classify_planned_host(
         action: Action,
         resource: Resource,
         live: LiveResource | None = None,
@@ -81,17 +81,19 @@ def classify(changes: Changes) -> list[HostChange]:
         """Return the change of a host that is planned, and take its losses out of `losses`."""
         before = live.policy.level if live else None
         after = resource.policy.level
-        opens = action is not Action.KEEP and _opens(before, after)
+        opens = action is not Action.KEEP and _opens_host(before, after)
         lost = tuple(losses.pop(resource.host, ()))
         why = changes.widening_reasons.get(resource.host, "") if lost or opens else ""
         return HostChange(action, resource, live, before, after, opens, lost, why, update)
 
-    found = [change_of(Action.CREATE, it) for it in changes.created]
-    found += [change_of(Action.UPDATE, it.resource, it.live, it) for it in changes.updated]
-    found += [change_of(Action.MOVE, it.resource, it.live) for it in changes.moved]
+    found = [classify_planned_host(Action.CREATE, it) for it in changes.created]
+    found += [
+        classify_planned_host(Action.UPDATE, it.resource, it.live, it) for it in changes.updated
+    ]
+    found += [classify_planned_host(Action.MOVE, it.resource, it.live) for it in changes.moved]
     for it in changes.weakened:
         if it.host in losses:  # None of the changes above has taken the losses of this host.
-            found.append(change_of(Action.KEEP, it.resource))
+            found.append(classify_planned_host(Action.KEEP, it.resource))
 
     held_moves = {it.host for it in changes.held if it.verdict is Verdict.MOVED}
     for live in changes.removed:
@@ -105,12 +107,12 @@ def classify(changes: Changes) -> list[HostChange]:
     return found
 
 
-def newly_public(hosts: Iterable[HostChange]) -> set[str]:
+def find_newly_public_hosts(hosts: Iterable[HostChange]) -> set[str]:
     """Return the names of the hosts and ports that become public."""
     return {it.host for it in hosts if it.opens and it.after is AccessLevel.PUBLIC}
 
 
-def opens_outside(exposure: OutsideExposure) -> bool:
+def opens_outside_host(exposure: OutsideExposure) -> bool:
     """Say whether a change of a PangolinResource in a branch lets visitors in without a login.
 
     `exposure` has that resource, which pic does not own, before and after the change. If it is
@@ -121,10 +123,10 @@ def opens_outside(exposure: OutsideExposure) -> bool:
     before = None
     if exposure.before and exposure.before.host == exposure.host:
         before = exposure.before.policy.level
-    return _opens(before, exposure.resource.policy.level)
+    return _opens_host(before, exposure.resource.policy.level)
 
 
-def _opens(before: AccessLevel | None, after: AccessLevel) -> bool:
+def _opens_host(before: AccessLevel | None, after: AccessLevel) -> bool:
     """Say whether a host changes to a level without a login: public, or guarded only by rules.
 
     `before` is None for a new host. A host that was public is open already.

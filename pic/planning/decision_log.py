@@ -36,7 +36,7 @@ class DecisionLog(NoticeLog):
         self._service_notice_counts: Counter[tuple[Ref, Reason]] = Counter()
 
     def put(self, *notices: Notice) -> None:
-        """Add notices about any objects, and note their topics for `put_unless`.
+        """Add notices about any objects, and note their topics for `put_unless_reported`.
 
         A Service gets at most `MOST_OF_A_SERVICE` notices with one reason, and then one that says
         that there are more.
@@ -54,7 +54,7 @@ class DecisionLog(NoticeLog):
             # notice reports as being in the wrong place.
             self._topics.update((notice.about, topic), [(it.on, it.key) for it in notice.misplaced])
 
-    def put_unless(self, notice: Notice, topics: Iterable[object]) -> None:
+    def put_unless_reported(self, notice: Notice, topics: Iterable[object]) -> None:
         """Add a notice, unless an earlier notice has one of the topics.
 
         A topic is an object, a pair of object and reason, or a pair of object and annotation key.
@@ -74,7 +74,7 @@ class DecisionLog(NoticeLog):
         self._topics.clear()
         self._service_notice_counts.clear()
 
-    def sorted(self) -> tuple[Notice, ...]:
+    def list_notices(self) -> tuple[Notice, ...]:
         """Return the notices by object, host and reason."""
         return tuple(sorted(self._notices, key=lambda notice: notice.order))
 
@@ -99,15 +99,15 @@ class FullDecisionLog(DecisionLog):
         super().clear()
         self._decisions.clear()
 
-    def keep(self, subject: Key | str, decision: object) -> None:
+    def record_decision(self, subject: Key | str, decision: object) -> None:
         """Keep a decision about a source or a host."""
         self._decisions[type(decision), subject].append(decision)
 
-    def every(self, kind: type[_Decision], subject: Key | str) -> Sequence[_Decision]:
+    def get_decisions(self, kind: type[_Decision], subject: Key | str) -> Sequence[_Decision]:
         """Return the decisions of one type about a subject, the oldest first."""
         return self._decisions.get((kind, subject), ())
 
-    def last(self, kind: type[_Decision], subject: Key | str) -> _Decision | None:
+    def get_last_decision(self, kind: type[_Decision], subject: Key | str) -> _Decision | None:
         """Return the latest decision of one type about a subject; None if there is none."""
-        decisions = self.every(kind, subject)
+        decisions = self.get_decisions(kind, subject)
         return decisions[-1] if decisions else None

@@ -18,7 +18,7 @@ class RefusedClaim(NamedTuple):
     problem: Problem
 
 
-def by_source(refusals: Iterable[RefusedClaim]) -> dict[Key, dict[str, Stop]]:
+def group_refusals_by_source(refusals: Iterable[RefusedClaim]) -> dict[Key, dict[str, Stop]]:
     """Return the first reason against each host, by the key of the source and then by host.
 
     Each reason is a `Stop`, which says why the source does not get that host.

@@ -15,7 +15,7 @@ from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.policy import Part
 from pic.model.published import DetailLevel, Question
 from pic.model.resource_id import ResourceId
-from pic.model.serialise import spec_hash
+from pic.model.serialise import hash_spec
 from pic.planning.ownership.memory import USABLE, Memory
 
 
@@ -54,7 +54,7 @@ class ReadOptions:
     resources: Mapping[ResourceId, DetailLevel] = field(default_factory=dict)
 
 
-def what_to_read(
+def choose_details_to_read(
     snapshot: Snapshot, plan: Plan, memory: Memory, read_options: ReadOptions
 ) -> list[Question]:
     """Return the resources of which a plan needs more than Pangolin's list shows, and how much.
@@ -79,12 +79,14 @@ def what_to_read(
             continue
         level = read_options.resources.get(live.pangolin_id, DetailLevel.LIST)
         # The resource is ours, or this run takes it over.
-        if memory.kind_of(live) in USABLE:
-            level = max(level, minimum, hosts.level_needed(live))
+        if memory.classify_owner(live) in USABLE:
+            level = max(level, minimum, hosts.choose_detail_level(live))
         if level < DetailLevel.SETTINGS and (live.port or live.policy.private):
             continue  # the list shows all the protection of a port or a private host
         if level > DetailLevel.LIST:
-            questions.append(Question(rows[live.pangolin_id], level, hosts.managed_parts(live)))
+            questions.append(
+                Question(rows[live.pangolin_id], level, hosts.compute_managed_access(live))
+            )
     return questions
 
 
@@ -102,7 +104,7 @@ class _PlannedHosts:
         in_conflict = {host for notice in conflicts for host in notice.named_hosts}
         self._always_read = in_conflict | widened
 
-    def level_needed(self, live: LiveResource) -> DetailLevel:
+    def choose_detail_level(self, live: LiveResource) -> DetailLevel:
         """Return the detail level at which to read a live resource, so that the plan is right.
 
         From least to most, the levels are LIST (only the row in Pangolin's list), RULES (block and
@@ -128,16 +130,16 @@ class _PlannedHosts:
         is_restricted = live.spec.http.block_access or live.spec.access.rules
         return DetailLevel.RULES if is_restricted else DetailLevel.LIST
 
-    def managed_parts(self, live: LiveResource) -> Access:
+    def compute_managed_access(self, live: LiveResource) -> Access:
         """Return the access settings of a host that pic has set, plans, or holds for approval."""
         parts = NO_ACCESS
         if entry := self._memory.register.hosts.get(live.host):
             parts = entry.access
         if planned := self._resources.get(live.host):
-            parts = planned.spec.access.filled_from(parts)
+            parts = planned.spec.access.with_defaults(parts)
         # `asked` has the values of a held change, also of a take-over that the plan leaves out.
         if asked := self._plan.asked.get(live.host):
-            parts = asked.filled_from(parts)
+            parts = asked.with_defaults(parts)
         # Many hosts have equal settings, so they share one object to save memory.
         return self._interned_access.setdefault(parts, parts)
 
@@ -148,7 +150,7 @@ class _PlannedHosts:
         owner asks for, is always read.
         """
         entry = self._memory.register.hosts.get(planned.host)
-        if entry is None or entry.spec_hash != spec_hash(planned.spec) or live.key != planned.key:
+        if entry is None or entry.spec_hash != hash_spec(planned.spec) or live.key != planned.key:
             return False
         # A held host is declared in its live form, so pic must know all of it. When the hold ends,
         # the engine updates the host, and would undo an edit that pic has not read.
@@ -159,8 +161,8 @@ class _PlannedHosts:
         policy = live.policy
         # A policy that several resources share in Pangolin, or a part that pic has failed to read,
         # may differ from the entry.
-        if policy.shared or policy.unread(Part.BLOCKED):
+        if policy.shared or policy.get_unread_reason(Part.BLOCKED):
             return False
-        if planned.spec.access.rules and policy.unread(Part.RULES):
+        if planned.spec.access.rules and policy.get_unread_reason(Part.RULES):
             return False
-        return not any(live.differences(planned))
+        return not any(live.find_differences(planned))

@@ -14,7 +14,7 @@ from pic.planning.desired import Desired
 from pic.planning.ownership.memory import FollowUp, PlanRequest
 
 
-def of(
+def find_follow_ups(
     request: PlanRequest, desired: Desired, plan: Plan, decide: Callable[[PlanRequest], Plan]
 ) -> dict[str, FollowUp]:
     """Return the holds that each offer would raise, by its digest. Most offers raise none.

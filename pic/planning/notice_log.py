@@ -29,7 +29,7 @@ class NoticeLog:
     def put(self, *notices: Notice) -> None:
         """Add notices about any objects."""
 
-    def put_unless(self, notice: Notice, topics: Iterable[object]) -> None:
+    def put_unless_reported(self, notice: Notice, topics: Iterable[object]) -> None:
         """Add a notice, unless an earlier notice has one of the topics.
 
         The topics of a notice are its object, the pair of its object and its reason, and the pair
@@ -39,7 +39,7 @@ class NoticeLog:
     def put_detail(self, notice: Notice) -> None:
         """Add a notice that a plan leaves out, because another notice sums it up."""
 
-    def keep(self, subject: Key | str, decision: object) -> None:
+    def record_decision(self, subject: Key | str, decision: object) -> None:
         """Record what a step has decided about a source or a host."""
 
     def add(self, ingress: Ingress, *problems: Problem) -> None:
@@ -55,4 +55,4 @@ class NoticeLog:
                 names.is_port_list(problem.annotation) or len(ingress.rules) > MOST_PORTS
             )
             hosts = () if problem.host or omits_hosts else ingress.hosts
-            self.put(problem.notice(ingress.about, hosts))
+            self.put(problem.to_notice(ingress.about, hosts))

@@ -7,7 +7,9 @@ from pic.model.plan import ReadFailure, Snapshot
 from pic.settings.parse import TargetName
 
 
-def of(snapshot: Snapshot, unread_lists: Sequence[str] = ()) -> tuple[ReadFailure, ...]:
+def list_read_failures(
+    snapshot: Snapshot, unread_lists: Sequence[str] = ()
+) -> tuple[ReadFailure, ...]:
     """Return a read failure for each target that did not answer, or answered only in part.
 
     Args:

@@ -8,7 +8,7 @@ from enum import StrEnum
 
 from pic.core import wording
 from pic.core.errors import EngineError, PicError, SettingsError
-from pic.core.text import json_text
+from pic.core.text import format_json
 
 # Of the JSON: it changes when readers have to change.
 VERSION = 1
@@ -67,29 +67,31 @@ class Finding:
         return self.result is CheckStatus.FAIL
 
 
-def passed(name: str, message: str, advice: str = "") -> Finding:
+def make_pass(name: str, message: str, advice: str = "") -> Finding:
     """Return the finding of a check that passed."""
     return Finding(name, CheckStatus.PASS, message, advice)
 
 
-def warned(name: str, message: str, advice: str = "") -> Finding:
+def make_warning(name: str, message: str, advice: str = "") -> Finding:
     """Return the finding of a check that found a risk, but nothing that stops a run."""
     return Finding(name, CheckStatus.PASS, message, advice, is_warning=True)
 
 
-def failed(name: str, message: str, remedy: str = "", exit_code: int = UNREACHABLE) -> Finding:
+def make_failure(
+    name: str, message: str, remedy: str = "", exit_code: int = UNREACHABLE
+) -> Finding:
     """Return the finding of a check that failed."""
     return Finding(name, CheckStatus.FAIL, message, remedy, exit_code)
 
 
-def skipped(name: str, message: str) -> Finding:
+def make_skip(name: str, message: str) -> Finding:
     """Return the finding of a check that could not run."""
     return Finding(name, CheckStatus.SKIPPED, message)
 
 
-def not_needed(name: str) -> Finding:
+def make_operator_skip(name: str) -> Finding:
     """Return the finding of a check of the operator, for a stack without one."""
-    message = f"needed only with pangolin in {wording.setting('targets')}"
+    message = f"needed only with pangolin in {wording.name_setting('targets')}"
     return Finding(name, CheckStatus.SKIPPED, message, is_needed=False)
 
 
@@ -100,13 +102,13 @@ def run_check(name: str, check: Callable[[], Iterable[Finding]]) -> list[Finding
     try:
         findings.extend(check())
     except PicError as error:
-        findings.append(failed(name, str(error), exit_code=error.exit_code))
+        findings.append(make_failure(name, str(error), exit_code=error.exit_code))
     except Exception as error:  # noqa: BLE001 - one broken check must not stop the others
-        findings.append(failed(name, f"unexpected {type(error).__name__}: {error}"))
+        findings.append(make_failure(name, f"unexpected {type(error).__name__}: {error}"))
     return findings
 
 
-def exit_code(findings: Sequence[Finding]) -> int:
+def choose_exit_code(findings: Sequence[Finding]) -> int:
     """Return 0 if nothing failed, 2 if settings have to change, and 5 for any other failure."""
     codes = {finding.exit_code for finding in findings if finding.is_failure}
     # Wrong settings often cause the other failures, so the user should fix them first.
@@ -123,10 +125,12 @@ def as_text(findings: Sequence[Finding], columns: int = 0) -> str:
     # These checks are of an operator, which the stack does not use. The JSON keeps them.
     findings = [it for it in findings if it.is_needed]
     width = max((len(finding.title) for finding in findings), default=0)
-    return "\n".join([*(_entry(it, width, columns) for it in findings), "", _counts(findings)])
+    return "\n".join(
+        [*(_format_finding(it, width, columns) for it in findings), "", _format_counts(findings)]
+    )
 
 
-def _entry(finding: Finding, width: int, columns: int) -> str:
+def _format_finding(finding: Finding, width: int, columns: int) -> str:
     head = f"{finding.level:<7}  {finding.title:<{width}}  "
     message = finding.message.splitlines()
     remedy = [f"→ {finding.remedy}"] if finding.remedy else []
@@ -138,7 +142,7 @@ def _entry(finding: Finding, width: int, columns: int) -> str:
     return head + f"\n{' ' * len(head)}".join(lines)
 
 
-def _counts(findings: Sequence[Finding]) -> str:
+def _format_counts(findings: Sequence[Finding]) -> str:
     counts = Counter(finding.level for finding in findings)
     warnings = f"{counts[WARN]} warning{'' if counts[WARN] == 1 else 's'}, " if counts[WARN] else ""
     return (
@@ -160,4 +164,4 @@ def as_json(findings: Sequence[Finding]) -> str:
         for finding in findings
     ]
     totals = {result.value: counts[result] for result in CheckStatus}
-    return json_text({"version": VERSION, "counts": totals, "checks": checks})
+    return format_json({"version": VERSION, "counts": totals, "checks": checks})

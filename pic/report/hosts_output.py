@@ -9,11 +9,11 @@ NAME = "hosts"
 UNKNOWN = "unknown"
 
 
-def of(resources: Iterable[Resource | LiveResource]) -> dict[str, dict[str, object]]:
+def serialise_hosts(resources: Iterable[Resource | LiveResource]) -> dict[str, dict[str, object]]:
     """Return URL, access, namespace and sources of each host, by its name."""
     return {
         it.host: {
-            **_address(it),
+            **_serialise_address(it),
             "access": it.policy.label,
             "namespace": it.namespace,
             "sources": [
@@ -25,7 +25,7 @@ def of(resources: Iterable[Resource | LiveResource]) -> dict[str, dict[str, obje
     }
 
 
-def _address(resource: Resource | LiveResource) -> dict[str, object]:
+def _serialise_address(resource: Resource | LiveResource) -> dict[str, object]:
     # A port is at the address of Pangolin's server, which pic does not know.
     if port := resource.port:
         return {"url": "", "protocol": port.protocol, "port": port.number}

@@ -15,8 +15,8 @@ from enum import StrEnum
 import yaml
 
 from pic.core import wording
-from pic.core.json_values import Raw, mapping, text
-from pic.core.text import visible
+from pic.core.json_values import Raw, as_map, as_str
+from pic.core.text import make_visible
 from pic.model.notices import Ref
 from pic.model.serialise import Json
 from pic.planning.sources.keys import REQUIRE_LOGIN
@@ -137,7 +137,7 @@ class Import:
     overwrites: bool = False
 
 
-def verdict(found: Import) -> str:
+def format_headline(found: Import) -> str:
     """Return the first line of the report."""
     counts = Counter(category for it in found.resources for category in (*it.flaws, it.outcome))
     parts = [
@@ -152,29 +152,32 @@ def verdict(found: Import) -> str:
     return f"{count} resource{'' if count == 1 else 's'}: {', '.join(parts)}".removesuffix(": ")
 
 
-def _head(found: Import) -> list[str]:
-    return [verdict(found), *(f"{part} not read: {why}" for part, why in found.unread.items())]
+def _format_head(found: Import) -> list[str]:
+    return [
+        format_headline(found),
+        *(f"{part} not read: {why}" for part, why in found.unread.items()),
+    ]
 
 
 def render_text(found: Import, *, verbose: bool = False) -> str:
     """Return the verdict and all resources, those with a flaw first."""
-    lines = _head(found)
+    lines = _format_head(found)
     if "cluster" not in found.unread:
-        lines.append(_sites_line(found))
-    entries = sorted(found.resources, key=_order)
+        lines.append(_describe_sites(found))
+    entries = sorted(found.resources, key=_rank_entry)
     if verbose:
         for entry in entries:
-            lines += ["", *_block(entry)]
+            lines += ["", *_format_block(entry)]
     elif entries:
-        lines += _table(entries)
+        lines += _format_table(entries)
         lines += [
             "",
             "--verbose shows who gets in, the annotations, and what stays in the dashboard.",
         ]
-    return "\n".join(map(visible, lines))
+    return "\n".join(map(make_visible, lines))
 
 
-def _sites_line(found: Import) -> str:
+def _describe_sites(found: Import) -> str:
     if found.site_names:
         return f"Sites that resolve this cluster's names: {', '.join(found.site_names)}."
     return (
@@ -183,11 +186,11 @@ def _sites_line(found: Import) -> str:
     )
 
 
-def _table(entries: Sequence[Entry]) -> Iterator[str]:
+def _format_table(entries: Sequence[Entry]) -> Iterator[str]:
     """Yield the resources under a heading for each outcome, with one line and its notes each."""
     groups: dict[str, list[Entry]] = {}
     for entry in entries:
-        groups.setdefault(_said(entry), []).append(entry)
+        groups.setdefault(_describe_outcome(entry), []).append(entry)
     for said, group in groups.items():
         yield ""
         yield f"{said[0].upper()}{said[1:]}:"
@@ -195,7 +198,7 @@ def _table(entries: Sequence[Entry]) -> Iterator[str]:
         level_width = max(len(it.level) for it in group)
         for entry in group:
             host = entry.host or entry.name
-            yield f"{host:<{host_width}}  {entry.level:<{level_width}}  {_summary(entry)}".rstrip()
+            yield f"{host:<{host_width}}  {entry.level:<{level_width}}  {_summarise_entry(entry)}".rstrip()
             notes: dict[str, Sequence[object]] = {
                 "who gets in": [entry.access["sentence"]] if entry.partly_read else [],
                 "why not": [entry.reason],
@@ -206,7 +209,7 @@ def _table(entries: Sequence[Entry]) -> Iterator[str]:
                 yield from (f"  {label}: {it}" for it in values if it)
 
 
-def _summary(entry: Entry) -> str:
+def _summarise_entry(entry: Entry) -> str:
     """Return the first targets of a resource, and what a move would store differently."""
     backends = [it for it in entry.leads_to if not it.startswith("then ")]
     shown = ", ".join(backends[:_MOST_BACKENDS])
@@ -215,20 +218,22 @@ def _summary(entry: Entry) -> str:
     return "; ".join((shown, *entry.changes))
 
 
-def _said(entry: Entry) -> str:
+def _describe_outcome(entry: Entry) -> str:
     return "; ".join(_LABELS[it][0] for it in (*entry.flaws, entry.outcome))
 
 
-def _order(entry: Entry) -> tuple[int, str]:
+def _rank_entry(entry: Entry) -> tuple[int, str]:
     ranks = [*Flaw, *Movability]
     return min(map(ranks.index, (*entry.flaws, entry.outcome))), entry.host or entry.name
 
 
-def _block(entry: Entry) -> Iterator[str]:
-    yield f"{entry.host or entry.name}   {_said(entry)}"
+def _format_block(entry: Entry) -> Iterator[str]:
+    yield f"{entry.host or entry.name}   {_describe_outcome(entry)}"
     additions = []
     for title, annotations in entry.annotations.items():
-        pairs = (f"{_short(key)}={_one_line(it)!r}" for key, it in annotations.items())
+        pairs = (
+            f"{_strip_prefix(key)}={_join_list_items(it)!r}" for key, it in annotations.items()
+        )
         additions.append(f"{title}: {' '.join(pairs)}")
     rows: dict[str, Sequence[object]] = {
         "resource": [f"{entry.name} ({entry.nice_id})"],
@@ -245,16 +250,16 @@ def _block(entry: Entry) -> Iterator[str]:
         yield from (f"  {label:<12} {it}" for it in values if it)
 
 
-def _one_line(value: str) -> str:
+def _join_list_items(value: str) -> str:
     """Return the value of an annotation with commas between the items of a block."""
     return ", ".join(line.removeprefix("- ") for line in value.splitlines())
 
 
-def _short(annotation: str) -> str:
+def _strip_prefix(annotation: str) -> str:
     return annotation.rpartition("/")[2]
 
 
-def next_steps(
+def list_next_steps(
     found: Import, flags: Sequence[str], stack: str, file: str, *, is_new: bool
 ) -> list[str]:
     """Return the advice and the commands that end a report; nothing without a proposal.
@@ -280,21 +285,21 @@ def next_steps(
     lines += ["", "To move them, run:"]
     if found.manifests:
         again = [shlex.quote(it) for it in (*flags, "--output", "yaml")]
-        lines += _continued([wording.command("import"), *again, ">", file])
+        lines += _wrap_command([wording.format_command("import"), *again, ">", file])
         force = " --force-conflicts" if found.overwrites else ""
         lines.append(f"  kubectl apply --server-side --field-manager {MANAGER}{force} -f {file}")
-    lines.append(f"  {wording.command('init', named)}")
+    lines.append(f"  {wording.format_command('init', named)}")
     for key, value in found.settings.items():
         lines[-1] += " \\"
-        lines += _setting(key, str(value))
-    if wording.current().is_scheduled:
-        lines.append(f"Then commit, push, and run {wording.deployer()}.")
+        lines += _format_config_flag(key, str(value))
+    if wording.get_renderer().is_scheduled:
+        lines.append(f"Then commit, push, and run {wording.name_deployer()}.")
     else:
-        lines.append(f"  {wording.command('up')} {named}".rstrip())
-    return list(map(visible, lines))
+        lines.append(f"  {wording.format_command('up')} {named}".rstrip())
+    return list(map(make_visible, lines))
 
 
-def _continued(arguments: Iterable[str]) -> list[str]:
+def _wrap_command(arguments: Iterable[str]) -> list[str]:
     """Return a command in lines that a shell joins again. A flag stays beside its value."""
     lines = [" "]
     for argument in arguments:
@@ -305,7 +310,7 @@ def _continued(arguments: Iterable[str]) -> list[str]:
     return lines
 
 
-def _setting(key: str, value: str) -> list[str]:
+def _format_config_flag(key: str, value: str) -> list[str]:
     """Return the flag for a setting. A long list goes on in further lines, inside its quotes."""
     if key not in _LISTS:
         return [f"    --config {shlex.quote(f'{key}={value}')}"]
@@ -322,12 +327,14 @@ def _setting(key: str, value: str) -> list[str]:
 
 def render_json(found: Import) -> str:
     """Return everything as JSON. It is in ASCII, so that it is safe in a terminal too."""
-    found = replace(found, resources=sorted(found.resources, key=_order))
-    document = asdict(found, dict_factory=lambda pairs: {_camel(key): it for key, it in pairs})
-    return json.dumps({"verdict": verdict(found), **document}, indent=2)
+    found = replace(found, resources=sorted(found.resources, key=_rank_entry))
+    document = asdict(
+        found, dict_factory=lambda pairs: {_to_camel_case(key): it for key, it in pairs}
+    )
+    return json.dumps({"verdict": format_headline(found), **document}, indent=2)
 
 
-def _camel(name: str) -> str:
+def _to_camel_case(name: str) -> str:
     first, _, second = name.partition("_")
     return first + second.title()
 
@@ -349,22 +356,24 @@ _Dumper.add_representer(str, _Dumper.represent_str)
 
 def render_yaml(found: Import, steps: Sequence[str]) -> str:
     """Return the manifests, with the verdict, a warning and the next steps as comments."""
-    head = _head(found)
+    head = _format_head(found)
     if found.manifests:
-        way_back = f"{wording.command('help')} migrating#leave-pic-and-keep-the-hosts"
+        way_back = f"{wording.format_command('help')} migrating#leave-pic-and-keep-the-hosts"
         head += ["", *_DO_NOT_DELETE, f"  {way_back}"]
     login_remarks = _describe_dashboard_logins(found.resources)
     documents = []
     for manifest in found.manifests:
-        metadata = mapping(manifest.get("metadata"), "metadata")
-        kind = text(manifest.get("kind"))
-        about = Ref(kind, text(metadata.get("namespace")), text(metadata.get("name")))
+        metadata = as_map(manifest.get("metadata"), "metadata")
+        kind = as_str(manifest.get("kind"))
+        about = Ref(kind, as_str(metadata.get("namespace")), as_str(metadata.get("name")))
         remark = "New"
         if about.title in found.own_objects:
             remark = "YOUR OWN OBJECT: this only adds annotations to it"
-        comment = "\n".join(_comments([remark, *login_remarks.get(about.title, ())]))
+        comment = "\n".join(_format_comments([remark, *login_remarks.get(about.title, ())]))
         documents.append(f"{comment}\n{yaml.dump(manifest, Dumper=_Dumper, sort_keys=False)}")
-    return "\n".join([*_comments(head), "", "---\n".join(documents), *_comments(steps)])
+    return "\n".join(
+        [*_format_comments(head), "", "---\n".join(documents), *_format_comments(steps)]
+    )
 
 
 def _describe_dashboard_logins(entries: Iterable[Entry]) -> dict[str, list[str]]:
@@ -377,7 +386,7 @@ def _describe_dashboard_logins(entries: Iterable[Entry]) -> dict[str, list[str]]
             f"The login of {entry.host} ({entry.dashboard_login}) stays in Pangolin's dashboard."
         )
         for title, annotations in entry.annotations.items():
-            names = set(map(_short, annotations))
+            names = set(map(_strip_prefix, annotations))
             if REQUIRE_LOGIN in names:
                 effect = (
                     f"With {REQUIRE_LOGIN}, pic exposes no host of this object without a login."
@@ -390,5 +399,5 @@ def _describe_dashboard_logins(entries: Iterable[Entry]) -> dict[str, list[str]]
     return remarks
 
 
-def _comments(lines: Iterable[str]) -> list[str]:
-    return [f"# {visible(it)}".rstrip() for it in lines]
+def _format_comments(lines: Iterable[str]) -> list[str]:
+    return [f"# {make_visible(it)}".rstrip() for it in lines]

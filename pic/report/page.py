@@ -18,7 +18,7 @@ from jinja2 import Environment, StrictUndefined, Template
 from markupsafe import Markup
 
 from pic.core import wording
-from pic.core.text import visible
+from pic.core.text import make_visible
 from pic.report.explain import exposure, history
 from pic.report.explain.exposure import ExposureReport, HostRow
 from pic.report.layout.blocks import Block
@@ -72,35 +72,35 @@ def render(shown: ExposureReport, review: Review | None = None) -> str:
     has_who = review is None and any(row.who for row in shown.rows)
     if has_who:
         columns = (columns[0], _WHO, *columns[2:])
-    style = asset("page.css")
-    script = asset("page.js")
-    renderer = wording.current()
+    style = read_asset("page.css")
+    script = read_asset("page.js")
+    renderer = wording.get_renderer()
     if shown.stack:
-        renderer = renderer.for_stack(shown.stack)
-    return _template().render(
+        renderer = renderer.with_stack(shown.stack)
+    return _load_template().render(
         renderer=renderer,
-        policy=_policy(style, script),
-        style=_trusted(style),
-        script=_trusted(script),
+        policy=_format_security_policy(style, script),
+        style=_mark_trusted(style),
+        script=_mark_trusted(script),
         shown=shown,
         review=review,
-        counts=summary.totals(review) if review else exposure.counts(shown),
-        later_approval=summary.later_approval(review) if review else "",
-        perhaps_removed=summary.perhaps_removed(review) if review else "",
+        counts=summary.format_totals(review) if review else exposure.format_counts(shown),
+        later_approval=summary.describe_later_approval(review) if review else "",
+        perhaps_removed=summary.describe_possible_removals(review) if review else "",
         stays_held=summary.STAYS_HELD,
-        held=_held(review) if review else (),
-        lists=comment_lists.lists(review) if review else (),
+        held=_build_held_blocks(review) if review else (),
+        lists=comment_lists.build_lists(review) if review else (),
         verbs=comment_lists.VERBS,
         columns=columns,
         has_who=has_who,
-        attention=[] if review else exposure.attention(shown.rows),
+        attention=[] if review else exposure.list_hosts_needing_attention(shown.rows),
         most_on_top=MOST_ON_TOP,
         longest_unbroken=LONGEST_UNBROKEN,
-        filters=list(_filters(columns, shown.rows)),
-        sections=_sections(shown, review),
-        accounts="" if review else accounts.left_out(shown.sources, shown.absent),
-        happenings=_happenings(shown),
-        horizon=history.horizon(shown.past) if shown.past else "",
+        filters=list(_build_filters(columns, shown.rows)),
+        sections=_build_sections(shown, review),
+        accounts="" if review else accounts.describe_left_out(shown.sources, shown.absent),
+        happenings=_build_history_rows(shown),
+        horizon=history.describe_horizon(shown.past) if shown.past else "",
         stories=[row.story for row in shown.rows],
     )
 
@@ -109,52 +109,56 @@ def render_review(review: Review) -> str:
     """Return a review as a page with all its rows, and every host below them."""
     explainer = review.explainer
     everything = review.all_sources
-    rows = exposure.rows(explainer, everything=everything) if explainer else ()
+    rows = exposure.build_rows(explainer, everything=everything) if explainer else ()
     shown = ExposureReport(
         f"Changes to stack {review.stack}{': refused' if review.refusals else ''}",
-        exposure.changed_first(rows),
+        exposure.sort_by_change(rows),
         sources=review.sources,
-        footer=summary.footer(review),
+        footer=summary.format_footer(review),
         unread=review.changes.unread,
     )
     return render(shown, review)
 
 
-def asset(name: str) -> str:
+def read_asset(name: str) -> str:
     """Return a file of the page, which is part of the package."""
     return resources.files("pic.report").joinpath(ASSETS, name).read_text(encoding="utf-8")
 
 
 @cache
-def _template() -> Template:
-    def shown(value: object) -> object:
-        return visible(value) if isinstance(value, str) and not isinstance(value, Markup) else value
+def _load_template() -> Template:
+    def make_value_visible(value: object) -> object:
+        return (
+            make_visible(value)
+            if isinstance(value, str) and not isinstance(value, Markup)
+            else value
+        )
 
     environment = Environment(
         autoescape=True,
         undefined=StrictUndefined,
-        finalize=shown,
+        finalize=make_value_visible,
         trim_blocks=True,
         lstrip_blocks=True,
         keep_trailing_newline=True,
     )
-    return environment.from_string(asset("page.html"))
+    return environment.from_string(read_asset("page.html"))
 
 
-def _trusted(text: str) -> str:
+def _mark_trusted(text: str) -> str:
     """Return a text of pic itself as markup."""
     return Markup(text)  # noqa: S704 - the file is part of the package
 
 
-def _policy(style: str, script: str) -> str:
+def _format_security_policy(style: str, script: str) -> str:
     """Return the content security policy: exactly this style and this script, and nothing else."""
     return (
-        f"default-src 'none'; style-src {_hash(style)}; script-src {_hash(script)};"
+        f"default-src 'none'; style-src {_format_hash_source(style)}; script-src {_format_hash_source(script)};"
         " base-uri 'none'; form-action 'none'"
     )
 
 
-def _hash(text: str) -> str:
+def _format_hash_source(text: str) -> str:
     digest = hashlib.sha256(text.encode()).digest()
     return f"'sha256-{base64.b64encode(digest).decode()}'"
 
@@ -166,7 +170,7 @@ class PageFilter(NamedTuple):
     values: Sequence[tuple[str, int]]
 
 
-def _filters(columns: Sequence[PageColumn], rows: Sequence[HostRow]) -> Iterator[PageFilter]:
+def _build_filters(columns: Sequence[PageColumn], rows: Sequence[HostRow]) -> Iterator[PageFilter]:
     for column in columns:
         if column.filtered:
             attribute = "state_name" if column.key == "state" else column.key
@@ -175,9 +179,9 @@ def _filters(columns: Sequence[PageColumn], rows: Sequence[HostRow]) -> Iterator
             yield PageFilter(column, sorted(values.items()))
 
 
-def _held(review: Review) -> list[Block]:
+def _build_held_blocks(review: Review) -> list[Block]:
     """Return the held changes, each with its digest. One command below them approves them all."""
-    blocks = notice_blocks.of_held(review.changes.held)
+    blocks = notice_blocks.build_held_blocks(review.changes.held)
     if review.offline:
         return blocks
     return [
@@ -186,14 +190,14 @@ def _held(review: Review) -> list[Block]:
     ]
 
 
-def _sections(shown: ExposureReport, review: Review | None) -> Sequence[Section]:
+def _build_sections(shown: ExposureReport, review: Review | None) -> Sequence[Section]:
     """Return the tables besides that of the hosts."""
     if review is None:
-        return list(tables.notice_sections("Other notices", shown.notices))
+        return list(tables.build_notice_sections("Other notices", shown.notices))
     is_wanted = review.all_sources and review.sources
-    return [tables.folding(accounts.section(review.sources))] if is_wanted else []
+    return [tables.fold_long_section(accounts.build_section(review.sources))] if is_wanted else []
 
 
-def _happenings(shown: ExposureReport) -> Sequence[Mapping[str, str]]:
+def _build_history_rows(shown: ExposureReport) -> Sequence[Mapping[str, str]]:
     """Return the latest of what happened."""
-    return list(history.rows(shown.past.happenings[:MOST_HAPPENINGS])) if shown.past else []
+    return list(history.build_rows(shown.past.happenings[:MOST_HAPPENINGS])) if shown.past else []

@@ -32,24 +32,24 @@ class AuditComparison:
     doubted: frozenset[ResourceId] = frozenset()
 
 
-def compare(context: RunContext, audited: Readings) -> AuditComparison:
+def compare_with_audit(context: RunContext, audited: Readings) -> AuditComparison:
     """Compare a plan with the details that the watcher's audit has read of hosts earlier.
 
     If such a reading differs from the plan, the host is *doubted*: pic reads it again and plans
     anew. `context` has the plan, and `audited` has the audit's readings.
     """
-    with_audit = with_readings(context, _best_readings(context, audited))
-    doubted = _doubted(context, with_audit)
+    with_audit = with_readings(context, _choose_best_readings(context, audited))
+    doubted = _find_doubted_resources(context, with_audit)
     if not doubted:
         return AuditComparison(context, with_audit)
     del with_audit  # Two contexts at once would raise the watcher's peak of memory.
     context = read_in_detail(context, doubted, DetailLevel.SETTINGS)
     return AuditComparison(
-        context, with_readings(context, _best_readings(context, audited)), doubted
+        context, with_readings(context, _choose_best_readings(context, audited)), doubted
     )
 
 
-def _doubted(context: RunContext, with_audit: RunContext) -> frozenset[ResourceId]:
+def _find_doubted_resources(context: RunContext, with_audit: RunContext) -> frozenset[ResourceId]:
     """Return the resources in which the audit has found something that the plan did not expect.
 
     That is a difference from the plan, or a change of the protection that others have set.
@@ -68,16 +68,16 @@ def _doubted(context: RunContext, with_audit: RunContext) -> frozenset[ResourceI
         if remembered is None or live.access.why or live.host not in entries:
             continue
         set_by_pic = entries[live.host].declared
-        # `unmanaged.of` is the protection that someone other than pic has set.
-        others_changed_it = unmanaged.of(live.policy, set_by_pic) != unmanaged.of(
-            remembered.policy, set_by_pic
-        )
+        # `unmanaged.select_protection` is the protection that someone other than pic has set.
+        others_changed_it = unmanaged.select_protection(
+            live.policy, set_by_pic
+        ) != unmanaged.select_protection(remembered.policy, set_by_pic)
         if live.pangolin_id in differing or others_changed_it:
             doubted.add(live.pangolin_id)
     return frozenset(doubted)
 
 
-def _best_readings(context: RunContext, audited: Readings) -> Readings:
+def _choose_best_readings(context: RunContext, audited: Readings) -> Readings:
     """Return one reading for each resource: the run's own, or the audit's from `audited`.
 
     The audit's reading is older, so it counts only if the resource's row in Pangolin's list is
@@ -92,7 +92,7 @@ def _best_readings(context: RunContext, audited: Readings) -> Readings:
         # A reading's `question` has the row and the level of detail that it was read with.
         if old is None or not _is_same_row(old.question.row, row):
             continue
-        if new is None or (old.question.level > new.question.level and _agree(old, new)):
+        if new is None or (old.question.level > new.question.level and _readings_agree(old, new)):
             best[row.id] = old
     return best
 
@@ -108,18 +108,20 @@ def _without_health(row: PublicResource) -> PublicResource:
     return replace(row, targets=tuple(replace(it, health="") for it in row.targets))
 
 
-def _agree(detailed: HostReading, brief: HostReading) -> bool:
+def _readings_agree(detailed: HostReading, brief: HostReading) -> bool:
     """Say whether a detailed and a brief reading of a resource agree in all that both cover."""
     if detailed.policy is None or brief.policy is None:
         return False
-    if brief.question.level >= DetailLevel.SETTINGS and _settings(detailed) != _settings(brief):
+    if brief.question.level >= DetailLevel.SETTINGS and _extract_settings(
+        detailed
+    ) != _extract_settings(brief):
         return False
     read_parts = set(Part) - brief.policy.remembered
     # They agree if copying the parts that the brief reading has read changes nothing.
-    return detailed.policy.taking(brief.policy, read_parts) == detailed.policy
+    return detailed.policy.with_parts_from(brief.policy, read_parts) == detailed.policy
 
 
-def _settings(reading: HostReading) -> object:
+def _extract_settings(reading: HostReading) -> object:
     """Return what two readings at the level SETTINGS must share: problem, backends and access."""
     if reading.detail is None:
         return reading.problem

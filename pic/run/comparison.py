@@ -8,12 +8,12 @@ from pic.model.plan import OutsideExposure, Snapshot
 from pic.planning.changes import Changes
 from pic.planning.decision_log import DecisionLog, FullDecisionLog
 from pic.planning.guard import refusals as guard
-from pic.planning.sources.files import of_unreviewed
+from pic.planning.sources.files import make_unreviewed_warning
 from pic.report.plans import review as reviews
 from pic.report.plans.review import Review, StackRef
 from pic.run import explanation_inputs, readers, stack_config
 from pic.run.guessed_namespaces import find_hidden_changes
-from pic.run.run_context import RunContext, gather
+from pic.run.run_context import RunContext, gather_context
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
 from pic.settings.stack_file import PROJECT
@@ -36,13 +36,13 @@ class Comparison:
     outside: tuple[OutsideExposure, ...] = ()
     hidden: tuple[Unrendered, ...] = ()
 
-    def replanned(self, context: RunContext) -> "Comparison":
+    def with_context(self, context: RunContext) -> "Comparison":
         """Return the comparison with a newly planned context; `self` if the changes are equal.
 
         As in the first plan, a branch that deletes the last sources counts as removing every host.
         """
         # `notices_before` is None if there is no branch.
-        context = _for_review(context, has_branch=self.notices_before is not None)
+        context = _prepare_for_review(context, has_branch=self.notices_before is not None)
         return self if context.changes == self.context.changes else replace(self, context=context)
 
     @property
@@ -51,28 +51,28 @@ class Comparison:
         changes = self.context.changes
         settings = self.context.settings
         plan = self.context.plan
-        plan = replace(plan, notices=(*plan.notices, *map(of_unreviewed, self.hidden)))
+        plan = replace(plan, notices=(*plan.notices, *map(make_unreviewed_warning, self.hidden)))
         review = reviews.build(
             StackRef(PROJECT, self.stack),
             plan,
             changes,
-            refusals=guard.refusals_of(changes, settings),
+            refusals=guard.list_refusals(changes, settings),
             acknowledgement=settings.acknowledge,
         )
         # Make the review name hosts and tunnels as the stack's target does.
-        review = reviews.of_stack(review, settings)
-        review = replace(review, explainer=explanation_inputs.explainer(self.context))
+        review = reviews.with_host_kind(review, settings)
+        review = replace(review, explainer=explanation_inputs.build_explainer(self.context))
         # Without a branch, all notices are shown.
         if self.notices_before is None:
             return review
         files = self.context.snapshot.files or FilesRead()
         files = replace(files, unrendered=(*files.unrendered, *self.hidden))
         # `outside` has the PangolinResources that the branch itself adds, changes or removes.
-        review = reviews.with_account(replace(review, outside=self.outside), files)
+        review = reviews.with_unreviewed_changes(replace(review, outside=self.outside), files)
         return reviews.hide_notices(review, self.notices_before)
 
 
-def compare(stack: str, config: StackConfig, sources: Sources) -> Comparison:
+def compare_branch(stack: str, config: StackConfig, sources: Sources) -> Comparison:
     """Return the plan for the cluster, or its snapshot file, with a branch's files applied.
 
     The cluster is also planned without the branch, so that the review can hide the notices that the
@@ -82,10 +82,10 @@ def compare(stack: str, config: StackConfig, sources: Sources) -> Comparison:
         SettingsError: Files cannot be read, or do not fit the flags.
         ClusterError: The cluster could not be read completely.
     """
-    with_branch, proposal, _ = sources.proposed(config.settings)
-    context = gather(config, with_branch, FullDecisionLog)
+    with_branch, proposal, _ = sources.read_with_branch(config.settings)
+    context = gather_context(config, with_branch, FullDecisionLog)
     # `before` has the objects without the branch, and is empty if there is no branch.
-    context = _for_review(context, has_branch=bool(proposal.before))
+    context = _prepare_for_review(context, has_branch=bool(proposal.before))
     if not proposal.before:
         return Comparison(stack, context)
     notices = set(config.remarks)
@@ -93,14 +93,16 @@ def compare(stack: str, config: StackConfig, sources: Sources) -> Comparison:
     # Only a full log says what became of each source.
     log = FullDecisionLog if files.guessed else DecisionLog
     for raw in proposal.before:
-        base = gather(config, replace(with_branch, snapshot=readers.assembled(raw)), log).plan
+        base = gather_context(
+            config, replace(with_branch, snapshot=readers.assemble_snapshot(raw)), log
+        ).plan
         notices.update(base.notices)
     # The last plan is that of the target branch, if its files are known.
     hidden = find_hidden_changes(files, context, base)
     return Comparison(stack, context, frozenset(notices), proposal.outside, tuple(hidden))
 
 
-def _for_review(context: RunContext, *, has_branch: bool) -> RunContext:
+def _prepare_for_review(context: RunContext, *, has_branch: bool) -> RunContext:
     """Return a context with the notices about its settings, and marked for the guard."""
     changes = context.changes
     # The guard refuses changes that are marked with `no_host_survives`.

@@ -14,10 +14,10 @@ from pic.model.resource_id import NO_ID
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explainer, Explanation
-from pic.planning.explain.steps import LinkResult, as_recorded
-from pic.planning.guard.refusals import refusals_of
+from pic.planning.explain.steps import LinkResult, downgrade_to_unchecked
+from pic.planning.guard.refusals import list_refusals
 from pic.run import published_status
-from pic.run.run_context import RunContext, gather, read_in_detail
+from pic.run.run_context import RunContext, gather_context, read_in_detail
 from pic.run.sources import Sources
 from pic.run.stack_config import StackConfig
 from pic.run.status_checks import records
@@ -47,30 +47,30 @@ class StackStatus:
         """Follows a request to a host through its resource, site, Service and endpoints."""
         return Chains(self.context.snapshot, self.context.settings, self.endpoints)
 
-    def row(self, explained: Explanation) -> StatusRow | None:
+    def get_row(self, explained: Explanation) -> StatusRow | None:
         """Return the status row of an explained host; None if the host is not live."""
         return self.rows.get(explained.live.key) if explained.live else None
 
-    def chain(self, explained: Explanation) -> list[LinkResult]:
+    def trace_request(self, explained: Explanation) -> list[LinkResult]:
         """Return what pic finds at each link between a visitor and a host's backend.
 
         A snapshot file (`is_recorded`) may be out of date, so a link that worked then is shown as
         not checked.
         """
-        row = self.row(explained)
-        steps = self._chains.of(explained, row.problems if row else None)
-        return [as_recorded(it) for it in steps] if self.is_recorded else steps
+        row = self.get_row(explained)
+        steps = self._chains.trace_host(explained, row.problems if row else None)
+        return [downgrade_to_unchecked(it) for it in steps] if self.is_recorded else steps
 
-    def state_json(self, explained: Explanation) -> Mapping[str, object] | None:
+    def serialise_state(self, explained: Explanation) -> Mapping[str, object] | None:
         """Return the status of a host for the JSON of its explanation; None without a status."""
-        row = self.row(explained)
+        row = self.get_row(explained)
         if row is None:
             return None
         shown = asdict(row)
         return {name: shown[name] for name in ("readiness", "phase", "message", "url", "binding")}
 
 
-def read(config: StackConfig, sources: Sources) -> StackStatus:
+def read_status(config: StackConfig, sources: Sources) -> StackStatus:
     """Read the cluster, a snapshot file or manifest files, and return the plan with the status.
 
     Manifest files alone give no status. Endpoints are read only for a live cluster without a
@@ -81,36 +81,38 @@ def read(config: StackConfig, sources: Sources) -> StackStatus:
         ClusterError: The cluster could not be read completely.
     """
     if sources.offline:
-        return StackStatus(gather(config, sources, FullDecisionLog))
-    with_branch, _, unchanged = sources.proposed(config.settings)
+        return StackStatus(gather_context(config, sources, FullDecisionLog))
+    with_branch, _, unchanged = sources.read_with_branch(config.settings)
     objects = unchanged.objects.get(RESOURCE, ())
     # A branch is not deployed yet, so live hosts are not compared with its plan.
-    stack_status = status_of(
-        gather(config, with_branch, FullDecisionLog), objects, by_plan=not sources.branch
+    stack_status = build_status(
+        gather_context(config, with_branch, FullDecisionLog), objects, by_plan=not sources.branch
     )
     if sources.snapshot or sources.branch:
         return replace(stack_status, is_recorded=bool(sources.snapshot))
-    return with_endpoints(stack_status, unchanged.objects.get(SERVICE, ()))
+    return read_endpoints(stack_status, unchanged.objects.get(SERVICE, ()))
 
 
-def with_endpoints(stack_status: StackStatus, services: Sequence[Raw]) -> StackStatus:
+def read_endpoints(stack_status: StackStatus, services: Sequence[Raw]) -> StackStatus:
     """Return the stack's status with the endpoints of all Services, read once for all hosts."""
     context = stack_status.context
     endpoints = endpoint_slices.read(context.transport, context.settings, services)
     return replace(stack_status, endpoints=endpoints)
 
 
-def status_of(context: RunContext, objects: Sequence[Raw], *, by_plan: bool = True) -> StackStatus:
+def build_status(
+    context: RunContext, objects: Sequence[Raw], *, by_plan: bool = True
+) -> StackStatus:
     """Return a context with the status row of each of its live hosts. No I/O.
 
     `objects` are the live PangolinResources. With `by_plan`, a row also reports what its host lacks
     of the plan.
     """
-    report = published_status.report(context, objects, by_plan=by_plan)
+    report = published_status.build_report(context, objects, by_plan=by_plan)
     return StackStatus(context, {row.key: row for row in report.rows}, objects, by_plan)
 
 
-def with_all_access(stack_status: StackStatus, explained: Iterable[Explanation]) -> StackStatus:
+def read_all_access(stack_status: StackStatus, explained: Iterable[Explanation]) -> StackStatus:
     """Return the stack's status after reading all access settings of the explained hosts.
 
     This takes several requests to the Integration API for each host.
@@ -119,11 +121,11 @@ def with_all_access(stack_status: StackStatus, explained: Iterable[Explanation])
     if not ids:
         return stack_status
     context = read_in_detail(stack_status.context, ids, DetailLevel.WHOLE)
-    detailed = status_of(context, stack_status.objects, by_plan=stack_status.by_plan)
+    detailed = build_status(context, stack_status.objects, by_plan=stack_status.by_plan)
     return replace(stack_status, context=context, rows=detailed.rows)
 
 
-def explainer(context: RunContext, next_run: RunContext | None = None) -> Explainer:
+def build_explainer(context: RunContext, next_run: RunContext | None = None) -> Explainer:
     """Return what explains each host of a context that was gathered with a `FullDecisionLog`.
 
     Args:
@@ -138,7 +140,7 @@ def explainer(context: RunContext, next_run: RunContext | None = None) -> Explai
     snapshot = context.snapshot
     plan = context.plan
     changes = context.changes
-    failing = (it for it in records.rows(context) if it.state == ReadyState.ERROR)
+    failing = (it for it in records.build_rows(context) if it.state == ReadyState.ERROR)
     errors = {(it.host, it.family): it.message for it in failing}
     hosts = memory.register.hosts
     accepted_digests = {it.digest for it in (next_run or context).plan.held}
@@ -160,4 +162,4 @@ def _is_refused(context: RunContext) -> bool:
     """Say whether the guard refuses a whole run. Only a cluster and its live hosts show that."""
     if not context.snapshot.cluster_id or context.lacks_hosts:
         return False
-    return bool(refusals_of(context.changes, context.settings))
+    return bool(list_refusals(context.changes, context.settings))

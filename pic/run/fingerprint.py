@@ -8,7 +8,7 @@ import hashlib
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 
-from pic.core.json_values import Raw, mapping, sequence
+from pic.core.json_values import Raw, as_list, as_map
 from pic.core.version import installed_version
 from pic.model import serialise
 from pic.model.host_kinds import HostKind
@@ -26,7 +26,7 @@ HELD = "held"
 _HELD_KEYS = ("host", "verdict", "digest", "togetherWith")
 
 
-def deployment(context: RunContext) -> dict[str, object]:
+def build_outputs(context: RunContext) -> dict[str, object]:
     """Return the stack outputs that identify a deployment of this context.
 
     `digest` covers what is declared or held, `deployed` has the versions and settings, and `told`
@@ -34,9 +34,9 @@ def deployment(context: RunContext) -> dict[str, object]:
     """
     held = list_held(context) or ()
     return {
-        "digest": digest(context.plan, context.settings, context.changes.going, held),
-        "deployed": conditions(context),
-        "told": event_texts.digests(context.warnings),
+        "digest": compute_digest(context.plan, context.settings, context.changes.going, held),
+        "deployed": collect_conditions(context),
+        "told": event_texts.list_digests(context.warnings),
     }
 
 
@@ -54,15 +54,15 @@ def list_held(context: RunContext, unsure: Collection[str] = ()) -> list[Raw] | 
         unsure = ()
     last_entries = context.last_outputs.get(HELD)
     entries: list[Raw] = []
-    for stored in sequence(last_entries or [], HELD):
-        entry = mapping(stored, HELD)
+    for stored in as_list(last_entries or [], HELD):
+        entry = as_map(stored, HELD)
         name = str(entry.get("host"))
         if name in unsure or _is_unread(name, context):
             entries.append(entry)
     kept_names = {entry.get("host") for entry in entries}
     for change in context.changes.held:
         if change.host not in kept_names:
-            reported = serialise.held_json(change)
+            reported = serialise.dump_held(change)
             entries.append({key: reported[key] for key in _HELD_KEYS if key in reported})
     if not entries and last_entries is None and context.unread_targets:
         return None
@@ -76,7 +76,7 @@ def _is_unread(name: str, context: RunContext) -> bool:
     return context.lacks_hosts
 
 
-def conditions(context: RunContext) -> dict[str, object]:
+def collect_conditions(context: RunContext) -> dict[str, object]:
     """Return the versions and settings that decide what the engine makes of the same plan.
 
     If one of them differs from the last deployment, the next run asks the engine for a preview.
@@ -84,18 +84,18 @@ def conditions(context: RunContext) -> dict[str, object]:
     settings = context.settings
     result: dict[str, object] = {
         "pic": installed_version(),
-        "plugin": kubernetes.plugin_version(),
+        "plugin": kubernetes.read_plugin_version(),
         "cluster": context.snapshot.cluster_id,
         "namespaces": ", ".join(sorted(settings.namespaces)) or "all",
         "targets": ", ".join(sorted(settings.targets)),
         "ingressClasses": ", ".join(sorted(settings.ingress_classes)),
     }
-    for target in targets.active(settings):
-        result.update(target.conditions(settings))
+    for target in targets.load_active_targets(settings):
+        result.update(target.get_connection_settings(settings))
     return result
 
 
-def deep_read(plan: Plan) -> str | None:
+def get_deep_read_time(plan: Plan) -> str | None:
     """Return when pic last read every host in detail; None without the Integration API.
 
     A run stores this time twice: in the register before it repairs hosts, and in the stack output
@@ -105,7 +105,7 @@ def deep_read(plan: Plan) -> str | None:
     return plan.register.known.read if plan.register and plan.register.known else None
 
 
-def digest(
+def compute_digest(
     plan: Plan, settings: Settings, going: Iterable[LiveResource] = (), held: Iterable[Raw] = ()
 ) -> str:
     """Return a digest of everything that a plan declares, and of the version of pic.
@@ -120,7 +120,7 @@ def digest(
     kind = settings.capabilities.host_kind
     # Turn each part into text right away. Keeping all as objects would raise the watcher's peak of
     # memory.
-    parts = [serialise.encode_canonical(_declared(it, kind)) for it in plan.resources]
+    parts = [serialise.encode_canonical(_list_declared_values(it, kind)) for it in plan.resources]
     parts += [serialise.encode_canonical([record.host, record.ip]) for record in plan.records]
     parts += [serialise.encode_canonical(["going", *live.key]) for live in going]
     parts += [serialise.encode_canonical(entry) for entry in held]
@@ -132,11 +132,11 @@ def digest(
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def _declared(resource: Resource, kind: HostKind) -> list[object]:
-    """Return the values that the engine gets for a host, as the input of `digest`."""
+def _list_declared_values(resource: Resource, kind: HostKind) -> list[object]:
+    """Return the values that the engine gets for a host, as the input of `compute_digest`."""
     # `held` is left out: a held resource is declared like any other.
     resource = replace(resource, held=False) if resource.held else resource
     if not kind.object_kind:
         # Without an object, a host has neither labels nor owners.
-        return [resource.host, *resource.key, serialise.spec(resource.spec)]
-    return [serialise.resource(resource), [owner.uid for owner in resource.owners]]
+        return [resource.host, *resource.key, serialise.dump_spec(resource.spec)]
+    return [serialise.dump_resource(resource), [owner.uid for owner in resource.owners]]

@@ -12,13 +12,13 @@ from pic.model import names
 from pic.model.files import Change, FilesRead, Unrendered, Urgency
 from pic.model.notices import Ending, Reason, Ref
 from pic.model.plan import Plan
-from pic.planning.classification import Action, classify
+from pic.planning.classification import Action, classify_changes
 from pic.run.run_context import RunContext
 from pic.settings.kinds import NAMESPACE, RESOURCE
 from pic.settings.parse import Settings
 from pic.snapshot import unused
 from pic.snapshot.files import branch
-from pic.snapshot.loose import maps_at, part, texts_in, word
+from pic.snapshot.loose import get_map, get_maps, get_str, walk_strings
 
 _WHY = (
     "{} names no namespace, and pic guesses {}. In another namespace, the effect on hosts may"
@@ -82,17 +82,17 @@ class _Guesses:
             # Each listener admits its own namespaces, so a plan may lack some hosts of the route.
             return changed if changed in self._sources - self._shown else None
         if changed.kind == names.SERVICE:
-            return self._find_for_service(changed)
-        return self._find_for_shared_object(changed)
+            return self._find_service_guess(changed)
+        return self._find_shared_object_guess(changed)
 
-    def _find_for_service(self, service: Ref) -> Ref | None:
+    def _find_service_guess(self, service: Ref) -> Ref | None:
         """Return the guess that may keep a Service apart from a source or proxy that names it."""
         files = self._files
         users = _find_proxies(service.name, self._settings)
         for entry in files.entries:
-            body = part(entry.content)
+            body = get_map(entry.content)
             is_source = entry.about.kind in names.SOURCE_KINDS
-            names_service = is_source and service.name in texts_in(body.get("spec"))
+            names_service = is_source and service.name in walk_strings(body.get("spec"))
             if names_service and _may_ask_pic(body, self._settings):
                 users.append(entry.about)
         for user in users:
@@ -103,7 +103,7 @@ class _Guesses:
                         return about
         return None
 
-    def _find_for_shared_object(self, changed: Ref) -> Ref | None:
+    def _find_shared_object_guess(self, changed: Ref) -> Ref | None:
         """Return the guess for a Gateway, a policy or a setting, on which any host may depend."""
         if changed in self._files.guessed:
             return changed
@@ -119,8 +119,8 @@ class _Guesses:
 
 def _may_ask_pic(body: Raw, settings: Settings) -> bool:
     """Say whether an object may ask for a host, a port or a DNS record in some namespace."""
-    kind = word(body, "kind")
-    keys = unused.our_keys(body)
+    kind = get_str(body, "kind")
+    keys = unused.list_pic_keys(body)
     if kind == names.SERVICE:
         return any(map(names.is_port_list, keys))
     if kind not in names.SOURCE_KINDS:
@@ -128,7 +128,7 @@ def _may_ask_pic(body: Raw, settings: Settings) -> bool:
     if settings.capabilities.records and any(key.startswith(names.DNS_PREFIX) for key in keys):
         return True
     # Such a Gateway is in the route's own namespace.
-    if any(not word(parent, "namespace") for parent in maps_at(body, "spec", "parentRefs")):
+    if any(not get_str(parent, "namespace") for parent in get_maps(body, "spec", "parentRefs")):
         return True
     return not branch.is_foreign(kind, body, settings)
 
@@ -154,7 +154,9 @@ def _find_planned_sources(plan: Plan) -> set[Ref]:
 
 def _find_shown_sources(context: RunContext, base: Plan) -> set[Ref]:
     """Return the sources of the hosts for which the review shows a change."""
-    hosts = {host.host for host in classify(context.changes) if host.action is not Action.KEEP}
+    hosts = {
+        host.host for host in classify_changes(context.changes) if host.action is not Action.KEEP
+    }
     hosts.update(held.host for held in context.changes.held)
     sources = (*base.sources, *context.plan.sources)
     return {

@@ -89,14 +89,14 @@ def read_and_probe(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
 
     Args:
         read: Reads the report.
-        ask: Requests one path from one host. `prober` returns such a function.
+        ask: Requests one path from one host. `make_prober` returns such a function.
         namespace: Only the hosts of this namespace; all if it is empty.
     """
     report = read()
-    in_namespace = [row for row in report.rows if row.host and row.is_in(namespace)]
+    in_namespace = [row for row in report.rows if row.host and row.is_in_namespace(namespace)]
     # Each row first says why it gets no request. An answer replaces that below.
     rows = {it.key: replace(it, probe=NO_TRAFFIC if it.port else NOT_ASKED) for it in in_namespace}
-    to_probe = rows_to_probe(report, namespace)
+    to_probe = select_rows_to_probe(report, namespace)
     with ThreadPoolExecutor(AT_ONCE) as pool:
         results = pool.map(ask, [row.host for row in to_probe], [row.path for row in to_probe])
         rows |= {
@@ -106,21 +106,23 @@ def read_and_probe(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
     return status.sort_rows(rows.get(row.key, row) for row in report.rows)
 
 
-def rows_to_probe(report: StatusReport, namespace: str = "") -> list[StatusRow]:
+def select_rows_to_probe(report: StatusReport, namespace: str = "") -> list[StatusRow]:
     """Return the rows whose hosts get a request: HTTP hosts only, and at most `MOST_HOSTS`."""
     # A row has no `path` if pic knows no path that the host serves.
     rows = (it for it in report.rows if it.host and it.path and not it.port)
-    return [row for row in rows if row.is_in(namespace)][:MOST_HOSTS]
+    return [row for row in rows if row.is_in_namespace(namespace)][:MOST_HOSTS]
 
 
-def prober(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS) -> Ask:
+def make_prober(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS) -> Ask:
     """Return a function that requests a path from a host over HTTPS, and classifies the answer."""
     # At first, read only enough of a body to recognise Traefik's "404 page not found".
     limits = http.Policy(timeouts, len(_NO_ROUTE), reuse=False)
-    return partial(_ask, pool or http.pool(http.tls(common_name=True)), limits)
+    return partial(
+        _probe_host, pool or http.make_pool(http.make_tls_context(common_name=True)), limits
+    )
 
 
-def _ask(pool: http.Pool, limits: http.Policy, host: str, path: str) -> ProbeResult:
+def _probe_host(pool: http.Pool, limits: http.Policy, host: str, path: str) -> ProbeResult:
     """Send one GET request to a host, and return what has answered.
 
     If the request fails, the outcome is NOTHING. That is inconclusive, because it does not show
@@ -129,13 +131,13 @@ def _ask(pool: http.Pool, limits: http.Policy, host: str, path: str) -> ProbeRes
     try:
         # Without a slash in front, a path could name another host.
         request = http.Request("GET", f"https://{host}/{path.removeprefix('/')}", SENT)
-        with closing(http.begin(pool, limits, request)) as response:
+        with closing(http.open_response(pool, limits, request)) as response:
             if (
                 response.status == 401
                 and response.headers.get("WWW-Authenticate") == _BASIC_LOGIN_CHALLENGE
             ):
                 return ProbeResult(ProbeOutcome.LOGIN, "401, basic login")
-            start = http.next_bytes(response, limits.largest)
+            start = http.read_chunk(response, limits.largest)
             if response.status == 200 and _is_placeholder(response, start):
                 return ProbeResult(ProbeOutcome.NOTHING, "200, the placeholder of a private host")
             return classify_response(response.status, response.headers.get("Location", ""), start)
@@ -143,7 +145,7 @@ def _ask(pool: http.Pool, limits: http.Policy, host: str, path: str) -> ProbeRes
         root = error.root if isinstance(error, http.NoResponseError) else error
         return ProbeResult(
             ProbeOutcome.NOTHING,
-            _reason(error, root, limits.timeouts),
+            _describe_failure(error, root, limits.timeouts),
             is_inconclusive=True,
             is_unreachable=isinstance(root, socket.gaierror | ConnectionRefusedError),
         )
@@ -158,7 +160,7 @@ def _is_placeholder(response: http.OpenResponse, start: bytes) -> bool:
         return False
     # A backend that is slow to finish its page has answered all the same.
     with suppress(http.NoResponseError):
-        while len(start) < _MOST_PAGE_BYTES and (more := http.next_bytes(response)):
+        while len(start) < _MOST_PAGE_BYTES and (more := http.read_chunk(response)):
             start += more
     return _PLACEHOLDER in start
 
@@ -186,7 +188,7 @@ def classify_response(code: int, location: str, start: bytes) -> ProbeResult:
     return ProbeResult(ProbeOutcome.BACKEND, str(code))
 
 
-def _reason(failure: Exception, cause: BaseException, timeouts: http.Timeouts) -> str:
+def _describe_failure(failure: Exception, cause: BaseException, timeouts: http.Timeouts) -> str:
     """Return in words why a request has failed. `cause` is the root cause of `failure`."""
     if isinstance(cause, ssl.SSLCertVerificationError):
         return f"its certificate is not valid: {cause.verify_message}"
@@ -210,13 +212,17 @@ def _with_result(row: StatusRow, result: ProbeResult) -> StatusRow:
     is_hidden = row.access == AccessLevel.PRIVATE and result.is_unreachable
     if is_expected and result.is_inconclusive and not is_hidden:
         message = f"a request over HTTPS cannot verify its access ({result.detail})"
-        return row.having(HostProblem(Link.PROBE, ReadyState.ERROR, message, Risk.UNVERIFIED))
+        return row.with_problems(
+            HostProblem(Link.PROBE, ReadyState.ERROR, message, Risk.UNVERIFIED)
+        )
     if is_expected or (may_refuse and result.kind is ProbeOutcome.REFUSED):
         return row
-    return row.having(HostProblem(Link.PROBE, ReadyState.ERROR, _mismatch(row, result)))
+    return row.with_problems(
+        HostProblem(Link.PROBE, ReadyState.ERROR, _describe_mismatch(row, result))
+    )
 
 
-def _mismatch(row: StatusRow, result: ProbeResult) -> str:
+def _describe_mismatch(row: StatusRow, result: ProbeResult) -> str:
     """Return the message for a host whose answer to the probe contradicts its access level."""
     if (
         row.access in (AccessLevel.LOGIN, AccessLevel.LOGIN_OR_RULE)

@@ -13,16 +13,16 @@ from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
-from pic.core.text import visible
+from pic.core.text import make_visible
 from pic.model.notices import Ref
-from pic.model.plan import Resource, Snapshot, listed_sites
+from pic.model.plan import Resource, Snapshot, parse_site_list
 from pic.model.published import PublicResource, Published
 from pic.report.import_report import Entry, Import, Movability
 from pic.run import readers, stack_config
 from pic.run.readers import DetailReader, Reading
-from pic.run.run_context import RunContext, gather
+from pic.run.run_context import RunContext, gather_context
 from pic.settings.fields import ControllerEntry
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings, TargetName, parse
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.pangolin_api.importing import (
@@ -33,7 +33,11 @@ from pic.targets.pangolin_api.importing import (
     proposals,
 )
 from pic.targets.pangolin_api.importing.comparison import Trial
-from pic.targets.pangolin_api.importing.destinations import Destination, Destinations, site_title
+from pic.targets.pangolin_api.importing.destinations import (
+    Destination,
+    Destinations,
+    choose_site_title,
+)
 from pic.targets.pangolin_api.importing.external_services import ExternalServices
 from pic.targets.pangolin_api.importing.manifests import Objects
 from pic.targets.pangolin_api.importing.proposals import CannotMoveError, Edit, ProposedMove
@@ -63,12 +67,12 @@ class ImportRequest:
     environment: Mapping[str, str] = field(repr=False)
     namespace: str = EXTERNAL_NAMESPACE
 
-    def settings(self, proposed: Mapping[str, object]) -> Settings:
+    def parse_settings(self, proposed: Mapping[str, object]) -> Settings:
         """Return the settings with some proposed ones, or raise a `SettingsError`."""
         return parse({**self.stored, **self.given, **proposed}, self.environment)[0]
 
 
-def run(
+def propose_import(
     request: ImportRequest, find_controllers: FindControllers, progress: Callable[[str], None]
 ) -> Import:
     """Read Pangolin and the cluster, and return all resources with the proved proposals.
@@ -78,11 +82,11 @@ def run(
         PangolinError: Pangolin does not answer, or does not list its resources.
         ClusterError: The cluster has answered once, and then failed.
     """
-    settings = request.settings({})
+    settings = request.parse_settings({})
     org = organisation.read(settings, request.environment, progress)
     rows = org.published.resources
     unread = dict(org.unread)
-    named_sites = listed_sites(request.sites) if request.sites else ()
+    named_sites = parse_site_list(request.sites) if request.sites else ()
     if "sites" not in unread:
         _check_sites(org.published, named_sites)
     try:
@@ -91,16 +95,18 @@ def run(
     except ClusterError as error:
         unread["cluster"] = str(error)
         outside = Destinations(org.published, Snapshot(), settings)
-        return Import([entries.of(org, it, outside.of(it)) for it in rows], unread)
+        return Import(
+            [entries.build_entry(org, it, outside.find_destination(it)) for it in rows], unread
+        )
 
-    snapshot = readers.assembled(raw)
+    snapshot = readers.assemble_snapshot(raw)
     destinations = Destinations(org.published, snapshot, with_proxies, named_sites)
     if not request.stack:
         # What `pic init` would otherwise ask, and the proof must know.
         first = {
             "pangolinUrl": settings.pangolin_url,
             "pangolinOrg": settings.pangolin_org,
-            "defaultTunnel": _default_tunnel(org.published, named_sites, destinations.sites),
+            "defaultTunnel": _choose_default_tunnel(org.published, named_sites, destinations.sites),
             "foreignProtection": "hold",
         }
         first = {key: value for key, value in first.items() if value}
@@ -110,36 +116,38 @@ def run(
     is_new = _lacks_namespace(snapshot, request.namespace)
     external = ExternalServices(request.namespace, snapshot.services or (), is_new=is_new)
     proof = _Proof(request, org, transport, objects, destinations.sites)
-    destination_by_id = {row.id: destinations.of(row) for row in rows}
+    destination_by_id = {row.id: destinations.find_destination(row) for row in rows}
     routes_of_others = {
         route.about
         for row in rows
-        if not dashboard_logins.name_login(org.live(row).policy)
+        if not dashboard_logins.describe_login(org.build_live_host(row).policy)
         for route in destination_by_id[row.id].routes
     }
     for row in rows:
-        proof.add(row, destination_by_id[row.id], proxies, external, routes_of_others)
+        proof.add_resource(row, destination_by_id[row.id], proxies, external, routes_of_others)
     known = [it for it in org.published.sites if it.id in destinations.sites]
     return replace(
-        proof.result(),
+        proof.prove_proposals(),
         unread=unread,
         sites=[it.reference for it in known],
-        site_names=[site_title(org.published, it.id) for it in known],
+        site_names=[choose_site_title(org.published, it.id) for it in known],
     )
 
 
 def _check_sites(published: Published, named: Iterable[str]) -> None:
     """Raise a `SettingsError` unless each name is that of exactly one site."""
     for name in named:
-        found = published.site_named(name)
+        found = published.find_sites_by_name(name)
         if len(found) == 1:
             continue
         problem = f"several sites have the name {name}" if found else f"there is no site {name}"
         known = ", ".join(f"{it.name} ({it.nice_id})" for it in published.sites)
-        raise SettingsError([visible(f"{problem}. The sites are {known}")])
+        raise SettingsError([make_visible(f"{problem}. The sites are {known}")])
 
 
-def _default_tunnel(published: Published, named: Sequence[str], known: Collection[int]) -> str:
+def _choose_default_tunnel(
+    published: Published, named: Sequence[str], known: Collection[int]
+) -> str:
     """Return the sites of a new stack: the named ones, or else the one with most targets.
 
     A site that is `known` to resolve the cluster's names comes first, since a new Ingress needs it.
@@ -147,7 +155,7 @@ def _default_tunnel(published: Published, named: Sequence[str], known: Collectio
     if not published.sites:
         return ""
     if named:
-        return ",".join(site.reference for it in named for site in published.site_named(it))
+        return ",".join(site.reference for it in named for site in published.find_sites_by_name(it))
     counts = Counter(it.site for row in published.resources for it in row.targets)
     return max(published.sites, key=lambda it: (it.id in known, counts[it.id])).reference
 
@@ -172,7 +180,7 @@ def _read_cluster(
         transport, replace(settings, controllers=(ControllerEntry("", ""),))
     )
     if settings.cluster_id not in ("", raw.cluster_id):
-        raise ClusterError(f"it is not the cluster of {wording.setting('clusterId')}")
+        raise ClusterError(f"it is not the cluster of {wording.name_setting('clusterId')}")
     named = {
         it.class_name: it for it in (*find_controllers(transport, settings), *settings.controllers)
     }
@@ -195,11 +203,11 @@ class _Proof:
         self._transport = transport
         self._objects = objects
         self._sites = sites
-        self._settings = request.settings({})
+        self._settings = request.parse_settings({})
         self._entries: dict[int, Entry] = {}
         self._proposals: dict[int, ProposedMove] = {}
 
-    def add(
+    def add_resource(
         self,
         row: PublicResource,
         destination: Destination,
@@ -211,44 +219,54 @@ class _Proof:
 
         `routes_of_others` serve a host that is public, or whose login annotations can describe.
         """
-        entry = self._entries[row.id] = entries.of(self._org, row, destination)
+        entry = self._entries[row.id] = entries.build_entry(self._org, row, destination)
         if entry.outcome is Movability.MANAGED:
             return
         try:
             entries.check_movable(self._org, row, entry, self._settings)
-            proxies.check(destination)
-            proposal = proposals.propose(self._org.live(row), destination, self._settings, external)
+            proxies.check_destination(destination)
+            proposal = proposals.propose_move(
+                self._org.build_live_host(row), destination, self._settings, external
+            )
             if entry.dashboard_login:
-                proposal = dashboard_logins.require_login(proposal, self._objects, routes_of_others)
+                proposal = dashboard_logins.with_require_login(
+                    proposal, self._objects, routes_of_others
+                )
             # Pangolin has hosts that no setting can name, such as wildcards.
-            self._request.settings(needed_settings.of([proposal], self._settings, ()))
+            self._request.parse_settings(
+                needed_settings.compute_values([proposal], self._settings, ())
+            )
             self._objects.check_printable(proposal)
         except (CannotMoveError, SettingsError) as error:
             self._entries[row.id] = replace(entry, reason=str(error))
         else:
             self._proposals[row.id] = proposal
 
-    def result(self) -> Import:
+    def prove_proposals(self) -> Import:
         """Plan until all proposals that are left pass together, and return them."""
-        before = _desired(self._plan({})) if self._proposals else {}
+        before = _index_desired_hosts(self._read_and_plan({})) if self._proposals else {}
         sites = needed_settings.list_cluster_sites(self._org.published, self._sites, self._settings)
         while proposed := self._proposals.values():
-            settings = needed_settings.of(proposed, self._settings, before.values(), sites)
-            context = self._plan(settings)
-            after = _desired(context)
+            settings = needed_settings.compute_values(
+                proposed, self._settings, before.values(), sites
+            )
+            context = self._read_and_plan(settings)
+            after = _index_desired_hosts(context)
             hosts = {it.host for it in proposed}
             others = sorted((before.keys() | after.keys()) - hosts)
             changed = [it for it in others if before.get(it) != after.get(it)]
-            proved = self._prove(Trial(context.plan, context.snapshot, self._sites), after, changed)
+            proved = self._prove_or_drop_proposals(
+                Trial(context.plan, context.snapshot, self._sites), after, changed
+            )
             if proved:
                 existing = {it.host for it in self._org.published.resources}
-                manifests = self._objects.manifests(self._edits)
+                manifests = self._objects.build_manifests(self._edits)
                 own = {it.about for it in self._edits if it.spec is None}
                 return Import(
                     list({**self._entries, **proved}.values()),
                     manifests=list(manifests.values()),
                     own_objects=[it.title for it in manifests if it in own],
-                    overwrites=self._objects.overwrites(self._edits),
+                    overwrites=self._objects.overwrites_annotation(self._edits),
                     settings={**self._request.given, **settings},
                     further_hosts=sorted(context.plan.hosts - existing),
                 )
@@ -258,7 +276,7 @@ class _Proof:
     def _edits(self) -> list[Edit]:
         return [edit for it in self._proposals.values() for edit in it.edits]
 
-    def _prove(
+    def _prove_or_drop_proposals(
         self, trial: Trial, desired: Mapping[str, Resource], changed: Sequence[str]
     ) -> dict[int, Entry]:
         """Return the entries of the proposals if all pass. Otherwise drop those that fail.
@@ -271,8 +289,8 @@ class _Proof:
         for number, proposal in self._proposals.items():
             asked = desired.get(proposal.host)
             try:
-                proposal.check_shared(edits)
-                proved[number] = trial.proved(self._entries[number], proposal, asked)
+                proposal.check_shared_objects(edits)
+                proved[number] = trial.verify_proposal(self._entries[number], proposal, asked)
             except CannotMoveError as error:
                 failed[number] = str(error)
         if changed and not failed:
@@ -285,29 +303,31 @@ class _Proof:
             self._entries[number] = replace(self._entries[number], reason=reason)
         return {} if failed else proved
 
-    def _plan(self, proposed: Mapping[str, str]) -> RunContext:
+    def _read_and_plan(self, proposed: Mapping[str, str]) -> RunContext:
         """Return what `pic up` would plan with some settings, and with the proposals if any."""
-        settings = self._request.settings(proposed)
+        settings = self._request.parse_settings(proposed)
         # Outside a project, these stand for what `pic init` will choose. Pi-hole does not matter.
         settings = replace(
             settings,
             targets=(TargetName.PANGOLIN_API,),
             stack_id=settings.stack_id or "0" * 16,
-            register_namespace=register_namespace(settings) or "kube-system",
+            register_namespace=choose_register_namespace(settings) or "kube-system",
         )
         raw = replace(listing.read_snapshot(self._transport, settings), published=self._org.listed)
         if proposed:
-            raw = self._objects.applied(raw, self._edits)
+            raw = self._objects.simulate_apply(raw, self._edits)
         readings = self._org.published.readings
         details = DetailReader(self._request.environment, recent=readings, reader=self._org.reader)
-        config = stack_config.of(self._request.stack or "import", settings)
-        context = gather(config, Reading(readers.assembled(raw), self._transport, details))
+        config = stack_config.build(self._request.stack or "import", settings)
+        context = gather_context(
+            config, Reading(readers.assemble_snapshot(raw), self._transport, details)
+        )
         # A plan goes on without Pangolin, but then it proves nothing.
         if unresponsive := context.snapshot.hosts_unread:
             raise unresponsive.error
         return context
 
 
-def _desired(context: RunContext) -> dict[str, Resource]:
+def _index_desired_hosts(context: RunContext) -> dict[str, Resource]:
     """Return the hosts that the sources ask for, whatever the guard says of them."""
     return {it.host: it for it in context.log.desired.resources}

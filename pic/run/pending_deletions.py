@@ -40,7 +40,7 @@ def wait_and_replan(
     if not terminating:
         return context
     for live in terminating[:MOST_NAMED]:
-        clock.tell(deletions.waiting(live, live.going or Deletion()))
+        clock.tell(deletions.describe_wait(live, live.going or Deletion()))
     wait_until_gone(context.transport, terminating, SECONDS, clock)
     options = context.detail_reader.read_options
     return read_and_plan(context.config, context.transport, environment, read_options=options)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from pic.core.remedies import Approve
 from pic.core.wording import Renderer
 from pic.model.ingress import Ingress
-from pic.model.notices import Held, Level, Notice, Reason, Ref, acknowledging
+from pic.model.notices import Held, Level, Notice, Reason, Ref, format_approval_digests
 
 # An annotation may contain 256 KiB. A log line shows this many characters of its value.
 MAX_VALUE = 80
@@ -30,7 +30,7 @@ class LogLine:
     fields: Mapping[str, str] = field(default_factory=dict)
 
 
-def invalid_values(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> Values:
+def collect_invalid_values(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> Values:
     """Return the value of each annotation that a notice names, shortened for a log line."""
     annotations = {ingress.key: ingress.annotations for ingress in ingresses}
     return {
@@ -40,7 +40,7 @@ def invalid_values(notices: Iterable[Notice], ingresses: Iterable[Ingress]) -> V
     }
 
 
-def lines(
+def build_lines(
     notices: Iterable[Notice], held: Sequence[Held], values: Values, renderer: Renderer
 ) -> Iterator[LogLine]:
     """Yield a log line for each notice, and for each held change with how to approve it.
@@ -49,13 +49,13 @@ def lines(
     """
     held_fields: dict[str, Mapping[str, str]] = {change.host: {} for change in held}
     for notice in dict.fromkeys(notices):
-        line = notice_line(notice, values)
+        line = build_notice_line(notice, values)
         if notice.reason in (Reason.HELD, Reason.LEFT_OUTSIDE) and notice.host in held_fields:
             held_fields[notice.host] = line.fields
         else:
             yield line
     for change in held:
-        step = renderer.step(Approve(change.approval))
+        step = renderer.advise(Approve(change.approval))
         message = f"{change.host} is held ({change.verdict}). To approve the change, {step}"
         fields = {
             **held_fields[change.host],
@@ -65,14 +65,14 @@ def lines(
             "digest": change.digest,
         }
         yield LogLine(logging.WARNING, message, fields)
-    if len(held) > 1 and (digest := acknowledging(held)):
+    if len(held) > 1 and (digest := format_approval_digests(held)):
         message = (
-            f"{len(held):,} changes are held. To approve all, {renderer.step(Approve(digest))}"
+            f"{len(held):,} changes are held. To approve all, {renderer.advise(Approve(digest))}"
         )
         yield LogLine(logging.WARNING, message, {"digest": digest})
 
 
-def notice_line(notice: Notice, values: Values) -> LogLine:
+def build_notice_line(notice: Notice, values: Values) -> LogLine:
     """Return the log line of a notice. A few reasons have a fixed message and their own fields.
 
     `values` has the values of invalid annotations, by object and key.

@@ -9,16 +9,16 @@ from pic.planning.changes import Changes
 from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts import api_host
 from pic.planning.ownership import markers
-from pic.planning.ownership.memory import Memory, recall
+from pic.planning.ownership.memory import Memory, assemble_memory
 from pic.planning.sources.unreadable import with_sources_only
 from pic.run.stack_config import StackConfig
-from pic.settings.kinds import HTTP_ROUTE, INGRESS, register_namespace
+from pic.settings.kinds import HTTP_ROUTE, INGRESS, choose_register_namespace
 from pic.targets import registry as targets
 
 
-def memory_of(config: StackConfig, snapshot: Snapshot) -> Memory:
+def build_memory(config: StackConfig, snapshot: Snapshot) -> Memory:
     """Return what a snapshot's register and state say about the stack's earlier runs."""
-    return recall(snapshot, config.ownership, config.settings)
+    return assemble_memory(snapshot, config.ownership, config.settings)
 
 
 def with_ownership(config: StackConfig, snapshot: Snapshot) -> Snapshot:
@@ -28,13 +28,13 @@ def with_ownership(config: StackConfig, snapshot: Snapshot) -> Snapshot:
     """
     snapshot = with_sources_only(snapshot, config.settings)
     if config.sources is not None:
-        snapshot = _only_sources(snapshot, config.sources)
+        snapshot = _restrict_sources(snapshot, config.sources)
     # If Pangolin's API did not answer, this adds the likely cause to the error.
-    snapshot = api_host.explained(snapshot, config.settings)
-    return targets.observe(snapshot, memory_of(config, snapshot), config.settings)
+    snapshot = api_host.explain_api_failure(snapshot, config.settings)
+    return targets.resolve_ownership(snapshot, build_memory(config, snapshot), config.settings)
 
 
-def _only_sources(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
+def _restrict_sources(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
     """Return the snapshot in which only the given Ingresses and HTTPRoutes are sources.
 
     The others move to `unchosen`, or to `unchosen_unreadable` if they are malformed. pic still
@@ -62,7 +62,7 @@ def _only_sources(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
     )
 
 
-def plan_for(config: StackConfig, snapshot: Snapshot, log: DecisionLog | None = None) -> Plan:
+def build_plan(config: StackConfig, snapshot: Snapshot, log: DecisionLog | None = None) -> Plan:
     """Return what should exist; the log gets the decisions."""
     return targets.build_plan(
         snapshot,
@@ -74,20 +74,22 @@ def plan_for(config: StackConfig, snapshot: Snapshot, log: DecisionLog | None = 
     )
 
 
-def changes_for(config: StackConfig, snapshot: Snapshot, plan: Plan) -> Changes:
+def compute_changes(config: StackConfig, snapshot: Snapshot, plan: Plan) -> Changes:
     """Return what has to be created, updated and removed to make the live hosts match a plan.
 
     The result also names two things that the guard needs to know: another stack with our marker in
     Pangolin, and the register's namespace if the cluster lacks it.
     """
     has_owners = config.settings.owner_references and snapshot.schema.namespaced
-    memory = memory_of(config, snapshot)
-    changes = comparing.between(snapshot, plan, config.label, memory, owner_references=has_owners)
-    namespace = register_namespace(config.settings)
+    memory = build_memory(config, snapshot)
+    changes = comparing.compute_changes(
+        snapshot, plan, config.label, memory, owner_references=has_owners
+    )
+    namespace = choose_register_namespace(config.settings)
     is_missing = any(it.name == namespace and not it.exists for it in snapshot.namespaces or ())
     return replace(
         changes,
-        same_marker_stack=markers.stack_with_same_marker(
+        same_marker_stack=markers.find_stack_with_same_marker(
             snapshot, config.ownership, config.settings
         ),
         missing_namespace=namespace if is_missing else "",

@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 from urllib.parse import urlsplit, urlunsplit
 
-from pic.core.text import visible
+from pic.core.text import make_visible
 
 # An environment can hold anything. A message of the engine is an argument of a process.
 LONGEST = 200
@@ -30,7 +30,7 @@ class Provenance(NamedTuple):
     acknowledged: str = ""
 
 
-def of_environment(environment: Mapping[str, str], acknowledged: str = "") -> Provenance:
+def read_from_environment(environment: Mapping[str, str], acknowledged: str = "") -> Provenance:
     """Return the actor, commit and pipeline of this run, from environment variables.
 
     Args:
@@ -38,21 +38,23 @@ def of_environment(environment: Mapping[str, str], acknowledged: str = "") -> Pr
         acknowledged: The digests that were acknowledged, with commas.
     """
     return Provenance(
-        _first(environment, ACTORS),
-        _first(environment, COMMITS),
-        _without_login(_first(environment, PIPELINES) or _github_run(environment)),
-        _short(acknowledged),
+        _find_first_value(environment, ACTORS),
+        _find_first_value(environment, COMMITS),
+        _without_login(
+            _find_first_value(environment, PIPELINES) or _format_github_run_url(environment)
+        ),
+        _clip_text(acknowledged),
     )
 
 
-def message(provenance: Provenance) -> str:
+def format_message(provenance: Provenance) -> str:
     """Return the message that Pulumi stores with an update; empty if nothing is known."""
     pairs = zip(("Actor", "Commit", "Pipeline", "Acknowledged"), provenance, strict=True)
     lines = [f"{name}: {value}" for name, value in pairs if value]
     return "\n".join([HEAD, "", *lines]) if lines else ""
 
 
-def read(text: str, metadata: Mapping[str, str]) -> Provenance:
+def parse_message(text: str, metadata: Mapping[str, str]) -> Provenance:
     """Return the provenance of an earlier update, from its entry in Pulumi's history.
 
     Args:
@@ -62,28 +64,28 @@ def read(text: str, metadata: Mapping[str, str]) -> Provenance:
     lines = text.splitlines() if text.startswith(f"{HEAD}\n") else []
     fields = {match[1]: match[2] for line in lines if (match := _LINE.fullmatch(line))}
     return Provenance(
-        fields.get("Actor") or _first(metadata, ("git.committer", "git.author")),
-        fields.get("Commit") or _first(metadata, ("git.head",)),
-        fields.get("Pipeline") or _first(metadata, ("ci.build.url", "ci.system")),
+        fields.get("Actor") or _find_first_value(metadata, ("git.committer", "git.author")),
+        fields.get("Commit") or _find_first_value(metadata, ("git.head",)),
+        fields.get("Pipeline") or _find_first_value(metadata, ("ci.build.url", "ci.system")),
         fields.get("Acknowledged", ""),
     )
 
 
-def _github_run(environment: Mapping[str, str]) -> str:
+def _format_github_run_url(environment: Mapping[str, str]) -> str:
     """Return the URL of the current run of GitHub Actions; empty outside GitHub Actions."""
     names = ("GITHUB_SERVER_URL", "GITHUB_REPOSITORY", "GITHUB_RUN_ID")
     server, repository, run = (environment.get(name, "") for name in names)
     return f"{server}/{repository}/actions/runs/{run}" if server and repository and run else ""
 
 
-def _first(values: Mapping[str, str], names: Sequence[str]) -> str:
+def _find_first_value(values: Mapping[str, str], names: Sequence[str]) -> str:
     """Return the first value that is set under any of the names, shortened; empty for none."""
-    return next((_short(values[name]) for name in names if values.get(name)), "")
+    return next((_clip_text(values[name]) for name in names if values.get(name)), "")
 
 
-def _short(text: str) -> str:
+def _clip_text(text: str) -> str:
     """Return a text with its control characters made visible, cut to `LONGEST` characters."""
-    return visible(text.strip())[:LONGEST]
+    return make_visible(text.strip())[:LONGEST]
 
 
 def _without_login(url: str) -> str:

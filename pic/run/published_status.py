@@ -14,8 +14,8 @@ from pic.model.resource_id import ResourceId
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.run import plan_steps
 from pic.run.readers import Reading
-from pic.run.run_context import RunContext, gather, list_published
-from pic.run.status_checks.rows import checked_report
+from pic.run.run_context import RunContext, fetch_published_resources, gather_context
+from pic.run.status_checks.rows import build_checked_report
 from pic.snapshot import pangolin
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
@@ -46,11 +46,11 @@ class Poller:
             TargetError: The target does not answer.
         """
         context = self._context
-        target = targets.of_hosts(context.settings)
+        target = targets.load_host_target(context.settings)
         # `direct` means the Integration API. Otherwise an operator deploys the hosts.
         if not context.settings.capabilities.direct:
-            return _operator_report(context)
-        listed = _listed_again(context, target)
+            return _read_operator_report(context)
+        listed = _refresh_resource_list(context, target)
         rows = listed.published.resources if listed.published else ()
         written = {it.host for it in context.changes.written}
         # For the hosts that the run has written, also read the backends and access.
@@ -60,15 +60,17 @@ class Poller:
         detail_reader = replace(
             context.detail_reader, read_options=read_options, recent=self._reusable_readings
         )
-        current = gather(context.config, Reading(listed, context.transport, detail_reader))
+        current = gather_context(context.config, Reading(listed, context.transport, detail_reader))
         if failure := current.snapshot.unread.get(target.name):
             raise failure.error
-        found = report(current)
-        self._reusable_readings = reusable_readings(current, found)
+        found = build_report(current)
+        self._reusable_readings = select_reusable_readings(current, found)
         return found
 
 
-def reusable_readings(context: RunContext, found: StatusReport) -> dict[ResourceId, HostReading]:
+def select_reusable_readings(
+    context: RunContext, found: StatusReport
+) -> dict[ResourceId, HostReading]:
     """Return the details of hosts that the next poll can reuse instead of reading them again.
 
     A host with a problem in its resource or protection is left out, because only a new reading
@@ -84,7 +86,7 @@ def reusable_readings(context: RunContext, found: StatusReport) -> dict[Resource
     return readings
 
 
-def report(
+def build_report(
     context: RunContext, objects: Sequence[Raw] = (), *, by_plan: bool = True
 ) -> StatusReport:
     """Return the status report of the stack's live hosts, from what was read already. No I/O.
@@ -99,11 +101,11 @@ def report(
     # The ports that are not planned because their Service asks for protection or is turned off.
     closed = context.log.desired.closed_ports if by_plan else frozenset()
     request = StatusRequest(context.snapshot, plan, context.memory, objects, closed)
-    rows = targets.of_hosts(context.settings).status(request)
-    return checked_report(context, rows, by_plan=by_plan)
+    rows = targets.load_host_target(context.settings).list_status_rows(request)
+    return build_checked_report(context, rows, by_plan=by_plan)
 
 
-def still_published(
+def fetch_remaining_hosts(
     context: RunContext, lives: Collection[LiveResource]
 ) -> tuple[list[str], list[str]]:
     """Ask Pangolin what is left of some removed resources.
@@ -115,25 +117,25 @@ def still_published(
         TargetError: Pangolin does not answer.
     """
     hosts = {live.pangolin_id: live.host for live in lives}
-    rows = list_published(context)
+    rows = fetch_published_resources(context)
     of_others = {row.host for row in rows if row.id not in hosts}.intersection(hosts.values())
     return sorted({hosts[row.id] for row in rows if row.id in hosts}), sorted(of_others)
 
 
-def _operator_report(context: RunContext) -> StatusReport:
+def _read_operator_report(context: RunContext) -> StatusReport:
     """List the PangolinResources again, and return their status against the run's plan."""
     objects = listing.read_resources(context.transport, context.settings)
     lives = []
     for raw in objects:
         # Skip a malformed object here. `report` gets all objects, and gives it a row anyway.
         with suppress(MalformedError):
-            lives.append(pangolin.live_resource(raw))
+            lives.append(pangolin.parse_live_resource(raw))
     snapshot = replace(context.snapshot, live=tuple(lives))
-    changes = plan_steps.changes_for(context.config, snapshot, context.plan)
-    return report(replace(context, snapshot=snapshot, changes=changes), objects)
+    changes = plan_steps.compute_changes(context.config, snapshot, context.plan)
+    return build_report(replace(context, snapshot=snapshot, changes=changes), objects)
 
 
-def _listed_again(context: RunContext, target: Target) -> Snapshot:
+def _refresh_resource_list(context: RunContext, target: Target) -> Snapshot:
     """Return the run's snapshot with Pangolin's resources listed again, and the planned register.
 
     If Pangolin does not answer, its error is raised.

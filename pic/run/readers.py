@@ -48,7 +48,7 @@ class DetailReader:
         """Return the snapshot with the details that a plan needs; unchanged if it has them."""
         if self.environment is None:
             return snapshot
-        memory = plan_steps.memory_of(config, snapshot)
+        memory = plan_steps.build_memory(config, snapshot)
         request = DetailRequest(
             memory, self.environment, self.timeouts, self.read_options, self.recent, self.reader
         )
@@ -91,13 +91,15 @@ class Reading:
         del settings
         return self
 
-    def with_secrets(self, snapshot: Snapshot, settings: Settings) -> Snapshot:
+    def read_secrets(self, snapshot: Snapshot, settings: Settings) -> Snapshot:
         """Return the snapshot with the result of reading each Secret that an annotation names."""
         if not settings.reads_secrets or self.transport is NO_CLUSTER:
             return snapshot
         from pic.cluster import secrets  # noqa: PLC0415 - most stacks never need it
 
-        found = secrets.read_all(self.transport, credentials.needed_secrets(snapshot, settings))
+        found = secrets.read_all(
+            self.transport, credentials.list_needed_secrets(snapshot, settings)
+        )
         relevant = {key: it for key, it in found.items() if self._is_relevant(key, it)}
         return replace(snapshot, secrets=relevant)
 
@@ -130,11 +132,13 @@ class ClusterReader:
 
     def read(self, settings: Settings) -> Reading:
         """Return a new snapshot of the cluster and the active targets."""
-        raw = read(self.transport, settings, self.detail_reader.environment or {})
-        return Reading(assembled(raw), self.transport, self.detail_reader)
+        raw = read_raw_snapshot(self.transport, settings, self.detail_reader.environment or {})
+        return Reading(assemble_snapshot(raw), self.transport, self.detail_reader)
 
 
-def read(transport: Transport, settings: Settings, environment: Mapping[str, str]) -> RawSnapshot:
+def read_raw_snapshot(
+    transport: Transport, settings: Settings, environment: Mapping[str, str]
+) -> RawSnapshot:
     """Return the unparsed contents of the cluster and of the active targets.
 
     If a target does not answer, the run goes on without its contents: `unread` has the reason.
@@ -145,7 +149,7 @@ def read(transport: Transport, settings: Settings, environment: Mapping[str, str
     return read_targets(listing.read_snapshot(transport, settings), settings, environment)
 
 
-def with_classes(raw: RawSnapshot, transport: Transport) -> RawSnapshot:
+def read_ingress_classes(raw: RawSnapshot, transport: Transport) -> RawSnapshot:
     """Add the IngressClasses if pic may list them, because a new Ingress may get the default one.
 
     Raises:
@@ -161,7 +165,7 @@ def with_classes(raw: RawSnapshot, transport: Transport) -> RawSnapshot:
 
     # Strip pic's annotations from the classes, because a deployment of this stack does not list
     # IngressClasses, and would not see them.
-    bare = list(map(default_class.bare, classes))
+    bare = list(map(default_class.without_pic_annotations, classes))
     return replace(raw, objects={**raw.objects, INGRESS_CLASS: bare})
 
 
@@ -181,13 +185,13 @@ def read_targets(
         environment: Holds their credentials.
         timeouts: How long to wait for a target. None waits as long as a deployment may.
     """
-    for target in targets.active(settings):
+    for target in targets.load_active_targets(settings):
         raw = target.read(raw, settings, environment, timeouts)
     return raw
 
 
-def assembled(raw: RawSnapshot) -> Snapshot:
+def assemble_snapshot(raw: RawSnapshot) -> Snapshot:
     """Parse raw objects into a snapshot, including each stack's record of writes and failures."""
     config_maps = raw.objects.get(CONFIG_MAP, ())
     writes = failures.read_writes(config_maps)
-    return replace(assemble.snapshot(raw), failures=failures.read(config_maps), writes=writes)
+    return replace(assemble.build_snapshot(raw), failures=failures.read(config_maps), writes=writes)

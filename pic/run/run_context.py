@@ -68,7 +68,7 @@ class RunContext:
     @property
     def memory(self) -> Memory:
         """What pic remembers of earlier runs, from the register and the state in the snapshot."""
-        return plan_steps.memory_of(self.config, self.snapshot)
+        return plan_steps.build_memory(self.config, self.snapshot)
 
     @property
     def size(self) -> int:
@@ -87,7 +87,7 @@ class RunContext:
     @property
     def refused_count(self) -> int:
         """The number of hosts that sources ask for and that the plan has nothing for."""
-        return accounting.refused_count(self.plan, self.log.desired)
+        return accounting.count_refused_hosts(self.plan, self.log.desired)
 
     @property
     def settings(self) -> Settings:
@@ -97,7 +97,9 @@ class RunContext:
     @property
     def warnings(self) -> tuple[EventText, ...]:
         """The warnings to report as Events at their Ingresses; none with `pic:events: false`."""
-        return event_texts.warnings(self.plan.notices, self.event_sources, self.plan.held)
+        return event_texts.build_warning_texts(
+            self.plan.notices, self.event_sources, self.plan.held
+        )
 
     @property
     def doubts(self) -> list[Notice]:
@@ -125,7 +127,7 @@ class RunContext:
     def unread_targets(self) -> dict[str, TargetError]:
         """The active targets that could not be read, each with the reason."""
         unread = self.snapshot.unread
-        names = (str(target.name) for target in targets.active(self.settings))
+        names = (str(target.name) for target in targets.load_active_targets(self.settings))
         return {name: unread[name].error for name in names if name in unread}
 
     @property
@@ -139,7 +141,7 @@ class RunContext:
         return {it.target: it.error for it in self.plan.unread if it.partly}
 
 
-def gather(
+def gather_context(
     config: StackConfig, source: SnapshotReader, new_log: Callable[[], DecisionLog] = DecisionLog
 ) -> RunContext:
     """Read a snapshot, plan from it, and return both with the changes that the plan makes.
@@ -160,22 +162,24 @@ def gather(
     # Complete a new snapshot: add the host names of the API server and of Pulumi's backend, mark
     # the stack's own hosts, and read the Secrets.
     if not reading.observed:
-        server_names = servers.of(reading.transport, reading.detail_reader.environment)
+        server_names = servers.find_server_names(
+            reading.transport, reading.detail_reader.environment
+        )
         snapshot = replace(snapshot, servers={**snapshot.servers, **server_names})
-        snapshot = reading.with_secrets(
+        snapshot = reading.read_secrets(
             plan_steps.with_ownership(config, snapshot), config.settings
         )
     # A plan decides which details are needed, and new details can change the plan.
     while True:
         log = new_log()
-        plan = plan_steps.plan_for(config, snapshot, log)
+        plan = plan_steps.build_plan(config, snapshot, log)
         detailed = reading.detail_reader.read(config, snapshot, plan)
         if detailed is snapshot:
             break
         del plan  # Two plans at once would raise the watcher's peak of memory.
         # If Pangolin's API did not answer, this adds the likely cause to the error.
-        snapshot = api_host.explained(detailed, config.settings)
-    changes = plan_steps.changes_for(config, snapshot, plan)
+        snapshot = api_host.explain_api_failure(detailed, config.settings)
+    changes = plan_steps.compute_changes(config, snapshot, plan)
     return RunContext(
         config,
         reading.transport,
@@ -199,16 +203,16 @@ def read_and_plan(
     detail_reader = DetailReader(
         environment, read_options=read_options or ReadOptions(), deploys=deploys
     )
-    return gather(config, ClusterReader(transport, detail_reader))
+    return gather_context(config, ClusterReader(transport, detail_reader))
 
 
 def with_state_memory(context: RunContext, memory: StateMemory) -> RunContext:
     """Return the context planned again, with what Pulumi's state remembers of earlier runs."""
     snapshot = replace(context.snapshot, state=memory)
-    return _planned_again(context, plan_steps.with_ownership(context.config, snapshot))
+    return _replan_context(context, plan_steps.with_ownership(context.config, snapshot))
 
 
-def only_protection(context: RunContext) -> RunContext:
+def replan_protection_only(context: RunContext) -> RunContext:
     """Return a run that the guard has refused, planned again so that it only adds protection.
 
     The new plan only blocks hosts, or gives a login to hosts that have none.
@@ -216,10 +220,10 @@ def only_protection(context: RunContext) -> RunContext:
     # No approved change is deployed, so no digest may be used up.
     settings = replace(context.settings, acknowledge="")
     config = replace(context.config, settings=settings, protects_only=True)
-    return _planned_again(replace(context, config=config), context.snapshot)
+    return _replan_context(replace(context, config=config), context.snapshot)
 
 
-def read_settings(context: RunContext, lives: Iterable[LiveResource]) -> RunContext:
+def read_host_settings(context: RunContext, lives: Iterable[LiveResource]) -> RunContext:
     """Read the backends and access of the given live hosts, and return the context planned again.
 
     Pangolin's list shows only a part of them, and a run needs all to declare a live host.
@@ -241,10 +245,10 @@ def read_in_detail(
         read_options, resources={**read_options.resources, **dict.fromkeys(ids, level)}
     )
     detail_reader = replace(context.detail_reader, read_options=read_options)
-    return _planned_again(replace(context, detail_reader=detail_reader), context.snapshot)
+    return _replan_context(replace(context, detail_reader=detail_reader), context.snapshot)
 
 
-def as_pic_up_plans(context: RunContext) -> RunContext:
+def replan_as_pic_up(context: RunContext) -> RunContext:
     """Return the context with the plan that `pic up` would make.
 
     A report reads more details of hosts than `pic up` does, which can change the digest of a held
@@ -259,7 +263,7 @@ def as_pic_up_plans(context: RunContext) -> RunContext:
         context.detail_reader, read_options=ReadOptions(), recent=published.readings
     )
     without_readings = with_readings(context, {}).snapshot
-    return _planned_again(replace(context, detail_reader=detail_reader), without_readings)
+    return _replan_context(replace(context, detail_reader=detail_reader), without_readings)
 
 
 def with_readings(context: RunContext, readings: Mapping[ResourceId, HostReading]) -> RunContext:
@@ -273,20 +277,22 @@ def with_readings(context: RunContext, readings: Mapping[ResourceId, HostReading
         return context
     snapshot = replace(snapshot, published=replace(snapshot.published, readings=readings))
     # The target builds the live hosts again from the new readings.
-    snapshot = targets.of_hosts(settings).observe(snapshot, context.memory, settings)
-    changes = plan_steps.changes_for(context.config, snapshot, context.plan)
+    snapshot = targets.load_host_target(settings).resolve_ownership(
+        snapshot, context.memory, settings
+    )
+    changes = plan_steps.compute_changes(context.config, snapshot, context.plan)
     return replace(context, snapshot=snapshot, changes=changes)
 
 
 def with_own_records(context: RunContext, state: StackState | None) -> RunContext:
     """Return the context planned again, if Pulumi's state changes which DNS records are ours."""
     snapshot = context.snapshot
-    for target in targets.active(context.settings):
-        snapshot = target.observe_state(snapshot, state, context.settings)
-    return context if snapshot is context.snapshot else _planned_again(context, snapshot)
+    for target in targets.load_active_targets(context.settings):
+        snapshot = target.resolve_ownership_by_state(snapshot, state, context.settings)
+    return context if snapshot is context.snapshot else _replan_context(context, snapshot)
 
 
-def list_published(context: RunContext) -> Sequence[PublicResource]:
+def fetch_published_resources(context: RunContext) -> Sequence[PublicResource]:
     """Ask the Integration API for all resources that Pangolin has now, whoever made them.
 
     Raises:
@@ -294,14 +300,16 @@ def list_published(context: RunContext) -> Sequence[PublicResource]:
     """
     settings = context.settings
     environment = context.detail_reader.environment or {}
-    return targets.of_hosts(settings).exposed(context.snapshot, settings, environment)
+    return targets.load_host_target(settings).fetch_exposed_resources(
+        context.snapshot, settings, environment
+    )
 
 
-def _planned_again(context: RunContext, snapshot: Snapshot) -> RunContext:
+def _replan_context(context: RunContext, snapshot: Snapshot) -> RunContext:
     """Return the context with a new plan for a snapshot, after reading the details it needs."""
     # The stack's own hosts and records are marked already, so `observed` makes `gather` skip that.
     source = Reading(snapshot, context.transport, context.detail_reader, observed=True)
-    new = gather(context.config, source, type(context.log))
+    new = gather_context(context.config, source, type(context.log))
     return replace(context, snapshot=new.snapshot, plan=new.plan, changes=new.changes, log=new.log)
 
 

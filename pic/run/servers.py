@@ -6,15 +6,17 @@ from urllib.parse import parse_qsl, urlsplit
 
 from pic.backend import location
 from pic.cluster.listing import ApiTransport, Transport
-from pic.model.servers import Server, key_of, name_in
-from pic.settings.other_sources import project_file_in
+from pic.model.servers import Server, make_key, parse_host
+from pic.settings.other_sources import find_project_file
 
 # Where the CLI keeps the state if it has a token and no other backend.
 _PULUMI_CLOUD = "https://api.pulumi.com"
 _S3_ENDPOINTS = ("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
 
 
-def of(transport: Transport, environment: Mapping[str, str] | None) -> dict[str, Server]:
+def find_server_names(
+    transport: Transport, environment: Mapping[str, str] | None
+) -> dict[str, Server]:
     """Return which host names lead to the Kubernetes API server and to Pulumi's state backend.
 
     The guard holds a new host with such a name, which would receive pic's own credentials.
@@ -22,20 +24,22 @@ def of(transport: Transport, environment: Mapping[str, str] | None) -> dict[str,
     an environment, the backend is left out.
     """
     addresses = dict.fromkeys(
-        () if environment is None else _backend_addresses(environment), Server.BACKEND
+        () if environment is None else _find_backend_addresses(environment), Server.BACKEND
     )
     if isinstance(transport, ApiTransport):
         addresses[transport.server] = Server.KUBERNETES
-    return {key_of(name): it for address, it in addresses.items() if (name := name_in(address))}
+    return {
+        make_key(name): it for address, it in addresses.items() if (name := parse_host(address))
+    }
 
 
-def _backend_addresses(environment: Mapping[str, str]) -> Iterator[str]:
+def _find_backend_addresses(environment: Mapping[str, str]) -> Iterator[str]:
     """Yield the network addresses of Pulumi's state backend; none for a local folder."""
     # Pulumi may start a program in a subfolder (`main` in Pulumi.yaml), so search upwards.
     folders = Path.cwd(), *Path.cwd().parents
-    projects = filter(project_file_in, folders)
+    projects = filter(find_project_file, folders)
     try:
-        url = location.backend_url(next(projects, folders[0]), environment)
+        url = location.find_backend_url(next(projects, folders[0]), environment)
         if not url and environment.get("PULUMI_ACCESS_TOKEN"):
             url = _PULUMI_CLOUD
         parts = urlsplit(url)
@@ -53,6 +57,6 @@ def _backend_addresses(environment: Mapping[str, str]) -> Iterator[str]:
         yield from hosts.split(",")
     elif parts.scheme == "s3":
         endpoints = (query.get("endpoint"), *map(environment.get, _S3_ENDPOINTS))
-        if name := name_in(next(filter(None, endpoints), "")):
+        if name := parse_host(next(filter(None, endpoints), "")):
             # A client names the bucket in the path, or in front of the host.
             yield from (name, f"{parts.netloc}.{name}")

@@ -9,7 +9,7 @@ from pic.run import readers, servers
 from pic.run.readers import DetailReader, Reading
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.files.branch import Branch, Proposal, offline_snapshot, propose
+from pic.snapshot.files.branch import Branch, Proposal, read_offline_snapshot, read_proposal
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,12 +38,12 @@ class Sources:
             ClusterError: The cluster could not be read completely.
         """
         if not self.offline:
-            return self.proposed(settings)[0]
+            return self.read_with_branch(settings)[0]
         paths = self.branch.manifests
         options = self.branch.options
-        return Reading(offline_snapshot(paths, settings, options, complete=self.complete))
+        return Reading(read_offline_snapshot(paths, settings, options, complete=self.complete))
 
-    def proposed(self, settings: Settings) -> tuple[Reading, Proposal, RawSnapshot]:
+    def read_with_branch(self, settings: Settings) -> tuple[Reading, Proposal, RawSnapshot]:
         """Read the cluster or its snapshot file, and apply the manifest files of the branch.
 
         Returns:
@@ -59,19 +59,23 @@ class Sources:
             # Add the address of Pulumi's state backend, which the job that wrote the file may not
             # have known.
             unchanged = replace(
-                unchanged, servers={**servers.of(transport, self.environment), **unchanged.servers}
+                unchanged,
+                servers={
+                    **servers.find_server_names(transport, self.environment),
+                    **unchanged.servers,
+                },
             )
         else:
             transport = listing.connect(settings, self.environment)
             detail_reader = DetailReader(self.environment)
-            unchanged = readers.read(transport, settings, self.environment)
+            unchanged = readers.read_raw_snapshot(transport, settings, self.environment)
             if self.branch:
-                unchanged = readers.with_classes(unchanged, transport)
-        proposal = propose(unchanged, self.branch, settings)
+                unchanged = readers.read_ingress_classes(unchanged, transport)
+        proposal = read_proposal(unchanged, self.branch, settings)
         # A Secret that the branch adds must not count as missing.
         detail_reader = replace(detail_reader, future_secrets=proposal.new_secrets)
         return (
-            Reading(readers.assembled(proposal.after), transport, detail_reader),
+            Reading(readers.assemble_snapshot(proposal.after), transport, detail_reader),
             proposal,
             unchanged,
         )

@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING
 
 from pic.core import wording
 from pic.core.errors import SettingsError
-from pic.model.names import label_value
+from pic.model.names import make_label_value
 from pic.model.notices import Notice, Ref
 from pic.model.plan import Plan
 from pic.planning.ownership.memory import Ownership
 from pic.settings import other_sources
 from pic.settings.parse import Settings, parse
-from pic.settings.stack_file import PROJECT, StackFile, short_name, stacks
+from pic.settings.stack_file import PROJECT, StackFile, list_stacks, shorten_stack_name
 from pic.targets import registry as targets
 
 if TYPE_CHECKING:
@@ -43,21 +43,23 @@ class StackConfig:
     protects_only: bool = False
 
 
-def stack_label(stack: str) -> str:
+def format_stack_label(stack: str) -> str:
     """Return the label value that marks a stack's objects: the project and the stack's name."""
-    return label_value(f"{PROJECT}.{short_name(stack)}")
+    return make_label_value(f"{PROJECT}.{shorten_stack_name(stack)}")
 
 
-def derived_id(cluster_id: str, namespace: str, stack: str) -> str:
+def derive_stack_id(cluster_id: str, namespace: str, stack: str) -> str:
     """Return a stack's id, computed from its cluster, namespace and name.
 
     It is for a stack that pic sets up by itself, as in the watcher's pod. The stack's hosts and
     records carry the id. It is stored nowhere, so a lost volume or an upgrade cannot change it.
     """
-    return hashlib.sha256(f"{cluster_id}/{namespace}/{short_name(stack)}".encode()).hexdigest()[:16]
+    return hashlib.sha256(
+        f"{cluster_id}/{namespace}/{shorten_stack_name(stack)}".encode()
+    ).hexdigest()[:16]
 
 
-def only_stack(root: Path, environment: Mapping[str, str] = os.environ) -> str:
+def find_only_stack(root: Path, environment: Mapping[str, str] = os.environ) -> str:
     """Return the name of a project's only stack.
 
     If PULUMI_OPTION_STACK or PULUMI_STACK is set, its value is returned, which may be `org/name`.
@@ -65,40 +67,42 @@ def only_stack(root: Path, environment: Mapping[str, str] = os.environ) -> str:
     Raises:
         SettingsError: The project has no stack, or more than one, or a variable names another.
     """
-    names = stacks(root)
+    names = list_stacks(root)
     if len(names) == 1:
         variables = "PULUMI_OPTION_STACK", "PULUMI_STACK"
         for variable in variables:
-            if short_name(environment.get(variable, "")) not in ("", names[0]):
+            if shorten_stack_name(environment.get(variable, "")) not in ("", names[0]):
                 problem = f"{variable} selects another stack than {names[0]} for Pulumi"
                 raise SettingsError([f"{problem}: name the stack with --stack"])
         return next(filter(None, map(environment.get, variables)), names[0])
     if names:
         raise SettingsError([f"name the stack with --stack: {', '.join(names)}"])
-    if above := other_sources.project_above(root):
+    if above := other_sources.advise_parent_project(root):
         raise SettingsError([f"there is no stack file here: {above}"])
     # Messages about settings of pic that are in other files than a stack file.
-    elsewhere = list(other_sources.in_other_files(root, "*"))
+    elsewhere = list(other_sources.check_other_files(root, "*"))
     raise SettingsError(
         elsewhere
         or [
             f"there is no stack file in {root / 'stacks'}. Run pic in the folder of your project."
-            f" If you have no project yet, run {wording.command('init')} --stack NAME"
+            f" If you have no project yet, run {wording.format_command('init')} --stack NAME"
         ]
     )
 
 
-def unparsed_settings(root: Path, stack: str | None, pairs: Sequence[str]) -> dict[str, object]:
+def read_unparsed_settings(
+    root: Path, stack: str | None, pairs: Sequence[str]
+) -> dict[str, object]:
     """Return the settings of a stack file, overridden by `KEY=VALUE` flags, before they are parsed.
 
     Raises:
         SettingsError: The file or a flag cannot be read.
     """
-    settings = StackFile(root, stack).settings() if stack else {}
-    return {**settings, **overrides(pairs)}
+    settings = StackFile(root, stack).read_settings() if stack else {}
+    return {**settings, **parse_overrides(pairs)}
 
 
-def overrides(pairs: Sequence[str]) -> dict[str, object]:
+def parse_overrides(pairs: Sequence[str]) -> dict[str, object]:
     """Parse `KEY=VALUE` flags. A key may have the prefix that it has in a stack file.
 
     Raises:
@@ -126,25 +130,25 @@ def load(
     Raises:
         SettingsError: The settings are wrong. The message lists every problem.
     """
-    settings, remarks = parse(unparsed_settings(root, stack, pairs), environment)
-    return of(stack, settings, remarks)
+    settings, remarks = parse(read_unparsed_settings(root, stack, pairs), environment)
+    return build(stack, settings, remarks)
 
 
-def of(stack: str | None, settings: Settings, remarks: tuple[Notice, ...] = ()) -> StackConfig:
+def build(stack: str | None, settings: Settings, remarks: tuple[Notice, ...] = ()) -> StackConfig:
     """Return the configuration of a stack.
 
     If `stack` is None, the objects of every stack count as ours.
     """
-    label = stack_label(stack or OFFLINE_STACK)
+    label = format_stack_label(stack or OFFLINE_STACK)
     # The label of the stack in `pic:adoptFrom`, whose objects this stack takes over.
-    earlier = stack_label(settings.adopt_from) if settings.adopt_from else ""
+    earlier = format_stack_label(settings.adopt_from) if settings.adopt_from else ""
     ownership = Ownership(
         label if stack else "", adopt=settings.adopt, earlier=earlier, stack_id=settings.stack_id
     )
     return StackConfig(settings, label, ownership, remarks)
 
 
-def of_component(record: "ComponentRecord", pairs: Sequence[str] = ()) -> StackConfig:
+def build_for_component(record: "ComponentRecord", pairs: Sequence[str] = ()) -> StackConfig:
     """Return the configuration of a `pic.Exposure`. Environment variables do not add to it.
 
     `record` is what Pulumi's state has of the component. `pairs` are `KEY=VALUE` flags that
@@ -153,11 +157,11 @@ def of_component(record: "ComponentRecord", pairs: Sequence[str] = ()) -> StackC
     Raises:
         SettingsError: The settings are wrong.
     """
-    settings, remarks = parse({**record.settings, **overrides(pairs)}, {})
-    return replace(of(record.identity, settings, remarks), sources=record.sources)
+    settings, remarks = parse({**record.settings, **parse_overrides(pairs)}, {})
+    return replace(build(record.identity, settings, remarks), sources=record.sources)
 
 
-def deployable(
+def load_for_deployment(
     values: Mapping[str, object],
     stack: str,
     environment: Mapping[str, str],
@@ -176,9 +180,9 @@ def deployable(
     """
     # A plain `pulumi up` runs in the folder of the project, and passes on only the key `config` of
     # the stack file. A setting anywhere else in that file would be lost, so it is refused.
-    if short_name(stack) in stacks(Path.cwd()):
+    if shorten_stack_name(stack) in list_stacks(Path.cwd()):
         StackFile(Path.cwd(), stack).refuse_lost_settings()
-    cluster_problems = [] if values.get("clusterId") else [_no_cluster_id(stack)]
+    cluster_problems = [] if values.get("clusterId") else [_describe_missing_cluster_id(stack)]
     try:
         settings, remarks = parse(values, environment)
     except SettingsError as error:
@@ -186,26 +190,26 @@ def deployable(
     if problems := [
         *cluster_problems,
         *find_problems(settings),
-        *target_problems(settings, environment),
+        *find_target_problems(settings, environment),
     ]:
         raise SettingsError(problems)
-    return of(stack, settings, remarks)
+    return build(stack, settings, remarks)
 
 
-def _no_cluster_id(stack: str) -> str:
+def _describe_missing_cluster_id(stack: str) -> str:
     """Return the problem of a stack that is bound to no cluster."""
     return (
-        f"{wording.setting('clusterId')} is not set, so a wrong kubeconfig could remove every"
-        f" host: run {wording.command('init')} --stack {stack}"
+        f"{wording.name_setting('clusterId')} is not set, so a wrong kubeconfig could remove every"
+        f" host: run {wording.format_command('init')} --stack {stack}"
     )
 
 
-def target_problems(settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
+def find_target_problems(settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
     """Return the settings and credentials that the targets lack for a deployment."""
     return [
         problem
-        for target in targets.active(settings)
-        for problem in target.problems(settings, environment)
+        for target in targets.load_active_targets(settings)
+        for problem in target.check_settings(settings, environment)
     ]
 
 

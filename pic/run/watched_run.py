@@ -14,7 +14,7 @@ VARIABLE = "PIC_STANDBY"
 _FIRST_TOKEN = "go"
 
 
-def encode(doubted: Iterable[ResourceId] = ()) -> str:
+def format_start_line(doubted: Iterable[ResourceId] = ()) -> str:
     """Return the line, such as `go 7 12`, by which the watcher tells `pic up` what to read again.
 
     `doubted` are the resources in which the watcher's audit has found a difference.
@@ -22,7 +22,7 @@ def encode(doubted: Iterable[ResourceId] = ()) -> str:
     return " ".join([_FIRST_TOKEN, *(str(int(it)) for it in sorted(doubted))]) + "\n"
 
 
-def read(stream: TextIO) -> tuple[ResourceId, ...] | None:
+def read_start_line(stream: TextIO) -> tuple[ResourceId, ...] | None:
     """Return the ids of the resources to read again, from the watcher's line such as `go 7 12`.
 
     Return None if the watcher has closed the stream without that line.

@@ -20,18 +20,18 @@ from pic.core.remedies import Deploy
 from pic.model import access, names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.notices import Notice, Reason
-from pic.model.plan import FIELD_MANAGER, LiveResource, Resource, record_id
+from pic.model.plan import FIELD_MANAGER, LiveResource, Resource, make_record_id
 from pic.model.resource_id import ResourceId
-from pic.model.writes import BEGUN, NO_WRITES, Writes, hash_marking_unconfirmed, only_empty
+from pic.model.writes import BEGUN, NO_WRITES, Writes, make_unconfirmed_hash, parse_removals
 from pic.planning.ownership import unconfirmed_writes
 from pic.planning.ownership.memory import USABLE, Memory
 from pic.report import event_texts
-from pic.run.run_context import RunContext, list_published
-from pic.settings.kinds import CONFIG_MAP, register_namespace
+from pic.run.run_context import RunContext, fetch_published_resources
+from pic.settings.kinds import CONFIG_MAP, choose_register_namespace
 from pic.settings.stack_file import PROJECT
 from pic.snapshot import failures
-from pic.snapshot.loose import part
-from pic.snapshot.register import labelled
+from pic.snapshot.loose import get_map
+from pic.snapshot.register import list_buckets
 
 NOT_FOUND = 404
 
@@ -39,7 +39,9 @@ Warn: TypeAlias = Callable[[str], None]
 LOG: Warn = partial(logs.log, logs.WARN)
 
 
-def begin(context: RunContext, warn: Warn, *, keeps_reasons: bool = False) -> RunContext:
+def record_unconfirmed_hosts(
+    context: RunContext, warn: Warn, *, keeps_reasons: bool = False
+) -> RunContext:
     """Record the hosts that a run will write as unconfirmed, and return the context to declare.
 
     If the record of writes cannot be stored, or has no room for a host, the returned context marks
@@ -53,7 +55,7 @@ def begin(context: RunContext, warn: Warn, *, keeps_reasons: bool = False) -> Ru
     """
     memory = context.memory
     changes = context.changes
-    to_clear_by_host = {it.host: _access_to_clear(it, memory) for it in changes.written}
+    to_clear_by_host = {it.host: _find_access_to_clear(it, memory) for it in changes.written}
     writes = memory.writes
     # A write can give a lock a new id, so the known ids of these resources are dropped.
     rewritten = {it.live.pangolin_id for it in changes.rewritten}
@@ -64,10 +66,10 @@ def begin(context: RunContext, warn: Warn, *, keeps_reasons: bool = False) -> Ru
             number: it for number, it in writes.credential_ids.items() if number not in rewritten
         },
     )
-    reasons = _earlier_failures(context, () if keeps_reasons else changes.names)
+    reasons = _select_pending_failures(context, () if keeps_reasons else changes.names)
     context = _store_if_changed(context, reasons, writes, warn)
     # The ConfigMap has a size limit, so it may hold only a part of the record.
-    stored = failures.fitted(context.snapshot.writes.get(context.config.label, NO_WRITES))
+    stored = failures.truncate_writes(context.snapshot.writes.get(context.config.label, NO_WRITES))
     # If the hosts were too many to name (`is_all`), the record counts every host as unconfirmed,
     # but cannot say which access settings to clear.
     if_not_named = NO_ACCESS if stored.is_all else None
@@ -76,10 +78,10 @@ def begin(context: RunContext, warn: Warn, *, keeps_reasons: bool = False) -> Ru
         for host, it in to_clear_by_host.items()
         if not stored.is_stored or stored.unconfirmed.get(host, if_not_named) != it
     }
-    return _marked_in_register(context, unrecorded)
+    return _with_unconfirmed_marks(context, unrecorded)
 
 
-def _access_to_clear(resource: Resource, memory: Memory) -> Access:
+def _find_access_to_clear(resource: Resource, memory: Memory) -> Access:
     """Return the access settings that writing a host has to clear, each with an empty value.
 
     These are the settings that pic has set and the plan empties, and those that an earlier
@@ -87,13 +89,13 @@ def _access_to_clear(resource: Resource, memory: Memory) -> Access:
     """
     entry = memory.register.hosts.get(resource.host)
     deployed = access.as_json(entry.access if entry else NO_ACCESS)
-    left_to_clear = access.as_json(memory.access_to_clear(resource.host))
+    left_to_clear = access.as_json(memory.find_access_to_clear(resource.host))
     planned = access.as_json(resource.spec.access)
     new_values = {it: planned[it] for it in planned if it in deployed or it in left_to_clear}
-    return only_empty(left_to_clear | new_values)
+    return parse_removals(left_to_clear | new_values)
 
 
-def _marked_in_register(context: RunContext, to_clear: Mapping[str, Access]) -> RunContext:
+def _with_unconfirmed_marks(context: RunContext, to_clear: Mapping[str, Access]) -> RunContext:
     """Return the context with the given hosts marked as unconfirmed in the planned register.
 
     `to_clear` has those hosts, each with the access settings that its write has to clear.
@@ -106,11 +108,11 @@ def _marked_in_register(context: RunContext, to_clear: Mapping[str, Access]) -> 
         # The mark replaces the entry's hash of what was deployed. An operator's host has no
         # hash. It needs no mark, because its PangolinResource shows everything that was deployed.
         if entry.spec_hash and host in to_clear:
-            hosts[host] = replace(entry, spec_hash=hash_marking_unconfirmed(to_clear[host]))
+            hosts[host] = replace(entry, spec_hash=make_unconfirmed_hash(to_clear[host]))
     return replace(context, plan=replace(context.plan, register=replace(register, hosts=hosts)))
 
 
-def end(
+def record_outcome(
     context: RunContext,
     failed: Mapping[str, str],
     done: Collection[str],
@@ -130,23 +132,29 @@ def end(
     changes = context.changes
     done = set(done).difference(failed)
     # A run that has read every target and tried every change replaces all earlier failures.
-    earlier_failures = {} if is_whole and not changes.unread else _earlier_failures(context, done)
+    earlier_failures = (
+        {} if is_whole and not changes.unread else _select_pending_failures(context, done)
+    )
     writes = context.memory.writes
     # Hosts can be confirmed only if Pangolin has answered.
     if not context.snapshot.hosts_unread:
         # The engine writes the register first, so any finished host shows that it is written.
         wrote_register = is_whole or bool(done) or not changes.register
-        writes = _still_unconfirmed(context, done, wrote_register=wrote_register)
-    _store_if_changed(context, earlier_failures | _failed_changes(context, failed), writes, warn)
+        writes = _build_record_after_run(context, done, wrote_register=wrote_register)
+    _store_if_changed(
+        context, earlier_failures | _select_planned_failures(context, failed), writes, warn
+    )
 
 
-def end_destroy(context: RunContext, failed: Mapping[str, str], *, is_whole: bool) -> None:
+def record_destroy_outcome(
+    context: RunContext, failed: Mapping[str, str], *, is_whole: bool
+) -> None:
     """Delete the record of writes after a complete destroy, or else store what has failed."""
     writes = NO_WRITES if is_whole else context.memory.writes
-    _store_if_changed(context, _failed_changes(context, failed), writes, LOG)
+    _store_if_changed(context, _select_planned_failures(context, failed), writes, LOG)
 
 
-def _still_unconfirmed(
+def _build_record_after_run(
     context: RunContext, done: Collection[str], *, wrote_register: bool
 ) -> Writes:
     """Return the record of writes after a run: the hosts still unconfirmed, and the lock ids.
@@ -161,7 +169,7 @@ def _still_unconfirmed(
     changing = context.changes.names
     planned = {it.host: it for it in context.plan.resources}
     # The live hosts that are ours, or that this run takes over.
-    lives = {it.host: it for it in context.snapshot.live if memory.kind_of(it) in USABLE}
+    lives = {it.host: it for it in context.snapshot.live if memory.classify_owner(it) in USABLE}
     protected = [it for it in planned.values() if it.host in done and it.spec.access.credentials]
     new_ids = _read_credential_ids(context, protected, lives)
 
@@ -173,7 +181,7 @@ def _still_unconfirmed(
         if (
             resource
             and live
-            and unconfirmed_writes.uncleared_access(resource, live, memory) != NO_ACCESS
+            and unconfirmed_writes.find_uncleared_access(resource, live, memory) != NO_ACCESS
         ):
             return True
         if host in done:
@@ -203,7 +211,7 @@ def _still_unconfirmed(
             }
     credential_ids.update(new_ids.values())
     return Writes(
-        {host: memory.access_to_clear(host) for host in hosts if is_unconfirmed(host)},
+        {host: memory.find_access_to_clear(host) for host in hosts if is_unconfirmed(host)},
         credential_ids={key: it for key, it in credential_ids.items() if it},
     )
 
@@ -226,7 +234,7 @@ def _read_credential_ids(
     found = {}
     # Without an answer the hosts stay unconfirmed, and the next run takes the ids from the state.
     with contextlib.suppress(TargetError):
-        for row in list_published(context) if credentials else ():
+        for row in fetch_published_resources(context) if credentials else ():
             if row.host in credentials and row.id not in ids_of_others:
                 ids = {
                     credential: it
@@ -237,12 +245,12 @@ def _read_credential_ids(
     return found
 
 
-def _failed_changes(context: RunContext, failed: Mapping[str, str]) -> dict[str, str]:
+def _select_planned_failures(context: RunContext, failed: Mapping[str, str]) -> dict[str, str]:
     """Return the shortened reason of each failure, by host or record, if its change was planned."""
     return {name: failed[name][: failures.LONGEST] for name in context.changes.names & {*failed}}
 
 
-def _earlier_failures(context: RunContext, besides: Collection[str]) -> dict[str, str]:
+def _select_pending_failures(context: RunContext, besides: Collection[str]) -> dict[str, str]:
     """Return the recorded failures of changes that are still pending, except those in `besides`."""
     before = context.snapshot.failures.get(context.config.label, {})
     # If a target was not read, pic cannot tell what is pending, and keeps every failure.
@@ -273,14 +281,14 @@ def _store_if_changed(
     # even if unchanged, but only by a run that has other work to do.
     if is_same and (before.is_stored or not context.changes.needs_run):
         return context
-    if not register_namespace(context.settings) or snapshot.registers is None:
+    if not choose_register_namespace(context.settings) or snapshot.registers is None:
         return context
     try:
-        _store(context, reasons, writes)
+        _store_record(context, reasons, writes)
     except (StatusError, ClusterError) as error:
         warn(
             "cannot record which changes succeeded and which failed, so"
-            f" {wording.command('status')} may be wrong: {error}"
+            f" {wording.format_command('status')} may be wrong: {error}"
         )
         return context
     by_stack = {**snapshot.failures, label: reasons}
@@ -288,29 +296,29 @@ def _store_if_changed(
     return replace(context, snapshot=snapshot)
 
 
-def post_events(context: RunContext, failed: Mapping[str, str], warn: Warn = LOG) -> None:
+def post_failure_events(context: RunContext, failed: Mapping[str, str], warn: Warn = LOG) -> None:
     """Create a warning Event at each Ingress whose change has failed. This never fails the run."""
     if not (failed and context.settings.events):
         return
-    notices = _failure_notices(context, _failed_changes(context, failed))
+    notices = _make_failure_notices(context, _select_planned_failures(context, failed))
     try:
-        for warning in event_texts.warnings(notices, context.snapshot.ingresses):
-            events.warn(context.transport, warning)
+        for warning in event_texts.build_warning_texts(notices, context.snapshot.ingresses):
+            events.post_warning(context.transport, warning)
     except (StatusError, ClusterError) as error:
         warn(f"cannot create the Events for the failed changes: {error}")
 
 
-def _store(context: RunContext, failed: Mapping[str, str], writes: Writes) -> None:
+def _store_record(context: RunContext, failed: Mapping[str, str], writes: Writes) -> None:
     """Apply the ConfigMap of the record of writes, or delete it if the record is empty."""
-    namespace = register_namespace(context.settings)
+    namespace = choose_register_namespace(context.settings)
     label = context.config.label
-    name = names.register_name(label.removeprefix(f"{PROJECT}."), failures.BUCKET)
+    name = names.make_register_name(label.removeprefix(f"{PROJECT}."), failures.BUCKET)
     path = f"{CORE}/namespaces/{namespace}/configmaps/{name}"
     if failed or writes != NO_WRITES:
-        body = failures.config_map(name, label, failed, writes)
+        body = failures.build_config_map(name, label, failed, writes)
         owned = {
-            **part(body, "metadata"),
-            "ownerReferences": [*_owner_references(context)],
+            **get_map(body, "metadata"),
+            "ownerReferences": [*_read_owner_references(context)],
         }
         body = {**body, "metadata": owned}
         context.transport.request("APPLY", f"{path}?fieldManager={FIELD_MANAGER}&force=true", body)
@@ -322,31 +330,31 @@ def _store(context: RunContext, failed: Mapping[str, str], writes: Writes) -> No
             raise
 
 
-def _owner_references(context: RunContext) -> Iterator[Raw]:
+def _read_owner_references(context: RunContext) -> Iterator[Raw]:
     """Yield an owner reference to each ConfigMap of the register, for the record of writes.
 
     Kubernetes deletes the record with the last of them, also after a `pulumi destroy` that runs
     no program. The ConfigMaps are read again, because this run may have created them.
     """
     config_maps = listing.read_register(context.transport, context.settings).get(CONFIG_MAP, ())
-    for stack, bucket, body in labelled(config_maps):
+    for stack, bucket, body in list_buckets(config_maps):
         # The record of writes has the labels of a bucket too, and must not own itself.
         if stack == context.config.label and bucket != failures.BUCKET:
-            identity = {key: part(body, "metadata").get(key) for key in ("name", "uid")}
+            identity = {key: get_map(body, "metadata").get(key) for key in ("name", "uid")}
             yield {"apiVersion": "v1", "kind": CONFIG_MAP, **identity}
 
 
-def _failure_notices(context: RunContext, failed: Mapping[str, str]) -> Iterator[Notice]:
+def _make_failure_notices(context: RunContext, failed: Mapping[str, str]) -> Iterator[Notice]:
     """Yield a notice for each source that owns a host or DNS record whose change has failed."""
     owners = {live.host: live.sources for live in context.changes.removed}
     owners |= {resource.host: resource.owners for resource in context.plan.resources}
-    owners |= {record_id(record): record.owners for record in context.plan.records}
+    owners |= {make_record_id(record): record.owners for record in context.plan.records}
     for name, why in failed.items():
         for owner in owners.get(name, ()):
             yield Notice(Reason.HOST_FAILED, owner.about, f"the change of {name} failed: {why}")
 
 
-def unexplained() -> str:
+def describe_unexplained_failure() -> str:
     """Return the advice that is recorded for a failure when Pulumi gives no reason."""
     advice = "see the output of pulumi up for the reason"
-    return advice if wording.is_component() else f"{advice}, or {wording.step(Deploy())}"
+    return advice if wording.is_component() else f"{advice}, or {wording.advise(Deploy())}"

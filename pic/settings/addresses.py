@@ -3,7 +3,7 @@
 from ipaddress import IPv4Address
 
 from pic.model import names
-from pic.settings.readers import InvalidValueError, plain_text
+from pic.settings.readers import InvalidValueError, parse_text
 
 _HIGHEST_PORT = 65535
 
@@ -25,12 +25,12 @@ def normalise(address: str) -> str:
     """
     if is_ipv4(address):
         return address
-    return names.normalise(address)
+    return names.normalise_host(address)
 
 
-def entry(value: object) -> str:
+def parse_entry(value: object) -> str:
     """Read an entry such as `192.168.1.20:80` or `nas.lan:5000`."""
-    address, _, port = plain_text(value).rpartition(":")
+    address, _, port = parse_text(value).rpartition(":")
     if not (port.isascii() and port.isdigit() and len(port) <= len(str(_HIGHEST_PORT))):
         raise InvalidValueError
     if not 1 <= int(port) <= _HIGHEST_PORT:

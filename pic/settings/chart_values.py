@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from urllib.parse import urlsplit
 
 from pic.core.errors import SettingsError
-from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, as_list, as_map, as_str
 from pic.settings.other_sources import PREFIX
-from pic.settings.stack_file import settings_in
+from pic.settings.stack_file import parse_stack_text
 from pic.settings.targets import TargetName
 
 # The top of the chart's schema. Helm refuses any other key.
@@ -51,7 +51,7 @@ _CONFIG = "--config"
 _CLOUD = "app.pangolin.net"
 
 
-def settings_of(values: Raw, release: str = "pic") -> dict[str, object]:
+def derive_settings(values: Raw, release: str = "pic") -> dict[str, object]:
     """Return the unparsed settings that the pod runs with, without the prefix `pic:`.
 
     Args:
@@ -62,30 +62,30 @@ def settings_of(values: Raw, release: str = "pic") -> dict[str, object]:
         SettingsError: Helm would refuse the values, or the settings are not in them.
     """
     try:
-        if unknown := list(_unknown_keys(values)):
+        if unknown := list(_find_unknown_keys(values)):
             raise SettingsError([f"pic's chart has no value {key}" for key in unknown])
-        return {**_of_stack(values, release), **_of_flags(values)}
+        return {**_derive_stack_settings(values, release), **_parse_config_flags(values)}
     except MalformedError as error:
         raise SettingsError([str(error)]) from error
 
 
-def _unknown_keys(values: Raw) -> Iterator[str]:
+def _find_unknown_keys(values: Raw) -> Iterator[str]:
     yield from sorted(values.keys() - KEYS)
     for name, known in _PARTS.items():
-        for key in sorted(mapping(values.get(name), name).keys() - known):
+        for key in sorted(as_map(values.get(name), name).keys() - known):
             yield f"{name}.{key}"
 
 
-def _of_stack(values: Raw, release: str) -> dict[str, object]:
-    pangolin = mapping(values.get("pangolin"), "pangolin")
-    stack_file = text(values.get("stackFile"))
+def _derive_stack_settings(values: Raw, release: str) -> dict[str, object]:
+    pangolin = as_map(values.get("pangolin"), "pangolin")
+    stack_file = as_str(values.get("stackFile"))
     is_derived = pangolin.get("url") or values.get("settings")
     if stack_file and is_derived:
         raise SettingsError(["the chart does not take stackFile with pangolin.url or settings"])
     if stack_file:
-        return settings_in(stack_file, "stackFile")
+        return parse_stack_text(stack_file, "stackFile")
     if is_derived:
-        return _derived(values, pangolin, release)
+        return _apply_chart_defaults(values, pangolin, release)
     raise SettingsError(
         [
             "the values have no pangolin.url, settings or stackFile, so the pod takes its stack"
@@ -94,18 +94,18 @@ def _of_stack(values: Raw, release: str) -> dict[str, object]:
     )
 
 
-def _derived(values: Raw, pangolin: Raw, release: str) -> dict[str, object]:
-    site = mapping(values.get("site"), "site")
-    given = mapping(values.get("settings"), "settings")
-    has_pihole = bool(mapping(values.get("pihole"), "pihole").get("enabled"))
-    has_two_sites = text(site.get("count")) == "2"
-    others = _targets_without_address(given, has_pihole=has_pihole)
+def _apply_chart_defaults(values: Raw, pangolin: Raw, release: str) -> dict[str, object]:
+    site = as_map(values.get("site"), "site")
+    given = as_map(values.get("settings"), "settings")
+    has_pihole = bool(as_map(values.get("pihole"), "pihole").get("enabled"))
+    has_two_sites = as_str(site.get("count")) == "2"
+    others = _choose_targets_without_address(given, has_pihole=has_pihole)
     # People often pass Pangolin's address with --set, and keep only the other values in the file.
     # That must be so if the chart would refuse the file alone.
     needs_address = any(pangolin.values()) or site.get("name") or has_two_sites
     if TargetName.PANGOLIN_API not in others and not needs_address:
         return {"targets": others, **given}
-    name = text(site.get("name")) or release
+    name = as_str(site.get("name")) or release
     targets = ["pangolin-api"]
     if has_pihole or ("pihole" in others and not needs_address):
         targets.append("pihole")
@@ -114,14 +114,14 @@ def _derived(values: Raw, pangolin: Raw, release: str) -> dict[str, object]:
         "pangolinUrl": pangolin.get("apiUrl"),
         "pangolinOrg": pangolin.get("org"),
         "defaultTunnel": f"{name},{name}-2" if has_two_sites else name,
-        "ingressStatus": _address_of_hosts(text(pangolin.get("url"))),
+        "ingressStatus": _derive_ingress_status(as_str(pangolin.get("url"))),
     }
     return {**{key: value for key, value in defaults.items() if value}, **given}
 
 
-def _targets_without_address(given: Raw, *, has_pihole: bool) -> list[str]:
+def _choose_targets_without_address(given: Raw, *, has_pihole: bool) -> list[str]:
     if given.get("targets"):
-        return [text(it) for it in sequence(given["targets"], "settings.targets")]
+        return [as_str(it) for it in as_list(given["targets"], "settings.targets")]
     # Settings for Pi-hole do not prove that it is alone. A review that took them so would miss
     # every host of a release whose address is passed with --set.
     targets = ["pangolin" if given.get("tunnelNamespace") else "pangolin-api"]
@@ -130,7 +130,7 @@ def _targets_without_address(given: Raw, *, has_pihole: bool) -> list[str]:
     return targets
 
 
-def _address_of_hosts(url: str) -> str | None:
+def _derive_ingress_status(url: str) -> str | None:
     try:
         host = urlsplit(url).hostname
     except ValueError as error:
@@ -139,10 +139,10 @@ def _address_of_hosts(url: str) -> str | None:
     return None if host == _CLOUD else host
 
 
-def _of_flags(values: Raw) -> dict[str, object]:
+def _parse_config_flags(values: Raw) -> dict[str, object]:
     """Return the settings that `--config` overrides in `pod.extraArgs`."""
-    arguments = sequence(mapping(values.get("pod"), "pod").get("extraArgs"), "pod.extraArgs")
-    argv = map(text, arguments)
+    arguments = as_list(as_map(values.get("pod"), "pod").get("extraArgs"), "pod.extraArgs")
+    argv = map(as_str, arguments)
     settings: dict[str, object] = {}
     for argument in argv:
         flag, _, pair = argument.partition("=")

@@ -160,14 +160,14 @@ class Field:
     not_in_component: str
 
 
-def fields_of(settings: type[Any]) -> tuple[Field, ...]:
+def list_fields(settings: type[Any]) -> tuple[Field, ...]:
     """Return the declarations of a class whose attributes were declared with `setting`."""
     return tuple(
-        Field(field.name, _camel_case(field.name), **field.metadata)
+        Field(field.name, _to_camel_case(field.name), **field.metadata)
         for field in dataclasses.fields(settings)
     )
 
 
-def _camel_case(name: str) -> str:
+def _to_camel_case(name: str) -> str:
     first, *others = name.split("_")
     return first + "".join(map(str.capitalize, others))

@@ -30,19 +30,19 @@ from pic.settings.field import (
     Tenants,
     Unpublish,
     Values,
-    fields_of,
+    list_fields,
     setting,
 )
 from pic.settings.readers import (
     InvalidValueError,
-    list_of,
-    map_of,
-    matching,
-    one_of,
-    plain_text,
-    unless_empty,
+    allow_empty,
+    make_enum_reader,
+    make_list_reader,
+    make_map_reader,
+    make_pattern_reader,
+    parse_text,
 )
-from pic.settings.targets import Capabilities, TargetName, active, capabilities
+from pic.settings.targets import Capabilities, TargetName, merge_capabilities, select_active
 
 
 class SourceName(StrEnum):
@@ -92,23 +92,23 @@ _FILTER = (
     r"(?s)[\w.-]+@\w+|(ExternalAuth on )?[A-Z]\w* [a-z0-9-]+/[a-z0-9.-]+|[\w.-]+/[\w.-]+=.+"
     r"|(Ingress|Gateway)Class [\w./-]+"
 )
-_TUNNEL = matching(r"([a-z0-9-]+/)?[^/]+")
+_TUNNEL = make_pattern_reader(r"([a-z0-9-]+/)?[^/]+")
 _READERS: Mapping[str, readers.Reader[Any]] = {
-    "gateway": matching(r"[a-z0-9*?-]+/[a-z0-9*?.-]+", longest=317),
-    "tunnel": lambda value: _TUNNEL(readers.with_commas(value)),
-    "target": one_of(GatewayDestination),
-    "service": matching(r"([a-z0-9-]+/)?[a-z0-9-]+:[a-z0-9-]+"),
-    "scheme": one_of(Scheme),
-    "status": one_of(StatusCheck),
-    "trusted": list_of(matching(_FILTER, longest=65536)),
+    "gateway": make_pattern_reader(r"[a-z0-9*?-]+/[a-z0-9*?.-]+", longest=317),
+    "tunnel": lambda value: _TUNNEL(readers.parse_name_list(value)),
+    "target": make_enum_reader(GatewayDestination),
+    "service": make_pattern_reader(r"([a-z0-9-]+/)?[a-z0-9-]+:[a-z0-9-]+"),
+    "scheme": make_enum_reader(Scheme),
+    "status": make_enum_reader(StatusCheck),
+    "trusted": make_list_reader(make_pattern_reader(_FILTER, longest=65536)),
 }
 
 
-def _set_by_init() -> str:
-    return "" if wording.is_component() else f" {wording.command('init')} sets it."
+def _format_init_hint() -> str:
+    return "" if wording.is_component() else f" {wording.format_command('init')} sets it."
 
 
-def _entry(value: object) -> GatewayEntry:
+def parse_gateway_entry(value: object) -> GatewayEntry:
     fields = value if isinstance(value, Mapping) else {"gateway": value}
     if "gateway" not in fields or not fields.keys() <= _READERS.keys():
         raise InvalidValueError
@@ -144,15 +144,15 @@ class ControllerEntry(NamedTuple):
 
 
 _OF_CONTROLLER: Mapping[str, readers.Reader[Any]] = {
-    "class": matching(r"[A-Za-z0-9][A-Za-z0-9._/-]*"),
-    "service": matching(r"[a-z0-9-]+/[a-z0-9-]+:[a-z0-9-]+"),
+    "class": make_pattern_reader(r"[A-Za-z0-9][A-Za-z0-9._/-]*"),
+    "service": make_pattern_reader(r"[a-z0-9-]+/[a-z0-9-]+:[a-z0-9-]+"),
     "tunnel": _READERS["tunnel"],
     "scheme": _READERS["scheme"],
     "trusted": _READERS["trusted"],
 }
 
 
-def _controller(value: object) -> ControllerEntry:
+def parse_controller_entry(value: object) -> ControllerEntry:
     fields = value if isinstance(value, Mapping) else {}
     if not {"class", "service"} <= fields.keys() <= _OF_CONTROLLER.keys():
         raise InvalidValueError
@@ -160,15 +160,16 @@ def _controller(value: object) -> ControllerEntry:
     return ControllerEntry(read.pop("class"), **read)
 
 
-_BOOLEAN = Values(readers.boolean, "true or false (also yes, no, on, off, 1, 0)")
-_WHOLE_NUMBER = Values(readers.whole_number, f"a whole number from 0 to {readers.LARGEST}")
-_OPTIONAL_NUMBER = Values(unless_empty(readers.whole_number, None), _WHOLE_NUMBER.allowed)
+_BOOLEAN = Values(readers.parse_boolean, "true or false (also yes, no, on, off, 1, 0)")
+_WHOLE_NUMBER = Values(readers.parse_whole_number, f"a whole number from 0 to {readers.LARGEST}")
+_OPTIONAL_NUMBER = Values(allow_empty(readers.parse_whole_number, None), _WHOLE_NUMBER.allowed)
 _DURATION = Values(
-    readers.duration, "a duration from 1s to 720h, such as 30s, 5m or 1h30m, or a number of seconds"
+    readers.parse_duration,
+    "a duration from 1s to 720h, such as 30s, 5m or 1h30m, or a number of seconds",
 )
-_PATH = Values(readers.single_line, "a path")
+_PATH = Values(readers.parse_line, "a path")
 _URL = Values(
-    unless_empty(readers.web_address, ""),
+    allow_empty(readers.parse_url, ""),
     "an http or https URL without user, password and query",
 )
 _NAMESPACES = "namespace names, as a list or separated by commas"
@@ -176,14 +177,14 @@ _NAMESPACES = "namespace names, as a list or separated by commas"
 OWN_NAMESPACE = "."
 
 # A pattern also has to match the classes of the legacy annotation, which need not be object names.
-_CLASS = matching(r"[A-Za-z0-9*?._/-]*")
-_CLASS_SUFFIX = matching(r"[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?")
-_STACK = matching(r"[A-Za-z0-9]([A-Za-z0-9._/-]*[A-Za-z0-9])?")
-_CLUSTER_ID = matching(r"[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?", longest=64)
-_DIGEST = matching(r"([0-9a-f]+(,[0-9a-f]+)*)?", longest=4096)
-_STACK_ID = matching(r"[0-9a-f]{8,32}", longest=32)
-_NAMESPACE_PATTERN = matching(r"[a-z0-9*?-]+", longest=63)
-_ORG = matching(r"[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?", longest=64)
+_CLASS = make_pattern_reader(r"[A-Za-z0-9*?._/-]*")
+_CLASS_SUFFIX = make_pattern_reader(r"[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?")
+_STACK = make_pattern_reader(r"[A-Za-z0-9]([A-Za-z0-9._/-]*[A-Za-z0-9])?")
+_CLUSTER_ID = make_pattern_reader(r"[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?", longest=64)
+_DIGEST = make_pattern_reader(r"([0-9a-f]+(,[0-9a-f]+)*)?", longest=4096)
+_STACK_ID = make_pattern_reader(r"[0-9a-f]{8,32}", longest=32)
+_NAMESPACE_PATTERN = make_pattern_reader(r"[a-z0-9*?-]+", longest=63)
+_ORG = make_pattern_reader(r"[A-Za-z0-9]([A-Za-z0-9_-]*[A-Za-z0-9])?", longest=64)
 
 _NO_WATCHER = (
     "a component has no watcher. Remove this setting, or use pic watch with a stack of pic"
@@ -191,51 +192,51 @@ _NO_WATCHER = (
 _OF_PROVIDER = "the cluster is that of the Kubernetes provider"
 
 
-def _scheme(value: object) -> str:
-    return one_of(Scheme)(value).value
+def _parse_scheme(value: object) -> str:
+    return make_enum_reader(Scheme)(value).value
 
 
-def _digests(value: object) -> str:
+def _parse_digests(value: object) -> str:
     # Each place that approves something adds its own list.
-    places = list_of(list_of(plain_text))(value)
+    places = make_list_reader(make_list_reader(parse_text))(value)
     return _DIGEST(",".join(dict.fromkeys(it for place in places for it in place)))
 
 
-def _unpublish(value: object) -> Unpublish:
+def _parse_unpublish(value: object) -> Unpublish:
     # YAML reads `off` as a boolean, which the Pulumi CLI hands on as text.
     is_false = value is False or value == "false"
-    return Unpublish.OFF if is_false else one_of(Unpublish)(value)
+    return Unpublish.OFF if is_false else make_enum_reader(Unpublish)(value)
 
 
 # With this value of `pic:piholeTargetIp`, each record gets the address of its proxy.
 FROM_STATUS = "status"
 
 
-def _target_ip(value: object) -> str:
-    return FROM_STATUS if value == FROM_STATUS else readers.ipv4(value)
+def _parse_target_ip(value: object) -> str:
+    return FROM_STATUS if value == FROM_STATUS else readers.parse_ipv4(value)
 
 
-def _ingress_status(value: object) -> str:
+def _parse_ingress_status(value: object) -> str:
     # As in _unpublish: YAML reads `off` as a boolean.
-    if value is False or plain_text(value).lower() in ("", "off", "false"):
+    if value is False or parse_text(value).lower() in ("", "off", "false"):
         return ""
     try:
-        return str(ipaddress.ip_address(plain_text(value)))
+        return str(ipaddress.ip_address(parse_text(value)))
     except ValueError:
         return readers.parse_domain(value)
 
 
-def _tunnel_namespace(value: object) -> str:
-    text = plain_text(value)
+def _parse_tunnel_namespace(value: object) -> str:
+    text = parse_text(value)
     return OWN_NAMESPACE if text == OWN_NAMESPACE else readers.parse_namespace(text)
 
 
-def _host_or_port(value: object) -> str:
-    text = plain_text(value)
+def _parse_host_or_port(value: object) -> str:
+    text = parse_text(value)
     if ":" in text:
-        return ports.single(text)
+        return ports.parse_single(text)
     try:
-        return names.public(text)
+        return names.normalise_public_host(text)
     except names.UnusableHostError as error:
         raise InvalidValueError from error
 
@@ -251,7 +252,7 @@ class Settings:
     ingress_classes: tuple[str, ...] = setting(
         ("pangolin", "pangolin-*"),
         Values(
-            list_of(_CLASS, at_least=1),
+            make_list_reader(_CLASS, at_least=1),
             "one or more class name patterns, where * and ? match, as a list or separated by"
             " commas",
         ),
@@ -261,7 +262,7 @@ class Settings:
     )
     namespaces: tuple[str, ...] = setting(
         (),
-        Values(list_of(readers.parse_namespace), _NAMESPACES),
+        Values(make_list_reader(readers.parse_namespace), _NAMESPACES),
         "The namespaces in which pic reads Ingresses and Services. Empty means all namespaces."
         " pic also ignores objects of other namespaces in manifest files.",
         environment=("PIC_WATCH_NAMESPACES", "WATCH_NAMESPACE"),
@@ -269,7 +270,7 @@ class Settings:
     default_tunnel: str = setting(
         "default",
         Values(
-            readers.tunnel,
+            readers.parse_tunnel,
             "the name of a tunnel, the niceId or name of a site, or a list of sites",
         ),
         "The site through which Pangolin reaches the Ingresses of the class pangolin, and of"
@@ -280,7 +281,7 @@ class Settings:
     tunnel_class_mapping: Mapping[str, str] = setting(
         {},
         Values(
-            readers.assignments_of(_CLASS_SUFFIX, readers.tunnel),
+            readers.make_assignments_reader(_CLASS_SUFFIX, readers.parse_tunnel),
             "a map from class suffix to tunnel name, or suffix=tunnel pairs, one per line or"
             " separated by commas",
         ),
@@ -290,29 +291,29 @@ class Settings:
     )
     tunnel_namespace: str | None = setting(
         None,
-        Values(unless_empty(readers.parse_namespace, None), "a namespace name"),
+        Values(allow_empty(readers.parse_namespace, None), "a namespace name"),
         lambda: (
             "The namespace of the operator's tunnels. Only the platform team should create tunnels"
             " there. If it is not set, existing hosts keep their tunnels, and a new host needs a"
-            f" tunnel in {wording.setting('tunnelNamespaces')}.{_set_by_init()}"
+            f" tunnel in {wording.name_setting('tunnelNamespaces')}.{_format_init_hint()}"
         ),
     )
     tunnel_namespaces: tuple[str, ...] = setting(
         (),
         Values(
-            list_of(_tunnel_namespace),
+            make_list_reader(_parse_tunnel_namespace),
             f'{_NAMESPACES}; "." is the namespace of the Ingress',
         ),
         lambda: (
             "More namespaces that contain tunnels. pic looks for a tunnel in"
-            f" {wording.setting('tunnelNamespace')} first, then in these namespaces in order, and"
+            f" {wording.name_setting('tunnelNamespace')} first, then in these namespaces in order, and"
             ' last in the namespace of the Ingress if the list has ".". An annotation can select a'
             " tunnel in any of them as namespace/name."
         ),
     )
     backend_scheme: str = setting(
         "http",
-        Values(_scheme, "http or https"),
+        Values(_parse_scheme, "http or https"),
         "The protocol that Pangolin speaks to backends, unless an annotation or the Service says"
         " otherwise.",
         environment=("PIC_BACKEND_SCHEME",),
@@ -325,7 +326,7 @@ class Settings:
     domains: tuple[str, ...] = setting(
         (),
         Values(
-            list_of(readers.parse_domain),
+            make_list_reader(readers.parse_domain),
             "DNS names without wildcards (Unicode names as xn--…), as a list or separated by"
             " commas",
         ),
@@ -336,7 +337,7 @@ class Settings:
     host_policy: Mapping[str, tuple[str, ...]] | None = setting(
         None,
         Values(
-            map_of(readers.parse_namespace, list_of(readers.parse_host_pattern)),
+            make_map_reader(readers.parse_namespace, make_list_reader(readers.parse_host_pattern)),
             "a map from namespace to host patterns such as app.example.com or *.example.com",
         ),
         "The hosts that each namespace may use, as in shop: [shop.example.com]. Once this is set,"
@@ -348,24 +349,24 @@ class Settings:
         lambda: (
             "Let the Ingresses of every namespace lead to any DNS name and port, through a"
             " Service of the type ExternalName. An IPv4 address still needs"
-            f" {wording.setting('addressPolicy')}."
+            f" {wording.name_setting('addressPolicy')}."
         ),
     )
     resource_schema: ResourceSchema = setting(
         ResourceSchema.AUTO,
-        Values(one_of(ResourceSchema), "auto, targets or target"),
+        Values(make_enum_reader(ResourceSchema), "auto, targets or target"),
         "The form of PangolinResource that pic writes. auto follows the installed CRD.",
     )
     path_routing: PathRouting = setting(
         PathRouting.WARN,
-        Values(one_of(PathRouting), "warn or trusted"),
+        Values(make_enum_reader(PathRouting), "warn or trusted"),
         "Set it to trusted if your operator can send the paths of one host to different backends."
         " pic then stops warning about them.",
     )
     # None lies between WARN and HOLD. `Merger._restrained_claims` has that rule.
     foreign_protection: ForeignProtection | None = setting(
         None,
-        Values(unless_empty(one_of(ForeignProtection), None), "warn, hold or ignore"),
+        Values(allow_empty(make_enum_reader(ForeignProtection), None), "warn, hold or ignore"),
         "What pic does with a public host that relies on another controller's login or allow list,"
         " such as nginx's auth-url, which Pangolin does not apply. If this is not set, pic refuses"
         " a new host, and adds no such path or backend to a host that is already public. warn"
@@ -380,29 +381,29 @@ class Settings:
     )
     tenants: Tenants = setting(
         Tenants.MANY,
-        Values(one_of(Tenants), "many or one"),
+        Values(make_enum_reader(Tenants), "many or one"),
         lambda: (
             "Whether pic protects the hosts of one namespace from the others. With many, a host"
             " moves to another namespace only if you approve. With one, hosts move freely, and"
-            f" can also lose their login without approval. Set {wording.setting('maxWeakened')} to"
+            f" can also lose their login without approval. Set {wording.name_setting('maxWeakened')} to"
             " 0 to prevent that loss. See settings.md#one-team."
         ),
     )
     register_namespace: str = setting(
         "",
-        Values(unless_empty(readers.parse_namespace, ""), "a namespace name"),
+        Values(allow_empty(readers.parse_namespace, ""), "a namespace name"),
         lambda: (
             "The namespace of the register, which is pic's record of which namespace owns which"
-            f" host. Empty means {wording.setting('tunnelNamespace')}. See"
+            f" host. Empty means {wording.name_setting('tunnelNamespace')}. See"
             " concepts.md#the-register."
         ),
     )
     stack_id: str = setting(
         "",
-        Values(unless_empty(_STACK_ID, ""), "8 to 32 hexadecimal digits, in quotes"),
+        Values(allow_empty(_STACK_ID, ""), "8 to 32 hexadecimal digits, in quotes"),
         lambda: (
             "An id that distinguishes this stack from other stacks with the same"
-            f" name.{_set_by_init()}"
+            f" name.{_format_init_hint()}"
         ),
     )
     max_removals: int = setting(
@@ -410,31 +411,31 @@ class Settings:
         _WHOLE_NUMBER,
         lambda: (
             "The number of hosts that pic may remove without approval within"
-            f" {wording.setting('removalWindow')}, both per namespace and in total. If"
-            f" {wording.setting('maxRemovalRatio')} allows more hosts, that limit applies."
+            f" {wording.name_setting('removalWindow')}, both per namespace and in total. If"
+            f" {wording.name_setting('maxRemovalRatio')} allows more hosts, that limit applies."
         ),
     )
     max_removal_ratio: float = setting(
         0.2,
-        Values(readers.ratio, "a number from 0 to 1"),
+        Values(readers.parse_ratio, "a number from 0 to 1"),
         lambda: (
             "The share of the stack's hosts that pic may remove without approval within"
-            f" {wording.setting('removalWindow')}. With 0.2, that is 20 of 100 hosts. If"
-            f" {wording.setting('maxRemovals')} allows more hosts, that limit applies."
+            f" {wording.name_setting('removalWindow')}. With 0.2, that is 20 of 100 hosts. If"
+            f" {wording.name_setting('maxRemovals')} allows more hosts, that limit applies."
         ),
     )
     removal_window: timedelta = setting(
         timedelta(hours=24),
         _DURATION,
         lambda: (
-            f"The period in which removed hosts count towards {wording.setting('maxRemovals')}"
-            f" and {wording.setting('maxRemovalRatio')}."
+            f"The period in which removed hosts count towards {wording.name_setting('maxRemovals')}"
+            f" and {wording.name_setting('maxRemovalRatio')}."
         ),
     )
     ephemeral: tuple[str, ...] = setting(
         (),
         Values(
-            list_of(_NAMESPACE_PATTERN),
+            make_list_reader(_NAMESPACE_PATTERN),
             "namespace name patterns, where * and ? match, as a list or separated by commas",
         ),
         "The namespaces of preview environments, such as pr-*. Their hosts do not count towards"
@@ -443,7 +444,7 @@ class Settings:
     )
     auto_approve: AutoApprove = setting(
         AutoApprove.NONE,
-        Values(one_of(AutoApprove), "none or explicit"),
+        Values(make_enum_reader(AutoApprove), "none or explicit"),
         "With explicit, pic deploys what a new or changed annotation asks for, such as a further"
         " user, without approval. It still holds a change if a protection is merely missing. See"
         " held-changes.md#deploy-deliberate-edits-without-approval.",
@@ -453,7 +454,7 @@ class Settings:
         _OPTIONAL_NUMBER,
         lambda: (
             "The number of hosts that may lose protection, such as their login, in one run"
-            f" without approval. The default is 0. If {wording.setting('tenants')} is one, the"
+            f" without approval. The default is 0. If {wording.name_setting('tenants')} is one, the"
             " default is the limit on removals, which is normally 5 hosts or 20 percent."
         ),
     )
@@ -462,17 +463,17 @@ class Settings:
         _OPTIONAL_NUMBER,
         lambda: (
             "The number of hosts that one run may move to another namespace without approval. A"
-            f" move that {wording.setting('hostPolicy')} permits does not count. The default is 0."
-            f" If {wording.setting('tenants')} is one, there is no limit by default."
+            f" move that {wording.name_setting('hostPolicy')} permits does not count. The default is 0."
+            f" If {wording.name_setting('tenants')} is one, there is no limit by default."
         ),
     )
     move_after: timedelta | None = setting(
         None,
-        Values(unless_empty(readers.pause, None), f"0, or {_DURATION.allowed}"),
+        Values(allow_empty(readers.parse_duration_or_zero, None), f"0, or {_DURATION.allowed}"),
         lambda: (
             "How long the name of a removed host stays reserved for its namespace, so that"
             " another namespace needs an approval to use the name. The default is 24h, or 0 if"
-            f" {wording.setting('tenants')} is one. Whatever the value, pic remembers for 30 days"
+            f" {wording.name_setting('tenants')} is one. Whatever the value, pic remembers for 30 days"
             " that the host had a login."
         ),
     )
@@ -486,7 +487,7 @@ class Settings:
     acknowledge: str = setting(
         "",
         Values(
-            _digests,
+            _parse_digests,
             "a hexadecimal digest that an earlier run printed, in quotes, or a list of such"
             " digests",
         ),
@@ -496,8 +497,8 @@ class Settings:
     )
     cluster_id: str = setting(
         "",
-        Values(unless_empty(_CLUSTER_ID, ""), "the uid of the namespace kube-system"),
-        lambda: f"The only cluster that this stack may change.{_set_by_init()}",
+        Values(allow_empty(_CLUSTER_ID, ""), "the uid of the namespace kube-system"),
+        lambda: f"The only cluster that this stack may change.{_format_init_hint()}",
     )
     adopt: bool = setting(
         False,
@@ -507,7 +508,7 @@ class Settings:
     )
     adopt_from: str = setting(
         "",
-        Values(unless_empty(_STACK, ""), "a stack name"),
+        Values(allow_empty(_STACK, ""), "a stack name"),
         "The name of another stack of this project, whose hosts this stack takes over. Use it to"
         " rename a stack. See state.md#to-another-name.",
         not_in_component=(
@@ -516,7 +517,7 @@ class Settings:
     )
     context: str = setting(
         "",
-        Values(readers.single_line, "the name of a context in the kubeconfig"),
+        Values(readers.parse_line, "the name of a context in the kubeconfig"),
         "The kubeconfig context to use. Empty means the current context.",
         not_in_component=_OF_PROVIDER,
     )
@@ -534,7 +535,7 @@ class Settings:
     )
     ingress_status: str = setting(
         "",
-        Values(_ingress_status, "off, a DNS name or an IP address"),
+        Values(_parse_ingress_status, "off, a DNS name or an IP address"),
         "The DNS name or IP address of your Pangolin server. pic writes it to the status of each"
         " exposed Ingress, so that Argo CD and similar tools consider the Ingress healthy. See"
         " deploying.md.",
@@ -542,7 +543,7 @@ class Settings:
     targets: tuple[TargetName, ...] = setting(
         (TargetName.PANGOLIN,),
         Values(
-            list_of(one_of(TargetName), at_least=1),
+            make_list_reader(make_enum_reader(TargetName), at_least=1),
             "pangolin, pangolin-api and pihole, as a list or separated by commas; the first two"
             " together only to move from the operator to the API",
         ),
@@ -553,7 +554,7 @@ class Settings:
         timedelta(minutes=5),
         _DURATION,
         lambda: (
-            f"How often {wording.command('watch')} checks everything again, even if nothing has"
+            f"How often {wording.format_command('watch')} checks everything again, even if nothing has"
             " changed."
         ),
         environment=("PIC_RESYNC_PERIOD",),
@@ -561,7 +562,7 @@ class Settings:
     )
     log_level: LogLevel = setting(
         LogLevel.INFO,
-        Values(one_of(LogLevel), "debug, info, warn or error"),
+        Values(make_enum_reader(LogLevel), "debug, info, warn or error"),
         "How much pic logs.",
         environment=("PIC_LOG_LEVEL", "LOG_LEVEL"),
         not_in_component=(
@@ -576,12 +577,12 @@ class Settings:
     )
     unpublish: Unpublish = setting(
         Unpublish.OFF,
-        Values(_unpublish, "off or block"),
+        Values(_parse_unpublish, "off or block"),
         lambda: (
             "With block, pic sets blockAccess on an object and waits for the operator before it"
             " deletes the object. pic cannot check that the block reaches Pangolin, so the host may"
             " still stay public. It needs"
-            f" {wording.setting('ownerReferences')} false. See operator.md."
+            f" {wording.name_setting('ownerReferences')} false. See operator.md."
         ),
         not_in_component=(
             "a component cannot block a host before its deletion. Remove this setting, and use"
@@ -613,7 +614,7 @@ class Settings:
         24,
         _WHOLE_NUMBER,
         lambda: (
-            f"In a large stack, {wording.deployer()} saves time by passing only the changed hosts"
+            f"In a large stack, {wording.name_deployer()} saves time by passing only the changed hosts"
             " to Pulumi. After this many hours, the next run passes all hosts, as a check. With"
             " 0, every run passes all hosts."
         ),
@@ -625,9 +626,9 @@ class Settings:
         100,
         _WHOLE_NUMBER,
         lambda: (
-            f"How many milliseconds {wording.command('watch')} waits for further changes in the"
+            f"How many milliseconds {wording.format_command('watch')} waits for further changes in the"
             " cluster before it deploys. Each further change doubles the wait, up to"
-            f" {wording.setting('quietMaxMs')}."
+            f" {wording.name_setting('quietMaxMs')}."
         ),
         not_in_component=_NO_WATCHER,
     )
@@ -635,7 +636,7 @@ class Settings:
         2000,
         _WHOLE_NUMBER,
         lambda: (
-            f"The most milliseconds that {wording.command('watch')} waits for further changes"
+            f"The most milliseconds that {wording.format_command('watch')} waits for further changes"
             " before it deploys. It always waits this long before it removes a host."
         ),
         not_in_component=_NO_WATCHER,
@@ -643,18 +644,18 @@ class Settings:
     sources: tuple[SourceName, ...] = setting(
         (SourceName.INGRESS,),
         Values(
-            list_of(one_of(SourceName), at_least=1),
+            make_list_reader(make_enum_reader(SourceName), at_least=1),
             "one or more of ingress and httproute, as a list or separated by commas",
         ),
         lambda: (
             "The kinds of object that pic takes hosts from. httproute needs"
-            f" {wording.setting('gateways')}. See gateway-api.md."
+            f" {wording.name_setting('gateways')}. See gateway-api.md."
         ),
     )
     gateways: tuple[GatewayEntry, ...] = setting(
         (),
         Values(
-            list_of(_entry),
+            make_list_reader(parse_gateway_entry),
             "a list of namespace/name patterns, or of maps with gateway (a pattern), tunnel,"
             " target (routes or gateway), service (name:port, only with target gateway), scheme"
             " (http or https), status (require or ignore) and trusted (only with target gateway; a"
@@ -667,7 +668,7 @@ class Settings:
     controllers: tuple[ControllerEntry, ...] = setting(
         (),
         Values(
-            list_of(_controller),
+            make_list_reader(parse_controller_entry),
             "a list of maps with class, service (namespace/name:port), and optionally tunnel,"
             " scheme (http or https) and trusted (a list of middleware@provider, Kind"
             " namespace/name, annotation=value or IngressClass name)",
@@ -686,7 +687,7 @@ class Settings:
     )
     pangolin_org: str = setting(
         "",
-        Values(unless_empty(_ORG, ""), "the id of an organisation in Pangolin"),
+        Values(allow_empty(_ORG, ""), "the id of an organisation in Pangolin"),
         "The organisation whose sites, base domains and resources pic uses, for the target"
         " pangolin-api.",
         environment=("PANGOLIN_ORG",),
@@ -713,7 +714,7 @@ class Settings:
     port_policy: Mapping[str, tuple[str, ...]] = setting(
         {},
         Values(
-            map_of(readers.parse_namespace, list_of(ports.span)),
+            make_map_reader(readers.parse_namespace, make_list_reader(ports.parse_span)),
             "a map from namespace to ports from 1 to 65535 with their protocol, such as tcp:15432,"
             " or to ranges with the lower port first, such as udp:5000-5010",
         ),
@@ -724,7 +725,7 @@ class Settings:
     take_over: tuple[str, ...] = setting(
         (),
         Values(
-            list_of(_host_or_port),
+            make_list_reader(_parse_host_or_port),
             "hosts without wildcards, and single ports such as tcp:15432, as a list or separated"
             " by commas",
         ),
@@ -742,7 +743,7 @@ class Settings:
     pihole_url: str = setting("", _URL, "The URL of Pi-hole.", environment=("PIHOLE_URL",))
     pihole_target_ip: str = setting(
         "",
-        Values(unless_empty(_target_ip, ""), f"an IPv4 address, or {FROM_STATUS}"),
+        Values(allow_empty(_parse_target_ip, ""), f"an IPv4 address, or {FROM_STATUS}"),
         "The address to which DNS records point, unless an annotation of the Ingress sets another"
         " address. With the value status, or without a value, a record points to the ingress"
         " controller or Gateway of its host.",
@@ -751,7 +752,7 @@ class Settings:
     pihole_allow_addresses: tuple[str, ...] = setting(
         (),
         Values(
-            list_of(readers.network),
+            make_list_reader(readers.parse_network),
             "IP addresses and networks, as a list or separated by commas",
         ),
         "Loopback, link-local, multicast and unspecified addresses that DNS records may use. pic"
@@ -759,13 +760,15 @@ class Settings:
     )
     pihole_api: PiholeApi = setting(
         PiholeApi.V6,
-        Values(one_of(PiholeApi), "v6 or dns-local"),
+        Values(make_enum_reader(PiholeApi), "v6 or dns-local"),
         "The API through which pic talks to Pi-hole. Pi-hole 6 needs v6.",
     )
     pihole_take_over: TakeOver = setting(
         TakeOver.NONE,
         Values(
-            readers.boolean_or({"pic": "pic", "all": "true", "none": "false"}, TakeOver),
+            readers.make_boolean_enum_reader(
+                {"pic": "pic", "all": "true", "none": "false"}, TakeOver
+            ),
             "pic, all or none; true is all, false is none",
         ),
         "Which existing DNS records pic may take over if an Ingress asks for their name. With"
@@ -781,7 +784,7 @@ class Settings:
     )
     pihole_server_name: str = setting(
         "",
-        Values(unless_empty(readers.parse_domain, ""), "a DNS name such as pi.hole"),
+        Values(allow_empty(readers.parse_domain, ""), "a DNS name such as pi.hole"),
         "The name in Pi-hole's certificate, when it differs from the name in the URL.",
     )
     pihole_insecure: bool = setting(
@@ -793,7 +796,7 @@ class Settings:
     address_policy: Mapping[str, tuple[str, ...]] = setting(
         {},
         Values(
-            map_of(readers.parse_namespace, list_of(addresses.entry)),
+            make_map_reader(readers.parse_namespace, make_list_reader(addresses.parse_entry)),
             "a map from namespace to DNS names or IPv4 addresses with their port, such as"
             " nas.lan:5000 or 192.168.1.20:80",
         ),
@@ -803,7 +806,7 @@ class Settings:
     cluster_sites: tuple[str, ...] = setting(
         (),
         Values(
-            list_of(readers.single_line),
+            make_list_reader(readers.parse_line),
             "the niceIds or names of sites, as a list or separated by commas",
         ),
         "The sites whose newt runs in this cluster. When pic takes over a host of such a site, it"
@@ -811,14 +814,14 @@ class Settings:
         " migrating.md#which-addresses-change.",
     )
 
-    def reads(self, kind: str) -> bool:
+    def reads_kind(self, kind: str) -> bool:
         """Say whether `pic:sources` lists a kind, such as HTTPRoute. Services always count."""
         return kind == names.SERVICE or kind.lower() in self.sources
 
     @property
     def capabilities(self) -> Capabilities:
         """What the active targets can do."""
-        return capabilities(self.targets)
+        return merge_capabilities(self.targets)
 
     @property
     def has_proxies(self) -> bool:
@@ -835,7 +838,7 @@ class Settings:
     @property
     def migrates(self) -> bool:
         """Whether `pic:targets` also lists a target whose hosts move to another one."""
-        return not set(active(self.targets)).issuperset(self.targets)
+        return not set(select_active(self.targets)).issuperset(self.targets)
 
     @property
     def pihole_has_ipv6(self) -> bool:
@@ -843,4 +846,4 @@ class Settings:
         return self.pihole_api is not PiholeApi.DNS_LOCAL
 
 
-FIELDS = fields_of(Settings)
+FIELDS = list_fields(Settings)

@@ -54,22 +54,22 @@ HARMLESS_MIDDLEWARES = (
 CONFIG_MAP = "ConfigMap"
 
 
-def everywhere(_: Settings) -> Sequence[str]:
+def list_all_namespaces(_: Settings) -> Sequence[str]:
     """Return all namespaces, whatever the settings are; an empty string stands for all."""
     return ("",)
 
 
-def watched_namespaces(settings: Settings) -> Sequence[str]:
+def list_watched_namespaces(settings: Settings) -> Sequence[str]:
     """Return the namespaces in `pic:namespaces`, or all."""
     return settings.namespaces or ("",)
 
 
-def register_namespace(settings: Settings) -> str:
+def choose_register_namespace(settings: Settings) -> str:
     """Return the namespace of the register; empty if no setting names one."""
     return settings.register_namespace or settings.tunnel_namespace or ""
 
 
-def tunnel_search(settings: Settings, namespace: str) -> tuple[str, ...]:
+def build_tunnel_search_path(settings: Settings, namespace: str) -> tuple[str, ...]:
     """Return the namespaces whose tunnels an Ingress may use, in the order of the search.
 
     Args:
@@ -84,52 +84,54 @@ def tunnel_search(settings: Settings, namespace: str) -> tuple[str, ...]:
     return tuple(dict.fromkeys(search))
 
 
-def tunnel_namespaces(settings: Settings) -> Sequence[str]:
+def list_tunnel_namespaces(settings: Settings) -> Sequence[str]:
     """Return the namespaces in which pic reads tunnels, or all."""
     # Without pic:tunnelNamespace, live hosts keep their tunnels, wherever these are. The base
     # domain of such a host depends on the organisation of its tunnel.
     if settings.tunnel_namespace is None:
         return ("",)
-    return _united(*(tunnel_search(settings, it) for it in watched_namespaces(settings)))
+    return _merge_namespaces(
+        *(build_tunnel_search_path(settings, it) for it in list_watched_namespaces(settings))
+    )
 
 
-def _united(*searches: Sequence[str]) -> Sequence[str]:
+def _merge_namespaces(*searches: Sequence[str]) -> Sequence[str]:
     """Return each namespace of some lists once, or all if one of them stands for all."""
     places = tuple(dict.fromkeys(place for search in searches for place in search))
     return ("",) if "" in places else places
 
 
-def gateway_namespaces(settings: Settings) -> Sequence[str]:
+def list_gateway_namespaces(settings: Settings) -> Sequence[str]:
     """Return the namespaces in which pic reads Gateways, or all."""
     places = tuple(dict.fromkeys(it.gateway.partition("/")[0] for it in settings.gateways))
     return places if all(map(names.is_label_name, places)) else ("",)
 
 
-def _listener_namespaces(settings: Settings) -> Sequence[str]:
-    return _united(watched_namespaces(settings), gateway_namespaces(settings))
+def _list_listener_namespaces(settings: Settings) -> Sequence[str]:
+    return _merge_namespaces(list_watched_namespaces(settings), list_gateway_namespaces(settings))
 
 
 def _has_gateways(settings: Settings) -> bool:
-    return settings.capabilities.hosts and settings.reads(HTTP_ROUTE)
+    return settings.capabilities.hosts and settings.reads_kind(HTTP_ROUTE)
 
 
-def _passes_gateways_by(settings: Settings) -> bool:
+def _bypasses_gateways(settings: Settings) -> bool:
     return _has_gateways(settings) and any(
         it.target is GatewayDestination.ROUTES for it in settings.gateways
     )
 
 
 def _has_proxies(settings: Settings) -> bool:
-    return _exposes(settings) and settings.has_proxies
+    return _exposes_hosts(settings) and settings.has_proxies
 
 
 def _judges_routes(settings: Settings) -> bool:
-    return _passes_gateways_by(settings) or _has_proxies(settings)
+    return _bypasses_gateways(settings) or _has_proxies(settings)
 
 
 def _looks_at_gateways(settings: Settings) -> bool:
     # The DNS record of a route can take the address of its Gateway.
-    has_records = settings.capabilities.records and settings.reads(HTTP_ROUTE)
+    has_records = settings.capabilities.records and settings.reads_kind(HTTP_ROUTE)
     return has_records or _has_proxies(settings)
 
 
@@ -137,7 +139,7 @@ def _never(_: Settings) -> bool:
     return False
 
 
-def _exposes(settings: Settings) -> bool:
+def _exposes_hosts(settings: Settings) -> bool:
     return settings.capabilities.hosts
 
 
@@ -146,7 +148,7 @@ def _has_operator(settings: Settings) -> bool:
 
 
 def _has_default_class(settings: Settings) -> bool:
-    return _exposes(settings) and "" in settings.ingress_classes
+    return _exposes_hosts(settings) and "" in settings.ingress_classes
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,8 +177,8 @@ class Kind:
     plural: str
     why: str
     version: str = "v1"
-    namespaces: Callable[[Settings], Sequence[str]] = everywhere
-    needed: Callable[[Settings], bool] = _exposes
+    namespaces: Callable[[Settings], Sequence[str]] = list_all_namespaces
+    needed: Callable[[Settings], bool] = _exposes_hosts
     remedy: wording.Text = ""
     namespaced: bool = True
     earlier_groups: tuple[str, ...] = ()
@@ -192,16 +194,16 @@ class Kind:
         """The API groups in which pic lists it."""
         return (self.group, self.twin_group) if self.twin_group else (self.group,)
 
-    def needed_namespaces(self, settings: Settings) -> Sequence[str]:
+    def list_needed_namespaces(self, settings: Settings) -> Sequence[str]:
         """Return the namespaces in which a run must read it."""
         return self.namespaces(settings) if self.needed(settings) else ()
 
-    def optional_namespaces(self, settings: Settings) -> Sequence[str]:
+    def list_optional_namespaces(self, settings: Settings) -> Sequence[str]:
         """Return the namespaces in which a run reads it only if RBAC allows."""
         if not self.wanted(settings):
             return ()
         places = ("",) if self.wanted_everywhere else self.namespaces(settings)
-        needed = self.needed_namespaces(settings)
+        needed = self.list_needed_namespaces(settings)
         return tuple(it for it in places if it not in needed)
 
     @property
@@ -209,16 +211,16 @@ class Kind:
         """The path of its API group and version on the API server."""
         return f"/apis/{self.group}/{self.version}" if self.group else f"/api/{self.version}"
 
-    def is_in(self, group: str) -> bool:
+    def is_in_group(self, group: str) -> bool:
         """Return whether an API group is the current one or an earlier one of this kind."""
         return group in (*self.groups, *self.earlier_groups)
 
 
 _make_gateway_api_kind = partial(
     Kind,
-    namespaces=watched_namespaces,
+    namespaces=list_watched_namespaces,
     needed=_has_gateways,
-    remedy=lambda: f"remove httproute from {wording.setting('sources')}",
+    remedy=lambda: f"remove httproute from {wording.name_setting('sources')}",
     earlier_versions=("v1beta1",),
     optional=True,
     source=HTTP_ROUTE,
@@ -228,7 +230,7 @@ _make_policy_kind = partial(
     why="to see what a Gateway puts in front of a route",
     version="v1alpha1",
     earlier_versions=(),
-    namespaces=_listener_namespaces,
+    namespaces=_list_listener_namespaces,
     needed=_never,
     wanted=_judges_routes,
 )
@@ -243,9 +245,9 @@ _make_traefik_kind = partial(
 _make_operator_kind = partial(
     Kind,
     version=VERSION,
-    namespaces=tunnel_namespaces,
+    namespaces=list_tunnel_namespaces,
     needed=_has_operator,
-    remedy=lambda: f"set {wording.setting('tunnelNamespace')}",
+    remedy=lambda: f"set {wording.name_setting('tunnelNamespace')}",
 )
 KINDS = (
     Kind(
@@ -253,11 +255,11 @@ KINDS = (
         NETWORKING,
         "ingresses",
         "to find the hosts to expose",
-        namespaces=watched_namespaces,
-        needed=lambda settings: settings.reads(INGRESS),
+        namespaces=list_watched_namespaces,
+        needed=lambda settings: settings.reads_kind(INGRESS),
         wanted=_has_proxies,
         source=INGRESS,
-        remedy=lambda: f"narrow {wording.setting('namespaces')}",
+        remedy=lambda: f"narrow {wording.name_setting('namespaces')}",
         # Kubernetes 1.22 removed extensions/v1beta1, but old files still declare it.
         earlier_groups=("extensions",),
     ),
@@ -268,7 +270,7 @@ KINDS = (
         "to find the default class",
         needed=_has_default_class,
         wanted=_has_proxies,
-        remedy=lambda: f'remove "" from {wording.setting("ingressClasses")}',
+        remedy=lambda: f'remove "" from {wording.name_setting("ingressClasses")}',
         namespaced=False,
         earlier_groups=("extensions",),
     ),
@@ -277,8 +279,8 @@ KINDS = (
         "",
         "services",
         "to look up the ports of backends",
-        namespaces=watched_namespaces,
-        remedy=lambda: f"narrow {wording.setting('namespaces')}",
+        namespaces=list_watched_namespaces,
+        remedy=lambda: f"narrow {wording.name_setting('namespaces')}",
     ),
     _make_operator_kind(TUNNEL, PANGOLIN, "pangolintunnels", "to find the tunnels"),
     # In the same namespaces as the tunnels, which refer to them.
@@ -299,7 +301,7 @@ KINDS = (
         names.GATEWAY_API,
         "httproutes",
         "to find the hosts of routes",
-        needed=lambda settings: settings.reads(HTTP_ROUTE),
+        needed=lambda settings: settings.reads_kind(HTTP_ROUTE),
         wanted=_has_proxies,
     ),
     _make_gateway_api_kind(
@@ -307,7 +309,7 @@ KINDS = (
         names.GATEWAY_API,
         "gateways",
         "to see which routes are attached",
-        namespaces=gateway_namespaces,
+        namespaces=list_gateway_namespaces,
         wanted=_looks_at_gateways,
         wanted_everywhere=True,
     ),
@@ -317,7 +319,7 @@ KINDS = (
         "listenersets",
         "to find more listeners of a Gateway",
         wanted=_looks_at_gateways,
-        namespaces=_listener_namespaces,
+        namespaces=_list_listener_namespaces,
         earlier_versions=(),
     ),
     _make_gateway_api_kind(
@@ -331,7 +333,7 @@ KINDS = (
         names.GATEWAY_API,
         "gatewayclasses",
         "to see which proxy serves a Gateway",
-        namespaces=everywhere,
+        namespaces=list_all_namespaces,
         namespaced=False,
         needed=_never,
         wanted=_judges_routes,
@@ -343,7 +345,7 @@ KINDS = (
         "to see which Services expect TLS from their Gateway",
         earlier_versions=("v1alpha3",),
         needed=_never,
-        wanted=_passes_gateways_by,
+        wanted=_bypasses_gateways,
     ),
     _make_policy_kind(POLICY, ENVOY, "securitypolicies"),
     _make_policy_kind(CLIENT_POLICY, ENVOY, "clienttrafficpolicies"),
@@ -364,14 +366,14 @@ KINDS = (
         TRAEFIK,
         "ingressroutes",
         "to see what else Traefik serves for a host",
-        namespaces=watched_namespaces,
+        namespaces=list_watched_namespaces,
     ),
     _make_traefik_kind(
         TRAEFIK_SERVICE,
         TRAEFIK,
         "traefikservices",
         "to see what Traefik puts in front of a route",
-        namespaces=watched_namespaces,
+        namespaces=list_watched_namespaces,
     ),
 )
 # Not in KINDS, because a run needs no permission to read it, and files do not say what is deleted.
@@ -389,16 +391,16 @@ ENDPOINT_SLICES = Kind(
     "discovery.k8s.io",
     "endpointslices",
     "to explain whether a Service has ready pods",
-    namespaces=watched_namespaces,
+    namespaces=list_watched_namespaces,
 )
 BY_NAME = {kind.name: kind for kind in (*KINDS, NAMESPACE_KIND)}
 
 
-def optional_kinds(settings: Settings) -> list[Kind]:
+def select_optional_kinds(settings: Settings) -> list[Kind]:
     """Return the kinds that a run with these settings reads if it may."""
-    return [kind for kind in KINDS if kind.optional_namespaces(settings)]
+    return [kind for kind in KINDS if kind.list_optional_namespaces(settings)]
 
 
-def needed_kinds(settings: Settings) -> list[Kind]:
+def select_needed_kinds(settings: Settings) -> list[Kind]:
     """Return the kinds that a run with these settings must read."""
     return [kind for kind in KINDS if kind.needed(settings)]

@@ -22,14 +22,14 @@ _OWN_FILE = "Pulumi.yaml"
 _FLAGS = ("PULUMI_OPTION_CONFIG", "PULUMI_OPTION_CONFIG_FILE", "PULUMI_OPTION_CWD")
 
 
-def project_file_in(folder: Path) -> str:
+def find_project_file(folder: Path) -> str:
     """Return the name of the project file that Pulumi takes in a folder; empty if it has none."""
     return next((name for name in PROJECT_FILES if (folder / name).is_file()), "")
 
 
-def in_project(root: Path, stack_file: str) -> Iterator[str]:
+def check_project_file(root: Path, stack_file: str) -> Iterator[str]:
     """Yield a problem for each thing in the project file that gives Pulumi other settings."""
-    name = project_file_in(root)
+    name = find_project_file(root)
     if not name:
         return
     try:
@@ -65,7 +65,7 @@ def in_project(root: Path, stack_file: str) -> Iterator[str]:
         )
 
 
-def in_other_files(root: Path, stack: str) -> Iterator[str]:
+def check_other_files(root: Path, stack: str) -> Iterator[str]:
     """Yield a problem for each file with settings that is nearly the file of a stack.
 
     Args:
@@ -93,14 +93,14 @@ def _has_settings(path: Path) -> bool:
     return isinstance(content, dict) and bool(content.get("config") or content.get("environment"))
 
 
-def in_environment(environment: Mapping[str, str], known: Collection[str]) -> Iterator[str]:
+def check_environment(environment: Mapping[str, str], known: Collection[str]) -> Iterator[str]:
     """Yield a problem for each variable that gives Pulumi settings.
 
     Args:
         environment: The environment variables.
         known: The keys that pic has, without the prefix.
     """
-    keys = _keys(environment.get("PULUMI_CONFIG", ""))
+    keys = _parse_config_keys(environment.get("PULUMI_CONFIG", ""))
     if unread := sorted(keys.difference(known)):
         names = ", ".join(f"{PREFIX}{key}" for key in unread)
         yield f"PULUMI_CONFIG sets {names}, and pic does not read it. Use the stack file"
@@ -115,7 +115,7 @@ def in_environment(environment: Mapping[str, str], known: Collection[str]) -> It
             )
 
 
-def _keys(text: str) -> set[str]:
+def _parse_config_keys(text: str) -> set[str]:
     try:
         config = json.loads(text or "{}")
     except (ValueError, RecursionError):
@@ -124,7 +124,7 @@ def _keys(text: str) -> set[str]:
     return {key.removeprefix(PREFIX) for key in keys if key.startswith(PREFIX)}
 
 
-def project_above(folder: Path) -> str:
+def advise_parent_project(folder: Path) -> str:
     """Return the advice for a folder inside a project of pic; an empty text for any other."""
     for parent in (folder, *folder.parents):
         try:

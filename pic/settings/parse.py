@@ -27,8 +27,8 @@ from pic.settings.field import (
     Unpublish,
 )
 from pic.settings.fields import FIELDS, Settings
-from pic.settings.readers import InvalidValueError, describe, format_value
-from pic.settings.targets import TargetName, capabilities
+from pic.settings.readers import InvalidValueError, describe_value, format_value
+from pic.settings.targets import TargetName, merge_capabilities
 
 __all__ = [
     "AutoApprove",
@@ -42,12 +42,12 @@ __all__ = [
     "TargetName",
     "Tenants",
     "Unpublish",
+    "build_settings_table",
+    "describe_unknown_key",
+    "find_setting",
+    "find_value_problems",
+    "guess_setting",
     "parse",
-    "setting_meant",
-    "setting_named",
-    "settings_table",
-    "unknown_key",
-    "value_problems",
 ]
 
 _CLOSE_ENOUGH = 0.6
@@ -88,19 +88,19 @@ def parse(
     return Settings(**parsing.parsed), tuple(parsing.notices)
 
 
-def value_problems(values: Mapping[str, object]) -> list[str]:
+def find_value_problems(values: Mapping[str, object]) -> list[str]:
     """Return what `parse` has against some values."""
     return _Parsing(values, {}).problems
 
 
-def settings_table() -> list[tuple[str, str, str, str, str]]:
+def build_settings_table() -> list[tuple[str, str, str, str, str]]:
     """Return key, allowed values, default, variables and description of each setting."""
     defaults = Settings()
     return [
         (
             row.key,
             row.allowed,
-            _shown(getattr(defaults, row.attribute)),
+            _format_default(getattr(defaults, row.attribute)),
             ", ".join(row.environment),
             wording.render(row.description),
         )
@@ -108,7 +108,7 @@ def settings_table() -> list[tuple[str, str, str, str, str]]:
     ]
 
 
-def _shown(default: object) -> str:
+def _format_default(default: object) -> str:
     """Return a default in the words of its allowed values."""
     # The value of this member is "false", because Pulumi's state has it so.
     return "none" if default is TakeOver.NONE else format_value(default)
@@ -121,20 +121,20 @@ class _Parsing:
         self._values = values
         # Any, because each value has the type of its own attribute in Settings.
         self.parsed: dict[str, Any] = {}
-        self.problems = list(filter(None, map(unknown_key, sorted(values))))
+        self.problems = list(filter(None, map(describe_unknown_key, sorted(values))))
         self.notices: list[Notice] = []
-        self.problems += other_sources.in_environment(environment, values)
+        self.problems += other_sources.check_environment(environment, values)
         # The stack comes before the environment, so that a run on a laptop and a run in a pipeline
         # use the same values. A difference gets a notice.
         for row in FIELDS:
             variable = next((name for name in row.environment if environment.get(name)), None)
             if (value := values.get(row.key)) is not None:
-                if self._read(row, value, "") and variable:
-                    self._compare(row, value, variable, environment[variable])
+                if self._add_value(row, value, "") and variable:
+                    self._reconcile_variable(row, value, variable, environment[variable])
             elif variable:
-                origin = "" if wording.setting(row.key) == variable else f" (from {variable})"
-                self._read(row, environment[variable], origin)
-        if not capabilities(self.parsed.get("targets", ())).named_sites:
+                origin = "" if wording.name_setting(row.key) == variable else f" (from {variable})"
+                self._add_value(row, environment[variable], origin)
+        if not merge_capabilities(self.parsed.get("targets", ())).named_sites:
             self._refuse_names_of_sites()
         self._refuse_ambiguous_classes()
 
@@ -144,13 +144,13 @@ class _Parsing:
         for name in dict.fromkeys(classes):
             if classes.count(name) > 1:
                 self.problems.append(
-                    f"{wording.setting('controllers')} has the class {name} twice. Remove one entry"
+                    f"{wording.name_setting('controllers')} has the class {name} twice. Remove one entry"
                 )
             if any(fnmatchcase(name, it) for it in patterns):
                 self.problems.append(
-                    f"the class {name} is in {wording.setting('controllers')} and in"
-                    f" {wording.setting('ingressClasses')}, which would expose all its Ingresses"
-                    f" past the controller. Remove it from {wording.setting('ingressClasses')}"
+                    f"the class {name} is in {wording.name_setting('controllers')} and in"
+                    f" {wording.name_setting('ingressClasses')}, which would expose all its Ingresses"
+                    f" past the controller. Remove it from {wording.name_setting('ingressClasses')}"
                 )
 
     def _refuse_names_of_sites(self) -> None:
@@ -165,26 +165,26 @@ class _Parsing:
         }
         for key, names in tunnels.items():
             self.problems.extend(
-                f"{wording.setting(key)} is {describe(self._values.get(key) or name)}, but must be"
+                f"{wording.name_setting(key)} is {describe_value(self._values.get(key) or name)}, but must be"
                 " the name of a PangolinTunnel, in lower case. The name of a site needs"
-                f" {wording.setting('targets')} pangolin-api"
+                f" {wording.name_setting('targets')} pangolin-api"
                 for name in names
                 if name and not readers.is_object_name(name)
             )
 
-    def _read(self, row: Field, value: object, origin: str) -> bool:
+    def _add_value(self, row: Field, value: object, origin: str) -> bool:
         try:
             self.parsed[row.attribute] = row.reader(value)
         except InvalidValueError as error:
             detail = f" ({error})" if str(error) else ""
             self.problems.append(
-                f"{wording.setting(row.key)}{origin} is {describe(value)}{detail}. The value must"
+                f"{wording.name_setting(row.key)}{origin} is {describe_value(value)}{detail}. The value must"
                 f" be {row.allowed}"
             )
             return False
         return True
 
-    def _compare(self, row: Field, value: object, variable: str, text: str) -> None:
+    def _reconcile_variable(self, row: Field, value: object, variable: str, text: str) -> None:
         try:
             if row.key == "acknowledge":
                 # Approvals add up, or a used digest in the stack would hide each new one.
@@ -192,50 +192,54 @@ class _Parsing:
                 return
             differs = row.reader(text) != self.parsed[row.attribute]
             problem = (
-                f"is {describe(text)} and {wording.setting(row.key)} is {describe(value)}. pic"
-                f" uses {wording.setting(row.key)}"
+                f"is {describe_value(text)} and {wording.name_setting(row.key)} is {describe_value(value)}. pic"
+                f" uses {wording.name_setting(row.key)}"
             )
         except InvalidValueError:
             # The value is not repeated: it may be a password in the wrong variable.
             differs = True
-            problem = f"has an invalid value, so pic ignores it and uses {wording.setting(row.key)}"
+            problem = (
+                f"has an invalid value, so pic ignores it and uses {wording.name_setting(row.key)}"
+            )
         if differs:
             setting = Ref("Setting", "", row.key)
             self.notices.append(Notice(Reason.SETTING_DIFFERS, setting, f"{variable} {problem}"))
 
 
-def setting_named(key: str) -> str:
+def find_setting(key: str) -> str:
     """Return the setting that a key is a spelling of; an empty text if there is none."""
-    return _SPELLINGS.get(_simplified(key), "")
+    return _SPELLINGS.get(_simplify_key(key), "")
 
 
-def setting_meant(name: str) -> str:
+def guess_setting(name: str) -> str:
     """Return the setting that a key or a flag spells or is another name of; else an empty text."""
-    return setting_named(name) or _OTHER_NAMES.get(_simplified(name), "")
+    return find_setting(name) or _OTHER_NAMES.get(_simplify_key(name), "")
 
 
-def unknown_key(key: str) -> str:
+def describe_unknown_key(key: str) -> str:
     """Return what to say about a key that is no setting; an empty text for a setting."""
     if key in _SPELLINGS.values():
         return ""
-    if variable := _CREDENTIALS.get(_simplified(key)):
+    if variable := _CREDENTIALS.get(_simplify_key(key)):
         # The value is not repeated.
         return (
-            f"{wording.setting(key)} is not a setting, because the stack file would show the"
+            f"{wording.name_setting(key)} is not a setting, because the stack file would show the"
             " secret to everyone. Remove it, replace the secret with a new one, and set"
             f" {variable} in the environment"
         )
-    near = difflib.get_close_matches(_simplified(key), _SPELLINGS, n=1, cutoff=_CLOSE_ENOUGH)
-    meant = setting_meant(key) or (_SPELLINGS[near[0]] if near else "")
-    problem = f"unknown setting {wording.setting(key)}"
+    near = difflib.get_close_matches(_simplify_key(key), _SPELLINGS, n=1, cutoff=_CLOSE_ENOUGH)
+    meant = guess_setting(key) or (_SPELLINGS[near[0]] if near else "")
+    problem = f"unknown setting {wording.name_setting(key)}"
     if meant:
-        return f"{problem}; did you mean {wording.setting(meant)}?"
-    return f"{problem}. For a list of the settings, run {wording.command('help', 'settings')}"
+        return f"{problem}; did you mean {wording.name_setting(meant)}?"
+    return (
+        f"{problem}. For a list of the settings, run {wording.format_command('help', 'settings')}"
+    )
 
 
-def _simplified(key: str) -> str:
+def _simplify_key(key: str) -> str:
     """Return a key in lower case and without separators, so that spellings compare equal."""
     return key.replace("_", "").replace("-", "").lower()
 
 
-_SPELLINGS = {_simplified(row.key): row.key for row in FIELDS}
+_SPELLINGS = {_simplify_key(row.key): row.key for row in FIELDS}

@@ -15,10 +15,10 @@ from pic.settings.kinds import (
     INGRESS_CLASS,
     NAMESPACE_KIND,
     Kind,
-    needed_kinds,
-    optional_kinds,
-    register_namespace,
-    watched_namespaces,
+    choose_register_namespace,
+    list_watched_namespaces,
+    select_needed_kinds,
+    select_optional_kinds,
 )
 from pic.settings.parse import ResourceSchema, Settings
 
@@ -57,20 +57,20 @@ class Permission:
         return f"{self.verb} {full}{where}"
 
 
-def read_permissions(settings: Settings) -> Iterator[Permission]:
+def list_read_permissions(settings: Settings) -> Iterator[Permission]:
     """Yield what every verb needs that reads the cluster, such as `diff` and `status`."""
-    for kind in needed_kinds(settings):
+    for kind in select_needed_kinds(settings):
         for namespace in kind.namespaces(settings):
             yield Permission(kind.group, kind.plural, "list", kind.why, namespace)
-    if namespace := register_namespace(settings):
+    if namespace := choose_register_namespace(settings):
         yield Permission("", "configmaps", "list", "to read the register", namespace)
     if not settings.namespaces:
-        yield _optional(NAMESPACE_KIND, "list")
+        yield _make_optional_permission(NAMESPACE_KIND, "list")
     for namespace in settings.namespaces:
-        yield _optional(NAMESPACE_KIND, "get", namespace)
-    for namespace in ENDPOINT_SLICES.needed_namespaces(settings):
-        yield _optional(ENDPOINT_SLICES, "list", namespace)
-    yield from optional_permissions(settings)
+        yield _make_optional_permission(NAMESPACE_KIND, "get", namespace)
+    for namespace in ENDPOINT_SLICES.list_needed_namespaces(settings):
+        yield _make_optional_permission(ENDPOINT_SLICES, "list", namespace)
+    yield from list_optional_permissions(settings)
     # The uid of kube-system identifies the cluster: it exists in every cluster and never changes.
     yield Permission("", "namespaces", "get", "to identify the cluster", name="kube-system")
     # With a fixed pic:resourceSchema, pic works without this permission for the whole cluster.
@@ -84,43 +84,43 @@ def read_permissions(settings: Settings) -> Iterator[Permission]:
         )
 
 
-def _optional(kind: Kind, verb: str, namespace: str = "") -> Permission:
+def _make_optional_permission(kind: Kind, verb: str, namespace: str = "") -> Permission:
     why = f"optional, {kind.why}"
     return Permission(kind.group, kind.plural, verb, why, namespace, optional=True)
 
 
-def optional_permissions(settings: Settings) -> Iterator[Permission]:
+def list_optional_permissions(settings: Settings) -> Iterator[Permission]:
     """Yield what pic needs for the kinds that it reads only if it may."""
-    for kind in optional_kinds(settings):
+    for kind in select_optional_kinds(settings):
         why = f"optional, {_OF_PROXIES.get(kind.name, kind.why)}"
-        for group, namespace in product(kind.groups, kind.optional_namespaces(settings)):
+        for group, namespace in product(kind.groups, kind.list_optional_namespaces(settings)):
             yield Permission(group, kind.plural, "list", why, namespace, optional=True)
 
 
-def register_permissions(settings: Settings) -> Iterator[Permission]:
+def list_register_permissions(settings: Settings) -> Iterator[Permission]:
     """Yield what pic needs to write the register."""
-    if namespace := register_namespace(settings):
+    if namespace := choose_register_namespace(settings):
         for verb in ("get", "create", "patch", "delete"):
             yield Permission("", "configmaps", verb, "to write the register", namespace)
 
 
-def event_permissions(settings: Settings) -> Iterator[Permission]:
+def list_event_permissions(settings: Settings) -> Iterator[Permission]:
     """Yield what pic needs to create Events."""
     if settings.events:
-        for namespace in watched_namespaces(settings):
+        for namespace in list_watched_namespaces(settings):
             yield Permission("", "events", "create", "to create Events on Ingresses", namespace)
 
 
-def status_permissions(settings: Settings) -> Iterator[Permission]:
+def list_status_permissions(settings: Settings) -> Iterator[Permission]:
     """Yield what pic needs to write the status of Ingresses."""
     if settings.ingress_status:
-        for namespace in watched_namespaces(settings):
+        for namespace in list_watched_namespaces(settings):
             why = "to write the status of Ingresses"
             yield Permission("networking.k8s.io", "ingresses/status", "patch", why, namespace)
 
 
-def secret_permissions(settings: Settings) -> Iterator[Permission]:
+def list_secret_permissions(settings: Settings) -> Iterator[Permission]:
     """Yield what pic needs to deploy passwords, PINs and basic logins. A review needs none."""
     if settings.reads_secrets:
-        for namespace in watched_namespaces(settings):
+        for namespace in list_watched_namespaces(settings):
             yield Permission("", "secrets", "get", "to read passwords and PINs", namespace)

@@ -4,20 +4,20 @@ import re
 from collections.abc import Mapping, Sequence
 
 from pic.model.ports import TCP, UDP, Port
-from pic.settings.readers import InvalidValueError, plain_text
+from pic.settings.readers import InvalidValueError, parse_text
 
 _SPAN = re.compile(rf"({TCP}|{UDP}):([0-9]{{1,5}})(?:-([0-9]{{1,5}}))?")
 
 
-def span(value: object) -> str:
+def parse_span(value: object) -> str:
     """Read a port such as `tcp:15432`, or a range such as `udp:5000-5010`."""
-    protocol, first, last = _parts(plain_text(value).lower())
+    protocol, first, last = _split_span(parse_text(value).lower())
     return Port(protocol, first).name + (f"-{last}" if last > first else "")
 
 
-def single(value: object) -> str:
+def parse_single(value: object) -> str:
     """Read a port, but no range."""
-    text = span(value)
+    text = parse_span(value)
     if "-" in text:
         raise InvalidValueError
     return text
@@ -25,13 +25,13 @@ def single(value: object) -> str:
 
 def allows(policy: Mapping[str, Sequence[str]], namespace: str, port: Port) -> bool:
     """Say whether `Settings.port_policy` lets a namespace take a public port."""
-    spans = map(_parts, policy.get(namespace, ()))
+    spans = map(_split_span, policy.get(namespace, ()))
     return any(
         kind == port.protocol and first <= port.number <= last for kind, first, last in spans
     )
 
 
-def _parts(text: str) -> tuple[str, int, int]:
+def _split_span(text: str) -> tuple[str, int, int]:
     match = _SPAN.fullmatch(text)
     if not match:
         raise InvalidValueError

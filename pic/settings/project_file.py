@@ -9,8 +9,8 @@ from pic.core import wording, yaml_text
 from pic.core.errors import RefusedError, SettingsError
 from pic.core.yaml_text import YamlError
 from pic.settings import pulumi_yaml
-from pic.settings.other_sources import PROJECT, PROJECT_FILES, project_file_in
-from pic.settings.readers import describe
+from pic.settings.other_sources import PROJECT, PROJECT_FILES, find_project_file
+from pic.settings.readers import describe_value
 
 NAME = "Pulumi.yaml"
 
@@ -30,28 +30,28 @@ def refuse_foreign(root: Path) -> None:
         except (OSError, YamlError) as error:
             reason = error.strerror if isinstance(error, OSError) else error
             raise SettingsError([f"{name} cannot be read: {reason}"]) from error
-        if reason := foreign(content):
+        if reason := explain_foreign(content):
             raise RefusedError(
                 f"This Pulumi project is not pic's: {name} has {reason}. pic runs its own program"
                 " in place of the project's, so the engine would delete the project's resources."
-                f" Nothing was changed. Deploy this project with pulumi up, and {own_folder()}."
+                f" Nothing was changed. Deploy this project with pulumi up, and {advise_own_folder()}."
             )
 
 
-def foreign(content: object) -> str:
+def explain_foreign(content: object) -> str:
     """Return what shows that the content of a project file is not pic's; empty if nothing does."""
     project = content if isinstance(content, dict) else {}
     # The names of settings and of resources begin with it.
     if (name := project.get("name")) != PROJECT:
-        return f"the project name {describe(name)}" if name else "no project name"
+        return f"the project name {describe_value(name)}" if name else "no project name"
     runtime = project.get("runtime", "python")
     language = runtime.get("name") if isinstance(runtime, dict) else runtime
-    return "" if language == "python" else f"the runtime {describe(language)}"
+    return "" if language == "python" else f"the runtime {describe_value(language)}"
 
 
-def backend(root: Path) -> str:
+def read_backend(root: Path) -> str:
     """Return the URL of the backend that the project names; empty if it names none."""
-    return _option(root, "backend", "url")
+    return _read_option(root, "backend", "url")
 
 
 def find_schedule(root: Path, stack: str) -> type[wording.Schedule] | None:
@@ -73,13 +73,13 @@ def find_schedule(root: Path, stack: str) -> type[wording.Schedule] | None:
     return None
 
 
-def refreshes(root: Path) -> bool:
+def asks_for_refresh(root: Path) -> bool:
     """Say whether the project asks for a refresh in each run."""
-    return _option(root, "options", "refresh") == "always"
+    return _read_option(root, "options", "refresh") == "always"
 
 
-def _option(root: Path, section: str, key: str) -> str:
-    name = project_file_in(root) or NAME
+def _read_option(root: Path, section: str, key: str) -> str:
+    name = find_project_file(root) or NAME
     try:
         project: Any = yaml_text.read(root / name)
         return str(project[section][key] or "")
@@ -106,6 +106,6 @@ def set_backend(root: Path, url: str) -> None:
     file.write_text(text, encoding="utf-8")
 
 
-def own_folder() -> str:
+def advise_own_folder() -> str:
     """Return the advice to give pic a project of its own."""
-    return f"run {wording.command('init')} in an empty folder, which makes a project for pic"
+    return f"run {wording.format_command('init')} in an empty folder, which makes a project for pic"

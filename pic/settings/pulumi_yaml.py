@@ -31,7 +31,7 @@ class PulumiLoader(yaml_text.Loader):
             if kind in ("int", "float") and ":" in text:
                 return text
             if kind == "str" and len(text) <= _LONGEST_NUMBER and _NUMBER.match(text):
-                return _number(text)
+                return _parse_number(text)
         return super().construct_object(node, deep)
 
     def flatten_mapping(self, node: yaml.MappingNode) -> None:
@@ -49,7 +49,7 @@ class PulumiLoader(yaml_text.Loader):
                 taken.update(str(key.value) for key, _ in source.value)
 
 
-def _number(text: str) -> object:
+def _parse_number(text: str) -> object:
     number = float(int(text, 0) if "o" in text else text)
     if number.is_integer():
         return int(number)

@@ -57,10 +57,10 @@ class InvalidValueError(ValueError):
     """
 
 
-def describe(value: object) -> str:
+def describe_value(value: object) -> str:
     """Return a value as messages show it: short, on one line, and never with a password."""
     try:
-        text = _in_yaml(value)
+        text = _format_as_yaml(value)
     except (ValueError, RecursionError):
         # Python does not print numbers of thousands of digits.
         return "a value that is too large to show"
@@ -70,24 +70,22 @@ def describe(value: object) -> str:
     return text if len(text) <= LONGEST_DESCRIPTION else f"{text[: LONGEST_DESCRIPTION - 1]}…"
 
 
-def _in_yaml(value: object) -> str:
+def _format_as_yaml(value: object) -> str:
     """Return a value as YAML writes it, with its texts in quotes."""
     match value:
         case None | bool():
             return json.dumps(value)
         case Mapping():
-            return (
-                f"{{{', '.join(f'{_in_yaml(key)}: {_in_yaml(it)}' for key, it in value.items())}}}"
-            )
+            return f"{{{', '.join(f'{_format_as_yaml(key)}: {_format_as_yaml(it)}' for key, it in value.items())}}}"
         case list() | tuple():
-            return f"[{', '.join(map(_in_yaml, value))}]"
+            return f"[{', '.join(map(_format_as_yaml, value))}]"
         case str():
             return repr(value)
         case _:
             return str(value)
 
 
-def plain_text(value: object) -> str:
+def parse_text(value: object) -> str:
     """Read text and strip the space around it.
 
     A whole number counts as text, because YAML turns an unquoted `42` into a number.
@@ -99,16 +97,16 @@ def plain_text(value: object) -> str:
     raise InvalidValueError
 
 
-def single_line(value: object) -> str:
+def parse_line(value: object) -> str:
     """Read text without control characters."""
     # The value appears in messages, where such a character could hide or forge a line.
-    text = plain_text(value)
+    text = parse_text(value)
     if not is_visible(text):
         raise InvalidValueError
     return text
 
 
-def matching(pattern: str, longest: int = 253) -> Reader[str]:
+def make_pattern_reader(pattern: str, longest: int = 253) -> Reader[str]:
     """Return a reader of text that matches a pattern.
 
     Args:
@@ -117,7 +115,7 @@ def matching(pattern: str, longest: int = 253) -> Reader[str]:
     """
 
     def read(value: object) -> str:
-        text = plain_text(value)
+        text = parse_text(value)
         if len(text) > longest or not re.fullmatch(pattern, text):
             raise InvalidValueError
         return text
@@ -125,15 +123,15 @@ def matching(pattern: str, longest: int = 253) -> Reader[str]:
     return read
 
 
-def dns_name(pattern: str) -> Reader[str]:
+def make_dns_name_reader(pattern: str) -> Reader[str]:
     """Return a reader of DNS names that lower-cases them and drops one trailing dot."""
-    read = matching(pattern)
-    return lambda value: read(plain_text(value).lower().removesuffix("."))
+    read = make_pattern_reader(pattern)
+    return lambda value: read(parse_text(value).lower().removesuffix("."))
 
 
-parse_namespace = matching(_LABEL)
-parse_domain = dns_name(_DOMAIN)
-parse_host_pattern = dns_name(_HOST_PATTERN)
+parse_namespace = make_pattern_reader(_LABEL)
+parse_domain = make_dns_name_reader(_DOMAIN)
+parse_host_pattern = make_dns_name_reader(_HOST_PATTERN)
 
 
 def is_object_name(text: str) -> bool:
@@ -141,19 +139,19 @@ def is_object_name(text: str) -> bool:
     return len(text) <= LONGEST_NAME and _OBJECT_NAME.fullmatch(text) is not None
 
 
-def tunnel(value: object) -> str:
+def parse_tunnel(value: object) -> str:
     """Read the name of a tunnel, or a list of sites, whose names may have capitals and spaces."""
-    return matching(r"[^/]+")(with_commas(value))
+    return make_pattern_reader(r"[^/]+")(parse_name_list(value))
 
 
-def with_commas(value: object) -> str:
+def parse_name_list(value: object) -> str:
     """Read one name or a list of names, and return them on one line with commas."""
     if isinstance(value, list | tuple):
-        return ", ".join(list_of(single_line)(value))
-    return single_line(lists.with_commas(plain_text(value)))
+        return ", ".join(make_list_reader(parse_line)(value))
+    return parse_line(lists.format_with_commas(parse_text(value)))
 
 
-def unless_empty(reader: Reader[T], empty: V) -> Reader[T | V]:
+def allow_empty(reader: Reader[T], empty: V) -> Reader[T | V]:
     """Return a reader that treats empty text as "not set"."""
 
     def read(value: object) -> T | V:
@@ -162,7 +160,7 @@ def unless_empty(reader: Reader[T], empty: V) -> Reader[T | V]:
     return read
 
 
-def _converted(convert: Callable[[str], T], text: str) -> T:
+def _convert_text(convert: Callable[[str], T], text: str) -> T:
     """Convert a text, and take a `ValueError` for a value that is not allowed."""
     try:
         return convert(text)
@@ -170,26 +168,26 @@ def _converted(convert: Callable[[str], T], text: str) -> T:
         raise InvalidValueError from error
 
 
-def one_of(options: type[E]) -> Reader[E]:
+def make_enum_reader(options: type[E]) -> Reader[E]:
     """Return a reader of the words of an enumeration; upper and lower case are the same."""
 
     def read(value: object) -> E:
-        return _converted(options, plain_text(value).lower())
+        return _convert_text(options, parse_text(value).lower())
 
     return read
 
 
-def boolean(value: object) -> bool:
+def parse_boolean(value: object) -> bool:
     """Read true or false in any of the usual spellings."""
     if isinstance(value, bool):
         return value
     try:
-        return BOOLEAN_SPELLINGS[plain_text(value).lower()]
+        return BOOLEAN_SPELLINGS[parse_text(value).lower()]
     except KeyError as error:
         raise InvalidValueError from error
 
 
-def boolean_or(aliases: Mapping[str, str], options: type[E]) -> Reader[E]:
+def make_boolean_enum_reader(aliases: Mapping[str, str], options: type[E]) -> Reader[E]:
     """Return a reader of an enumeration with the values `true` and `false`.
 
     Args:
@@ -198,42 +196,42 @@ def boolean_or(aliases: Mapping[str, str], options: type[E]) -> Reader[E]:
     """
 
     def read(value: object) -> E:
-        choice = None if isinstance(value, bool) else aliases.get(plain_text(value).lower())
-        return options(choice or str(boolean(value)).lower())
+        choice = None if isinstance(value, bool) else aliases.get(parse_text(value).lower())
+        return options(choice or str(parse_boolean(value)).lower())
 
     return read
 
 
-def whole_number(value: object) -> int:
+def parse_whole_number(value: object) -> int:
     """Read a whole number that is not negative. 5.0 counts as one, true does not."""
-    match = _WHOLE.fullmatch(_number_text(value))
+    match = _WHOLE.fullmatch(_format_number(value))
     if not match:
         raise InvalidValueError
     return int(match[1])
 
 
-def ratio(value: object) -> float:
+def parse_ratio(value: object) -> float:
     """Read a number from 0 to 1."""
-    text = _number_text(value)
+    text = _format_number(value)
     if not _NUMBER.fullmatch(text) or float(text) > 1:
         raise InvalidValueError
     return float(text)
 
 
-def duration(value: object) -> timedelta:
+def parse_duration(value: object) -> timedelta:
     """Read a duration in the notation of Go (`1h30m`), or a number of seconds."""
-    seconds = _seconds(_number_text(value))
+    seconds = _parse_seconds(_format_number(value))
     if not SHORTEST_DURATION <= seconds <= LONGEST_DURATION:
         raise InvalidValueError
     return timedelta(seconds=seconds)
 
 
-def pause(value: object) -> timedelta:
+def parse_duration_or_zero(value: object) -> timedelta:
     """Read a duration that may be zero."""
-    return timedelta() if _number_text(value) in ("0", "0s") else duration(value)
+    return timedelta() if _format_number(value) in ("0", "0s") else parse_duration(value)
 
 
-def _seconds(text: str) -> float:
+def _parse_seconds(text: str) -> float:
     if _NUMBER.fullmatch(text):
         return float(text)
     if not _DURATION.fullmatch(text):
@@ -241,19 +239,19 @@ def _seconds(text: str) -> float:
     return sum(float(number) * _SECONDS[unit] for number, unit in _DURATION_PART.findall(text))
 
 
-def _number_text(value: object) -> str:
+def _format_number(value: object) -> str:
     # str() would write small numbers with an exponent, which the patterns do not accept.
-    return f"{value:.9f}" if isinstance(value, float) else plain_text(value)
+    return f"{value:.9f}" if isinstance(value, float) else parse_text(value)
 
 
-def list_of(reader: Reader[T], at_least: int = 0) -> Reader[tuple[T, ...]]:
+def make_list_reader(reader: Reader[T], at_least: int = 0) -> Reader[tuple[T, ...]]:
     """Return a reader of lists, in YAML, in JSON, or as text with commas or line breaks.
 
     The reader drops duplicates and keeps the order.
     """
 
     def read(value: object) -> tuple[T, ...]:
-        parts = tuple(dict.fromkeys(read_part(reader, item) for item in _split(value)))
+        parts = tuple(dict.fromkeys(parse_part(reader, item) for item in _split_list(value)))
         if len(parts) < at_least:
             raise InvalidValueError
         return parts
@@ -261,7 +259,7 @@ def list_of(reader: Reader[T], at_least: int = 0) -> Reader[tuple[T, ...]]:
     return read
 
 
-def read_part(reader: Reader[T], value: object) -> T:
+def parse_part(reader: Reader[T], value: object) -> T:
     """Read one part of a value.
 
     Raises:
@@ -270,51 +268,53 @@ def read_part(reader: Reader[T], value: object) -> T:
     try:
         return reader(value)
     except InvalidValueError as error:
-        raise InvalidValueError(f"{describe(value)} is not allowed") from error
+        raise InvalidValueError(f"{describe_value(value)} is not allowed") from error
 
 
-def _split(value: object) -> Iterable[object]:
+def _split_list(value: object) -> Iterable[object]:
     # Only JSON can have maps as items in a text, as those of pic:gateways.
     if isinstance(value, str) and value.lstrip().startswith("[") and "{" in value:
         value = parse_json(value)
-    return value if isinstance(value, list | tuple) else lists.items(plain_text(value))
+    return value if isinstance(value, list | tuple) else lists.split_items(parse_text(value))
 
 
-def map_of(keys: Reader[K], values: Reader[V]) -> Reader[dict[K, V]]:
+def make_map_reader(keys: Reader[K], values: Reader[V]) -> Reader[dict[K, V]]:
     """Return a reader of maps, in YAML or in JSON."""
 
     def read(value: object) -> dict[K, V]:
         entries = parse_json(value) if isinstance(value, str) else value
         if not isinstance(entries, Mapping):
             raise InvalidValueError
-        return map_of_unique(
-            (read_part(keys, key), read_part(values, item)) for key, item in entries.items()
+        return build_unique_map(
+            (parse_part(keys, key), parse_part(values, item)) for key, item in entries.items()
         )
 
     return read
 
 
-def assignments_of(keys: Reader[K], values: Reader[V]) -> Reader[dict[K, V]]:
+def make_assignments_reader(keys: Reader[K], values: Reader[V]) -> Reader[dict[K, V]]:
     """Return a reader of maps that also accepts `key=value` pairs, split at commas and lines."""
-    structured = map_of(keys, values)
+    structured = make_map_reader(keys, values)
 
     def read(value: object) -> dict[K, V]:
         if not isinstance(value, str) or value.lstrip().startswith("{"):
             return structured(value)
-        pairs = map(_assignment, lists.items(value))
-        return map_of_unique((read_part(keys, key), read_part(values, item)) for key, item in pairs)
+        pairs = map(_split_assignment, lists.split_items(value))
+        return build_unique_map(
+            (parse_part(keys, key), parse_part(values, item)) for key, item in pairs
+        )
 
     return read
 
 
-def _assignment(text: str) -> tuple[str, str]:
+def _split_assignment(text: str) -> tuple[str, str]:
     key, equals, value = text.partition("=")
     if not equals:
-        raise InvalidValueError(f"{describe(text.strip())} has no =")
+        raise InvalidValueError(f"{describe_value(text.strip())} has no =")
     return key.strip(), value.strip()
 
 
-def map_of_unique(pairs: Iterable[tuple[K, V]]) -> dict[K, V]:
+def build_unique_map(pairs: Iterable[tuple[K, V]]) -> dict[K, V]:
     """Return a map of the pairs.
 
     Raises:
@@ -323,7 +323,7 @@ def map_of_unique(pairs: Iterable[tuple[K, V]]) -> dict[K, V]:
     result: dict[K, V] = {}
     for key, value in pairs:
         if key in result:
-            raise InvalidValueError(f"{describe(key)} occurs twice")
+            raise InvalidValueError(f"{describe_value(key)} occurs twice")
         result[key] = value
     return result
 
@@ -336,7 +336,7 @@ def parse_json(text: str) -> object:
     """
     try:
         # Python would silently take the last of two equal keys, and lose a rule of pic:hostPolicy.
-        return json.loads(text, object_pairs_hook=map_of_unique, parse_constant=_refuse_constant)
+        return json.loads(text, object_pairs_hook=build_unique_map, parse_constant=_refuse_constant)
     except InvalidValueError:
         raise
     except (ValueError, RecursionError) as error:
@@ -348,19 +348,19 @@ def _refuse_constant(text: str) -> NoReturn:
     raise InvalidValueError(f"JSON has no {text}")
 
 
-def ipv4(value: object) -> str:
+def parse_ipv4(value: object) -> str:
     """Read an IPv4 address."""
-    return str(_converted(IPv4Address, plain_text(value)))
+    return str(_convert_text(IPv4Address, parse_text(value)))
 
 
-def network(value: object) -> str:
+def parse_network(value: object) -> str:
     """Read an IP address, or a network such as 169.254.0.0/16."""
-    return str(_converted(ip_network, plain_text(value)))
+    return str(_convert_text(ip_network, parse_text(value)))
 
 
-def web_address(value: object) -> str:
+def parse_url(value: object) -> str:
     """Read an http or https URL. It must not contain a user, a password or a query."""
-    text = plain_text(value).rstrip("/")
+    text = parse_text(value).rstrip("/")
     # The URL appears in messages and in the state of the engine, so it must not carry a password.
     try:
         parts = urlsplit(text)
@@ -384,12 +384,12 @@ def format_value(value: object) -> str:
         case Mapping():
             return ", ".join(f"{key}={item}" for key, item in sorted(value.items()))
         case timedelta():
-            return _in_largest_unit(int(value.total_seconds()))
+            return _format_duration(int(value.total_seconds()))
         case _:
             return str(value)
 
 
-def _in_largest_unit(seconds: int) -> str:
+def _format_duration(seconds: int) -> str:
     if seconds % 60:
         return f"{seconds}s"
     if seconds % 3600:

@@ -15,9 +15,17 @@ from pic.core.json_values import Raw
 from pic.core.yaml_text import KeyPath, YamlError
 from pic.settings import misplaced, other_sources, pulumi_yaml
 from pic.settings.other_sources import FOLDER, PREFIX, PROJECT
-from pic.settings.parse import value_problems
+from pic.settings.parse import find_value_problems
 
-__all__ = ["EXAMPLE", "FOLDER", "PROJECT", "StackFile", "settings_in", "short_name", "stacks"]
+__all__ = [
+    "EXAMPLE",
+    "FOLDER",
+    "PROJECT",
+    "StackFile",
+    "list_stacks",
+    "parse_stack_text",
+    "shorten_stack_name",
+]
 
 # stacks/Pulumi.example.yaml explains the settings to readers. It is in every checkout, so it must
 # not count when a verb looks for the only stack.
@@ -28,7 +36,7 @@ _PART = "[A-Za-z0-9_.-]{1,100}"
 _STACK_NAME = re.compile(f"(?:[A-Za-z0-9][A-Za-z0-9_.-]*/(?:{PROJECT}/)?)?{_PART}")
 
 
-def short_name(stack: str) -> str:
+def shorten_stack_name(stack: str) -> str:
     """Return a stack's name without organization and project, as files and labels have it."""
     return stack.rpartition("/")[2]
 
@@ -56,11 +64,11 @@ class StackFile:
                     f" hyphens, underscores and dots, alone or after ORG/ or ORG/{PROJECT}/"
                 ]
             )
-        if short_name(self.stack) == EXAMPLE:
+        if shorten_stack_name(self.stack) == EXAMPLE:
             raise SettingsError(
                 [
                     f"{EXAMPLE!r} cannot be a stack: {self.display_path} only explains the"
-                    f" settings. Choose another name, for example: {wording.command('init')}"
+                    f" settings. Choose another name, for example: {wording.format_command('init')}"
                     " --stack prod"
                 ]
             )
@@ -68,14 +76,14 @@ class StackFile:
     @property
     def path(self) -> Path:
         """The path of the file, which need not exist."""
-        return self.root / FOLDER / f"Pulumi.{short_name(self.stack)}.yaml"
+        return self.root / FOLDER / f"Pulumi.{shorten_stack_name(self.stack)}.yaml"
 
     @property
     def display_path(self) -> str:
         """The path relative to the project, for messages."""
         return f"{FOLDER}/{self.path.name}"
 
-    def settings(self) -> dict[str, object]:
+    def read_settings(self) -> dict[str, object]:
         """Return the `pic:*` settings, without the prefix.
 
         Raises:
@@ -83,8 +91,8 @@ class StackFile:
                 misplaced, unknown or given twice; or Pulumi would take one from another file.
         """
         self.refuse_other_sources()
-        content, lines = self._content()
-        return _settings(self.display_path, content, lines)
+        content, lines = self._read_content()
+        return _extract_settings(self.display_path, content, lines)
 
     def refuse_lost_settings(self) -> None:
         """Refuse a file with a setting that Pulumi does not hand to the program.
@@ -92,8 +100,10 @@ class StackFile:
         Raises:
             SettingsError: It has one, or cannot be read.
         """
-        content, lines = self._content()
-        if problems := _located(self.display_path, misplaced.lost(content), lines):
+        content, lines = self._read_content()
+        if problems := _locate_problems(
+            self.display_path, misplaced.find_lost_settings(content), lines
+        ):
             raise SettingsError(problems)
 
     def refuse_other_sources(self) -> None:
@@ -103,12 +113,12 @@ class StackFile:
             SettingsError: It has some.
         """
         if problems := [
-            *other_sources.in_project(self.root, self.display_path),
-            *other_sources.in_other_files(self.root, short_name(self.stack)),
+            *other_sources.check_project_file(self.root, self.display_path),
+            *other_sources.check_other_files(self.root, shorten_stack_name(self.stack)),
         ]:
             raise SettingsError(problems)
 
-    def merge(self, settings: Raw) -> None:
+    def write_settings(self, settings: Raw) -> None:
         """Add settings to the file, and keep everything else in it, with its comments.
 
         Lists and maps are written as YAML, also if `settings` has them as text.
@@ -118,8 +128,8 @@ class StackFile:
         """
         from pic.settings import plain_values, yaml_comments  # noqa: PLC0415 - few runs write
 
-        content = self._content()[0] if self.path.exists() else {}
-        old = misplaced.config_of(content)
+        content = self._read_content()[0] if self.path.exists() else {}
+        old = misplaced.get_config(content)
         new = dict(old)
         for key, value in settings.items():
             new[PREFIX + key] = plain_values.expand_text(key, value)
@@ -139,40 +149,46 @@ class StackFile:
                 [f"{self.display_path} cannot be written: {error.strerror}"]
             ) from error
 
-    def _content(self) -> tuple[dict[str, object], dict[KeyPath, int]]:
+    def _read_content(self) -> tuple[dict[str, object], dict[KeyPath, int]]:
         try:
             content, lines = yaml_text.read_with_lines(self.path, pulumi_yaml.PulumiLoader)
         except FileNotFoundError as error:
-            raise SettingsError([f"{self.display_path} does not exist: {self._hint()}"]) from error
+            raise SettingsError(
+                [f"{self.display_path} does not exist: {self._advise_on_missing_file()}"]
+            ) from error
         except OSError as error:
             raise SettingsError(
                 [f"{self.display_path} cannot be read: {error.strerror}"]
             ) from error
         except YamlError as error:
-            raise self._malformed(f" cannot be read: {error}") from error
+            raise self._make_malformed_error(f" cannot be read: {error}") from error
         if not isinstance(content, dict | None):
-            raise self._malformed(" must contain a YAML map")
+            raise self._make_malformed_error(" must contain a YAML map")
         if content and not isinstance(content.get("config"), dict | None):
-            raise self._malformed(f":{_line(('config',), lines)}: config must be a map of settings")
+            raise self._make_malformed_error(
+                f":{_find_line(('config',), lines)}: config must be a map of settings"
+            )
         return content or {}, lines
 
-    def _malformed(self, problem: str) -> SettingsError:
+    def _make_malformed_error(self, problem: str) -> SettingsError:
         """Return the error for a file that has no map of settings, with the cause if it shows."""
-        causes = misplaced.without_key(self.path.read_text(encoding="utf-8", errors="replace"))
+        causes = misplaced.find_keyless_lines(
+            self.path.read_text(encoding="utf-8", errors="replace")
+        )
         located = [f"{self.display_path}:{line}: {cause}" for line, cause in causes]
         return SettingsError([*located, f"{self.display_path}{problem}"])
 
-    def _hint(self) -> str:
-        if names := stacks(self.root):
+    def _advise_on_missing_file(self) -> str:
+        if names := list_stacks(self.root):
             return (
-                f"use one of the stacks {', '.join(names)}, or run {wording.command('init')}"
+                f"use one of the stacks {', '.join(names)}, or run {wording.format_command('init')}"
                 f" --stack {self.stack}"
             )
-        above = other_sources.project_above(self.root)
-        return above or f"run {wording.command('init')} --stack {self.stack} to create it"
+        above = other_sources.advise_parent_project(self.root)
+        return above or f"run {wording.format_command('init')} --stack {self.stack} to create it"
 
 
-def settings_in(text: str, where: str) -> dict[str, object]:
+def parse_stack_text(text: str, where: str) -> dict[str, object]:
     """Return the settings in the text of a stack file that belongs to no project.
 
     Args:
@@ -186,40 +202,42 @@ def settings_in(text: str, where: str) -> dict[str, object]:
         content, lines = yaml_text.parse_with_lines(text, pulumi_yaml.PulumiLoader)
     except YamlError as error:
         raise SettingsError([f"{where} cannot be read: {error}"]) from error
-    settings = _settings(where, content, lines) if isinstance(content, dict) else {}
+    settings = _extract_settings(where, content, lines) if isinstance(content, dict) else {}
     if not settings:
         raise SettingsError([f"{where} has no settings of pic below config"])
     return settings
 
 
-def _settings(where: str, content: Raw, lines: Mapping[KeyPath, int]) -> dict[str, object]:
+def _extract_settings(where: str, content: Raw, lines: Mapping[KeyPath, int]) -> dict[str, object]:
     settings = {
         # Releases took a key without a value as not set. For this one that would allow every
         # host, while `pulumi up` refuses the empty text that Pulumi makes of it.
         key.removeprefix(PREFIX): "" if (key, value) == (f"{PREFIX}hostPolicy", None) else value
-        for key, value in misplaced.config_of(content).items()
+        for key, value in misplaced.get_config(content).items()
         if key.startswith(PREFIX)
     }
-    if wrong := dict(misplaced.problems(content)):
+    if wrong := dict(misplaced.find_problems(content)):
         named = {path[:2] for path in wrong}
         rest = {key: it for key, it in settings.items() if ("config", PREFIX + key) not in named}
-        raise SettingsError([*_located(where, wrong.items(), lines), *value_problems(rest)])
+        raise SettingsError(
+            [*_locate_problems(where, wrong.items(), lines), *find_value_problems(rest)]
+        )
     return settings
 
 
-def _located(
+def _locate_problems(
     where: str, problems: Iterable[tuple[KeyPath, str]], lines: Mapping[KeyPath, int]
 ) -> list[str]:
-    found = sorted(((_line(path, lines), it) for path, it in problems), key=lambda it: it[0])
+    found = sorted(((_find_line(path, lines), it) for path, it in problems), key=lambda it: it[0])
     return [f"{where}:{line}: {problem}" for line, problem in found]
 
 
-def _line(path: KeyPath, lines: Mapping[KeyPath, int]) -> int:
+def _find_line(path: KeyPath, lines: Mapping[KeyPath, int]) -> int:
     """Return the line of a key. A list item or a part of an alias has that of its holder."""
     return next((lines[path[:n]] for n in range(len(path), 0, -1) if path[:n] in lines), 1)
 
 
-def stacks(root: Path) -> list[str]:
+def list_stacks(root: Path) -> list[str]:
     """Return the names of the stacks that have a file, sorted, without the example."""
     files = (root / FOLDER).glob("Pulumi.*.yaml")
     names = {path.name.removeprefix("Pulumi.").removesuffix(".yaml") for path in files}

@@ -71,7 +71,7 @@ CAPABILITIES: Mapping[str, Capabilities] = {
 }
 
 
-def active(listed: Collection[str]) -> tuple[str, ...]:
+def select_active(listed: Collection[str]) -> tuple[str, ...]:
     """Return the listed targets for which a run declares something, in the order of the table.
 
     If the list has both an operator and a direct target, the hosts move to the direct one.
@@ -82,8 +82,8 @@ def active(listed: Collection[str]) -> tuple[str, ...]:
 
 
 @cache
-def capabilities(listed: tuple[str, ...]) -> Capabilities:
+def merge_capabilities(listed: tuple[str, ...]) -> Capabilities:
     """Return what at least one of the active targets can do."""
-    rows = [CAPABILITIES[name] for name in active(listed)]
+    rows = [CAPABILITIES[name] for name in select_active(listed)]
     flags = (it.name for it in fields(Capabilities))
     return Capabilities(**{flag: any(getattr(row, flag) for row in rows) for flag in flags})

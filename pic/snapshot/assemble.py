@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, TypeVar
 
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.model import names
 from pic.model.files import FilesRead
 from pic.model.ingress import UNLISTED, Deletion, Ingress
@@ -38,7 +38,7 @@ from pic.snapshot import (
     register,
     unused,
 )
-from pic.snapshot.loose import group_of, listed_kind, part
+from pic.snapshot.loose import find_listed_kind, get_api_group, get_map
 from pic.snapshot.object_reader import ObjectReader
 from pic.snapshot.pangolin import SCHEMA_TARGETS
 
@@ -88,7 +88,7 @@ def from_manifests(read: "Manifests", schema: Schema) -> RawSnapshot:
     raw = from_documents((document.body for document in read.documents), schema)
     # The Namespaces are for the labels that listeners select, and for misplaced logins.
     if namespaces := [it.body for it in read.documents if it.body["kind"] == NAMESPACE]:
-        of_core = [it for it in namespaces if not group_of(it)]
+        of_core = [it for it in namespaces if not get_api_group(it)]
         raw = replace(raw, objects={**raw.objects, NAMESPACE: of_core})
     origins = {id(document.body): document.where for document in read.documents}
     return replace(raw, files=read.files, origins=origins)
@@ -98,12 +98,12 @@ def from_documents(bodies: Iterable[Raw], schema: Schema) -> RawSnapshot:
     """Sort the objects of files by kind, and ignore kinds and API groups that pic does not read."""
     objects: dict[str, list[Raw]] = {}
     for body in bodies:
-        if listed_kind(body):
-            objects.setdefault(text(body.get("kind")), []).append(body)
+        if find_listed_kind(body):
+            objects.setdefault(as_str(body.get("kind")), []).append(body)
     return RawSnapshot(objects, schema=schema)
 
 
-def as_live(files: RawSnapshot) -> RawSnapshot:
+def treat_as_live(files: RawSnapshot) -> RawSnapshot:
     """Return the objects of files as if the files were the cluster.
 
     A PangolinResource counts as live only if it was saved from a cluster, where pic had created it:
@@ -115,29 +115,31 @@ def as_live(files: RawSnapshot) -> RawSnapshot:
     return replace(files, objects=objects)
 
 
-def snapshot(raw: RawSnapshot) -> Snapshot:
+def build_snapshot(raw: RawSnapshot) -> Snapshot:
     """Parse every object. A malformed object goes to `unreadable` and affects no other."""
     reader = ObjectReader(raw.objects, raw.origins)
-    namespaces = reader.read(NAMESPACE, parse.namespace)
+    namespaces = reader.read(NAMESPACE, parse.parse_namespace)
     going = {it.name: it.going for it in namespaces or () if it.going}
     parsed = Snapshot(
-        ingresses=reader.sources(INGRESS, parse.ingress),
-        services=reader.read(SERVICE, parse.service),
+        ingresses=reader.read_sources(INGRESS, parse.parse_ingress),
+        services=reader.read(SERVICE, parse.parse_service),
     )
     parsed = _with_optional_kinds(parsed, reader)
-    ingresses = misplaced.marked((*parsed.ingresses, *_port_sources(reader)), raw.objects)
-    live = reader.read(RESOURCE, pangolin.live_resource) or ()
+    ingresses = misplaced.with_misplaced_keys(
+        (*parsed.ingresses, *_parse_port_sources(reader)), raw.objects
+    )
+    live = reader.read(RESOURCE, pangolin.parse_live_resource) or ()
     config_maps = raw.objects.get(CONFIG_MAP)
     registers = None if config_maps is None else register.read(config_maps, raw.neighbours)
     return replace(
         parsed,
         cluster_id=raw.cluster_id,
-        ingresses=tuple(_with_namespace(ingress, going) for ingress in ingresses),
-        classes=reader.read(INGRESS_CLASS, parse.ingress_class),
-        tunnels=reader.read(TUNNEL, parse.tunnel),
-        organizations=reader.read(ORGANIZATION, parse.organization),
+        ingresses=tuple(_with_namespace_deletion(ingress, going) for ingress in ingresses),
+        classes=reader.read(INGRESS_CLASS, parse.parse_ingress_class),
+        tunnels=reader.read(TUNNEL, parse.parse_tunnel),
+        organizations=reader.read(ORGANIZATION, parse.parse_organization),
         namespaces=namespaces,
-        live=tuple(_with_namespace(resource, going) for resource in live),
+        live=tuple(_with_namespace_deletion(resource, going) for resource in live),
         # The arguments are evaluated in order, so every kind has been read by now.
         unreadable=tuple(reader.unreadable),
         schema=raw.schema,
@@ -146,12 +148,12 @@ def snapshot(raw: RawSnapshot) -> Snapshot:
         shadows=raw.shadows,
         published=raw.published,
         registers=registers,
-        unlisted=_unlisted(raw, registers or {}, live),
-        now=parse.timestamp(raw.now),
+        unlisted=_count_unlisted_hosts(raw, registers or {}, live),
+        now=parse.parse_timestamp(raw.now),
         files=raw.files,
         servers=raw.servers,
         secrets=raw.secrets,
-        unused=tuple(unused.among(raw.objects)),
+        unused=tuple(unused.find_unused_objects(raw.objects)),
     )
 
 
@@ -164,22 +166,22 @@ def _with_optional_kinds(parsed: Snapshot, reader: ObjectReader) -> Snapshot:
     if any(kind.source == HTTP_ROUTE for kind in kinds):
         from pic.snapshot.gateways import gateway_api  # noqa: PLC0415 - few runs need it
 
-        parsed = gateway_api.added_to(parsed, reader)
+        parsed = gateway_api.with_gateway_objects(parsed, reader)
     if any(kind.group == TRAEFIK for kind in kinds):
         from pic.snapshot.proxies import traefik  # noqa: PLC0415 - few runs need it
 
-        parsed = traefik.added_to(parsed, reader)
+        parsed = traefik.with_traefik_objects(parsed, reader)
     return parsed
 
 
-def _port_sources(reader: ObjectReader) -> Iterator[Ingress]:
+def _parse_port_sources(reader: ObjectReader) -> Iterator[Ingress]:
     listing = list(filter(parse.lists_ports, reader.objects.get(SERVICE, ())))
     broken = {(it.namespace, it.name) for it in reader.unreadable if it.kind == SERVICE}
-    sources = reader.sources(SERVICE, parse.port_source, listing)
+    sources = reader.read_sources(SERVICE, parse.parse_port_source, listing)
     return (it for it in sources if (it.namespace, it.name) not in broken)
 
 
-def _unlisted(
+def _count_unlisted_hosts(
     raw: RawSnapshot, registers: Mapping[str, Register], live: Iterable[LiveResource]
 ) -> int:
     # A stack that knows an organisation changes Pangolin itself, and has no objects.
@@ -187,24 +189,24 @@ def _unlisted(
     if not stacks:
         return 0
     listed = sum(it.labels.get(names.STACK_LABEL) in stacks for it in live)
-    return max(0, register.exposed(raw.objects[CONFIG_MAP], stacks) - listed)
+    return max(0, register.count_exposed_hosts(raw.objects[CONFIG_MAP], stacks) - listed)
 
 
-def unlisted(problem: str = "") -> Raw:
+def make_unlisted_placeholder(problem: str = "") -> Raw:
     """Return what stands for the unread objects of a kind. Without a problem, RBAC forbade it."""
     return {"metadata": {"name": UNLISTED}, "problem": problem}
 
 
-def _with_namespace(parsed: Going, deletions: Mapping[str, Deletion]) -> Going:
+def _with_namespace_deletion(parsed: Going, deletions: Mapping[str, Deletion]) -> Going:
     """Count an object as being deleted if Kubernetes deletes its namespace, and so all in it."""
     deletion = parsed.going or deletions.get(parsed.namespace)
     return parsed if deletion is parsed.going else replace(parsed, going=deletion)
 
 
 def _is_saved(resource: Raw) -> bool:
-    return bool(part(resource, "metadata").get("uid")) and has_stack_label(resource)
+    return bool(get_map(resource, "metadata").get("uid")) and has_stack_label(resource)
 
 
 def has_stack_label(body: Raw) -> bool:
     """Return whether an object has the label that pic gives to its own."""
-    return names.STACK_LABEL in part(body, "metadata", "labels")
+    return names.STACK_LABEL in get_map(body, "metadata", "labels")

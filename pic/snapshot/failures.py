@@ -10,13 +10,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from itertools import islice
 
-from pic.core.json_values import MalformedError, Raw, integer, mapping, string_map
+from pic.core.json_values import MalformedError, Raw, as_int, as_map, as_str_map
 from pic.model import access, names
 from pic.model.access import NO_ACCESS
-from pic.model.bucket_data import encoded
+from pic.model.bucket_data import encode_value
 from pic.model.resource_id import ResourceId
-from pic.model.writes import NO_WRITES, Writes, only_empty
-from pic.snapshot.register import data_of, decoded, labelled
+from pic.model.writes import NO_WRITES, Writes, parse_removals
+from pic.snapshot.register import decode_value, get_data, list_buckets
 
 BUCKET = "failed"
 _KEY = "failures"
@@ -31,73 +31,73 @@ MOST_WITH_CREDENTIALS = 10_000
 def read(config_maps: Iterable[Raw]) -> dict[str, dict[str, str]]:
     """Return why changes failed, by the label of the stack and by host or record."""
     found: dict[str, dict[str, str]] = {}
-    for stack, body in _records(config_maps):
+    for stack, body in _select_failure_buckets(config_maps):
         noted = found.setdefault(stack, {})
         # After an edit by hand, the next deployment writes it again.
         with contextlib.suppress(MalformedError, ValueError):
-            noted.update(string_map(decoded(data_of(body).get(_KEY)), _KEY))
+            noted.update(as_str_map(decode_value(get_data(body).get(_KEY)), _KEY))
     return found
 
 
 def read_writes(config_maps: Iterable[Raw]) -> dict[str, Writes]:
     """Return the record of writes of each stack that has one, by its label."""
     found = {}
-    for stack, body in _records(config_maps):
+    for stack, body in _select_failure_buckets(config_maps):
         try:
-            found[stack] = _writes(decoded(data_of(body).get(_WRITES)))
+            found[stack] = _parse_writes(decode_value(get_data(body).get(_WRITES)))
         except (MalformedError, ValueError):
             # It may have named any host.
             found[stack] = Writes(is_all=True)
     return found
 
 
-def _records(config_maps: Iterable[Raw]) -> Iterator[tuple[str, Raw]]:
-    return ((stack, body) for stack, bucket, body in labelled(config_maps) if bucket == BUCKET)
+def _select_failure_buckets(config_maps: Iterable[Raw]) -> Iterator[tuple[str, Raw]]:
+    return ((stack, body) for stack, bucket, body in list_buckets(config_maps) if bucket == BUCKET)
 
 
-def _writes(content: Raw) -> Writes:
-    hosts = mapping(content.get("unconfirmed"), "unconfirmed")
+def _parse_writes(content: Raw) -> Writes:
+    hosts = as_map(content.get("unconfirmed"), "unconfirmed")
     credential_ids: dict[ResourceId, dict[str, int]] = {}
-    for credential, ids in mapping(content.get("lockIds"), "lockIds").items():
-        for resource, number in mapping(ids, credential).items():
-            credential_ids.setdefault(ResourceId(resource), {})[credential] = integer(number) or 0
-    ended = {host: only_empty(mapping(parts, host)) for host, parts in hosts.items()}
+    for credential, ids in as_map(content.get("lockIds"), "lockIds").items():
+        for resource, number in as_map(ids, credential).items():
+            credential_ids.setdefault(ResourceId(resource), {})[credential] = as_int(number) or 0
+    ended = {host: parse_removals(as_map(parts, host)) for host, parts in hosts.items()}
     return Writes(ended, content.get("all") is True, credential_ids)
 
 
-def fitted(writes: Writes) -> Writes:
+def truncate_writes(writes: Writes) -> Writes:
     """Return as much of a record as the ConfigMap holds. Hosts that end something come first."""
     hosts = dict(writes.unconfirmed)
     is_all = writes.is_all
-    if _size(hosts) > MOST_HOST_BYTES:
+    if _compute_size(hosts) > MOST_HOST_BYTES:
         hosts = {host: it for host, it in hosts.items() if it != NO_ACCESS}
         is_all = True
-    if _size(hosts) > MOST_HOST_BYTES:
+    if _compute_size(hosts) > MOST_HOST_BYTES:
         hosts = {}
     credential_ids = dict(islice(sorted(writes.credential_ids.items()), MOST_WITH_CREDENTIALS))
     return replace(writes, unconfirmed=hosts, is_all=is_all, credential_ids=credential_ids)
 
 
-def _size(hosts: Mapping[str, access.Access]) -> int:
-    return len(encoded(_hosts(hosts)))
+def _compute_size(hosts: Mapping[str, access.Access]) -> int:
+    return len(encode_value(_serialise_hosts(hosts)))
 
 
-def _hosts(hosts: Mapping[str, access.Access]) -> Raw:
+def _serialise_hosts(hosts: Mapping[str, access.Access]) -> Raw:
     return {host: access.as_json(hosts[host]) for host in sorted(hosts)}
 
 
-def config_map(
+def build_config_map(
     name: str, stack: str, failures: Mapping[str, str], writes: Writes = NO_WRITES
 ) -> Raw:
     """Return the ConfigMap for the failures and the writes of the stack with this label."""
     noted = {host: failures[host][:LONGEST] for host in sorted(failures)[:MOST]}
-    writes = fitted(writes)
+    writes = truncate_writes(writes)
     credential_ids = dict[str, dict[str, int]]()
     for resource, ids in writes.credential_ids.items():
         for credential, number in ids.items():
             credential_ids.setdefault(credential, {})[str(resource)] = number
     record = {
-        "unconfirmed": _hosts(writes.unconfirmed),
+        "unconfirmed": _serialise_hosts(writes.unconfirmed),
         "all": writes.is_all,
         "lockIds": credential_ids,
     }
@@ -108,6 +108,6 @@ def config_map(
         "metadata": {"name": name, "labels": labels},
         "data": {
             _KEY: json.dumps(noted, indent=0, ensure_ascii=False),
-            _WRITES: encoded({key: value for key, value in record.items() if value}),
+            _WRITES: encode_value({key: value for key, value in record.items() if value}),
         },
     }

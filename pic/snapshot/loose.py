@@ -2,48 +2,48 @@
 
 from collections.abc import Iterator
 
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.model.names import GATEWAY_API
 from pic.model.notices import Ref
 from pic.settings.kinds import BY_NAME, NAMESPACE_KIND, Kind
 
 
-def part(value: object, *path: str) -> Raw:
+def get_map(value: object, *path: str) -> Raw:
     """Return the map at a path of keys; an empty one if there is none."""
     for key in path:
         value = value.get(key) if isinstance(value, dict) else None
     return value if isinstance(value, dict) else {}
 
 
-def word(value: object, *path: str) -> str:
+def get_str(value: object, *path: str) -> str:
     """Return the text at a path of keys; an empty one if there is none."""
-    found = part(value, *path[:-1]).get(path[-1])
+    found = get_map(value, *path[:-1]).get(path[-1])
     return found if isinstance(found, str) else ""
 
 
-def flag(holder: Raw, key: str) -> bool | None:
+def get_bool(holder: Raw, key: str) -> bool | None:
     """Return the boolean at a key; None if there is none."""
     found = holder.get(key)
     return found if isinstance(found, bool) else None
 
 
-def maps_at(value: object, *path: str) -> Iterator[Raw]:
+def get_maps(value: object, *path: str) -> Iterator[Raw]:
     """Yield the map at a path of keys, or the maps in the list there."""
-    found = part(value, *path[:-1]).get(path[-1])
+    found = get_map(value, *path[:-1]).get(path[-1])
     return (it for it in (found if isinstance(found, list) else [found]) if isinstance(it, dict))
 
 
-def maps_in(value: object) -> Iterator[Raw]:
+def walk_maps(value: object) -> Iterator[Raw]:
     """Yield each map in a value, at any depth, and once however many aliases name it."""
-    return (it for it in _all_in(value) if isinstance(it, dict))
+    return (it for it in _walk_nodes(value) if isinstance(it, dict))
 
 
-def texts_in(value: object) -> Iterator[str]:
+def walk_strings(value: object) -> Iterator[str]:
     """Yield each key and each text in a value, at any depth, and once for all its aliases."""
-    return (it for it in _all_in(value) if isinstance(it, str))
+    return (it for it in _walk_nodes(value) if isinstance(it, str))
 
 
-def _all_in(value: object) -> Iterator[object]:
+def _walk_nodes(value: object) -> Iterator[object]:
     # A stack instead of recursion: the depth comes from the file.
     waiting = [value]
     seen = set[int]()
@@ -59,30 +59,34 @@ def _all_in(value: object) -> Iterator[object]:
         yield item
 
 
-def ref_of(body: Raw) -> Ref:
+def make_ref(body: Raw) -> Ref:
     """Return the kind, the namespace and the name of an object."""
-    return Ref(text(body.get("kind")), word(body, "metadata", "namespace"), name_of(body))
+    return Ref(as_str(body.get("kind")), get_str(body, "metadata", "namespace"), get_name(body))
 
 
-def name_of(body: object) -> str:
+def get_name(body: object) -> str:
     """Return the name of an object; an empty one if it has none."""
-    return word(body, "metadata", "name")
+    return get_str(body, "metadata", "name")
 
 
-def group_of(body: Raw) -> str:
+def get_api_group(body: Raw) -> str:
     """Return the API group of an object; that of the core group is empty."""
-    return text(body.get("apiVersion")).rpartition("/")[0]
+    return as_str(body.get("apiVersion")).rpartition("/")[0]
 
 
-def listed_kind(body: Raw) -> Kind | None:
+def find_listed_kind(body: Raw) -> Kind | None:
     """Return the row of `KINDS` for an object, whatever its version; None for another kind."""
-    kind = BY_NAME.get(text(body.get("kind")))
+    kind = BY_NAME.get(as_str(body.get("kind")))
     # A file of a namespace does not say whether the cluster is deleting it.
-    return kind if kind and kind is not NAMESPACE_KIND and kind.is_in(group_of(body)) else None
+    return (
+        kind
+        if kind and kind is not NAMESPACE_KIND and kind.is_in_group(get_api_group(body))
+        else None
+    )
 
 
-def kind_of(reference: Raw, default: str = "", group: str = GATEWAY_API) -> str:
+def get_referent_kind(reference: Raw, default: str = "", group: str = GATEWAY_API) -> str:
     """Return the kind that a reference names, with its API group if that is not the usual one."""
-    kind = text(reference.get("kind")) or default
+    kind = as_str(reference.get("kind")) or default
     named = reference.get("group")
-    return kind if named in (None, group) else f"{kind}.{text(named) or 'core'}"
+    return kind if named in (None, group) else f"{kind}.{as_str(named) or 'core'}"

@@ -6,13 +6,13 @@ Whoever writes one there means the hosts that the object serves, so their source
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.model.ingress import Ingress, ServiceBackend
 from pic.model.notices import Misplaced, Ref
 from pic.planning.sources import annotations
-from pic.planning.sources.selection import class_of
+from pic.planning.sources.selection import get_class_name
 from pic.settings.kinds import BY_NAME, GATEWAY, INGRESS_CLASS, LISTENER_SET, NAMESPACE, SERVICE
-from pic.snapshot.loose import part
+from pic.snapshot.loose import get_map
 from pic.snapshot.parse import lists_ports
 
 _Key = tuple[str, str, str]
@@ -29,23 +29,23 @@ _SCALARS = frozenset(
 )
 
 
-def keys(body: object) -> dict[str, str]:
+def collect_protections(body: object) -> dict[str, str]:
     """Return the annotations and labels that ask pic for protection, with a value that does."""
-    metadata = part(body, "metadata")
-    values = {**part(metadata, "labels"), **part(metadata, "annotations")}
+    metadata = get_map(body, "metadata")
+    values = {**get_map(metadata, "labels"), **get_map(metadata, "annotations")}
     if not values:
         return {}
     if _ENABLED in values and lists_ports(body):
         del values[_ENABLED]  # it is about the ports there
     return {
         key: "true" if annotations.asks_for_protection(key, "true") else "false"
-        for key in sorted(_guards(values))
+        for key in sorted(_select_protecting_keys(values))
     }
 
 
-def with_stray(source: Ingress, body: Raw) -> Ingress:
+def with_stray_keys(source: Ingress, body: Raw) -> Ingress:
     """Return a source with the protecting keys that its file has beside its annotations."""
-    stray = tuple(_stray(body))
+    stray = tuple(_find_stray_keys(body))
     return (
         replace(source, mistakes=replace(source.mistakes, outside_annotations=stray))
         if stray
@@ -53,23 +53,23 @@ def with_stray(source: Ingress, body: Raw) -> Ingress:
     )
 
 
-def _stray(body: Raw) -> Iterator[Misplaced]:
+def _find_stray_keys(body: Raw) -> Iterator[Misplaced]:
     """Yield the protecting keys below a misspelt `annotations`, or at a wrong indentation."""
     for name, proper in _PROPER.items():
-        holder = part(body, name) if name else body
-        if _is_usual(holder, proper):
+        holder = get_map(body, name) if name else body
+        if _has_only_usual_fields(holder, proper):
             continue
-        for key in _guards(holder):
+        for key in _select_protecting_keys(holder):
             yield Misplaced(key[: annotations.MOST_SHOWN], within=name or "the top level")
         for field, value in holder.items():
             if field not in proper and isinstance(value, _NESTED):
                 place = f"{name}{name and '.'}{field}"[: annotations.MOST_SHOWN]
                 for item in value if isinstance(value, list) else [value]:
-                    for key in _guards(part(item)):
+                    for key in _select_protecting_keys(get_map(item)):
                         yield Misplaced(key[: annotations.MOST_SHOWN], within=place)
 
 
-def _is_usual(holder: Raw, proper: Collection[str]) -> bool:
+def _has_only_usual_fields(holder: Raw, proper: Collection[str]) -> bool:
     """Say quickly whether a part has only the fields of Kubernetes, as nearly all have."""
     for field, value in holder.items():
         if field not in proper and (field not in _SCALARS or isinstance(value, _NESTED)):
@@ -77,40 +77,42 @@ def _is_usual(holder: Raw, proper: Collection[str]) -> bool:
     return True
 
 
-def _guards(values: Raw) -> Iterator[str]:
+def _select_protecting_keys(values: Raw) -> Iterator[str]:
     # Each key of ours has a prefix, so the fields of Kubernetes need no closer look.
     for key in values:
         name = str(key)
         if ("." in name or "/" in name) and annotations.asks_for_protection(
-            name, text(values[key])
+            name, as_str(values[key])
         ):
             yield key
 
 
-def marked(sources: Sequence[Ingress], objects: Mapping[str, Sequence[Raw]]) -> Sequence[Ingress]:
+def with_misplaced_keys(
+    sources: Sequence[Ingress], objects: Mapping[str, Sequence[Raw]]
+) -> Sequence[Ingress]:
     """Return the sources, each with what is misplaced on the objects that it uses."""
     found = {
-        key_of(kind, body): Misplaced(next(iter(guards))[: annotations.MOST_SHOWN])
+        make_object_key(kind, body): Misplaced(next(iter(guards))[: annotations.MOST_SHOWN])
         for kind in (SERVICE, INGRESS_CLASS, NAMESPACE, LISTENER_SET)
         for body in objects.get(kind, ())
-        if (guards := keys(body))
+        if (guards := collect_protections(body))
     }
     for body in objects.get(GATEWAY, ()):
-        if stray := next(_stray(body), None):
-            found[key_of(GATEWAY, body)] = stray
+        if stray := next(_find_stray_keys(body), None):
+            found[make_object_key(GATEWAY, body)] = stray
     if not found:
         return sources
-    return [replace(it, misplaced=tuple(_said(it, found))) for it in sources]
+    return [replace(it, misplaced=tuple(_select_misplaced_keys(it, found))) for it in sources]
 
 
-def _said(source: Ingress, found: Mapping[_Key, Misplaced]) -> Iterator[Misplaced]:
-    for key in sorted(it for it in set(_used(source)) if it in found):
+def _select_misplaced_keys(source: Ingress, found: Mapping[_Key, Misplaced]) -> Iterator[Misplaced]:
+    for key in sorted(it for it in set(_list_used_objects(source)) if it in found):
         yield replace(found[key], on=Ref(*key))
 
 
-def _used(source: Ingress) -> Iterator[_Key]:
+def _list_used_objects(source: Ingress) -> Iterator[_Key]:
     yield NAMESPACE, "", source.namespace
-    yield INGRESS_CLASS, "", class_of(source)
+    yield INGRESS_CLASS, "", get_class_name(source)
     paths = [path for rule in source.rules for path in rule.paths]
     if source.route:
         yield from (parent.key for parent in source.route.parents)
@@ -121,8 +123,8 @@ def _used(source: Ingress) -> Iterator[_Key]:
             yield SERVICE, backend.namespace or source.namespace, backend.service
 
 
-def key_of(kind: str, body: Raw) -> _Key:
+def make_object_key(kind: str, body: Raw) -> _Key:
     """Return kind, namespace and name of an object, whether they are legal or not."""
-    metadata = part(body, "metadata")
-    namespace = text(metadata.get("namespace")) or "default"
-    return kind, namespace if BY_NAME[kind].namespaced else "", text(metadata.get("name"))
+    metadata = get_map(body, "metadata")
+    namespace = as_str(metadata.get("namespace")) or "default"
+    return kind, namespace if BY_NAME[kind].namespaced else "", as_str(metadata.get("name"))

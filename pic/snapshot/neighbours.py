@@ -11,7 +11,7 @@ from pic.core.json_values import Raw
 from pic.model import names
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings
-from pic.settings.stack_file import PROJECT, short_name
+from pic.settings.stack_file import PROJECT, shorten_stack_name
 from pic.snapshot import register
 from pic.snapshot.assemble import RawSnapshot
 
@@ -28,22 +28,24 @@ def find(config_maps: Iterable[Raw], settings: Settings) -> dict[str, str]:
     """
     if not are_possible(settings):
         return {}
-    earlier = names.label_value(f"{PROJECT}.{short_name(settings.adopt_from)}")
+    earlier = names.make_label_value(f"{PROJECT}.{shorten_stack_name(settings.adopt_from)}")
     return {
         stack: stack_id
-        for stack, stack_id in sorted(register.whole(config_maps, settings.cluster_id).items())
+        for stack, stack_id in sorted(
+            register.find_complete_registers(config_maps, settings.cluster_id).items()
+        )
         if stack != earlier and stack_id != settings.stack_id
         # It becomes a part of a selector, and someone may have edited it.
-        if names.label_value(stack_id) == stack_id
+        if names.make_label_value(stack_id) == stack_id
     }
 
 
-def marked(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
+def with_neighbours(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
     """Return a reading that names its neighbours."""
     return replace(raw, neighbours=frozenset(find(raw.objects.get(CONFIG_MAP, ()), settings)))
 
 
-def selectors(neighbours: Mapping[str, str]) -> tuple[str, str]:
+def build_selectors(neighbours: Mapping[str, str]) -> tuple[str, str]:
     """Return the label selectors that together select each object that no neighbour has made.
 
     Label and id must both be a neighbour's: a namesake may have its register elsewhere, and a copy
@@ -58,7 +60,7 @@ def selectors(neighbours: Mapping[str, str]) -> tuple[str, str]:
 
 
 def is_left_out(body: Raw, neighbours: Mapping[str, str], settings: Settings) -> bool:
-    """Say whether neither `selectors` nor `pic:namespaces` cover a PangolinResource."""
+    """Say whether neither `build_selectors` nor `pic:namespaces` cover a PangolinResource."""
     match body.get("metadata"):
         case {
             "namespace": namespace,

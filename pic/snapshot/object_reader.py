@@ -4,13 +4,13 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TypeVar
 
-from pic.core.json_values import MalformedError, Raw, text
+from pic.core.json_values import MalformedError, Raw, as_str
 from pic.model import names
 from pic.model.ingress import UNLISTED, Ingress
 from pic.model.plan import Unreadable
 from pic.settings.kinds import HTTP_ROUTE, INGRESS, INGRESS_ROUTE
 from pic.snapshot import misplaced, parse
-from pic.snapshot.loose import name_of, part, word
+from pic.snapshot.loose import get_map, get_name, get_str
 
 T = TypeVar("T")
 
@@ -38,45 +38,45 @@ class ObjectReader:
         parsed: list[T] = []
         is_listed = True
         for body in self.objects[kind] if bodies is None else bodies:
-            if name_of(body) == UNLISTED and "spec" not in body:
+            if get_name(body) == UNLISTED and "spec" not in body:
                 is_listed = False
-                self.unreadable.append(_unreadable(kind, body, word(body, "problem")))
+                self.unreadable.append(_make_unreadable(kind, body, get_str(body, "problem")))
                 continue
             try:
                 parsed.append(parser(body))
             except MalformedError as error:
                 origin = self.origins.get(id(body))
                 problem = f"{error} ({origin})" if origin else str(error)
-                self.unreadable.append(_unreadable(kind, body, problem))
+                self.unreadable.append(_make_unreadable(kind, body, problem))
         return tuple(parsed) if parsed or is_listed else None
 
-    def sources(
+    def read_sources(
         self, kind: str, parser: Callable[[Raw], Ingress], bodies: Sequence[Raw] | None = None
     ) -> tuple[Ingress, ...]:
         """Parse objects that ask for hosts, and note the file that each comes from."""
 
-        def with_origin(body: Raw) -> Ingress:
+        def parse_with_origin(body: Raw) -> Ingress:
             origin = self.origins.get(id(body))
-            source = misplaced.with_stray(parser(body), body)
+            source = misplaced.with_stray_keys(parser(body), body)
             return replace(source, origin=origin) if origin else source
 
-        return self.read(kind, with_origin, bodies) or ()
+        return self.read(kind, parse_with_origin, bodies) or ()
 
 
-def _unreadable(kind: str, body: Raw, problem: str) -> Unreadable:
-    metadata = part(body, "metadata")
-    key = misplaced.key_of(kind, body)
+def _make_unreadable(kind: str, body: Raw, problem: str) -> Unreadable:
+    metadata = get_map(body, "metadata")
+    key = misplaced.make_object_key(kind, body)
     return Unreadable(
         *key,
         problem,
         # Uid and age count although the rest cannot be read: an Ingress keeps its live hosts.
-        uid=text(metadata.get("uid")) or names.derived_uid(*key),
-        created=parse.timestamp(metadata.get("creationTimestamp")),
-        hosts=_legible_hosts(kind, part(body, "spec")),
+        uid=as_str(metadata.get("uid")) or names.derive_uid(*key),
+        created=parse.parse_timestamp(metadata.get("creationTimestamp")),
+        hosts=_find_legible_hosts(kind, get_map(body, "spec")),
     )
 
 
-def _legible_hosts(kind: str, spec: Raw) -> tuple[str, ...]:
+def _find_legible_hosts(kind: str, spec: Raw) -> tuple[str, ...]:
     """Return the hosts of a route that cannot be parsed. An empty one stands for any host."""
     if kind not in (INGRESS, HTTP_ROUTE, INGRESS_ROUTE):
         return ()
@@ -84,7 +84,7 @@ def _legible_hosts(kind: str, spec: Raw) -> tuple[str, ...]:
     has_default = spec.get("defaultBackend", spec.get("backend")) is not None
     if has_default or not isinstance(written, list):
         return ("",)
-    hosts = [part(it).get("host") for it in written] if kind == INGRESS else written
+    hosts = [get_map(it).get("host") for it in written] if kind == INGRESS else written
     if not hosts or not all(isinstance(it, str) and it for it in hosts):
         return ("",)
-    return tuple(dict.fromkeys(map(text, hosts)))
+    return tuple(dict.fromkeys(map(as_str, hosts)))

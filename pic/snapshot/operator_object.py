@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 
 from pic.model import field_paths, names, serialise
 from pic.model.plan import FieldChange, LiveResource, Resource, Spec, TunnelRef
-from pic.planning.changes import spec_changes
+from pic.planning.changes import find_spec_changes
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,17 +28,19 @@ class OperatorObject(LiveResource):
     generation: int = 0
     status: str = ""
 
-    def differences(self, resource: Resource) -> Iterator[FieldChange]:
+    def find_differences(self, resource: Resource) -> Iterator[FieldChange]:
         """Yield what differs. Defaults of the CRD, and what others have written, do not count."""
-        yield from spec_changes(resource.spec, self.spec)
+        yield from find_spec_changes(resource.spec, self.spec)
         if resource.labels != self.labels:
             for label, value in sorted(resource.labels.items()):
                 if self.labels.get(label) != value:
-                    yield FieldChange(field_paths.of_label(label), self.labels.get(label), value)
+                    yield FieldChange(
+                        field_paths.make_label_path(label), self.labels.get(label), value
+                    )
         if resource.owners == self.owners:
             return
-        planned_owners = _owner_references(resource)
-        live_owners = _owner_references(self)
+        planned_owners = _format_owner_references(resource)
+        live_owners = _format_owner_references(self)
         if planned_owners != live_owners:
             yield FieldChange(field_paths.OWNER_REFERENCES, live_owners, planned_owners)
 
@@ -49,7 +51,7 @@ class OperatorObject(LiveResource):
         owned = self.owned
         http = spec.http
         # A tenant may have written another namespace's host into it. pic never declares that host.
-        if public_host(spec, self.host) != self.host:
+        if compute_public_host(spec, self.host) != self.host:
             http = replace(http, domain_name=None, subdomain=None, domain_id=None)
         if not owned:
             return replace(spec, http=http)
@@ -99,13 +101,15 @@ class OperatorObject(LiveResource):
         return self.status != "Ready"
 
 
-def _owner_references(owned: Resource | LiveResource) -> list[str]:
+def _format_owner_references(owned: Resource | LiveResource) -> list[str]:
     """Return the ownerReferences of a resource as sorted texts, each a name with its uid."""
     # Kubernetes identifies owner references by their uid, so their order is not a difference.
-    return sorted(f"{owner.name} ({owner.uid})" for owner in serialise.referenced(owned.owners))
+    return sorted(
+        f"{owner.name} ({owner.uid})" for owner in serialise.select_referenced_owners(owned.owners)
+    )
 
 
-def public_host(spec: Spec, full_domain: str) -> str:
+def compute_public_host(spec: Spec, full_domain: str) -> str:
     """Return the public host in the spec, or else the one that the operator reports.
 
     A spec may name only a subdomain; the operator then adds the organisation's domain.
@@ -114,6 +118,6 @@ def public_host(spec: Spec, full_domain: str) -> str:
     subdomain = spec.http.subdomain
     host = f"{subdomain}.{domain}" if subdomain and domain else domain
     try:
-        return names.normalise(host or full_domain)
+        return names.normalise_host(host or full_domain)
     except names.UnusableHostError:
         return ""

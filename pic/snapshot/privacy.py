@@ -10,41 +10,41 @@ from pic.core.json_values import Raw
 from pic.settings.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, NAMESPACE, SERVICE
 from pic.snapshot import assemble, projection
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.loose import part
-from pic.snapshot.proxies.policies import selected_labels
+from pic.snapshot.loose import get_map
+from pic.snapshot.proxies.policies import list_selector_keys
 
 
-def needed(objects: Mapping[str, Sequence[Raw]]) -> Mapping[str, Sequence[Raw]]:
+def redact_objects(objects: Mapping[str, Sequence[Raw]]) -> Mapping[str, Sequence[Raw]]:
     """Return the objects without the addresses and labels that no Gateway names."""
     parents = {kind: objects[kind] for kind in (GATEWAY, LISTENER_SET) if kind in objects}
-    gateways = assemble.snapshot(RawSnapshot(parents)).gateways
+    gateways = assemble.build_snapshot(RawSnapshot(parents)).gateways
     addresses = [address for gateway in gateways for address in gateway.addresses]
     keys = {key for gateway in gateways for key in gateway.label_keys}
-    selected = set(selected_labels(objects))
+    selected = set(list_selector_keys(objects))
     reduced = {
-        SERVICE: [_service(body, addresses) for body in objects.get(SERVICE, ())],
-        NAMESPACE: [_labelled(body, keys) for body in objects.get(NAMESPACE, ())],
+        SERVICE: [_redact_service_addresses(body, addresses) for body in objects.get(SERVICE, ())],
+        NAMESPACE: [_redact_labels(body, keys) for body in objects.get(NAMESPACE, ())],
         **{
-            kind: [_labelled(body, selected) for body in objects.get(kind, ())]
+            kind: [_redact_labels(body, selected) for body in objects.get(kind, ())]
             for kind in (HTTP_ROUTE, GATEWAY, LISTENER_SET)
         },
     }
     return {kind: reduced.get(kind, bodies) for kind, bodies in objects.items()}
 
 
-def _service(body: Raw, addresses: Sequence[str]) -> Raw:
+def _redact_service_addresses(body: Raw, addresses: Sequence[str]) -> Raw:
     reduced = dict(body)
     if not any(repr(address) in repr(body.get("status")) for address in addresses):
         reduced.pop("status", None)
-    spec = part(body, "spec")
+    spec = get_map(body, "spec")
     # "None" marks a headless Service.
     if spec.get("clusterIP") not in (None, "None", *addresses):
         reduced["spec"] = {**spec, "clusterIP": None}
     return reduced
 
 
-def _labelled(body: Raw, keys: Collection[str]) -> Raw:
-    rest = dict(part(body, "metadata"))
+def _redact_labels(body: Raw, keys: Collection[str]) -> Raw:
+    rest = dict(get_map(body, "metadata"))
     written = rest.pop("labels", None)
     if not isinstance(written, dict):
         return body

@@ -12,16 +12,16 @@ import json
 import re
 from collections.abc import Callable, Iterable, Mapping
 
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.model import access, names
 from pic.model.plan import FIELD_MANAGER, KUBECTL
-from pic.model.proxies import coarse_ranges
+from pic.model.proxies import coarsen_ranges
 from pic.planning.dns import requests
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.foreign import foreign_annotations as foreign
 from pic.settings import kinds
 from pic.snapshot import misplaced, parse, unused
-from pic.snapshot.loose import part, word
+from pic.snapshot.loose import get_map, get_str
 
 Projection = Callable[[object], object]
 ISTIO_TLS_MODE = "gateway.istio.io/tls-terminate-mode"
@@ -37,12 +37,12 @@ _DEFAULTS = (
 )
 
 
-def projected(kind: str, body: Raw) -> Raw:
+def project_object(kind: str, body: Raw) -> Raw:
     """Return what planning reads of an object."""
-    return part(PROJECTIONS[kind](body))
+    return get_map(PROJECTIONS[kind](body))
 
 
-def hashed(value: object) -> str:
+def hash_value(value: object) -> str:
     """Return a hash that stands for a value, such as a script; empty for an empty value."""
     if not value:
         return ""
@@ -61,10 +61,10 @@ def _without_defaults(value: object, depth: int = 0) -> object:
     if isinstance(value, dict):
         given = ((key, it) for key, it in value.items() if it and (key, it) not in _DEFAULTS)
         return {key: _without_defaults(it, depth + 1) for key, it in given}
-    return text(value)
+    return as_str(value)
 
 
-def _scalar(value: object) -> object:
+def _keep_scalar(value: object) -> object:
     """Keep text, numbers, booleans and null; keep of a map or a list only whether it is empty."""
     if isinstance(value, dict):
         return {"": None} if value else {}
@@ -73,36 +73,38 @@ def _scalar(value: object) -> object:
     return value
 
 
-def _emptied(value: object) -> object:
+def _keep_type(value: object) -> object:
     """Keep only the type of a value that has the wrong type."""
     if value is None or isinstance(value, dict | list):
-        return _scalar(value)
+        return _keep_scalar(value)
     return type(value)()
 
 
-def _map(fields: Mapping[str, Projection]) -> Projection:
+def _keep_map(fields: Mapping[str, Projection]) -> Projection:
     """Return a projection of maps that keeps the given fields, and projects each of them."""
 
     def project(value: object) -> object:
         if not isinstance(value, dict):
-            return _emptied(value)
+            return _keep_type(value)
         projected = {key: fields[key](value[key]) for key in fields if key in value}
         # A map that had other fields must not become empty: an empty map can mean "absent".
-        return projected or _scalar(value)
+        return projected or _keep_scalar(value)
 
     return project
 
 
-def _list(item: Projection) -> Projection:
+def _keep_list(item: Projection) -> Projection:
     """Return a projection of lists that projects each item."""
 
     def project(value: object) -> object:
-        return [item(it) for it in value] if isinstance(value, list) else _emptied(value)
+        return [item(it) for it in value] if isinstance(value, list) else _keep_type(value)
 
     return project
 
 
-def _texts(keys: Iterable[str], kept: Callable[[str, object], object] | None = None) -> Projection:
+def _keep_texts(
+    keys: Iterable[str], kept: Callable[[str, object], object] | None = None
+) -> Projection:
     """Return a projection of maps of texts that keeps some keys.
 
     Args:
@@ -113,8 +115,8 @@ def _texts(keys: Iterable[str], kept: Callable[[str, object], object] | None = N
 
     def project(value: object) -> object:
         if not isinstance(value, dict):
-            return _emptied(value)
-        texts = {key: _scalar(value[key]) for key in sorted(with_value & value.keys())}
+            return _keep_type(value)
+        texts = {key: _keep_scalar(value[key]) for key in sorted(with_value & value.keys())}
         if kept:
             for key in sorted(value.keys() - with_value):
                 if (rest := kept(key, value[key])) is not None:
@@ -124,36 +126,36 @@ def _texts(keys: Iterable[str], kept: Callable[[str, object], object] | None = N
     return project
 
 
-def _annotation(key: str, value: object) -> object:
+def _project_annotation(key: str, value: object) -> object:
     """Return what stays of an annotation that pic does not know, but may report."""
-    if annotations.LOOK_ALIKES.meant(key):
+    if annotations.LOOK_ALIKES.resolve_typo(key):
         # A null stays one of the values that do not plainly say false.
-        return "null" if value is None else _scalar(value)
-    if key.startswith(annotations.PREFIX) or requests.meant(key) is not None:
-        return foreign.kept(key, value) or ""
-    return foreign.kept(key, value)
+        return "null" if value is None else _keep_scalar(value)
+    if key.startswith(annotations.PREFIX) or requests.guess_annotation_name(key) is not None:
+        return foreign.make_stored_value(key, value) or ""
+    return foreign.make_stored_value(key, value)
 
 
-def _of_ports(key: str, value: object) -> object:
+def _project_port_annotation(key: str, value: object) -> object:
     """Return the same for a Service, which a slip of a list of ports makes a source too."""
-    return "" if names.is_port_list(key) else _annotation(key, value)
+    return "" if names.is_port_list(key) else _project_annotation(key, value)
 
 
-def _label(key: str, value: object) -> object:
+def _project_label(key: str, value: object) -> object:
     """Return what stays of a label that was meant as an annotation of ours."""
-    if annotations.LOOK_ALIKES.labelled(key):
-        return _scalar(value)
-    return "" if requests.label_meant(key) else None
+    if annotations.LOOK_ALIKES.resolve_key(key):
+        return _keep_scalar(value)
+    return "" if requests.guess_annotation_from_label(key) else None
 
 
 def is_read_label(key: str) -> bool:
     """Say whether planning reads a label of a source, also if no policy selects by it."""
-    return key == selection.SOLVER_LABEL or _label(key, "") is not None
+    return key == selection.SOLVER_LABEL or _project_label(key, "") is not None
 
 
-def _meaning(key: str, value: object) -> str:
+def _choose_equivalent_value(key: str, value: object) -> str:
     """Return a value that switches and protects as the written one does, and tells no more."""
-    written = text(value)
+    written = as_str(value)
     is_off = written.strip().lower() in annotations.FALSE
     candidates = ("false",) if is_off else ("", "true")
     protects = annotations.asks_for_protection(key, written)
@@ -162,76 +164,77 @@ def _meaning(key: str, value: object) -> str:
     )
 
 
-def _with_misplaced(inner: Projection) -> Projection:
+def _with_misplaced_keys(inner: Projection) -> Projection:
     """Return a projection that also keeps which annotations of ours an object has."""
 
     def project(value: object) -> object:
         projected = inner(value)
-        guards = misplaced.keys(value)
-        written = part(value, "metadata", "annotations")
+        guards = misplaced.collect_protections(value)
+        written = get_map(value, "metadata", "annotations")
         guards |= {
-            key: _meaning(key, written[key]) for key in sorted(filter(unused.is_our_key, written))
+            key: _choose_equivalent_value(key, written[key])
+            for key in sorted(filter(unused.is_our_key, written))
         }
         if guards and isinstance(projected, dict):
             metadata = projected["metadata"]
-            metadata["annotations"] = {**part(metadata, "annotations"), **guards}
+            metadata["annotations"] = {**get_map(metadata, "annotations"), **guards}
         return projected
 
     return project
 
 
-def _keys(inner: Projection) -> Projection:
+def _keep_all_keys(inner: Projection) -> Projection:
     """Return a projection of maps that keeps every key, and projects each value."""
-    return _with_others({}, inner)
+    return _keep_open_map({}, inner)
 
 
-def _with_others(fields: Mapping[str, Projection], other: Projection = bool) -> Projection:
+def _keep_open_map(fields: Mapping[str, Projection], other: Projection = bool) -> Projection:
     """Return a projection of maps that keeps of other fields, by default, whether they are set."""
 
     # Sorted, so that equal objects give equal lines in whatever order the API server sent the keys.
     def project(value: object) -> object:
         if not isinstance(value, dict):
-            return _emptied(value)
+            return _keep_type(value)
         return {key: fields.get(key, other)(value[key]) for key in sorted(value)}
 
     return project
 
 
-def _header(value: object) -> object:
-    is_secret = access.is_secret_header(str(part(value).get("name")))
-    return (_fields("name") if is_secret else _fields("name", "value"))(value)
+def _project_header(value: object) -> object:
+    is_secret = access.is_secret_header(str(get_map(value).get("name")))
+    return (_keep_fields("name") if is_secret else _keep_fields("name", "value"))(value)
 
 
-def _manager(value: object) -> object:
+def _project_manager(value: object) -> object:
     """Keep the spec fields of pic and of kubectl, two levels deep; of others only the name."""
-    name = word(value, "manager")
+    name = get_str(value, "manager")
     kept = name == FIELD_MANAGER or name.startswith(KUBECTL)
     return _KEPT_MANAGER(value) if kept else _OTHER_MANAGER(value)
 
 
-def _fields(*keys: str) -> Projection:
-    return _map(_scalars(*keys))
+def _keep_fields(*keys: str) -> Projection:
+    return _keep_map(_make_scalar_fields(*keys))
 
 
-def _scalars(*keys: str) -> dict[str, Projection]:
-    return dict.fromkeys(keys, _scalar)
+def _make_scalar_fields(*keys: str) -> dict[str, Projection]:
+    return dict.fromkeys(keys, _keep_scalar)
 
 
-def _object(parts: Mapping[str, Projection], **metadata: Projection) -> Projection:
-    return _map({"metadata": _map({**_IDENTITY, **metadata}), **parts})
+def _keep_object(parts: Mapping[str, Projection], **metadata: Projection) -> Projection:
+    return _keep_map({"metadata": _keep_map({**_IDENTITY, **metadata}), **parts})
 
 
-_OTHER_MANAGER = _fields("manager")
-_KEPT_MANAGER = _map(
+_OTHER_MANAGER = _keep_fields("manager")
+_KEPT_MANAGER = _keep_map(
     {
-        "manager": _scalar,
-        "fieldsV1": _map({"f:spec": _keys(_keys(lambda _: {}))}),
+        "manager": _keep_scalar,
+        "fieldsV1": _keep_map({"f:spec": _keep_all_keys(_keep_all_keys(lambda _: {}))}),
     }
 )
 # Namespace and name come first: a snapshot file sorts its lines as text.
 _IDENTITY: Mapping[str, Projection] = {
-    **_scalars("namespace", "name", "uid", "creationTimestamp", "deletionTimestamp"),
-    "finalizers": _list(_scalar),
+    **_make_scalar_fields("namespace", "name", "uid", "creationTimestamp", "deletionTimestamp"),
+    "finalizers": _keep_list(_keep_scalar),
 }
 _INGRESS_ANNOTATIONS = (
     annotations.LEGACY_CLASS,
@@ -243,36 +246,48 @@ _INGRESS_ANNOTATIONS = (
     # when the annotation is lost.
     requests.MANAGED_HOSTS,
 )
-_BACKEND = _map(
+_BACKEND = _keep_map(
     {
-        "resource": _fields("kind", "name"),
-        "service": _map({"name": _scalar, "port": _fields("number", "name")}),
-        "serviceName": _scalar,
-        "servicePort": _scalar,
+        "resource": _keep_fields("kind", "name"),
+        "service": _keep_map({"name": _keep_scalar, "port": _keep_fields("number", "name")}),
+        "serviceName": _keep_scalar,
+        "servicePort": _keep_scalar,
     }
 )
-_PATH = _map({"path": _scalar, "pathType": _scalar, "backend": _BACKEND})
-_RULE = _map({"host": _scalar, "http": _map({"paths": _list(_PATH)})})
-_RESOURCE_BACKEND = _fields("ip", "port", "method", "path", "pathMatchType", "priority")
-_BALANCER = _map({"loadBalancer": _map({"ingress": _list(_fields("hostname", "ip"))})})
+_PATH = _keep_map({"path": _keep_scalar, "pathType": _keep_scalar, "backend": _BACKEND})
+_RULE = _keep_map({"host": _keep_scalar, "http": _keep_map({"paths": _keep_list(_PATH)})})
+_RESOURCE_BACKEND = _keep_fields("ip", "port", "method", "path", "pathMatchType", "priority")
+_BALANCER = _keep_map(
+    {"loadBalancer": _keep_map({"ingress": _keep_list(_keep_fields("hostname", "ip"))})}
+)
 _OF_SOURCE = {
-    "labels": _texts([selection.SOLVER_LABEL], _label),
-    "annotations": _texts(_INGRESS_ANNOTATIONS, _annotation),
+    "labels": _keep_texts([selection.SOLVER_LABEL], _project_label),
+    "annotations": _keep_texts(_INGRESS_ANNOTATIONS, _project_annotation),
 }
 # A policy may select by any label. `privacy` keeps the others out of a file.
-_OF_ROUTED = {**_OF_SOURCE, "labels": _keys(_scalar)}
+_OF_ROUTED = {**_OF_SOURCE, "labels": _keep_all_keys(_keep_scalar)}
 
-_REFERENCE = _scalars("group", "kind", "namespace", "name", "port")
-_PARENT = _map({**_REFERENCE, "sectionName": _scalar})
-_CONDITIONS = {"conditions": _list(_fields("type", "status", "reason", "observedGeneration"))}
-_NEW_PATH = _fields("type", "replaceFullPath", "replacePrefixMatch")
-_NEW_URL = _map({"scheme": _scalar, "hostname": _scalar, "port": _scalar, "path": _NEW_PATH})
-_MODIFIER = _with_others({"set": _list(_header), "add": _list(_header), "remove": _list(_scalar)})
-_FILTER = _map(
+_REFERENCE = _make_scalar_fields("group", "kind", "namespace", "name", "port")
+_PARENT = _keep_map({**_REFERENCE, "sectionName": _keep_scalar})
+_CONDITIONS = {
+    "conditions": _keep_list(_keep_fields("type", "status", "reason", "observedGeneration"))
+}
+_NEW_PATH = _keep_fields("type", "replaceFullPath", "replacePrefixMatch")
+_NEW_URL = _keep_map(
+    {"scheme": _keep_scalar, "hostname": _keep_scalar, "port": _keep_scalar, "path": _NEW_PATH}
+)
+_MODIFIER = _keep_open_map(
     {
-        "type": _scalar,
-        "extensionRef": _fields("group", "kind", "name"),
-        "externalAuth": hashed,
+        "set": _keep_list(_project_header),
+        "add": _keep_list(_project_header),
+        "remove": _keep_list(_keep_scalar),
+    }
+)
+_FILTER = _keep_map(
+    {
+        "type": _keep_scalar,
+        "extensionRef": _keep_fields("group", "kind", "name"),
+        "externalAuth": hash_value,
         "urlRewrite": _NEW_URL,
         "requestRedirect": _NEW_URL,
         "requestHeaderModifier": _MODIFIER,
@@ -281,71 +296,84 @@ _FILTER = _map(
 )
 
 
-def _list_or_flag(item: Projection) -> Projection:
+def _keep_list_or_flag(item: Projection) -> Projection:
     """Return a projection of lists that keeps of another value whether it is set.
 
     An older snapshot has only that flag in place of the list.
     """
-    return lambda value: _list(item)(value) if isinstance(value, list) else bool(value)
+    return lambda value: _keep_list(item)(value) if isinstance(value, list) else bool(value)
 
 
-_MATCH = _with_others({"path": _fields("type", "value"), "headers": _list_or_flag(_fields("name"))})
-_ROUTE_RULE = _with_others(
+_MATCH = _keep_open_map(
+    {"path": _keep_fields("type", "value"), "headers": _keep_list_or_flag(_keep_fields("name"))}
+)
+_ROUTE_RULE = _keep_open_map(
     {
-        "name": _scalar,
-        "matches": _list(_MATCH),
-        "filters": _list(_FILTER),
-        "backendRefs": _list(
-            _with_others({**_REFERENCE, "weight": _scalar, "filters": _list_or_flag(_FILTER)})
+        "name": _keep_scalar,
+        "matches": _keep_list(_MATCH),
+        "filters": _keep_list(_FILTER),
+        "backendRefs": _keep_list(
+            _keep_open_map(
+                {**_REFERENCE, "weight": _keep_scalar, "filters": _keep_list_or_flag(_FILTER)}
+            )
         ),
     }
 )
-_EXPRESSION = _map({"key": _scalar, "operator": _scalar, "values": _list(_scalar)})
-_TERMS = {"matchLabels": _keys(_scalar), "matchExpressions": _list(_EXPRESSION)}
-_SELECTOR = _map(_TERMS)
+_EXPRESSION = _keep_map(
+    {"key": _keep_scalar, "operator": _keep_scalar, "values": _keep_list(_keep_scalar)}
+)
+_TERMS = {"matchLabels": _keep_all_keys(_keep_scalar), "matchExpressions": _keep_list(_EXPRESSION)}
+_SELECTOR = _keep_map(_TERMS)
 _POLICY_REFERENTS = {
     "targetRef": _PARENT,
-    "targetRefs": _list(_PARENT),
-    "targetSelectors": _list(_map({"kind": _scalar, "namespaces": _fields("from"), **_TERMS})),
+    "targetRefs": _keep_list(_PARENT),
+    "targetSelectors": _keep_list(
+        _keep_map({"kind": _keep_scalar, "namespaces": _keep_fields("from"), **_TERMS})
+    ),
 }
 
 
-def _envoy_policy(fields: Mapping[str, Projection], harmless: Iterable[str]) -> Projection:
+def _keep_envoy_policy(fields: Mapping[str, Projection], harmless: Iterable[str]) -> Projection:
     """Return a projection that drops the harmless fields, and keeps a hash of unknown ones."""
     dropped: dict[str, Projection] = dict.fromkeys(harmless, lambda _: None)
-    return _object({"spec": _with_others({**_POLICY_REFERENTS, **fields, **dropped}, hashed)})
+    return _keep_object(
+        {"spec": _keep_open_map({**_POLICY_REFERENTS, **fields, **dropped}, hash_value)}
+    )
 
 
-def _ranges(value: object) -> object:
+def _coarsen_ranges(value: object) -> object:
     """Keep no address of a list. One that cannot be read keeps that it has entries."""
     if not isinstance(value, list):
-        return _emptied(value)
-    return list(coarse_ranges(map(text, value))) or _scalar(value)
+        return _keep_type(value)
+    return list(coarsen_ranges(map(as_str, value))) or _keep_scalar(value)
 
 
-def _jwt(value: object) -> object:
-    return _fields("optional", "failOpen")(value) if isinstance(value, dict) else bool(value)
+def _project_jwt(value: object) -> object:
+    return _keep_fields("optional", "failOpen")(value) if isinstance(value, dict) else bool(value)
 
 
 # The harmless fields follow https://gateway.envoyproxy.io/docs/api/extension_types/.
-_PRINCIPAL = _with_others(
-    {"clientCIDRs": _ranges, "headers": _list(_fields("name")), "jwt": bool}, hashed
+_PRINCIPAL = _keep_open_map(
+    {"clientCIDRs": _coarsen_ranges, "headers": _keep_list(_keep_fields("name")), "jwt": bool},
+    hash_value,
 )
-_AUTHORIZATION_RULE = _with_others(
-    {"name": bool, "operation": bool, "action": _scalar, "principal": _PRINCIPAL}, hashed
+_AUTHORIZATION_RULE = _keep_open_map(
+    {"name": bool, "operation": bool, "action": _keep_scalar, "principal": _PRINCIPAL}, hash_value
 )
-_SECURITY_POLICY = _envoy_policy(
+_SECURITY_POLICY = _keep_envoy_policy(
     {
         **dict.fromkeys(kinds.POLICY_LOGINS, bool),
-        "extAuth": hashed,
-        "jwt": _jwt,
-        "mergeType": _scalar,
-        "authorization": _map({"defaultAction": _scalar, "rules": _list(_AUTHORIZATION_RULE)}),
+        "extAuth": hash_value,
+        "jwt": _project_jwt,
+        "mergeType": _keep_scalar,
+        "authorization": _keep_map(
+            {"defaultAction": _keep_scalar, "rules": _keep_list(_AUTHORIZATION_RULE)}
+        ),
     },
     harmless=("cors", "csrf"),
 )
-_CLIENT_POLICY = _envoy_policy(
-    {"tls": _map({"clientValidation": _fields("optional", "mode")})},
+_CLIENT_POLICY = _keep_envoy_policy(
+    {"tls": _keep_map({"clientValidation": _keep_fields("optional", "mode")})},
     harmless=(
         "clientIPDetection",
         "connection",
@@ -365,105 +393,117 @@ _CLIENT_POLICY = _envoy_policy(
 )
 
 
-def _istio_condition(value: object) -> object:
+def _project_istio_condition(value: object) -> object:
     """Keep only addresses. The values of another key, such as a header, may be secret."""
-    if part(value).get("key") in ("source.ip", "remote.ip"):
-        return _map({"key": _scalar, "values": _ranges, "notValues": _ranges})(value)
-    return _fields("key")(value)
+    if get_map(value).get("key") in ("source.ip", "remote.ip"):
+        return _keep_map(
+            {"key": _keep_scalar, "values": _coarsen_ranges, "notValues": _coarsen_ranges}
+        )(value)
+    return _keep_fields("key")(value)
 
 
 _BLOCKS = ("ipBlocks", "notIpBlocks", "remoteIpBlocks", "notRemoteIpBlocks")
-_ISTIO_RULE = _with_others(
+_ISTIO_RULE = _keep_open_map(
     {
-        "from": _list(_map({"source": _with_others(dict.fromkeys(_BLOCKS, _ranges))})),
-        "to": _list(_map({"operation": _keys(hashed)})),
-        "when": _list(_istio_condition),
+        "from": _keep_list(
+            _keep_map({"source": _keep_open_map(dict.fromkeys(_BLOCKS, _coarsen_ranges))})
+        ),
+        "to": _keep_list(_keep_map({"operation": _keep_all_keys(hash_value)})),
+        "when": _keep_list(_project_istio_condition),
     }
 )
 
 
-def _match(value: object) -> object:
+def _redact_traefik_match(value: object) -> object:
     from pic.planning.hosts.proxies import traefik_rules  # noqa: PLC0415 - few stacks need it
 
-    return traefik_rules.redacted(value) if isinstance(value, str) else _emptied(value)
+    return traefik_rules.redact_rule(value) if isinstance(value, str) else _keep_type(value)
 
 
-def _of_traefik(spec: Projection, **metadata: Projection) -> Projection:
+def _keep_traefik_object(spec: Projection, **metadata: Projection) -> Projection:
     # Objects of its two API groups may have the same name.
-    return _object({"apiVersion": _scalar, "spec": spec}, **metadata)
+    return _keep_object({"apiVersion": _keep_scalar, "spec": spec}, **metadata)
 
 
-_NAMES = _list(_fields("namespace", "name"))
-_TRAEFIK_BACKEND = _map({**_REFERENCE, "middlewares": _NAMES})
-_BALANCED = _map({"services": _list(_TRAEFIK_BACKEND)})
-_ALLOW_LIST = _map({"sourceRange": _ranges})
-_MIDDLEWARE = _with_others(
+_NAMES = _keep_list(_keep_fields("namespace", "name"))
+_TRAEFIK_BACKEND = _keep_map({**_REFERENCE, "middlewares": _NAMES})
+_BALANCED = _keep_map({"services": _keep_list(_TRAEFIK_BACKEND)})
+_ALLOW_LIST = _keep_map({"sourceRange": _coarsen_ranges})
+_MIDDLEWARE = _keep_open_map(
     {
         # Only approvals need a hash, and it would let a reader test guesses at a secret header.
         **dict.fromkeys((*kinds.HARMLESS_MIDDLEWARES, *kinds.MIDDLEWARE_LOGINS), bool),
-        "chain": _map({"middlewares": _NAMES}),
+        "chain": _keep_map({"middlewares": _NAMES}),
         "ipAllowList": _ALLOW_LIST,
         "ipWhiteList": _ALLOW_LIST,
-        "plugin": _keys(hashed),
+        "plugin": _keep_all_keys(hash_value),
     },
-    hashed,
+    hash_value,
 )
-_INGRESS_ROUTE = _map(
+_INGRESS_ROUTE = _keep_map(
     {
-        "ingressClassName": _scalar,
-        "entryPoints": _list(_scalar),
+        "ingressClassName": _keep_scalar,
+        "entryPoints": _keep_list(_keep_scalar),
         "parentRefs": _NAMES,
-        "routes": _list(
-            _map(
+        "routes": _keep_list(
+            _keep_map(
                 {
-                    "match": _match,
-                    "priority": _scalar,
+                    "match": _redact_traefik_match,
+                    "priority": _keep_scalar,
                     "middlewares": _NAMES,
-                    "services": _list(_TRAEFIK_BACKEND),
+                    "services": _keep_list(_TRAEFIK_BACKEND),
                 }
             )
         ),
-        "tls": _emptied,
+        "tls": _keep_type,
     }
 )
-_TRAEFIK_SERVICE = _with_others(
+_TRAEFIK_SERVICE = _keep_open_map(
     {
         "weighted": _BALANCED,
         "highestRandomWeight": _BALANCED,
         "mirroring": _TRAEFIK_BACKEND,
-        "failover": _map({"service": _TRAEFIK_BACKEND, "fallback": _TRAEFIK_BACKEND}),
+        "failover": _keep_map({"service": _TRAEFIK_BACKEND, "fallback": _TRAEFIK_BACKEND}),
     }
 )
-_VALIDATED = _map({"validation": _fields("mode")})
-_FRONTEND = _map(
-    {"default": _VALIDATED, "perPort": _list(_map({"port": _scalar, "tls": _VALIDATED}))}
-)
-_ALLOWED = _map(
-    {"namespaces": _map({"from": _scalar, "selector": _SELECTOR}), "kinds": _list(_PARENT)}
-)
-_LISTENER = _map(
+_VALIDATED = _keep_map({"validation": _keep_fields("mode")})
+_FRONTEND = _keep_map(
     {
-        **_scalars("name", "hostname", "port", "protocol"),
+        "default": _VALIDATED,
+        "perPort": _keep_list(_keep_map({"port": _keep_scalar, "tls": _VALIDATED})),
+    }
+)
+_ALLOWED = _keep_map(
+    {
+        "namespaces": _keep_map({"from": _keep_scalar, "selector": _SELECTOR}),
+        "kinds": _keep_list(_PARENT),
+    }
+)
+_LISTENER = _keep_map(
+    {
+        **_make_scalar_fields("name", "hostname", "port", "protocol"),
         "allowedRoutes": _ALLOWED,
-        "filters": hashed,
-        "tls": _map({"frontendValidation": _fields("mode"), "options": _texts([ISTIO_TLS_MODE])}),
+        "filters": hash_value,
+        "tls": _keep_map(
+            {"frontendValidation": _keep_fields("mode"), "options": _keep_texts([ISTIO_TLS_MODE])}
+        ),
     }
 )
-_GATEWAY = _object(
+_GATEWAY = _keep_object(
     {
-        "spec": _map(
+        "spec": _keep_map(
             {
                 "parentRef": _PARENT,
-                "listeners": _list(_LISTENER),
+                "listeners": _keep_list(_LISTENER),
                 "allowedListeners": _ALLOWED,
-                "gatewayClassName": _scalar,
-                "tls": _map({"frontend": _FRONTEND}),
+                "gatewayClassName": _keep_scalar,
+                "tls": _keep_map({"frontend": _FRONTEND}),
             }
         ),
-        "status": _map(
+        "status": _keep_map(
             {
-                "addresses": _list(_fields("value")),
-                "listeners": _list(_map({"name": _scalar, **_CONDITIONS})),
+                "addresses": _keep_list(_keep_fields("value")),
+                "listeners": _keep_list(_keep_map({"name": _keep_scalar, **_CONDITIONS})),
                 **_CONDITIONS,
             }
         ),
@@ -471,36 +511,36 @@ _GATEWAY = _object(
     **_OF_ROUTED,
 )
 _SERVICE_SPEC = {
-    **_scalars("type", "clusterIP", "externalName"),
-    "ports": _list(_fields("name", "port", "targetPort", "appProtocol", "protocol")),
+    **_make_scalar_fields("type", "clusterIP", "externalName"),
+    "ports": _keep_list(_keep_fields("name", "port", "targetPort", "appProtocol", "protocol")),
 }
-_SERVICE = _with_misplaced(
-    _object(
-        {"spec": _map(_SERVICE_SPEC), "status": _BALANCER},
-        labels=_texts(parse.PROXY_LABELS),
-        annotations=_texts((), foreign.kept_at_backend),
+_SERVICE = _with_misplaced_keys(
+    _keep_object(
+        {"spec": _keep_map(_SERVICE_SPEC), "status": _BALANCER},
+        labels=_keep_texts(parse.PROXY_LABELS),
+        annotations=_keep_texts((), foreign.make_stored_backend_value),
     )
 )
-_PORT_SOURCE = _object(
+_PORT_SOURCE = _keep_object(
     {
-        "spec": _map({**_SERVICE_SPEC, "loadBalancerSourceRanges": _list(_scalar)}),
+        "spec": _keep_map({**_SERVICE_SPEC, "loadBalancerSourceRanges": _keep_list(_keep_scalar)}),
         "status": _BALANCER,
     },
-    labels=_texts(parse.PROXY_LABELS, _label),
-    annotations=_texts(_INGRESS_ANNOTATIONS, _of_ports),
+    labels=_keep_texts(parse.PROXY_LABELS, _project_label),
+    annotations=_keep_texts(_INGRESS_ANNOTATIONS, _project_port_annotation),
 )
 
 
-def _service(value: object) -> object:
+def _project_service(value: object) -> object:
     return (_PORT_SOURCE if parse.lists_ports(value) else _SERVICE)(value)
 
 
-_INGRESS = _object(
+_INGRESS = _keep_object(
     {
-        "spec": _map(
+        "spec": _keep_map(
             {
-                "ingressClassName": _scalar,
-                "rules": _list(_RULE),
+                "ingressClassName": _keep_scalar,
+                "rules": _keep_list(_RULE),
                 "defaultBackend": _BACKEND,
                 "backend": _BACKEND,
                 "tls": bool,
@@ -513,7 +553,7 @@ _INGRESS = _object(
 )
 
 
-def _ingress(value: object) -> object:
+def _project_ingress(value: object) -> object:
     """Keep of the field managers only whether the address is that of pic."""
     projected = _INGRESS(value)
     if isinstance(projected, dict) and parse.has_own_address(value):
@@ -524,86 +564,105 @@ def _ingress(value: object) -> object:
 
 
 PROJECTIONS: Mapping[str, Projection] = {
-    kinds.CONFIG_MAP: _object(
-        {"data": _keys(_scalar)}, labels=_texts([names.STACK_LABEL, names.BUCKET_LABEL])
+    kinds.CONFIG_MAP: _keep_object(
+        {"data": _keep_all_keys(_keep_scalar)},
+        labels=_keep_texts([names.STACK_LABEL, names.BUCKET_LABEL]),
     ),
-    kinds.INGRESS: _ingress,
-    kinds.HTTP_ROUTE: _object(
+    kinds.INGRESS: _project_ingress,
+    kinds.HTTP_ROUTE: _keep_object(
         {
-            "spec": _map(
+            "spec": _keep_map(
                 {
-                    "parentRefs": _list(_PARENT),
-                    "hostnames": _list(_scalar),
-                    "rules": _list(_ROUTE_RULE),
+                    "parentRefs": _keep_list(_PARENT),
+                    "hostnames": _keep_list(_keep_scalar),
+                    "rules": _keep_list(_ROUTE_RULE),
                 }
             ),
-            "status": _map({"parents": _list(_map({"parentRef": _PARENT, **_CONDITIONS}))}),
+            "status": _keep_map(
+                {"parents": _keep_list(_keep_map({"parentRef": _PARENT, **_CONDITIONS}))}
+            ),
         },
-        generation=_scalar,
+        generation=_keep_scalar,
         **_OF_ROUTED,
     ),
     kinds.GATEWAY: _GATEWAY,
     kinds.LISTENER_SET: _GATEWAY,
-    kinds.GRANT: _object({"spec": _map({"from": _list(_PARENT), "to": _list(_PARENT)})}),
-    kinds.GATEWAY_CLASS: _object(
-        {"spec": _map({"controllerName": _scalar, "parametersRef": _fields("namespace")})},
-        labels=_texts(parse.PROXY_LABELS),
-        annotations=_texts(["meta.helm.sh/release-namespace"]),
+    kinds.GRANT: _keep_object(
+        {"spec": _keep_map({"from": _keep_list(_PARENT), "to": _keep_list(_PARENT)})}
+    ),
+    kinds.GATEWAY_CLASS: _keep_object(
+        {
+            "spec": _keep_map(
+                {"controllerName": _keep_scalar, "parametersRef": _keep_fields("namespace")}
+            )
+        },
+        labels=_keep_texts(parse.PROXY_LABELS),
+        annotations=_keep_texts(["meta.helm.sh/release-namespace"]),
     ),
     kinds.POLICY: _SECURITY_POLICY,
     kinds.CLIENT_POLICY: _CLIENT_POLICY,
-    kinds.EXTENSION_POLICY: _envoy_policy({}, harmless=("mergeType",)),
-    kinds.PATCH_POLICY: _envoy_policy({}, harmless=("priority", "type")),
-    kinds.ISTIO_POLICY: _object(
+    kinds.EXTENSION_POLICY: _keep_envoy_policy({}, harmless=("mergeType",)),
+    kinds.PATCH_POLICY: _keep_envoy_policy({}, harmless=("priority", "type")),
+    kinds.ISTIO_POLICY: _keep_object(
         {
-            "spec": _map(
+            "spec": _keep_map(
                 {
                     **_POLICY_REFERENTS,
                     "selector": _SELECTOR,
-                    "action": _scalar,
-                    "rules": _list(_ISTIO_RULE),
+                    "action": _keep_scalar,
+                    "rules": _keep_list(_ISTIO_RULE),
                 }
             )
         }
     ),
-    kinds.TLS_POLICY: _object({"spec": _map(_POLICY_REFERENTS)}),
-    kinds.MIDDLEWARE: _of_traefik(_MIDDLEWARE),
-    kinds.INGRESS_ROUTE: _of_traefik(_INGRESS_ROUTE, annotations=_texts(_INGRESS_ANNOTATIONS)),
-    kinds.TRAEFIK_SERVICE: _of_traefik(_TRAEFIK_SERVICE),
-    kinds.INGRESS_CLASS: _with_misplaced(
-        _object({"spec": _fields("controller")}, annotations=_texts([parse.DEFAULT_CLASS]))
+    kinds.TLS_POLICY: _keep_object({"spec": _keep_map(_POLICY_REFERENTS)}),
+    kinds.MIDDLEWARE: _keep_traefik_object(_MIDDLEWARE),
+    kinds.INGRESS_ROUTE: _keep_traefik_object(
+        _INGRESS_ROUTE, annotations=_keep_texts(_INGRESS_ANNOTATIONS)
     ),
-    kinds.SERVICE: _service,
-    kinds.NAMESPACE: _with_misplaced(_object({"status": _fields("phase")}, labels=_keys(_scalar))),
-    kinds.TUNNEL: _object(
+    kinds.TRAEFIK_SERVICE: _keep_traefik_object(_TRAEFIK_SERVICE),
+    kinds.INGRESS_CLASS: _with_misplaced_keys(
+        _keep_object(
+            {"spec": _keep_fields("controller")}, annotations=_keep_texts([parse.DEFAULT_CLASS])
+        )
+    ),
+    kinds.SERVICE: _project_service,
+    kinds.NAMESPACE: _with_misplaced_keys(
+        _keep_object({"status": _keep_fields("phase")}, labels=_keep_all_keys(_keep_scalar))
+    ),
+    kinds.TUNNEL: _keep_object(
         {
-            "spec": _map({"organizationRef": _fields("namespace", "name")}),
-            "status": _fields("status"),
+            "spec": _keep_map({"organizationRef": _keep_fields("namespace", "name")}),
+            "status": _keep_fields("status"),
         }
     ),
-    kinds.ORGANIZATION: _object(
-        {"status": _map({"domains": _list(_fields("baseDomain", "domainId", "verified"))})}
-    ),
-    kinds.RESOURCE: _object(
+    kinds.ORGANIZATION: _keep_object(
         {
-            "spec": _map(
+            "status": _keep_map(
+                {"domains": _keep_list(_keep_fields("baseDomain", "domainId", "verified"))}
+            )
+        }
+    ),
+    kinds.RESOURCE: _keep_object(
+        {
+            "spec": _keep_map(
                 {
-                    **_scalars("enabled", "name", "protocol"),
-                    "tunnelRef": _fields("name", "namespace"),
-                    "httpConfig": _fields(
+                    **_make_scalar_fields("enabled", "name", "protocol"),
+                    "tunnelRef": _keep_fields("name", "namespace"),
+                    "httpConfig": _keep_fields(
                         "domainName", "domainId", "subdomain", "sso", "blockAccess"
                     ),
                     "target": _RESOURCE_BACKEND,
-                    "targets": _list(_RESOURCE_BACKEND),
+                    "targets": _keep_list(_RESOURCE_BACKEND),
                 }
             ),
-            "status": _fields("fullDomain", "status"),
+            "status": _keep_fields("fullDomain", "status"),
         },
-        generation=_scalar,
-        labels=_texts(
+        generation=_keep_scalar,
+        labels=_keep_texts(
             [names.STACK_LABEL, names.STACK_ID_LABEL, names.KIND_LABEL, *names.SEED_LABELS]
         ),
-        ownerReferences=_list(_fields("kind", "name", "uid", "controller")),
-        managedFields=_list(_manager),
+        ownerReferences=_keep_list(_keep_fields("kind", "name", "uid", "controller")),
+        managedFields=_keep_list(_project_manager),
     ),
 }

@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from typing import TypeVar
 
 from pic.core.errors import PangolinError
-from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map, as_str
 from pic.model.access import CREDENTIALS
 from pic.model.plan import PANGOLIN_API, UnresponsiveTarget
 from pic.model.published import (
@@ -24,13 +24,13 @@ from pic.model.published import (
 from pic.model.resource_id import ResourceId
 from pic.model.rule_kinds import RULE_KINDS
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.loose import flag
-from pic.snapshot.strict import list_field, map_field
+from pic.snapshot.loose import get_bool
+from pic.snapshot.strict import parse_list, parse_map
 
 T = TypeVar("T")
 
 
-def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
+def serialise_published(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
     """Return what a file says of Pangolin, as JSON.
 
     Args:
@@ -49,19 +49,21 @@ def content(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
         "silent": silent,
         "url": published.url,
         "org": published.org,
-        "sites": [_site_row(it) for it in published.sites],
+        "sites": [_serialise_site(it) for it in published.sites],
         "domains": [[it.id, it.base, it.verified, it.exact] for it in published.domains],
-        "resources": [_resource(row) for row in sorted(rows, key=lambda it: (it.host, it.id))],
-        **(_members(published.members) if published.members else {}),
+        "resources": [
+            _serialise_resource(row) for row in sorted(rows, key=lambda it: (it.host, it.id))
+        ],
+        **(_serialise_members(published.members) if published.members else {}),
         **({"privateUnread": published.private_unread} if published.private_asked else {}),
         **({} if headers is None else {"responseHeaders": headers}),
-        **{_lacks_key(name): True for name in sorted(published.missing_rule_kinds)},
+        **{_format_missing_kind_key(name): True for name in sorted(published.missing_rule_kinds)},
         **({} if published.providers is None else providers),
         **({} if published.own_providers is None else {"ownProviders": [*published.own_providers]}),
     }
 
 
-def _site_row(site: Site) -> list[object]:
+def _serialise_site(site: Site) -> list[object]:
     row: list[object] = [site.id, site.nice_id, site.name, site.online, site.checks]
     # Other sites keep the row that earlier releases wrote, so an upgrade does not rewrite it.
     if site.wireguard:
@@ -69,12 +71,12 @@ def _site_row(site: Site) -> list[object]:
     return row
 
 
-def _lacks_key(rule_kind: str) -> str:
+def _format_missing_kind_key(rule_kind: str) -> str:
     """Return the key that says that Pangolin lacks a kind of rule, such as `lacksCountryIsNot`."""
     return "lacks" + rule_kind.title().replace("-", "")
 
 
-def _members(members: Members) -> dict[str, object]:
+def _serialise_members(members: Members) -> dict[str, object]:
     return {
         "roles": [[it.id, it.name, it.admin] for it in members.roles],
         "users": [[it.id, it.email, it.username] for it in members.users],
@@ -82,7 +84,7 @@ def _members(members: Members) -> dict[str, object]:
     }
 
 
-def _resource(row: PublicResource) -> dict[str, object]:
+def _serialise_resource(row: PublicResource) -> dict[str, object]:
     return {
         "id": row.id,
         "niceId": row.nice_id,
@@ -105,97 +107,105 @@ def read(value: object) -> tuple[Published | None, UnresponsiveTarget | None]:
     Raises:
         MalformedError: It has another shape.
     """
-    body = mapping(value, "pangolin")
-    return _published(body) if "org" in body else None, _silent(body.get("silent"))
+    body = as_map(value, "pangolin")
+    return _parse_published(body) if "org" in body else None, _parse_unresponsive(
+        body.get("silent")
+    )
 
 
-def _silent(value: object) -> UnresponsiveTarget | None:
+def _parse_unresponsive(value: object) -> UnresponsiveTarget | None:
     if value is None:
         return None
-    body = mapping(value, "silent")
-    return UnresponsiveTarget(text(body.get("url")), PangolinError(text(body.get("problem"))))
+    body = as_map(value, "silent")
+    return UnresponsiveTarget(as_str(body.get("url")), PangolinError(as_str(body.get("problem"))))
 
 
-def _published(body: Raw) -> Published:
-    providers = {key: text(it) for key, it in map_field(body, "providers").items()}
-    own_providers = tuple(map(text, list_field(body, "ownProviders")))
+def _parse_published(body: Raw) -> Published:
+    providers = {key: as_str(it) for key, it in parse_map(body, "providers").items()}
+    own_providers = tuple(map(as_str, parse_list(body, "ownProviders")))
     return Published(
-        text(body.get("url")),
-        text(body.get("org")),
-        _rows(body, "sites", _site),
-        _rows(body, "domains", _domain),
-        tuple(map(_read_resource, list_field(body, "resources"))),
-        members=_read_members(body) if "roles" in body else None,
+        as_str(body.get("url")),
+        as_str(body.get("org")),
+        _parse_rows(body, "sites", _parse_site),
+        _parse_rows(body, "domains", _parse_domain),
+        tuple(map(_parse_resource, parse_list(body, "resources"))),
+        members=_parse_members(body) if "roles" in body else None,
         private_asked="privateUnread" in body,
-        private_unread=text(body.get("privateUnread")),
-        response_headers=flag(body, "responseHeaders"),
-        missing_rule_kinds=frozenset(name for name in RULE_KINDS if _lacks_key(name) in body),
+        private_unread=as_str(body.get("privateUnread")),
+        response_headers=get_bool(body, "responseHeaders"),
+        missing_rule_kinds=frozenset(
+            name for name in RULE_KINDS if _format_missing_kind_key(name) in body
+        ),
         providers=providers if "providers" in body else None,
-        providers_unread=text(body.get("providersUnread")),
+        providers_unread=as_str(body.get("providersUnread")),
         own_providers=own_providers if "ownProviders" in body else None,
     )
 
 
-def _read_members(body: Raw) -> Members:
-    unread = map_field(body, "unread")
-    parts = {part: text(unread[part]) for part in ("roles", "users") if part in unread}
-    return Members(_rows(body, "roles", _role), _rows(body, "users", _user), parts)
+def _parse_members(body: Raw) -> Members:
+    unread = parse_map(body, "unread")
+    parts = {part: as_str(unread[part]) for part in ("roles", "users") if part in unread}
+    return Members(
+        _parse_rows(body, "roles", _parse_role), _parse_rows(body, "users", _parse_user), parts
+    )
 
 
-def _rows(body: Raw, name: str, make: Callable[[Sequence[object]], T]) -> tuple[T, ...]:
+def _parse_rows(body: Raw, name: str, make: Callable[[Sequence[object]], T]) -> tuple[T, ...]:
     """Return what each row of a list is made into."""
     try:
-        return tuple(make(sequence(it, name)) for it in sequence(body.get(name), name))
+        return tuple(make(as_list(it, name)) for it in as_list(body.get(name), name))
     except IndexError as error:
         raise MalformedError(f"{name} has a row that is too short") from error
 
 
-def _number(value: object) -> int:
-    found = integer(value)
+def _parse_id(value: object) -> int:
+    found = as_int(value)
     if found is None:
         raise MalformedError("an id is not a number")
     return found
 
 
-def _site(row: Sequence[object]) -> Site:
+def _parse_site(row: Sequence[object]) -> Site:
     # A file of an earlier version does not say whether the site checks health.
     checks = len(row) < 5 or row[4] is True
     wireguard = len(row) > 5 and row[5] is True
-    return Site(_number(row[0]), text(row[1]), text(row[2]), row[3] is True, checks, wireguard)
-
-
-def _domain(row: Sequence[object]) -> BaseDomain:
-    return BaseDomain(text(row[0]), text(row[1]), row[2] is True, exact=row[3] is True)
-
-
-def _role(row: Sequence[object]) -> Role:
-    return Role(_number(row[0]), text(row[1]), row[2] is True)
-
-
-def _user(row: Sequence[object]) -> User:
-    return User(text(row[0]), text(row[1]), text(row[2]))
-
-
-def _read_resource(value: object) -> PublicResource:
-    body = mapping(value, "resource")
-    return PublicResource(
-        ResourceId(_number(body.get("id"))),
-        text(body.get("niceId")),
-        text(body.get("name")),
-        text(body.get("host")),
-        body.get("enabled") is True,
-        flag(body, "sso"),
-        _rows(body, "targets", _target),
-        flag(body, "whitelist") if "whitelist" in body else False,
-        credentials=frozenset(it for it in CREDENTIALS if it in list_field(body, "locks")),
-        http=body.get("http") is not False,
-        certificate=body.get("certificate") is True,
-        blocked=flag(body, "block"),
+    return Site(
+        _parse_id(row[0]), as_str(row[1]), as_str(row[2]), row[3] is True, checks, wireguard
     )
 
 
-def _target(row: Sequence[object]) -> PublicBackend:
-    ip = text(row[0])
-    health = text(row[4])
-    ids = (_number(row[1]), _number(row[2]))
+def _parse_domain(row: Sequence[object]) -> BaseDomain:
+    return BaseDomain(as_str(row[0]), as_str(row[1]), row[2] is True, exact=row[3] is True)
+
+
+def _parse_role(row: Sequence[object]) -> Role:
+    return Role(_parse_id(row[0]), as_str(row[1]), row[2] is True)
+
+
+def _parse_user(row: Sequence[object]) -> User:
+    return User(as_str(row[0]), as_str(row[1]), as_str(row[2]))
+
+
+def _parse_resource(value: object) -> PublicResource:
+    body = as_map(value, "resource")
+    return PublicResource(
+        ResourceId(_parse_id(body.get("id"))),
+        as_str(body.get("niceId")),
+        as_str(body.get("name")),
+        as_str(body.get("host")),
+        body.get("enabled") is True,
+        get_bool(body, "sso"),
+        _parse_rows(body, "targets", _parse_backend),
+        get_bool(body, "whitelist") if "whitelist" in body else False,
+        credentials=frozenset(it for it in CREDENTIALS if it in parse_list(body, "locks")),
+        http=body.get("http") is not False,
+        certificate=body.get("certificate") is True,
+        blocked=get_bool(body, "block"),
+    )
+
+
+def _parse_backend(row: Sequence[object]) -> PublicBackend:
+    ip = as_str(row[0])
+    health = as_str(row[4])
+    ids = (_parse_id(row[1]), _parse_id(row[2]))
     return PublicBackend(ip, *ids, row[3] is True, health)

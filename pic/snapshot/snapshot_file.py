@@ -15,7 +15,7 @@ from typing import BinaryIO
 
 from pic.core import wording
 from pic.core.errors import ManifestError, PiholeError, SettingsError
-from pic.core.json_values import MalformedError, Raw, text
+from pic.core.json_values import MalformedError, Raw, as_str
 from pic.model.operators import Schema
 from pic.model.plan import PANGOLIN_API, PIHOLE, LiveRecord, Maker, UnresponsiveTarget
 from pic.model.published import Published
@@ -24,7 +24,7 @@ from pic.model.servers import Server
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources.unreadable import with_sources_only
 from pic.settings import permissions
-from pic.settings.kinds import CONFIG_MAP, optional_kinds
+from pic.settings.kinds import CONFIG_MAP, select_optional_kinds
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, neighbours, pangolin, privacy, projection, published_file
 from pic.snapshot.assemble import RawSnapshot
@@ -67,39 +67,41 @@ def render(raw: RawSnapshot, settings: Settings) -> str:
         "schema": {
             key: getattr(raw.schema, name) for key, name in {**_SCHEMA, **_LATER_SCHEMA}.items()
         },
-        "listings": listing_names(settings),
+        "listings": describe_listings(settings),
         **({"servers": dict(sorted(raw.servers.items()))} if raw.servers else {}),
     }
     if raw.secrets:
         head["secretWarnings"] = {"/".join(key): it.warnings for key, it in raw.secrets.items()}
-    objects = privacy.needed({**{it.name: () for it in optional_kinds(settings)}, **raw.objects})
-    kinds = ",\n".join(_section(kind, objects[kind]) for kind in sorted(objects))
-    pihole = _pihole(raw, settings) if settings.capabilities.records else ""
-    pangolin_api = _pangolin_api(raw, settings) if settings.capabilities.direct else ""
+    objects = privacy.redact_objects(
+        {**{it.name: () for it in select_optional_kinds(settings)}, **raw.objects}
+    )
+    kinds = ",\n".join(_render_section(kind, objects[kind]) for kind in sorted(objects))
+    pihole = _render_pihole(raw, settings) if settings.capabilities.records else ""
+    pangolin_api = _render_pangolin(raw, settings) if settings.capabilities.direct else ""
     return f'{json.dumps(head)[:-1]}, {pangolin_api}{pihole}"objects": {{\n{kinds}\n}}}}\n'
 
 
-def _pangolin_api(raw: RawSnapshot, settings: Settings) -> str:
+def _render_pangolin(raw: RawSnapshot, settings: Settings) -> str:
     """Return what Pangolin has, or why it did not answer."""
-    sources = with_sources_only(assemble.snapshot(raw), settings).ingresses
+    sources = with_sources_only(assemble.build_snapshot(raw), settings).ingresses
     hosts = {rule.host.lower() for it in sources for rule in it.rules}
-    return f'"pangolin": {json.dumps(published_file.content(raw, frozenset(hosts)))}, '
+    return f'"pangolin": {json.dumps(published_file.serialise_published(raw, frozenset(hosts)))}, '
 
 
-def _pihole(raw: RawSnapshot, settings: Settings) -> str:
+def _render_pihole(raw: RawSnapshot, settings: Settings) -> str:
     """Return the records in Pi-hole, one per line, or why Pi-hole did not answer."""
     unresponsive = raw.unread.get(PIHOLE)
     why = unresponsive and {"url": unresponsive.url, "problem": str(unresponsive.error)}
     head = f'"unanswered": {json.dumps(why)}, "records": '
     if raw.records is None:
         return f"{head}null, "
-    snapshot = with_sources_only(assemble.snapshot(raw), settings)
-    needed = dns_requests.requested_hosts(snapshot, settings)
+    snapshot = with_sources_only(assemble.build_snapshot(raw), settings)
+    needed = dns_requests.list_requested_hosts(snapshot, settings)
     # Where Pi-hole's interface has no markers, the register says which records are ours.
     for register in (snapshot.registers or {}).values():
         needed |= {entry.host for entry in register.records.values()}
     records = (
-        json.dumps({key: getattr(record, key) for key in _keys(record)})
+        json.dumps({key: getattr(record, key) for key in _list_record_keys(record)})
         for record in raw.records
         # Other records are private to the network of the Pi-hole, and planning does not need them.
         if record.ours or record.host in needed
@@ -110,11 +112,11 @@ def _pihole(raw: RawSnapshot, settings: Settings) -> str:
     return f"{head}[\n{lines}\n], {shadows}"
 
 
-def _keys(record: LiveRecord) -> Iterable[str]:
+def _list_record_keys(record: LiveRecord) -> Iterable[str]:
     return (*_RECORD, *(key for key in _OPTIONAL if getattr(record, key)))
 
 
-def _section(kind: str, bodies: Iterable[Raw]) -> str:
+def _render_section(kind: str, bodies: Iterable[Raw]) -> str:
     project = projection.PROJECTIONS[kind]
     # Each line starts with namespace and name, so sorting the text sorts the objects.
     lines = ",\n".join(sorted(json.dumps(project(body)) for body in bodies))
@@ -135,7 +137,7 @@ def write(text: str, path: Path) -> None:
         raise SettingsError([f"{path} cannot be written: {error.strerror}"]) from error
 
 
-def written_at(content: bytes) -> datetime | None:
+def parse_write_time(content: bytes) -> datetime | None:
     """Return the time in the head of a file, without decoding all of it; None if it has none."""
     match = re.search(rb'"now": "([0-9T:-]{19}Z)"', content[:1_000])
     try:
@@ -144,11 +146,11 @@ def written_at(content: bytes) -> datetime | None:
         return None
 
 
-def listing_names(settings: Settings) -> list[str]:
+def describe_listings(settings: Settings) -> list[str]:
     """Return what a run with these settings lists, such as `services in prod`."""
     return sorted(
         str(permission).removeprefix("list ")
-        for permission in permissions.read_permissions(settings)
+        for permission in permissions.list_read_permissions(settings)
         if permission.verb == "list" and not permission.optional
     )
 
@@ -162,13 +164,13 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
     """
     where = "stdin" if path == STDIN else path
     try:
-        raw = _parsed(_decoded(where, _bytes(path, stdin)), settings)
+        raw = _parse_content(_decode_content(where, _read_content(path, stdin)), settings)
     except MalformedError as error:
-        raise ManifestError(where, f"{error}; {next_step()}") from error
-    return neighbours.marked(raw, settings)
+        raise ManifestError(where, f"{error}; {describe_next_step()}") from error
+    return neighbours.with_neighbours(raw, settings)
 
 
-def _parsed(content: Raw, settings: Settings) -> RawSnapshot:
+def _parse_content(content: Raw, settings: Settings) -> RawSnapshot:
     """Return what a file says, or raise a `MalformedError` with what is wrong in it."""
     content = _with_register(content, settings)
     _check_settings(content, settings)
@@ -176,26 +178,29 @@ def _parsed(content: Raw, settings: Settings) -> RawSnapshot:
     if not isinstance(cluster_id, str):
         raise MalformedError("clusterId is not a string")
     # As in a run on the cluster, pic:resourceSchema wins over the CRD.
-    fixed = pangolin.fixed_schema(settings)
-    published, silent = _published(content)
-    unread = {PANGOLIN_API: silent, PIHOLE: _unanswered(content.get("unanswered"))}
+    fixed = pangolin.choose_fixed_schema(settings)
+    published, silent = _parse_published(content)
+    unread = {PANGOLIN_API: silent, PIHOLE: _parse_unresponsive(content.get("unanswered"))}
     # An earlier release, or a stack with other settings, has read fewer kinds.
-    lacking = {it.name: [assemble.unlisted("not in the file")] for it in optional_kinds(settings)}
+    lacking = {
+        it.name: [assemble.make_unlisted_placeholder("not in the file")]
+        for it in select_optional_kinds(settings)
+    }
     return RawSnapshot(
-        {**lacking, **_objects(content.get("objects"))},
+        {**lacking, **_parse_objects(content.get("objects"))},
         cluster_id,
-        fixed or _schema(content.get("schema")),
-        _records(content.get("records")),
+        fixed or _parse_schema(content.get("schema")),
+        _parse_records(content.get("records")),
         {target: why for target, why in unread.items() if why},
-        text(content.get("now")),
-        shadows=_shadows(content.get("shadows")),
+        as_str(content.get("now")),
+        shadows=_parse_shadows(content.get("shadows")),
         published=published,
-        servers=_servers(content.get("servers", {})),
-        secrets=_secrets(content.get("secretWarnings", {})),
+        servers=_parse_servers(content.get("servers", {})),
+        secrets=_parse_secrets(content.get("secretWarnings", {})),
     )
 
 
-def _published(content: Raw) -> tuple[Published | None, UnresponsiveTarget | None]:
+def _parse_published(content: Raw) -> tuple[Published | None, UnresponsiveTarget | None]:
     if "pangolin" not in content:
         return None, None
     try:
@@ -204,21 +209,23 @@ def _published(content: Raw) -> tuple[Published | None, UnresponsiveTarget | Non
         raise MalformedError(f"pangolin cannot be read: {error}") from error
 
 
-def _bytes(path: str, stdin: BinaryIO) -> str | bytes:
+def _read_content(path: str, stdin: BinaryIO) -> str | bytes:
     try:
         return read_stream(stdin, LARGEST) if path == STDIN else read_file(path, LARGEST)
     except OSError as error:
-        raise ManifestError(path, f"cannot be read: {error.strerror}; {next_step()}") from error
+        raise ManifestError(
+            path, f"cannot be read: {error.strerror}; {describe_next_step()}"
+        ) from error
 
 
-def _decoded(where: str, data: str | bytes) -> Raw:
+def _decode_content(where: str, data: str | bytes) -> Raw:
     try:
         content = json.loads(data)
     except json.JSONDecodeError as error:
-        problem = f"the file is not JSON, or it was cut off; {next_step()}"
+        problem = f"the file is not JSON, or it was cut off; {describe_next_step()}"
         raise ManifestError(f"{where}:{error.lineno}", problem) from error
     except (ValueError, RecursionError) as error:
-        raise ManifestError(where, f"the file is not JSON; {next_step()}") from error
+        raise ManifestError(where, f"the file is not JSON; {describe_next_step()}") from error
     if not isinstance(content, dict) or content.get("kind") != KIND:
         raise MalformedError("the file is not a snapshot of pic")
     version = content.get("version")
@@ -231,7 +238,7 @@ def _with_register(content: Raw, settings: Settings) -> Raw:
     """Give a file of the first release, which has no time, the register that it had: none yet."""
     listings = content.get("listings")
     objects = content.get("objects")
-    wanted = [name for name in listing_names(settings) if name.startswith("configmaps")]
+    wanted = [name for name in describe_listings(settings) if name.startswith("configmaps")]
     if "now" in content or not isinstance(listings, list) or not isinstance(objects, dict):
         return content
     if CONFIG_MAP in objects or all(name in listings for name in wanted):
@@ -246,11 +253,11 @@ def _check_settings(content: Raw, settings: Settings) -> None:
     # A snapshot with more than a run reads is refused too: objects of other namespaces could claim
     # hosts.
     written = set(listings)
-    needed = set(listing_names(settings))
+    needed = set(describe_listings(settings))
     differences = [
         *(f"lacks {name}" for name in sorted(needed - written)),
         *(f"also has {name}" for name in sorted(written - needed)),
-        *_target_differences(content, settings),
+        *_describe_target_differences(content, settings),
     ]
     if differences:
         raise MalformedError(
@@ -258,7 +265,7 @@ def _check_settings(content: Raw, settings: Settings) -> None:
         )
 
 
-def _target_differences(content: Raw, settings: Settings) -> Iterator[str]:
+def _describe_target_differences(content: Raw, settings: Settings) -> Iterator[str]:
     written = "records" in content
     needed = settings.capabilities.records
     if written != needed:
@@ -267,7 +274,7 @@ def _target_differences(content: Raw, settings: Settings) -> Iterator[str]:
         yield f"{'lacks' if settings.capabilities.direct else 'also has'} the contents of Pangolin"
 
 
-def _records(value: object) -> tuple[LiveRecord, ...] | None:
+def _parse_records(value: object) -> tuple[LiveRecord, ...] | None:
     if value is None:
         return None
     items = value if isinstance(value, list) else [None]
@@ -285,7 +292,7 @@ def _records(value: object) -> tuple[LiveRecord, ...] | None:
     )
 
 
-def _shadows(value: object) -> Mapping[str, str]:
+def _parse_shadows(value: object) -> Mapping[str, str]:
     if value is None:
         return {}
     if not isinstance(value, dict) or not all(isinstance(item, str) for item in value.values()):
@@ -293,24 +300,24 @@ def _shadows(value: object) -> Mapping[str, str]:
     return value
 
 
-def _servers(value: object) -> Mapping[str, Server]:
+def _parse_servers(value: object) -> Mapping[str, Server]:
     if not isinstance(value, dict) or not all(it in tuple(Server) for it in value.values()):
         raise MalformedError(f"servers is not a map of {', '.join(Server)}")
     return {key: Server(it) for key, it in value.items()}
 
 
-def _secrets(value: object) -> Mapping[tuple[str, str], Secret]:
+def _parse_secrets(value: object) -> Mapping[tuple[str, str], Secret]:
     if not isinstance(value, dict) or not all(isinstance(it, dict) for it in value.values()):
         raise MalformedError("secretWarnings is not a map of maps")
     return {
         Stamp.of(name)[:2]: Secret(
-            warnings={credential: text(it) for credential, it in warnings.items()}
+            warnings={credential: as_str(it) for credential, it in warnings.items()}
         )
         for name, warnings in value.items()
     }
 
 
-def _unanswered(value: object) -> UnresponsiveTarget | None:
+def _parse_unresponsive(value: object) -> UnresponsiveTarget | None:
     if value is None:
         return None
     why = value if isinstance(value, dict) else {}
@@ -321,7 +328,7 @@ def _unanswered(value: object) -> UnresponsiveTarget | None:
     return UnresponsiveTarget(url, PiholeError(problem))
 
 
-def _schema(value: object) -> Schema:
+def _parse_schema(value: object) -> Schema:
     flags = value if isinstance(value, dict) else {}
     present = {**_SCHEMA, **{key: name for key, name in _LATER_SCHEMA.items() if key in flags}}
     if not all(isinstance(flags.get(key), bool) for key in present):
@@ -329,7 +336,7 @@ def _schema(value: object) -> Schema:
     return Schema(**{name: flags[key] for key, name in present.items()})
 
 
-def _objects(value: object) -> Mapping[str, Sequence[Raw]]:
+def _parse_objects(value: object) -> Mapping[str, Sequence[Raw]]:
     kinds: dict[str, Sequence[Raw]] = value if isinstance(value, dict) else {"": ()}
     for kind, bodies in kinds.items():
         is_list = isinstance(bodies, list) and all(isinstance(body, dict) for body in bodies)
@@ -340,6 +347,6 @@ def _objects(value: object) -> Mapping[str, Sequence[Raw]]:
     return kinds
 
 
-def next_step() -> str:
+def describe_next_step() -> str:
     """Return what to do about a file that cannot be used."""
-    return f"run {wording.command('snapshot')} --out FILE to write a new one"
+    return f"run {wording.format_command('snapshot')} --out FILE to write a new one"

@@ -7,19 +7,19 @@ type raises a `MalformedError`.
 
 from collections.abc import Sequence
 
-from pic.core.json_values import Raw, mapping, maps, sequence
+from pic.core.json_values import Raw, as_list, as_map, as_maps
 
 
-def map_field(holder: Raw, path: str) -> Raw:
+def parse_map(holder: Raw, path: str) -> Raw:
     """Return a field that is a map."""
-    return mapping(holder.get(path.rpartition(".")[2]), path)
+    return as_map(holder.get(path.rpartition(".")[2]), path)
 
 
-def list_field(holder: Raw, path: str) -> Sequence[object]:
+def parse_list(holder: Raw, path: str) -> Sequence[object]:
     """Return a field that is a list."""
-    return sequence(holder.get(path.rpartition(".")[2]), path)
+    return as_list(holder.get(path.rpartition(".")[2]), path)
 
 
-def maps_field(holder: Raw, path: str) -> list[Raw]:
+def parse_maps(holder: Raw, path: str) -> list[Raw]:
     """Return a field that is a list of maps."""
-    return maps(holder.get(path.rpartition(".")[2]), path)
+    return as_maps(holder.get(path.rpartition(".")[2]), path)

@@ -12,17 +12,17 @@ from importlib import import_module
 from pic.model.plan import OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE, Plan, Snapshot
 from pic.planning import plan as planning
 from pic.planning.decision_log import DecisionLog
-from pic.planning.ownership.memory import Memory, Ownership, PlanRequest, recall
+from pic.planning.ownership.memory import Memory, Ownership, PlanRequest, assemble_memory
 from pic.planning.sources.unreadable import with_sources_only
 from pic.settings import targets as named
 from pic.settings.parse import Settings
 from pic.settings.permissions import (
     Permission,
-    event_permissions,
-    read_permissions,
-    register_permissions,
-    secret_permissions,
-    status_permissions,
+    list_event_permissions,
+    list_read_permissions,
+    list_register_permissions,
+    list_secret_permissions,
+    list_status_permissions,
 )
 from pic.settings.targets import CAPABILITIES, TargetName
 from pic.targets.base.interface import DetailRequest, Target
@@ -59,20 +59,20 @@ ENTRIES: Mapping[str, TargetEntry] = {
 DEFAULT = TargetName.PANGOLIN
 
 
-def load(name: str) -> Target:
+def load_target(name: str) -> Target:
     """Return a target, and import its package if this process has not done so yet."""
     target: Target = import_module(ENTRIES[name].module).TARGET
     return target
 
 
-def active(settings: Settings) -> tuple[Target, ...]:
+def load_active_targets(settings: Settings) -> tuple[Target, ...]:
     """Return the targets for which a run with these settings declares something."""
-    return tuple(map(load, named.active(settings.targets)))
+    return tuple(map(load_target, named.select_active(settings.targets)))
 
 
-def inactive(settings: Settings) -> list[str]:
+def list_inactive_names(settings: Settings) -> list[str]:
     """Return the names of all other targets."""
-    return [str(name) for name in ENTRIES if name not in named.active(settings.targets)]
+    return [str(name) for name in ENTRIES if name not in named.select_active(settings.targets)]
 
 
 def build_plan(  # noqa: PLR0913 - the parts of a request, and the log
@@ -86,21 +86,21 @@ def build_plan(  # noqa: PLR0913 - the parts of a request, and the log
 ) -> Plan:
     """Return the plan of all active targets; the log gets its decisions."""
     snapshot = with_sources_only(snapshot, settings)
-    memory = recall(snapshot, ownership, settings)
+    memory = assemble_memory(snapshot, ownership, settings)
     request = PlanRequest(snapshot, settings, stack, memory, protects_only)
-    return planning.build(request, active(settings), log)
+    return planning.build(request, load_active_targets(settings), log)
 
 
-def of_hosts(settings: Settings) -> Target:
+def load_host_target(settings: Settings) -> Target:
     """Return the target that has the public hosts."""
-    names = named.active(settings.targets)
-    return load(next((name for name in names if CAPABILITIES[name].hosts), DEFAULT))
+    names = named.select_active(settings.targets)
+    return load_target(next((name for name in names if CAPABILITIES[name].hosts), DEFAULT))
 
 
-def observe(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
+def resolve_ownership(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     """Return a snapshot in which each target has said which of its things are ours."""
-    for target in active(settings):
-        snapshot = target.observe(snapshot, memory, settings)
+    for target in load_active_targets(settings):
+        snapshot = target.resolve_ownership(snapshot, memory, settings)
     return snapshot
 
 
@@ -108,31 +108,31 @@ def read_details(
     snapshot: Snapshot, plan: Plan, settings: Settings, request: DetailRequest
 ) -> Snapshot:
     """Return the snapshot with what the active targets had left open; the same one for nothing."""
-    for target in active(settings):
+    for target in load_active_targets(settings):
         detailed = target.read_details(snapshot, plan, settings, request)
         # Only this target observes again: another one would forget what the state has told it.
         if detailed is not snapshot:
-            snapshot = target.observe(detailed, request.memory, settings)
+            snapshot = target.resolve_ownership(detailed, request.memory, settings)
     return snapshot
 
 
-def permissions_for_up(settings: Settings) -> Iterator[Permission]:
+def list_up_permissions(settings: Settings) -> Iterator[Permission]:
     """Yield the permissions that `pic up` needs with these settings."""
-    yield from read_permissions(settings)
-    yield from write_permissions(settings)
+    yield from list_read_permissions(settings)
+    yield from list_write_permissions(settings)
 
 
-def write_permissions(settings: Settings) -> Iterator[Permission]:
+def list_write_permissions(settings: Settings) -> Iterator[Permission]:
     """Yield the permissions that `up` and `destroy` need beyond reading."""
-    for target in active(settings):
-        yield from target.permissions(settings)
-    yield from register_permissions(settings)
-    yield from event_permissions(settings)
-    yield from status_permissions(settings)
-    yield from secret_permissions(settings)
+    for target in load_active_targets(settings):
+        yield from target.list_permissions(settings)
+    yield from list_register_permissions(settings)
+    yield from list_event_permissions(settings)
+    yield from list_status_permissions(settings)
+    yield from list_secret_permissions(settings)
 
 
-def target_of(token: str) -> str:
+def find_target_name(token: str) -> str:
     """Return the name of the target that a type token of the engine belongs to.
 
     A provider resource belongs to the target whose resources it serves.

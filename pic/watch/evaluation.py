@@ -19,22 +19,22 @@ from pic.model.access import CREDENTIALS
 from pic.model.operators import Schema
 from pic.model.plan import FieldChange, LiveRecord, Plan, UnresponsiveTarget
 from pic.model.published import Published
-from pic.model.register import moment
+from pic.model.register import parse_time
 from pic.model.secrets import Secret
 from pic.planning.changes import Changes, RecordChanges
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.run import audit_comparison, fingerprint, readers
 from pic.run.readers import DetailReader, Reading
-from pic.run.run_context import RunContext, gather, only_protection
+from pic.run.run_context import RunContext, gather_context, replan_protection_only
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP, NAMESPACE
 from pic.snapshot import neighbours
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 from pic.targets.base.interface import HostReader, ReadTimeouts
-from pic.watch.inputs.stack_conflicts import StackConflicts, contested
-from pic.watch.inputs.store import ObjectStore, UnpackedObjects, pack
+from pic.watch.inputs.stack_conflicts import StackConflicts, find_contested_hosts
+from pic.watch.inputs.store import ObjectStore, UnpackedObjects, pack_object
 from pic.watch.monitor import findings, sites
 from pic.watch.monitor.audit import Audit
 from pic.watch.schedule import EvaluationResult
@@ -62,7 +62,7 @@ class TargetReading:
         ids = tuple(it.credential_ids for it in raw.published.resources) if raw.published else ()
         return cls(raw.records, raw.unread, raw.shadows, raw.published, ids)
 
-    def added_to(self, raw: RawSnapshot) -> RawSnapshot:
+    def complete_snapshot(self, raw: RawSnapshot) -> RawSnapshot:
         """Return the contents of the cluster together with these."""
         return replace(
             raw,
@@ -127,23 +127,23 @@ class Evaluator:
         self._secrets: dict[tuple[str, str], Secret] = {}
         self._sites: frozenset[str] = frozenset()
         self._stack_conflicts = StackConflicts(self.config, self.transport)
-        self.audit = Audit(self._host_reader)
+        self.audit = Audit(self._make_host_reader)
 
-    def _host_reader(self, published: Published) -> HostReader:
+    def _make_host_reader(self, published: Published) -> HostReader:
         settings = self.config.settings
-        target = targets.of_hosts(settings)
-        return target.host_reader(published, settings, self.environment, self.timeouts)
+        target = targets.load_host_target(settings)
+        return target.open_host_reader(published, settings, self.environment, self.timeouts)
 
-    def audit_step(self) -> None:
+    def advance_audit(self) -> None:
         """Let the audit read a few hosts. The next evaluation then makes a plan.
 
         Raises:
             TargetError: Pangolin does not answer.
         """
         self._evaluation = None
-        self.audit.step(self.transport.now())
+        self.audit.read_next_hosts(self.transport.now())
 
-    def refresh(self) -> None:
+    def refresh_unwatched(self) -> None:
         """Read the id of the cluster, the CRD's schema and the Secrets, which no follower watches.
 
         Raises:
@@ -162,9 +162,9 @@ class Evaluator:
         # Nothing in the store shows that the register was lost, or what neighbours have changed.
         if self._evaluation and listing.read_register(self.transport, settings) != self._register:
             self._evaluation = None
-        self._read_again(list(self._secrets))
+        self._refresh_secrets(list(self._secrets))
 
-    def acknowledge(self, digests: str) -> None:
+    def set_approved_digests(self, digests: str) -> None:
         """Plan from now on with these digests in place of `pic:acknowledge`."""
         settings = replace(self.config.settings, acknowledge=digests)
         self.config = replace(self.config, settings=settings)
@@ -176,9 +176,9 @@ class Evaluator:
         known = self._secrets.items()
         return [key for key, it in known if it.problem or len(it.flaws) == len(CREDENTIALS)]
 
-    def check_secrets(self) -> bool:
+    def poll_secrets(self) -> bool:
         """Ask again for some of the awaited Secrets, in turns, and say whether one has changed."""
-        return self._read_again(self.awaited_secrets[:SECRETS_A_CHECK])
+        return self._refresh_secrets(self.awaited_secrets[:SECRETS_A_CHECK])
 
     @property
     def awaited_hosts(self) -> frozenset[str]:
@@ -188,21 +188,21 @@ class Evaluator:
     @property
     def sites_online(self) -> Mapping[str, bool]:
         """Whether the sites of the last plan were online at the last reading of Pangolin."""
-        return sites.online(self._reading.published, self._sites)
+        return sites.find_online_states(self._reading.published, self._sites)
 
     @property
     def unread(self) -> dict[str, TargetError]:
         """The targets that did not answer at the last reading, each with the reason."""
         return {str(name): why.error for name, why in self._reading.unread.items()}
 
-    def check_rivals(self) -> bool:
+    def poll_rival_stacks(self) -> bool:
         """Say whether another stack may have given up one of the awaited hosts."""
-        is_due = self._stack_conflicts.check()
+        is_due = self._stack_conflicts.poll_buckets()
         if is_due:
             self._evaluation = None
         return is_due
 
-    def _read_again(self, keys: Sequence[tuple[str, str]]) -> bool:
+    def _refresh_secrets(self, keys: Sequence[tuple[str, str]]) -> bool:
         before = {key: self._secrets.pop(key) for key in keys}
         found = secrets.read_all(self.transport, keys)
         self._secrets.update(found)
@@ -221,51 +221,55 @@ class Evaluator:
             ClusterError: The first evaluation could not read the cluster id or the schema.
         """
         if self._cluster is None:
-            self.refresh()
-        raw, version = self._read(read_targets=read_targets)
+            self.refresh_unwatched()
+        raw, version = self._read_inputs(read_targets=read_targets)
         if self._evaluation and version == self._version and not self._is_due():
-            evaluation = self._compare(self._evaluation)
+            evaluation = self._compare_with_deployed(self._evaluation)
             # While something differs, each evaluation plans again and so reports its notices.
             if evaluation.result.in_sync:
                 return evaluation, None
         self._register = listing.read_register(self.transport, self.config.settings)
         objects = {**raw.objects, **self._register, **self._of_operator}
         raw = replace(raw, objects=objects, now=self.transport.now())
-        raw = neighbours.marked(raw, self.config.settings)
+        raw = neighbours.with_neighbours(raw, self.config.settings)
         read_options = ReadOptions(ReadMode.WATCH)
         recent = self.audit.recent
         detail_reader = DetailReader(
             self.environment, self.timeouts, read_options, recent, deploys=True
         )
-        source = Reading(readers.assembled(raw), self.transport, detail_reader)
-        compared = audit_comparison.compare(gather(self.config, source), self.audit.readings)
+        source = Reading(readers.assemble_snapshot(raw), self.transport, detail_reader)
+        compared = audit_comparison.compare_with_audit(
+            gather_context(self.config, source), self.audit.readings
+        )
         context = compared.planned
         protecting = None
         if guard.may_add_protection(context.changes, context.settings):
-            protecting = only_protection(context)
-        self._evaluation = _evaluation(context, protecting)
+            protecting = replan_protection_only(context)
+        self._evaluation = _build_evaluation(context, protecting)
         self._version = version
         self._next_change = context.plan.next_change
-        self._sites = sites.used(context)
-        self.found = findings.of(compared.observed)
-        self.audit.planned(compared, self.found.errors, protecting)
+        self._sites = sites.find_used_sites(context)
+        self.found = findings.collect(compared.observed)
+        self.audit.record_plan(compared, self.found.errors, protecting)
         self._secrets = dict(context.snapshot.secrets)
-        self._stack_conflicts.wait_for(contested(context), self._register.get(CONFIG_MAP, ()))
+        self._stack_conflicts.set_awaited_hosts(
+            find_contested_hosts(context), self._register.get(CONFIG_MAP, ())
+        )
         self.plan_count += 1
-        return self._compare(self._evaluation), context.plan
+        return self._compare_with_deployed(self._evaluation), context.plan
 
-    def _read(self, *, read_targets: bool) -> tuple[RawSnapshot, Version]:
+    def _read_inputs(self, *, read_targets: bool) -> tuple[RawSnapshot, Version]:
         """Return everything that planning reads, and a version that changes with it."""
-        change_count, objects = self.store.objects()
+        change_count, objects = self.store.list_objects()
         namespaces = self._read_namespaces()
         if namespaces is not None:
             objects = {**objects, NAMESPACE: UnpackedObjects(namespaces)}
         # No follower watches them, since roles grant at most `list`, and most clusters have none.
-        packed = listing.map_optional(self.transport, self.config.settings, pack)
+        packed = listing.map_optional_objects(self.transport, self.config.settings, pack_object)
         unwatched = {kind: sorted(bodies) for kind, bodies in packed.items()}
         listed: dict[str, Sequence[Raw]] = {}
         for kind, bodies in unwatched.items():
-            followed = (pack(kind, it) for it in objects.get(kind, ()))
+            followed = (pack_object(kind, it) for it in objects.get(kind, ()))
             listed[kind] = UnpackedObjects([*followed, *bodies])
         # The register of the last plan says what a target need not read again.
         known = {**objects, **listed, **self._register}
@@ -277,14 +281,14 @@ class Evaluator:
             if (new := TargetReading.of(raw)) != self._reading:
                 self._reading = new
         version = change_count, self._reading, namespaces, unwatched
-        return self._reading.added_to(raw), version
+        return self._reading.complete_snapshot(raw), version
 
     @property
     def next_change(self) -> float | None:
         """Seconds until time alone changes the last plan; None for never."""
         if not self._next_change:
             return None
-        wait = moment(self._next_change) - moment(self.transport.now())
+        wait = parse_time(self._next_change) - parse_time(self.transport.now())
         return max(0.0, wait.total_seconds())
 
     def _is_due(self) -> bool:
@@ -298,29 +302,31 @@ class Evaluator:
         evaluation is due.
         """
         bodies = listing.read_namespaces(self.transport, self.config.settings)
-        return None if bodies is None else tuple(sorted(pack(NAMESPACE, it) for it in bodies))
+        return (
+            None if bodies is None else tuple(sorted(pack_object(NAMESPACE, it) for it in bodies))
+        )
 
-    def _compare(self, evaluation: Evaluation) -> Evaluation:
+    def _compare_with_deployed(self, evaluation: Evaluation) -> Evaluation:
         """Return an evaluation that is in sync only if the same plan is deployed."""
         in_sync = evaluation.result.in_sync and evaluation.deployment == self.deployed
-        in_sync &= not self.full_at or moment(self.transport.now()) < moment(self.full_at)
+        in_sync &= not self.full_at or parse_time(self.transport.now()) < parse_time(self.full_at)
         return replace(evaluation, result=replace(evaluation.result, in_sync=in_sync))
 
 
-def _evaluation(context: RunContext, protecting: RunContext | None) -> Evaluation:
+def _build_evaluation(context: RunContext, protecting: RunContext | None) -> Evaluation:
     # The copy through JSON turns tuples into lists, as in the report that it is compared with.
-    deployment: dict[str, object] = json.loads(json.dumps(fingerprint.deployment(context)))
+    deployment: dict[str, object] = json.loads(json.dumps(fingerprint.build_outputs(context)))
     removed = context.changes.removed
-    stale = write_backs.stale(context.snapshot, context.plan, context.settings, removed)
+    stale = write_backs.find_stale_fields(context.snapshot, context.plan, context.settings, removed)
     # A target that does not answer is a reason for a run, which waits longer and reports the error.
     in_sync = not context.changes.needs_run and not stale and not context.unread_targets
-    refusals = guard.refusals_of(context.changes, context.settings)
+    refusals = guard.list_refusals(context.changes, context.settings)
     lines = [context.changes.digest, *(refusal.message for refusal in refusals)]
-    removals = _removal_count(context.changes)
-    work = _work(context, stale, deployment)
+    removals = _count_removals(context.changes)
+    work = _compute_work_digest(context, stale, deployment)
     closes = False
     if protecting:
-        work = _work(protecting, (), deployment)
+        work = _compute_work_digest(protecting, (), deployment)
         closes = bool(protecting.changes)
     return Evaluation(
         EvaluationResult(in_sync, work, "\n".join(lines) if refusals else "", removals > 0, closes),
@@ -329,22 +335,27 @@ def _evaluation(context: RunContext, protecting: RunContext | None) -> Evaluatio
     )
 
 
-def _removal_count(changes: Changes) -> int:
+def _count_removals(changes: Changes) -> int:
     return len(changes.removed) + len(changes.moved) + len(changes.records.removed)
 
 
-def _work(context: RunContext, stale: Sequence[WriteBack], deployment: Mapping[str, object]) -> str:
+def _compute_work_digest(
+    context: RunContext, stale: Sequence[WriteBack], deployment: Mapping[str, object]
+) -> str:
     """Return a digest of everything that a run would set out to do."""
     changes = context.changes
     parts: list[object] = [
         deployment,
         [resource.key for resource in changes.created],
-        [[update.live.key, *map(_field, update.fields)] for update in changes.updated],
+        [
+            [update.live.key, *map(_serialise_field_change, update.fields)]
+            for update in changes.updated
+        ],
         [live.key for live in changes.removed],
         [[move.live.key, move.resource.key] for move in changes.moved],
         # A host that waits for an object to go is due once the object is gone.
         [waiting.resource.key for waiting in changes.waiting],
-        _records(changes.records),
+        _serialise_record_changes(changes.records),
         changes.register,
         [[write_back.ingress.uid, write_back.what, write_back.applied] for write_back in stale],
         {name: error.kind.value for name, error in context.unread_targets.items()},
@@ -352,7 +363,7 @@ def _work(context: RunContext, stale: Sequence[WriteBack], deployment: Mapping[s
     return hashlib.sha256(json.dumps(parts, sort_keys=True).encode()).hexdigest()
 
 
-def _records(changes: RecordChanges) -> list[object]:
+def _serialise_record_changes(changes: RecordChanges) -> list[object]:
     return [
         [[record.host, record.ip] for record in changes.created],
         [[update.record.host, update.record.ip, update.live.ip] for update in changes.updated],
@@ -360,5 +371,5 @@ def _records(changes: RecordChanges) -> list[object]:
     ]
 
 
-def _field(change: FieldChange) -> list[str]:
+def _serialise_field_change(change: FieldChange) -> list[str]:
     return [change.path, repr(change.old), repr(change.new)]

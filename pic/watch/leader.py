@@ -11,9 +11,9 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 
 from pic.cluster.listing import StatusError, Timeouts, Transport
-from pic.core.clock import boot_clock
+from pic.core.clock import read_boot_clock
 from pic.core.errors import ClusterError
-from pic.core.json_values import MalformedError, Raw, integer, mapping, text
+from pic.core.json_values import MalformedError, Raw, as_int, as_map, as_str
 from pic.model import names
 
 LEASES = "/apis/coordination.k8s.io/v1"
@@ -25,15 +25,15 @@ CONFLICT = 409
 _TOO_SLOW = "the renewal took too long, because this machine or the API server is slow"
 
 
-def lease_name(stack: str) -> str:
+def format_lease_name(stack: str) -> str:
     """Return the name of a stack's Lease: `pic-<stack>` in lower case, wherever that is legal."""
     # As for the register, the organisation does not count: `acme/prod` may also be called `prod`.
     short = stack.rpartition("/")[2]
     plain = f"pic-{short}".lower()
-    return plain if names.is_object_name(plain) else names.name_of_stack(short, "lease")
+    return plain if names.is_object_name(plain) else names.make_stack_object_name(short, "lease")
 
 
-def _wall_clock() -> datetime:
+def _read_wall_clock() -> datetime:
     return datetime.now(UTC)
 
 
@@ -63,7 +63,7 @@ class _Lease:
 
     @property
     def holder(self) -> str:
-        return text(self.spec.get("holderIdentity"))
+        return as_str(self.spec.get("holderIdentity"))
 
     @property
     def record(self) -> tuple[object, Raw]:
@@ -88,8 +88,8 @@ class Leader:
     namespace: str
     name: str
     identity: str
-    clock: Callable[[], float] = boot_clock
-    wall: Callable[[], datetime] = _wall_clock
+    clock: Callable[[], float] = read_boot_clock
+    wall: Callable[[], datetime] = _read_wall_clock
     times: LeaseTimes = field(default_factory=LeaseTimes)
 
     def __post_init__(self) -> None:
@@ -124,7 +124,7 @@ class Leader:
         # From before the request: other contenders may see the write at any moment after this.
         start = self.clock()
         try:
-            self._renewed_at = start if self._attempt() else None
+            self._renewed_at = start if self._acquire_with_retry() else None
         except (StatusError, ClusterError) as error:
             self.problem = str(error)
             self.cause = (
@@ -155,35 +155,35 @@ class Leader:
         self._renewed_at = None
         try:
             # Another contender may hold the Lease by now, and that Lease must stay.
-            lease = self._read()
+            lease = self._read_lease()
             if lease and lease.holder == self.identity:
-                self._replace(lease, "")
+                self._replace_lease(lease, "")
         except (StatusError, ClusterError) as error:
             self.problem = str(error)
 
-    def _attempt(self) -> bool:
+    def _acquire_with_retry(self) -> bool:
         # A conflict need not come from another contender. This one may have written, and the answer
         # was lost.
         try:
-            return self._acquire()
+            return self._acquire_lease()
         except StatusError as error:
             if error.status != CONFLICT:
                 raise
-        return self._acquire()
+        return self._acquire_lease()
 
-    def _acquire(self) -> bool:
-        lease = self._read()
+    def _acquire_lease(self) -> bool:
+        lease = self._read_lease()
         if lease is None:
-            self._create()
+            self._create_lease()
         elif self._is_taken(lease):
             return False
         else:
-            self._replace(lease, self.identity)
+            self._replace_lease(lease, self.identity)
         return True
 
-    def _read(self) -> _Lease | None:
+    def _read_lease(self) -> _Lease | None:
         try:
-            return _lease(self.transport.get(self._path))
+            return _parse_lease(self.transport.get(self._path))
         except StatusError as error:
             if error.status != 404:
                 raise
@@ -199,46 +199,46 @@ class Leader:
             self._record_since = self.clock()
         if not is_foreign:
             return False
-        duration = integer(lease.spec.get("leaseDurationSeconds")) or self.times.lease_duration
+        duration = as_int(lease.spec.get("leaseDurationSeconds")) or self.times.lease_duration
         return self.clock() <= self._record_since + duration
 
-    def _create(self) -> None:
+    def _create_lease(self) -> None:
         metadata = {"namespace": self.namespace, "name": self.name}
-        self._send("POST", self._collection, _Lease(metadata, {}), self.identity)
+        self._send_lease("POST", self._collection, _Lease(metadata, {}), self.identity)
 
-    def _replace(self, lease: _Lease, holder: str) -> None:
-        self._send("PUT", self._path, lease, holder)
+    def _replace_lease(self, lease: _Lease, holder: str) -> None:
+        self._send_lease("PUT", self._path, lease, holder)
 
-    def _send(self, method: str, path: str, old: _Lease, holder: str) -> None:
+    def _send_lease(self, method: str, path: str, old: _Lease, holder: str) -> None:
         # The metadata include the resource version that was read. If the Lease has changed since,
         # the API server answers 409.
         body = {
             "apiVersion": "coordination.k8s.io/v1",
             "kind": "Lease",
             "metadata": old.metadata,
-            "spec": self._spec(old, holder),
+            "spec": self._build_spec(old, holder),
         }
         self.transport.request(method, path, body)
 
-    def _spec(self, old: _Lease, holder: str) -> Raw:
+    def _build_spec(self, old: _Lease, holder: str) -> Raw:
         """Return the new spec, which differs from the old one even if the wall clock stands still.
 
         The API server does not raise the version of an object if a write changes nothing in it.
         Then other contenders would take the record for abandoned.
         """
         moment = self.wall()
-        if _micro_time(moment) == old.spec.get("renewTime"):
+        if _format_micro_time(moment) == old.spec.get("renewTime"):
             moment += timedelta(microseconds=1)
         spec = {
             **old.spec,
             "holderIdentity": holder,
             # A released Lease gets the smallest duration that the API allows.
             "leaseDurationSeconds": self.times.lease_duration if holder else 1,
-            "renewTime": _micro_time(moment),
+            "renewTime": _format_micro_time(moment),
         }
         if holder not in ("", old.holder):
-            spec["acquireTime"] = _micro_time(moment)
-            spec["leaseTransitions"] = (integer(old.spec.get("leaseTransitions")) or 0) + bool(
+            spec["acquireTime"] = _format_micro_time(moment)
+            spec["leaseTransitions"] = (as_int(old.spec.get("leaseTransitions")) or 0) + bool(
                 old.spec
             )
         return spec
@@ -246,10 +246,10 @@ class Leader:
     def _raise_if_permanent(self, error: StatusError | ClusterError) -> None:
         if isinstance(error, StatusError) and error.status in PERMANENT_STATUSES:
             raise ClusterError(
-                f"cannot hold {self}: {error} (HTTP {error.status}); {self._remedy(error.status)}"
+                f"cannot hold {self}: {error} (HTTP {error.status}); {self._describe_remedy(error.status)}"
             ) from error
 
-    def _remedy(self, status: int) -> str:
+    def _describe_remedy(self, status: int) -> str:
         match status:
             case 401:
                 return "the API server rejects the credentials: renew them"
@@ -275,14 +275,14 @@ class Leader:
         return f"{self._collection}/{self.name}"
 
 
-def _lease(response: object) -> _Lease:
-    raw = mapping(response, "it")
-    kind = text(raw.get("kind"))
+def _parse_lease(response: object) -> _Lease:
+    raw = as_map(response, "it")
+    kind = as_str(raw.get("kind"))
     if kind != "Lease":
         raise MalformedError(f"its kind is {kind}" if kind else "it has no kind")
-    return _Lease(mapping(raw.get("metadata"), "metadata"), mapping(raw.get("spec"), "spec"))
+    return _Lease(as_map(raw.get("metadata"), "metadata"), as_map(raw.get("spec"), "spec"))
 
 
-def _micro_time(moment: datetime) -> str:
+def _format_micro_time(moment: datetime) -> str:
     """Return a MicroTime as Kubernetes writes it."""
     return moment.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")

@@ -12,7 +12,7 @@ from enum import Enum
 
 from pic.core import logs, wording
 from pic.core.errors import ClusterError, TargetError
-from pic.core.json_values import text
+from pic.core.json_values import as_str
 from pic.core.logs import Log
 from pic.model.plan import Plan
 from pic.planning.doubts import drop_doubts
@@ -89,7 +89,7 @@ class Loop:
     clock: Callable[[], float]
     intervals: Intervals = field(default_factory=Intervals)
     settings_changed: Callable[[], bool] = lambda: False
-    renderer: wording.Renderer = field(default_factory=wording.current)
+    renderer: wording.Renderer = field(default_factory=wording.get_renderer)
     presence: Presence | None = None
     publisher: Publisher | None = None
     approvals: PendingApprovals | None = None
@@ -119,13 +119,13 @@ class Loop:
         """
         reason = "the watcher was asked to stop"
         if self.leader is None:
-            self.health.leading(yes=True)
+            self.health.record_leadership(yes=True)
         try:
             while not self.wakeup.stop_requested:
-                if self._settings_differ():
+                if self._needs_restart():
                     reason = "the settings have changed"
                     break
-                self.wakeup.wait(self._round() - self.clock())
+                self.wakeup.wait(self._run_round() - self.clock())
         except Exception:
             reason = "the watcher has failed"
             raise
@@ -133,36 +133,36 @@ class Loop:
             # Also after an error: Python would wait for the threads that read a child's output.
             if self.publisher:
                 self.publisher.stop()
-            self._finish(reason)
+            self._shut_down(reason)
         return StopReason.STOPPED if self.wakeup.stop_requested else StopReason.SETTINGS
 
-    def _settings_differ(self) -> bool:
+    def _needs_restart(self) -> bool:
         # A run reads the settings itself, so the watcher restarts between two runs.
-        is_due = self._is_due("settings", SETTINGS_SECONDS)
+        is_due = self._reschedule_if_due("settings", SETTINGS_SECONDS)
         return is_due and not self.runs.running and self.settings_changed()
 
-    def _is_due(self, task: str, period: float) -> bool:
+    def _reschedule_if_due(self, task: str, period: float) -> bool:
         now = self.clock()
         if now < self._due_at.get(task, now):
             return False
         self._due_at[task] = now + period
         return True
 
-    def _round(self) -> float:
+    def _run_round(self) -> float:
         """Do one round, and return when the next one is due at the latest."""
-        self.health.beat(self.clock())
+        self.health.record_beat(self.clock())
         # First the Lease, because a watcher that has lost it must not start a run.
         self._hold_lease()
-        self._announce()
-        check_at = self._check_run()
+        self._announce_presence()
+        check_at = self._poll_run()
         self._take_updates()
-        self._check_unwatched()
-        self._check_approvals()
-        self._check_connections()
-        self._audit()
-        until = min(self._act(), self._publish(), self._post_events())
+        self._poll_unwatched()
+        self._poll_approvals()
+        self._poll_connections()
+        self._advance_audit()
+        until = min(self._follow_schedule(), self._publish_status(), self._post_events())
         if self.unready:
-            self.unready.tell(self.health.causes)
+            self.unready.report_causes(self.health.causes)
         if self._may_audit:
             until = self.clock()
         # Only now: the plan is gone, and a run has not waited for this.
@@ -172,12 +172,14 @@ class Loop:
         return min(until, check_at, *self._due_at.values())
 
     def _hold_lease(self) -> None:
-        if self.leader is None or not self._is_due("lease", RENEWAL_SECONDS):
+        if self.leader is None or not self._reschedule_if_due("lease", RENEWAL_SECONDS):
             return
-        leading, problem = _elect(self.leader)
-        self.health.leader_seen(is_live=self.leader.sees_live_holder)
+        leading, problem = _contend_for_lease(self.leader)
+        self.health.record_other_leader(is_live=self.leader.sees_live_holder)
         if (leading, problem) != (self._leading, self._lease_problem):
-            self.health.leading(yes=leading, obstacle=self.leader.cause if problem else "")
+            self.health.record_leadership(
+                yes=leading, obstacle=self.leader.cause if problem else ""
+            )
             if problem:
                 self.log(logs.WARN, f"this watcher is not ready: {problem}")
             else:
@@ -185,9 +187,9 @@ class Loop:
         if leading != self._leading:
             # Another leader may deploy meanwhile, so this watcher no longer knows what is deployed.
             self.evaluator.deployed = None
-            self.evaluator.audit.leader_changed()
+            self.evaluator.audit.record_leader_change()
             self._alarms = Alarms(self.log)
-            self.state = schedule.after_takeover(self.state)
+            self.state = schedule.with_leader_change(self.state)
         self._leading = leading
         self._lease_problem = problem
         if not leading:
@@ -197,15 +199,15 @@ class Loop:
     def _may_run(self) -> bool:
         return self.leader is None or bool(self._leading)
 
-    def _announce(self) -> None:
+    def _announce_presence(self) -> None:
         if self.presence is None or not self._may_run:
             self._due_at.pop("presence", None)
-        elif self._is_due("presence", presence.RENEWAL_SECONDS):
+        elif self._reschedule_if_due("presence", presence.RENEWAL_SECONDS):
             self.presence.announce(f"pid {os.getpid()} on {socket.gethostname()}")
 
-    def _check_run(self) -> float:
+    def _poll_run(self) -> float:
         """Take in a run that has ended, and return when to check again."""
-        report, check_at = self.runs.check(self.clock())
+        report, check_at = self.runs.poll(self.clock())
         if report:
             self._end_run(report)
         return check_at if self.runs.running else schedule.NEVER
@@ -213,16 +215,16 @@ class Loop:
     def _end_run(self, report: RunReport) -> None:
         now = self.clock()
         self.evaluator.deployed = report.deployed
-        self.evaluator.full_at = text(report.raw.get("fullAt"))
-        self.state = schedule.after_run_end(self.state, now, report, self.intervals)
+        self.evaluator.full_at = as_str(report.raw.get("fullAt"))
+        self.state = schedule.with_run_end(self.state, now, report, self.intervals)
         self._is_rate_limited = report.retry_after is not None
-        self.health.run_ended(now, report.raw)
-        self._journal.run_ended(report.lines, is_whole=report.exit_code == 0)
-        self._check_repairs(report)
+        self.health.record_run_end(now, report.raw)
+        self._journal.log_run_report(report.lines, is_whole=report.exit_code == 0)
+        self._update_monitors_after_run(report)
         if self.publisher:
-            self.publisher.handover = self.evaluator.audit.handover(is_current=False)
-            digest = text(report.raw.get("acknowledge"))
-            self.publisher.run_ended(text(report.raw.get("error")), digest)
+            self.publisher.handover = self.evaluator.audit.build_handover(is_current=False)
+            digest = as_str(report.raw.get("acknowledge"))
+            self.publisher.record_run_end(as_str(report.raw.get("error")), digest)
         # An approval may be for a change in the target that was not read.
         if not report.temporary and not self.evaluator.unread:
             self._spend_approvals()
@@ -230,10 +232,12 @@ class Loop:
             wait = self.state.retry_at - now
             self.log(logs.WARN, f"the run failed: trying again in {wait:.0f} s at the latest")
 
-    def _check_repairs(self, report: RunReport) -> None:
-        self._alarms.run_ended(report)
-        self.health.hosts_checked(self._alarms.values)
-        self.evaluator.audit.run_ended(has_deployed=report.exit_code == 0 and not report.temporary)
+    def _update_monitors_after_run(self, report: RunReport) -> None:
+        self._alarms.record_run_end(report)
+        self.health.record_host_values(self._alarms.values)
+        self.evaluator.audit.record_run_end(
+            has_deployed=report.exit_code == 0 and not report.temporary
+        )
         if not self.evaluator.config.settings.capabilities.host_kind.object_kind:
             # Nothing in the cluster shows what the run has done in Pangolin.
             self._news.add(_News.RUN)
@@ -248,65 +252,65 @@ class Loop:
             self.state = schedule.with_burst(
                 self.state, updates.first_change, updates.weight, self.intervals
             )
-            self.state = schedule.after_changes(
+            self.state = schedule.with_changes(
                 self.state, updates.first_change, updates.last_change
             )
         for kind, is_synced in sorted(updates.synced.items()):
-            self.health.synced(kind, ok=is_synced)
+            self.health.record_sync(kind, ok=is_synced)
         if updates.contact_at is not None:
-            self.health.contact(updates.contact_at)
-        self.health.queue(schedule.oldest_pending(self.state))
+            self.health.record_contact(updates.contact_at)
+        self.health.record_oldest_change(schedule.find_oldest_pending_time(self.state))
         self.state = schedule.with_readiness(self.state, ready=updates.complete and self._may_run)
 
-    def _check_unwatched(self) -> None:
+    def _poll_unwatched(self) -> None:
         """Ask for what the last plan waits for, and no follower watches."""
         evaluator = self.evaluator
         for task, period, awaited, has_changed in (
-            ("secrets", SECRETS_SECONDS, evaluator.awaited_secrets, evaluator.check_secrets),
-            ("rivals", RIVALS_SECONDS, evaluator.awaited_hosts, evaluator.check_rivals),
+            ("secrets", SECRETS_SECONDS, evaluator.awaited_secrets, evaluator.poll_secrets),
+            ("rivals", RIVALS_SECONDS, evaluator.awaited_hosts, evaluator.poll_rival_stacks),
         ):
             if not self.state.ready or self.state.running or not awaited:
                 self._due_at.pop(task, None)
-            elif self._is_due(task, period) and has_changed():
+            elif self._reschedule_if_due(task, period) and has_changed():
                 now = self.clock()
-                self.state = schedule.after_changes(self.state, now, now)
+                self.state = schedule.with_changes(self.state, now, now)
 
-    def _check_approvals(self) -> None:
+    def _poll_approvals(self) -> None:
         if self.approvals is None or not self.state.ready or self.state.running:
             self._due_at.pop("approvals", None)
-        elif self._is_due("approvals", APPROVALS_SECONDS) and self.approvals.check():
-            self._plan_with(self.approvals)
+        elif self._reschedule_if_due("approvals", APPROVALS_SECONDS) and self.approvals.refresh():
+            self._apply_approvals(self.approvals)
 
-    def _check_connections(self) -> None:
+    def _poll_connections(self) -> None:
         """Ping the targets, and try again at once if one is back or has a new secret."""
         if self.connections is None or not self.state.ready:
             self._due_at.pop("connections", None)
             return
-        if self._is_due("connections", CONNECTIONS_SECONDS):
-            if self.connections.have_new_secret():
+        if self._reschedule_if_due("connections", CONNECTIONS_SECONDS):
+            if self.connections.poll_secret_files():
                 self.log(logs.INFO, "the file of a key or password has changed")
                 self.evaluator.audit.reconnect()
                 self._is_repaired = True
             if self._may_read and self.connections.ping():
                 self._is_repaired = True
-            self.health.targets_pinged(self.connections.silent)
+            self.health.record_silent_targets(self.connections.silent)
         # A run that goes on may still fail for the old reason, and its end sets a new backoff.
         if self._is_repaired and not self.state.running:
             self._is_repaired = False
-            self.state = schedule.after_repair(
+            self.state = schedule.with_repaired_target(
                 self.state, self.clock(), is_rate_limited=self._is_rate_limited
             )
 
     def _spend_approvals(self) -> None:
         if self.approvals and self.approvals.spend():
-            self._plan_with(self.approvals)
+            self._apply_approvals(self.approvals)
 
-    def _plan_with(self, approvals: PendingApprovals) -> None:
-        self.evaluator.acknowledge(approvals.digests)
+    def _apply_approvals(self, approvals: PendingApprovals) -> None:
+        self.evaluator.set_approved_digests(approvals.digests)
         now = self.clock()
-        self.state = schedule.after_changes(self.state, now, now)
+        self.state = schedule.with_changes(self.state, now, now)
 
-    def _publish(self) -> float:
+    def _publish_status(self) -> float:
         """Publish the status if that is due, and return when to look again."""
         if self.publisher is None:
             return schedule.NEVER
@@ -316,7 +320,7 @@ class Loop:
             return schedule.NEVER
         if self._may_read and (self._news or self._awaits_first_turn):
             return schedule.NEVER  # an evaluation follows, and may know better
-        return self.publisher.check(self.clock())
+        return self.publisher.publish_if_due(self.clock())
 
     @property
     def _may_read(self) -> bool:
@@ -331,11 +335,11 @@ class Loop:
             return False
         return audit.is_late or schedule.is_idle(self.state, self.clock())
 
-    def _audit(self) -> None:
+    def _advance_audit(self) -> None:
         """Read the next few hosts, and evaluate once a turn or a run has ended."""
         if self._may_audit:
             try:
-                self.evaluator.audit_step()
+                self.evaluator.advance_audit()
             except TargetError as error:
                 self._log_problem(f"the audit goes on at the next resync: {error}")
             if not self.evaluator.audit.is_busy:
@@ -344,52 +348,52 @@ class Loop:
         is_paused = now < self.state.paused_until
         if self._news and self._may_read and schedule.is_idle(self.state, now) and not is_paused:
             # The turn began with the lists of this resync, so they are not read twice.
-            self._evaluate(has_lists=_News.RUN not in self._news)
+            self._evaluate_cluster(has_lists=_News.RUN not in self._news)
 
-    def _act(self) -> float:
+    def _follow_schedule(self) -> float:
         """Do what the schedule decides, and return when to decide again."""
         # A signal may come at any moment of a round, such as during the first evaluation.
         while not self.wakeup.stop_requested:
-            decision = schedule.decide(self.state, self.clock(), self.intervals)
+            decision = schedule.choose_action(self.state, self.clock(), self.intervals)
             if decision.action is LoopAction.WAIT:
                 return decision.until
             if decision.action is LoopAction.RUN:
                 self._start_run()
             else:
-                self._evaluate()
+                self._evaluate_cluster()
         return self.clock()
 
-    @memory.uncollected()
-    def _evaluate(self, *, has_lists: bool = False) -> None:
+    @memory.pause_garbage_collection()
+    def _evaluate_cluster(self, *, has_lists: bool = False) -> None:
         now = self.clock()
         is_resync = schedule.is_resync(self.state, now, self.intervals)
         try:
             if is_resync:
-                self.evaluator.refresh()
+                self.evaluator.refresh_unwatched()
             is_current = self._may_read
             read_targets = is_current and (is_resync or not has_lists)
             evaluation, plan = self.evaluator.evaluate(read_targets=read_targets)
         except ClusterError as error:
             self._log_problem(str(error))
-            self.state = schedule.after_failed_evaluation(self.state, now, self.intervals)
+            self.state = schedule.with_failed_evaluation(self.state, now, self.intervals)
             return
         if plan is not None:
-            self._report(plan, evaluation.removals)
+            self._report_plan(plan, evaluation.removals)
             self._has_planned = True
         if self.evaluator.awaited_hosts:
             self._due_at.setdefault("rivals", now + RIVALS_SECONDS)
         self._last_problem = ""
         result = evaluation.result
         self._continue_audit(result, plan, is_resync=is_resync, is_current=is_current)
-        self.state = schedule.after_evaluation(self.state, now, result, self.intervals)
+        self.state = schedule.with_evaluation(self.state, now, result, self.intervals)
         if is_resync:
-            self.state = schedule.after_resync(self.state, self.clock())
+            self.state = schedule.with_resync_end(self.state, self.clock())
         self._report_targets(were_read=is_current)
         if (seconds := self.evaluator.next_change) is not None:
-            self.state = schedule.with_wake(self.state, now + seconds)
+            self.state = schedule.with_wake_time(self.state, now + seconds)
         # For metrics and health, a check that finds nothing to do is a run without changes.
         if result.in_sync:
-            self.health.run_ended(now, {"version": 1, "exitCode": 0})
+            self.health.record_run_end(now, {"version": 1, "exitCode": 0})
             self._spend_approvals()
 
     def _continue_audit(
@@ -397,7 +401,7 @@ class Loop:
     ) -> None:
         audit = self.evaluator.audit
         if is_resync:
-            audit.resync()
+            audit.begin_turn()
         has_turn_ended = _News.AUDIT in self._news
         if has_turn_ended or not audit.is_busy:
             self._awaits_first_turn = False
@@ -405,33 +409,33 @@ class Loop:
             # The status of a resync follows its turn, unless the turn takes too long.
             turn_follows = audit.is_busy and not audit.is_late
             is_due = has_turn_ended or (is_resync and not turn_follows)
-            self.publisher.evaluated(evaluation, plan, is_resync=is_due)
-            self.publisher.handover = audit.handover(is_current=is_current)
+            self.publisher.record_evaluation(evaluation, plan, is_resync=is_due)
+            self.publisher.handover = audit.build_handover(is_current=is_current)
         if is_current:
             self._news.clear()
 
     def _report_targets(self, *, were_read: bool) -> None:
         if were_read:
-            self.health.targets_read(self.evaluator.unread)
-            self.health.sites_read(self.evaluator.sites_online)
-            self._alarms.evaluated(self.evaluator.found, run_follows=self.state.run_wanted)
-            self.health.hosts_checked(self._alarms.values)
+            self.health.record_unread_targets(self.evaluator.unread)
+            self.health.record_site_states(self.evaluator.sites_online)
+            self._alarms.record_evaluation(self.evaluator.found, run_follows=self.state.run_wanted)
+            self.health.record_host_values(self._alarms.values)
 
-    def _report(self, plan: Plan, removals: int) -> None:
+    def _report_plan(self, plan: Plan, removals: int) -> None:
         notices = [*plan.notices, *self.evaluator.config.remarks]
         values = self.evaluator.found.invalid_values
         # The run that writes a host reports the doubts about it.
-        lines = plan_log.lines(drop_doubts(notices), plan.held, values, self.renderer)
+        lines = plan_log.build_lines(drop_doubts(notices), plan.held, values, self.renderer)
         is_whole = all(read_failure.partly for read_failure in plan.unread)
-        self._journal.planned(lines, is_whole=is_whole)
-        self._journal.read_targets(plan.unread)
-        self.health.evaluated(plan, notices, removals)
+        self._journal.log_plan(lines, is_whole=is_whole)
+        self._journal.log_read_failures(plan.unread)
+        self.health.record_evaluation(plan, notices, removals)
 
     def _start_run(self) -> None:
         now = self.clock()
         self.log(logs.INFO, STARTING)
-        self.state = schedule.after_run_start(self.state)
-        self.health.run_started(now)
+        self.state = schedule.with_run_start(self.state)
+        self.health.record_run_start(now)
         self.runs.start(now, self.evaluator.audit.doubted)
 
     def _log_problem(self, message: str) -> None:
@@ -440,10 +444,10 @@ class Loop:
             self._last_problem = message
             self.log(logs.WARN, message)
 
-    def _finish(self, reason: str) -> None:
+    def _shut_down(self, reason: str) -> None:
         self.runs.stop(self.clock(), reason)
         while self.runs.running:
-            check_at = self._check_run()
+            check_at = self._poll_run()
             if self.runs.running:
                 self.wakeup.wait(check_at - self.clock())
         # Only after the run: the next leader may start one at once.
@@ -453,7 +457,7 @@ class Loop:
             self.leader.release()
 
 
-def _elect(leader: Leader) -> tuple[bool, str]:
+def _contend_for_lease(leader: Leader) -> tuple[bool, str]:
     """Return whether this watcher leads, and what keeps it from that, other than another holder."""
     try:
         leading = leader.hold()

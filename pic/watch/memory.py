@@ -15,7 +15,7 @@ from pic.planning.sources import paths
 def trim() -> None:
     """Collect garbage, and make the allocator return its free pages."""
     # One live object keeps its page, and these entries are spread over all pages of a plan.
-    for cached in (names.normalise, names.registrable, paths.translate):
+    for cached in (names.normalise_host, names.find_registrable_domain, paths.translate):
         cached.cache_clear()
     gc.collect()
     # glibc keeps freed memory for later allocations. malloc_trim returns it to the system. Other C
@@ -25,7 +25,7 @@ def trim() -> None:
 
 
 @contextlib.contextmanager
-def uncollected() -> Iterator[None]:
+def pause_garbage_collection() -> Iterator[None]:
     """Collect no garbage within the block: a plan makes many objects, and needs nearly all."""
     gc.disable()
     try:

@@ -11,13 +11,13 @@ from datetime import timedelta
 from pic.cluster.listing import CORE, StatusError, Transport
 from pic.core import logs, wording
 from pic.core.errors import ClusterError, RefusedError
-from pic.core.json_values import MalformedError, mapping, text
+from pic.core.json_values import MalformedError, as_map, as_str
 from pic.core.logs import Log
 from pic.model import names
 from pic.model.plan import FIELD_MANAGER
-from pic.model.register import expired
+from pic.model.register import has_expired
 from pic.run.stack_config import StackConfig
-from pic.settings.kinds import CONFIG_MAP, register_namespace
+from pic.settings.kinds import CONFIG_MAP, choose_register_namespace
 from pic.settings.stack_file import PROJECT
 
 # A watcher that was killed leaves its note, which counts for three periods.
@@ -44,11 +44,12 @@ class Presence:
             "data": {"watcher": watcher, "renewed": self.transport.now()},
         }
         try:
-            self._request("APPLY", f"?fieldManager={FIELD_MANAGER}&force=true", body)
+            self._send_request("APPLY", f"?fieldManager={FIELD_MANAGER}&force=true", body)
         except (StatusError, ClusterError) as error:
             if not self._has_warned:
                 self.log(
-                    logs.WARN, f"{wording.command('destroy')} may not notice this watcher: {error}"
+                    logs.WARN,
+                    f"{wording.format_command('destroy')} may not notice this watcher: {error}",
                 )
             self._has_warned = True
         else:
@@ -57,26 +58,26 @@ class Presence:
     def withdraw(self) -> None:
         """Delete the note. If that fails, it expires instead."""
         with suppress(StatusError, ClusterError):
-            self._request("DELETE")
+            self._send_request("DELETE")
 
-    def refuse_destroy(self) -> None:
+    def require_no_watcher(self) -> None:
         """Let a destroy go on only if no watcher would undo it.
 
         Raises:
             RefusedError: A watcher runs.
         """
         try:
-            data = mapping(mapping(self._request("GET"), "the note").get("data"), "data")
+            data = as_map(as_map(self._send_request("GET"), "the note").get("data"), "data")
         except (StatusError, ClusterError, MalformedError) as error:
             if not (isinstance(error, StatusError) and error.status == _NOT_FOUND):
                 self.log(logs.WARN, f"pic cannot tell whether a watcher of the stack runs: {error}")
             return
-        renewed = text(data.get("renewed"))
-        if renewed and not expired(renewed, self.transport.now(), VALID):
+        renewed = as_str(data.get("renewed"))
+        if renewed and not has_expired(renewed, self.transport.now(), VALID):
             raise RefusedError(
-                f"A watcher deploys this stack ({text(data.get('watcher'))}, last seen at"
+                f"A watcher deploys this stack ({as_str(data.get('watcher'))}, last seen at"
                 f" {renewed}), and would expose every host again. Nothing was deleted.\n"
-                f"Stop the watcher, and run {wording.command('destroy')} again. If the watcher was"
+                f"Stop the watcher, and run {wording.format_command('destroy')} again. If the watcher was"
                 f" killed, wait until {VALID.seconds} s after it was last seen."
             )
 
@@ -86,9 +87,9 @@ class Presence:
 
     @property
     def _name(self) -> str:
-        return names.name_of_stack(self._stack, "watcher")
+        return names.make_stack_object_name(self._stack, "watcher")
 
-    def _request(self, method: str, query: str = "", body: object = None) -> object:
-        namespace = register_namespace(self.config.settings)
+    def _send_request(self, method: str, query: str = "", body: object = None) -> object:
+        namespace = choose_register_namespace(self.config.settings)
         path = f"{CORE}/namespaces/{namespace}/configmaps/{self._name}{query}"
         return self.transport.request(method, path, body) if namespace else None

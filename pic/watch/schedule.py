@@ -69,7 +69,7 @@ class Intervals:
             resync=settings.resync_period.total_seconds(),
         )
 
-    def after(self, burst: float) -> float:
+    def compute_quiet_period(self, burst: float) -> float:
         """Return how long to wait after so many changes in a row."""
         # The bound on the exponent only prevents an overflow.
         return min(self.quiet, max(self.leading, 0.001) * math.pow(2, min(burst - 1, 32)))
@@ -160,17 +160,17 @@ class ScheduleState:
     settles_at: float = field(default=-NEVER, compare=False)
 
 
-def with_wake(state: ScheduleState, at: float) -> ScheduleState:
+def with_wake_time(state: ScheduleState, at: float) -> ScheduleState:
     """Return the state with an evaluation at a time at which time alone changes the plan."""
     return replace(state, retry_at=min(state.retry_at, at))
 
 
-def decide(state: ScheduleState, now: float, intervals: Intervals) -> Decision:
+def choose_action(state: ScheduleState, now: float, intervals: Intervals) -> Decision:
     """Return what to do now, or until when to wait."""
     # The end of a run wakes the loop. Before that, the live objects are neither old nor new.
     if state.running or not state.ready:
         return Decision(LoopAction.WAIT)
-    evaluate_at = _next_evaluation(state, intervals)
+    evaluate_at = _compute_evaluation_time(state, intervals)
     if now >= evaluate_at:
         return Decision(LoopAction.EVALUATE)
     # A run should include a change that has just come, so the evaluation of the change comes first.
@@ -192,27 +192,29 @@ def is_idle(state: ScheduleState, now: float) -> bool:
     return state.first_change is None
 
 
-def _next_evaluation(state: ScheduleState, intervals: Intervals) -> float:
+def _compute_evaluation_time(state: ScheduleState, intervals: Intervals) -> float:
     after_change = NEVER
     if state.first_change is not None:
-        after_change = _quiet_end(state, intervals.after(state.burst), intervals)
+        after_change = _compute_quiet_end(
+            state, intervals.compute_quiet_period(state.burst), intervals
+        )
     resync = state.resynced_at + intervals.resync
     return max(state.paused_until, min(after_change, resync, state.retry_at))
 
 
-def _quiet_end(state: ScheduleState, quiet: float, intervals: Intervals) -> float:
+def _compute_quiet_end(state: ScheduleState, quiet: float, intervals: Intervals) -> float:
     first = NEVER if state.first_change is None else state.first_change
     return min(state.last_change + quiet, first + intervals.longest_quiet)
 
 
-def oldest_pending(state: ScheduleState) -> float | None:
+def find_oldest_pending_time(state: ScheduleState) -> float | None:
     """Return since when the oldest change waits for a run; None if no change waits."""
     if state.first_change is None and state.run_wanted:
         return state.evaluated_at
     return state.first_change
 
 
-def after_changes(state: ScheduleState, first: float, last: float) -> ScheduleState:
+def with_changes(state: ScheduleState, first: float, last: float) -> ScheduleState:
     """Return the state after changes of which the first and the last came at these times."""
     oldest = first if state.first_change is None else min(first, state.first_change)
     return replace(state, first_change=oldest, last_change=max(last, state.last_change))
@@ -231,7 +233,7 @@ def with_readiness(state: ScheduleState, *, ready: bool) -> ScheduleState:
     return state if ready == state.ready else replace(state, ready=ready)
 
 
-def after_takeover(state: ScheduleState) -> ScheduleState:
+def with_leader_change(state: ScheduleState) -> ScheduleState:
     """Return the state after the Lease was won or lost.
 
     Another watcher may have started runs in between, so the state drops what it knows about runs.
@@ -246,7 +248,9 @@ def after_takeover(state: ScheduleState) -> ScheduleState:
     )
 
 
-def after_repair(state: ScheduleState, now: float, *, is_rate_limited: bool) -> ScheduleState:
+def with_repaired_target(
+    state: ScheduleState, now: float, *, is_rate_limited: bool
+) -> ScheduleState:
     """Return the state after a target has come back or has a new secret, so that no retry waits."""
     earliest = state.earliest_run if is_rate_limited else -NEVER
     return replace(state, earliest_run=earliest, retry_at=max(now, earliest), failures=0)
@@ -257,7 +261,7 @@ def is_resync(state: ScheduleState, now: float, intervals: Intervals) -> bool:
     return now >= state.retry_at or now >= state.resynced_at + intervals.resync
 
 
-def after_evaluation(
+def with_evaluation(
     state: ScheduleState, now: float, evaluation: EvaluationResult, intervals: Intervals
 ) -> ScheduleState:
     """Return the state after an evaluation."""
@@ -267,7 +271,7 @@ def after_evaluation(
         state,
         first_change=None,
         evaluated_at=now,
-        settles_at=_quiet_end(state, intervals.quiet, intervals),
+        settles_at=_compute_quiet_end(state, intervals.quiet, intervals),
         resynced_at=now if resync else state.resynced_at,
         evaluation=evaluation,
         run_wanted=not evaluation.in_sync and not suppressed,
@@ -277,24 +281,22 @@ def after_evaluation(
     )
 
 
-def after_resync(state: ScheduleState, ended_at: float) -> ScheduleState:
+def with_resync_end(state: ScheduleState, ended_at: float) -> ScheduleState:
     """Count the period from the end of a resync. One that outlasts it would repeat for ever."""
     return replace(state, resynced_at=ended_at)
 
 
-def after_failed_evaluation(
-    state: ScheduleState, now: float, intervals: Intervals
-) -> ScheduleState:
+def with_failed_evaluation(state: ScheduleState, now: float, intervals: Intervals) -> ScheduleState:
     """Return the state after an evaluation that failed; the next one waits a moment."""
     return replace(state, paused_until=now + intervals.retry_evaluation)
 
 
-def after_run_start(state: ScheduleState) -> ScheduleState:
+def with_run_start(state: ScheduleState) -> ScheduleState:
     """Return the state after a run has started."""
     return replace(state, running=True, run_wanted=False, retry_at=NEVER)
 
 
-def after_run_end(
+def with_run_end(
     state: ScheduleState, now: float, report: RunReport, intervals: Intervals
 ) -> ScheduleState:
     """Return the state after a run has ended."""

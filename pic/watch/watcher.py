@@ -15,7 +15,7 @@ from pic.core.logs import Log
 from pic.model.ingress import Owner
 from pic.model.names import POD
 from pic.run.stack_config import StackConfig
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import choose_register_namespace
 from pic.watch import memory
 from pic.watch.evaluation import Evaluator
 from pic.watch.inputs import follower
@@ -61,7 +61,9 @@ class WatchConfig:
     stack_flags: str
     publish: Sequence[str] = ()
 
-    def command(self, report: Path, approvals: PendingApprovals | None = None) -> Sequence[str]:
+    def build_run_command(
+        self, report: Path, approvals: PendingApprovals | None = None
+    ) -> Sequence[str]:
         """Return the command of a run."""
         approved = ("--acknowledge", approvals.digests) if approvals and approvals.digests else ()
         return (sys.executable, "-m", "pic", *self.arguments, *approved, "--report", str(report))
@@ -82,20 +84,20 @@ class Dependencies:
     settings_changed: Callable[[], bool]
 
 
-def watch(
+def watch_cluster(
     watch_config: WatchConfig, dependencies: Dependencies, wakeup: Wakeup, log: Log = logs.log
 ) -> StopReason:
     """Watch until a stop is requested, or the settings have changed."""
     config = watch_config.config
     environment = watch_config.environment
-    listings = listing.listings(config.settings)
+    listings = listing.build_listings(config.settings)
     transport = dependencies.transport
     approvals = None
     publisher = None
     if watch_config.publish:
         approvals = PendingApprovals(transport, config, log)
         publisher = Publisher(watch_config.publish, environment, log, wakeup.wake)
-    command = partial(watch_config.command, approvals=approvals)
+    command = partial(watch_config.build_run_command, approvals=approvals)
     events = AlarmEvents(replace(transport, timeouts=alarm_events.TIMEOUTS), log, time.monotonic)
     with ExitStack() as stack:
         # The stack unwinds backwards: the followers end before their connections do.
@@ -112,23 +114,25 @@ def watch(
             clock=time.monotonic,
             intervals=watch_config.intervals,
             settings_changed=dependencies.settings_changed,
-            renderer=replace(wording.current(), stack_flags=watch_config.stack_flags),
+            renderer=replace(wording.get_renderer(), stack_flags=watch_config.stack_flags),
             presence=Presence(transport, config, log),
             publisher=publisher,
             approvals=approvals,
             events=events if config.settings.events else None,
             connections=Connections(config.settings, environment),
-            unready=Unready(log, events.transport, _pod(watch_config, dependencies.leader)),
+            unready=Unready(
+                log, events.transport, _find_own_pod(watch_config, dependencies.leader)
+            ),
         )
         stack.enter_context(
-            follower.following(listings, transport, store, log, settings=config.settings)
+            follower.follow_collections(listings, transport, store, log, settings=config.settings)
         )
         # By now all modules are loaded and all long-lived objects exist.
         memory.freeze()
         return loop.run()
 
 
-def _pod(watch_config: WatchConfig, leader: Leader | None) -> Owner | None:
+def _find_own_pod(watch_config: WatchConfig, leader: Leader | None) -> Owner | None:
     """Return the pod of this watcher; None if it has none, or is to post no Events."""
     settings = watch_config.config.settings
     environment = watch_config.environment
@@ -136,5 +140,5 @@ def _pod(watch_config: WatchConfig, leader: Leader | None) -> Owner | None:
     if not (name and settings.events):
         return None
     # By default, the Lease is in the namespace of the pod.
-    namespace = leader.namespace if leader else register_namespace(settings)
+    namespace = leader.namespace if leader else choose_register_namespace(settings)
     return Owner(namespace, name, environment.get("POD_UID", ""), POD)

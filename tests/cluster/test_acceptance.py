@@ -37,7 +37,7 @@ def connect(plane: ControlPlane) -> Transport:
 
 def planned_resources(world: World, schema: Schema) -> Iterator[Resource]:
     """Yield the planned resources, without held ones, which the API server already has."""
-    snapshot = assemble.snapshot(RawSnapshot(world, schema=schema))
+    snapshot = assemble.build_snapshot(RawSnapshot(world, schema=schema))
     plan = build_plan(snapshot, Settings(), STACK, Ownership(STACK))
     return (resource for resource in plan.resources if not resource.held)
 
@@ -45,7 +45,7 @@ def planned_resources(world: World, schema: Schema) -> Iterator[Resource]:
 def refusal(transport: Transport, resource: Resource) -> str | None:
     """Return why the API server would refuse a resource, or None; it stores nothing."""
     path = f"{PANGOLIN}/namespaces/{resource.namespace}/pangolinresources"
-    body = declaration.declaration(resource, Settings()).inputs
+    body = declaration.build_declaration(resource, Settings()).inputs
     try:
         transport.request("POST", f"{path}?dryRun=All&fieldValidation=Strict", body)
     except (StatusError, ClusterError) as error:

@@ -18,7 +18,7 @@ from pic.planning.dns import requests as dns_requests
 from pic.planning.ownership.memory import Ownership
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import PREFIX
-from pic.report.policies.admission import ValidationAction, policies
+from pic.report.policies.admission import ValidationAction, build_policies
 from pic.settings.parse import Settings, TargetName, parse
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
@@ -121,7 +121,7 @@ class Gate:
         probes: list[Object] = []
         for place, wanted in enumerate(several):
             label = str(place) if len(several) > 1 else ""
-            items: list[Object] = policies(
+            items: list[Object] = build_policies(
                 wanted, f"s{secrets.token_hex(4)}", ValidationAction.DENY
             )
             bindings = [item for item in items if "Binding" in item["kind"]]
@@ -183,7 +183,7 @@ def test_an_ingress_of_a_controller_is_judged_only_if_it_opts_in(gate: Gate) -> 
 def reasons(raw: RawSnapshot, body: Object, wanted: Settings) -> set[Reason]:
     """Return the reasons of pic's notices about one Ingress, in a cluster without other ones."""
     alone = replace(raw, objects={**raw.objects, "Ingress": [body]})
-    plan = build_plan(assemble.snapshot(alone), wanted, STACK, Ownership(STACK))
+    plan = build_plan(assemble.build_snapshot(alone), wanted, STACK, Ownership(STACK))
     return {notice.reason for notice in plan.notices}
 
 
@@ -230,7 +230,7 @@ def test_the_policy_refuses_the_ingresses_of_the_scenarios_that_pic_refuses(gate
         scenario = load(path)
         wanted = replace(parse(scenario.get("settings", {}), {})[0], namespaces=())
         raw = raw_snapshot(scenario)
-        key = json.dumps(policies(wanted, "s", ValidationAction.DENY))
+        key = json.dumps(build_policies(wanted, "s", ValidationAction.DENY))
         for body in raw.objects.get("Ingress", ()):
             written = json.loads(json.dumps(body))
             written["metadata"].setdefault("namespace", "default")

@@ -9,7 +9,7 @@ from pic.cluster import listing
 from pic.run import readers
 from pic.settings.parse import Settings
 from pic.snapshot import assemble
-from pic.snapshot.files.branch import Branch, propose
+from pic.snapshot.files.branch import Branch, read_proposal
 from pic.snapshot.parse import DEFAULT_CLASS
 from tests.support.waiting import until
 
@@ -54,10 +54,12 @@ def test_each_creation_and_update_ends_with_the_reviewed_class(plane, namespace,
     transport = listing.connect(settings, environment)
 
     def read():
-        return readers.with_classes(readers.read(transport, settings, environment), transport)
+        return readers.read_ingress_classes(
+            readers.read_raw_snapshot(transport, settings, environment), transport
+        )
 
     def classes(raw):
-        ingresses = assemble.snapshot(raw).ingresses
+        ingresses = assemble.build_snapshot(raw).ingresses
         return {it.name: it.class_name for it in ingresses if it.namespace == namespace}
 
     base = []
@@ -65,7 +67,9 @@ def test_each_creation_and_update_ends_with_the_reviewed_class(plane, namespace,
         items = [ingress(namespace, "-".join(it), it[step]) for it in product(FORMS, repeat=2)]
         file = tmp_path / f"{step}.json"
         file.write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
-        reviews = [propose(read(), Branch([str(file)], it), settings).after for it in ([], base)]
+        reviews = [
+            read_proposal(read(), Branch([str(file)], it), settings).after for it in ([], base)
+        ]
 
         plane.kubectl("apply", way, "--filename", str(file))
 

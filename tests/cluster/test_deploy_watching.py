@@ -14,7 +14,7 @@ from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.settings.kinds import KINDS
 from pic.settings.parse import Settings
-from pic.watch.inputs.follower import following
+from pic.watch.inputs.follower import follow_collections
 from pic.watch.inputs.store import ObjectStore
 from pic.watch.leader import Leader
 from tests.support.accounts import Account, Grant, grants, open_account
@@ -48,16 +48,16 @@ def follow(
 ) -> list[str]:
     """Watch everything that a watcher watches until a condition is true; return the warnings."""
     settings = Settings(namespaces=(namespace,), tunnel_namespace=namespace)
-    access = listing.resolve(settings, account.environment, in_subprocess=True)
-    source = listing.connect_to(access)
-    listings, warnings, lock = listing.listings(settings), list[str](), threading.Lock()
+    access = listing.resolve_access(settings, account.environment, in_subprocess=True)
+    source = listing.connect_to_cluster(access)
+    listings, warnings, lock = listing.build_listings(settings), list[str](), threading.Lock()
     store = ObjectStore(listings, time.monotonic, lambda: None)
 
     def tell(_: str, words: str, **__: object) -> None:
         with lock:
             warnings.append(words)
 
-    with following(listings, source, store, tell):
+    with follow_collections(listings, source, store, tell):
         until(
             lambda: enough(store, warnings), f"the condition is true; the warnings are {warnings}"
         )

@@ -11,7 +11,7 @@ from pic.cli.doctor import DoctorContext, Finding, cluster
 from pic.cli.doctor.project import CheckedStack
 from pic.cluster.listing import connect, read_cluster_id
 from pic.settings.parse import Settings
-from pic.targets.registry import permissions_for_up
+from pic.targets.registry import list_up_permissions
 from tests.support.facts import mentions
 
 
@@ -50,7 +50,7 @@ def test_every_check_passes_for_an_admin(
         ("permissions", "pass"),
     ]
     assert mentions(others[0].message, settings.cluster_id)
-    assert mentions(others[2].message, len(list(permissions_for_up(settings))))
+    assert mentions(others[2].message, len(list(list_up_permissions(settings))))
 
 
 def test_a_user_without_permissions_gets_a_finding_for_each(
@@ -66,7 +66,7 @@ def test_a_user_without_permissions_gets_a_finding_for_each(
         ("CRDs", "fail"),
         ("operator", "skipped"),
     ]
-    for finding, permission in zip(findings[4:-3], permissions_for_up(settings), strict=True):
+    for finding, permission in zip(findings[4:-3], list_up_permissions(settings), strict=True):
         assert finding.result.value == ("skipped" if permission.optional else "fail")
         assert mentions(finding.message, str(permission), permission.why)
     assert {finding.result.value for finding in findings[-3:]} == {"skipped"}

@@ -32,16 +32,16 @@ class Web:
 
     @property
     def addresses(self) -> tuple[str, ...]:
-        return parse.ingress(self.api.request("GET", self.path)).addresses
+        return parse.parse_ingress(self.api.request("GET", self.path)).addresses
 
     def stale(self, address: str = PANGOLIN, *, is_exposed: bool = True) -> tuple[WriteBack, ...]:
         body = self.api.request("GET", self.path)
-        live = parse.ingress(body)
+        live = parse.parse_ingress(body)
         stored: Any = projection.PROJECTIONS[INGRESS](body)
-        assert parse.ingress(stored) == live, "the watcher decides as a run does"
+        assert parse.parse_ingress(stored) == live, "the watcher decides as a run does"
         resource = Resource(HOST, live.namespace, "web", (live.owner,), {}, Spec())
         plan, settings = Plan((resource,) * is_exposed), replace(SETTINGS, ingress_status=address)
-        return write_backs.stale(Snapshot(ingresses=(live,)), plan, settings)
+        return write_backs.find_stale_fields(Snapshot(ingresses=(live,)), plan, settings)
 
     def write(self, stale: tuple[WriteBack, ...]) -> None:
         assert stale

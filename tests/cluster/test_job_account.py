@@ -16,7 +16,7 @@ from pic.run import stack_config
 from pic.settings.parse import Settings
 from pic.settings.permissions import Permission
 from pic.settings.stack_file import StackFile
-from pic.targets.registry import permissions_for_up
+from pic.targets.registry import list_up_permissions
 from tests.support.admin_api import api_of
 from tests.support.fakes import Terminal
 from tests.support.waiting import until
@@ -40,10 +40,10 @@ class Project:
         self.root.mkdir()
         (self.root / "Pulumi.yaml").write_text("name: pic\n")
         self.set(**SETTINGS, registerNamespace=namespace, stackId=namespace.removeprefix("test-"))
-        self.name = job_objects.account_name("prod", self.settings)
+        self.name = job_objects.make_account_name("prod", self.settings)
 
     def set(self, **values):
-        StackFile(self.root, "prod").merge(values)
+        StackFile(self.root, "prod").write_settings(values)
 
     @property
     def settings(self):
@@ -135,7 +135,7 @@ def test_the_roles_follow_the_settings_and_the_token_stays(project):
     project.set(namespaces=["default", own])
     assert project.init("--yes", kubeconfig=kubeconfig) == 0
     assert project.may("get", "secrets", "default")
-    assert all(is_allowed(project.as_job(), it) for it in permissions_for_up(project.settings))
+    assert all(is_allowed(project.as_job(), it) for it in list_up_permissions(project.settings))
     until(lambda: not project.may("get", "secrets", "kube-system"), "the role is narrower")
 
     project.set(namespaces=[own])
@@ -174,7 +174,7 @@ def test_a_missing_namespace_of_applications_stops_all_writes(project):
 
 def test_a_setup_that_fails_halfway_leaves_no_token_and_can_be_repeated(project):
     # This user may do all that `pic up` needs, but can create no binding.
-    needed = list(permissions_for_up(project.settings))
+    needed = list(list_up_permissions(project.settings))
     rules = [{"apiGroups": [it.group], "resources": [it.resource], "verbs": ["*"]} for it in needed]
     rules += [
         {"apiGroups": ["*"], "resources": ["*"], "verbs": ["get", "list"]},

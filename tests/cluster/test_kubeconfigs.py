@@ -180,7 +180,7 @@ def connect(environment):
 
 
 def watched(transport):
-    stream = transport.stream("/whoami", 10)
+    stream = transport.open_stream("/whoami", 10)
     try:
         return next(iter(stream))
     finally:

@@ -18,7 +18,7 @@ from pic.model.plan import OutsideChange
 from pic.run import readers
 from pic.settings.parse import Settings
 from pic.snapshot.files import manifests
-from pic.snapshot.files.branch import Branch, propose
+from pic.snapshot.files.branch import Branch, read_proposal
 from pic.snapshot.files.manifests import FileOptions
 
 REFUSED = "refused"
@@ -180,9 +180,11 @@ def test_a_resource_in_files_is_listed_until_the_cluster_has_it(
 ) -> None:
     def changes() -> list[tuple[OutsideChange, str]]:
         environment = {"KUBECONFIG": str(control_plane.kubeconfig)}
-        live = readers.read(listing.connect(Settings(), environment), Settings(), environment)
+        live = readers.read_raw_snapshot(
+            listing.connect(Settings(), environment), Settings(), environment
+        )
         branch = Branch([str(tmp_path)], options=FileOptions(namespace))
-        outside = propose(live, branch, Settings()).outside
+        outside = read_proposal(live, branch, Settings()).outside
         return [(exposure.change, exposure.host) for exposure in outside]
 
     write(tmp_path, {"a.yaml": RESOURCE.replace("LOGIN", "true")})

@@ -8,7 +8,7 @@ from pic.cluster import listing
 from pic.cluster.listing import Listing
 from pic.settings.kinds import BY_NAME, RESOURCE
 from pic.settings.parse import TargetName
-from pic.watch.inputs.follower import FollowerTimes, following
+from pic.watch.inputs.follower import FollowerTimes, follow_collections
 from pic.watch.inputs.store import ObjectStore
 from tests.support.admin_api import api_of
 from tests.support.neighbours import ID, LABEL, OURS, resource, whole_register
@@ -89,9 +89,9 @@ def test_the_watcher_stores_what_a_run_reads(stacks):
 
     def until_stored(*more):
         wanted = sorted({*SEEN, *more})
-        until(lambda: stacks.names(store.objects()[1]) == wanted, f"{wanted} are stored")
+        until(lambda: stacks.names(store.list_objects()[1]) == wanted, f"{wanted} are stored")
 
-    with following(
+    with follow_collections(
         [RESOURCES], stacks.transport, store, lambda *_: None, times, settings=stacks.settings
     ):
         until_stored()

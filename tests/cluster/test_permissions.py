@@ -14,7 +14,7 @@ from pic.cli import main
 from pic.settings.parse import ResourceSchema, Settings
 from pic.settings.permissions import Permission
 from pic.settings.stack_file import StackFile
-from pic.targets.registry import permissions_for_up
+from pic.targets.registry import list_up_permissions
 from tests.support.facts import mentions
 from tests.support.pulumi_machine import equipped
 
@@ -40,7 +40,7 @@ FLAGS = ("--config", 'ingressClasses=["pangolin", ""]', "--config", "registerNam
 ENGINE_ONLY = {"get pangolinresources.tunnel.pangolin.io", "list events"}
 PLANNING = [
     permission
-    for permission in permissions_for_up(MOST)
+    for permission in list_up_permissions(MOST)
     if permission.verb in {"get", "list"}
     and str(permission) not in ENGINE_ONLY
     # Without the register a run works, and says so.
@@ -135,16 +135,16 @@ def eventually(call: Callable[[], tuple[int, str]], code: int, *facts: str) -> b
 def test_the_documented_permissions_suffice_for_a_plan(
     account: Account, pic: Callable[..., tuple[int, str]], tmp_path: Path
 ) -> None:
-    account.grant(permissions_for_up(MOST))
-    StackFile(tmp_path, "prod").merge({"stackId": "0a0a0a0a"})
+    account.grant(list_up_permissions(MOST))
+    StackFile(tmp_path, "prod").write_settings({"stackId": "0a0a0a0a"})
     assert eventually(lambda: pic("plan", *FLAGS, *JSON), 0, *NOTHING)
 
 
 def test_the_documented_permissions_suffice_for_init(
     account: Account, pic: Callable[..., tuple[int, str]], tmp_path: Path
 ) -> None:
-    account.grant(permissions_for_up(MOST))
-    StackFile(tmp_path, "prod").merge({"stackId": "0a0a0a0a", "tunnelNamespaces": "."})
+    account.grant(list_up_permissions(MOST))
+    StackFile(tmp_path, "prod").write_settings({"stackId": "0a0a0a0a", "tunnelNamespaces": "."})
     facts = (
         "stacks/Pulumi.prod.yaml",
         account.namespace,
@@ -192,8 +192,8 @@ REMEDIES = {
 def test_the_error_about_a_missing_permission_names_it_and_the_next_step(
     account: Account, pic: Callable[..., tuple[int, str]], tmp_path: Path, missing: Permission
 ) -> None:
-    account.grant(permission for permission in permissions_for_up(MOST) if permission != missing)
-    StackFile(tmp_path, "prod").merge({"maxRemovals": 5})
+    account.grant(permission for permission in list_up_permissions(MOST) if permission != missing)
+    StackFile(tmp_path, "prod").write_settings({"maxRemovals": 5})
     facts = forbidden(account.user, missing), "403", REMEDIES[missing.resource]
 
     assert eventually(lambda: pic("plan", *FLAGS), 5, *facts)
@@ -205,10 +205,10 @@ def test_settings_replace_cluster_wide_permissions(
     settings = Settings(resource_schema=ResourceSchema.TARGETS, register_namespace="pic")
     account.grant(
         permission
-        for permission in permissions_for_up(settings)
+        for permission in list_up_permissions(settings)
         if permission.resource != "namespaces"
     )
-    StackFile(tmp_path, "prod").merge(
+    StackFile(tmp_path, "prod").write_settings(
         {
             "resourceSchema": "targets",
             "clusterId": uid(account.plane),

@@ -15,7 +15,7 @@ from tests.support.facts import mentions
 from tests.support.proxy_objects import CONTROLLERS, LAN, custom, ingress_route
 
 DEPLOY = Path(__file__).parents[2] / "deploy"
-CONFIG = stack_config.of("prod", parse({"controllers": CONTROLLERS}, {})[0])
+CONFIG = stack_config.build("prod", parse({"controllers": CONTROLLERS}, {})[0])
 
 
 @pytest.fixture
@@ -30,8 +30,8 @@ def plane():
 def read(plane):
     environment = {"KUBECONFIG": str(plane.kubeconfig_for("system:serviceaccount:pic:pic-preview"))}
     raw = listing.read_snapshot(listing.connect(CONFIG.settings, environment), CONFIG.settings)
-    snapshot = plan_steps.with_ownership(CONFIG, assemble.snapshot(raw))
-    notices = plan_steps.plan_for(CONFIG, snapshot).notices
+    snapshot = plan_steps.with_ownership(CONFIG, assemble.build_snapshot(raw))
+    notices = plan_steps.build_plan(CONFIG, snapshot).notices
     return snapshot, [it.message for it in notices if it.reason == "PoliciesUnread"]
 
 

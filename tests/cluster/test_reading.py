@@ -15,7 +15,7 @@ from pic.core.errors import ClusterError
 from pic.model.operators import Schema
 from pic.settings.kinds import BY_NAME
 from pic.settings.parse import ResourceSchema, Settings, TargetName
-from pic.snapshot.assemble import snapshot
+from pic.snapshot.assemble import build_snapshot
 from tests.support.facts import mentions
 from tests.support.pulumi_machine import equipped
 
@@ -75,7 +75,7 @@ def test_a_snapshot_has_all_objects_of_every_kind(
         namespaces=(namespace,), tunnel_namespace=namespace, ingress_classes=("pangolin", "")
     )
 
-    result = snapshot(listing.read_snapshot(connect(control_plane), settings))
+    result = build_snapshot(listing.read_snapshot(connect(control_plane), settings))
 
     assert result.cluster_id == uid(control_plane)
     assert result.classes == ()

@@ -14,7 +14,7 @@ from pic.cluster import listing
 from pic.cluster import wait as waiting
 from pic.cluster.listing import read_resources
 from pic.cluster.readiness import ReadyState
-from pic.cluster.status import StatusReport, StatusRow, build_report, counts_line
+from pic.cluster.status import StatusReport, StatusRow, build_report, format_counts
 from pic.cluster.wait import Clock
 from pic.model.names import STACK_LABEL
 from pic.planning.ownership.memory import Ownership
@@ -75,7 +75,7 @@ class Operator:
         clock = Clock(messages.append, sleep=lambda _: meanwhile())
         ownership = Ownership(f"pic.{self.stack}")
         keys = [(self.namespace, name) for name in names]
-        return waiting.wait_for(
+        return waiting.wait_until_ready(
             lambda: build_report(read_resources(self.transport, Settings()), ownership),
             keys,
             60,
@@ -95,7 +95,7 @@ def status(
     """Provide a function that runs `pic status` and returns its exit code and its JSON."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("KUBECONFIG", str(operator.plane.kubeconfig))
-    StackFile(tmp_path, operator.stack).merge({"clusterId": operator.id})
+    StackFile(tmp_path, operator.stack).write_settings({"clusterId": operator.id})
 
     def run() -> tuple[int, dict[str, Any]]:
         code = main.main(["status", "--output", "json"])
@@ -159,4 +159,4 @@ def test_a_wait_ends_when_the_operator_reports_ready(operator: Operator) -> None
     pending, failure, failing, ready = messages
     assert mentions(failure, "b.example.com", f"{operator.namespace}/b", "tunnel is away")
     assert len({pending, failing, ready}) == 3
-    assert ready == counts_line(report)
+    assert ready == format_counts(report)

@@ -195,7 +195,7 @@ def test_the_page_stays_in_the_pod_and_metrics_can_be_kept_to_namespaces() -> No
     objects = render({"pod": {"extraArgs": ["--page"]}, "networkPolicy": network})
 
     words = pod_of(objects[WATCHER])["containers"][0]["args"]
-    options = main.parser(words).parse_args(words)
+    options = main.build_parser(words).parse_args(words)
     assert (options.listen, options.page_listen) == (("", 8080), ("127.0.0.1", 8081))
     (rule,) = objects["NetworkPolicy/pic/pic-watch"]["spec"]["ingress"]
     assert rule["from"] == [

@@ -10,9 +10,9 @@ from pic.cli.setup import newt
 from pic.core import pod_wording
 from pic.core.pod_wording import Chart, Pod
 from pic.model.operators import FAILURE
-from pic.settings.chart_values import settings_of
+from pic.settings.chart_values import derive_settings
 from pic.settings.parse import parse
-from pic.targets.registry import permissions_for_up
+from pic.targets.registry import list_up_permissions
 from tests.support.helm import (
     CHART,
     HelmError,
@@ -79,7 +79,7 @@ def lacking_permissions(objects):
     parsed, _ = parse(setup_of(objects)["settings"], {})
     return [
         str(it)
-        for it in (*permissions_for_up(parsed), *watch_permissions(parsed, "pic"))
+        for it in (*list_up_permissions(parsed), *watch_permissions(parsed, "pic"))
         if not any(
             it.group in rule["apiGroups"]
             and it.resource in rule["resources"]
@@ -91,7 +91,7 @@ def lacking_permissions(objects):
 
 def advice_in(workload):
     variables = {it["name"]: it.get("value") for it in pod_of(workload)["containers"][0]["env"]}
-    return pod_wording.inherited(variables)
+    return pod_wording.make_inherited_renderer(variables)
 
 
 @pytest.mark.parametrize(
@@ -109,7 +109,7 @@ def advice_in(workload):
 def test_a_review_derives_the_same_settings_as_the_chart(values):
     real = setup_of(install(**values))["settings"]
     del real["registerNamespace"], real["lockTimeout"]
-    assert parse(settings_of({"pangolin": PANGOLIN, **values}), {}) == parse(real, {})
+    assert parse(derive_settings({"pangolin": PANGOLIN, **values}), {}) == parse(real, {})
 
 
 def test_the_pod_knows_the_objects_that_its_advice_names():
@@ -152,7 +152,9 @@ def test_the_pod_writes_its_stack_first_and_needs_only_the_key(workload):
     pod = pod_of(install(mode="watch" if workload == WATCHER else "cronjob")[workload])
 
     (setup,), (container,) = pod["initContainers"], pod["containers"]
-    assert main.parser(setup["args"]).parse_args(setup["args"]).from_chart.name == "setup.json"
+    assert (
+        main.build_parser(setup["args"]).parse_args(setup["args"]).from_chart.name == "setup.json"
+    )
     assert {"name": "stacks", "mountPath": "/app/stacks"} in setup["volumeMounts"]
     assert setup["volumeMounts"] == container["volumeMounts"]
     sources = [it.get("valueFrom", {}).get("secretKeyRef") for it in container["env"]]
@@ -210,9 +212,9 @@ def test_without_an_address_the_settings_choose_the_targets(values, targets):
     }
     if targets == ["pihole"] and "targets" not in values["settings"]:
         # The file alone cannot show that no address is passed with --set.
-        assert settings_of(values)["targets"] == ["pangolin-api", "pihole"]
+        assert derive_settings(values)["targets"] == ["pangolin-api", "pihole"]
     else:
-        assert settings_of(values) == real
+        assert derive_settings(values) == real
     assert lacking_permissions(objects) == []
 
 
@@ -295,7 +297,7 @@ def test_a_changed_setting_restarts_the_watcher_and_leaves_the_tunnel_up():
 def test_the_chart_runs_the_newt_of_pic_site_outside_the_network_policies():
     objects = install(pangolin={**PANGOLIN, "url": f"{URL}/"})
 
-    assert objects[NEWT] == newt.deployment("pic", "pic", URL)
+    assert objects[NEWT] == newt.build_deployment("pic", "pic", URL)
     labels = objects[NEWT]["spec"]["template"]["metadata"]["labels"]
     for policy in (it for it in objects.values() if it["kind"] == "NetworkPolicy"):
         assert not policy["spec"]["podSelector"]["matchLabels"].items() <= labels.items()

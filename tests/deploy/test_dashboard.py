@@ -26,7 +26,7 @@ VALUES = metrics.MetricValues(
 
 def scrape() -> dict[str, set[str]]:
     """Return the labels of each sample, with those that Prometheus adds."""
-    text = metrics.exposition(metrics.registry(lambda: VALUES)).decode()
+    text = metrics.render_exposition(metrics.build_registry(lambda: VALUES)).decode()
     samples = (it for family in text_string_to_metric_families(text) for it in family.samples)
     return {sample.name: {*sample.labels, "namespace", "pod"} for sample in samples}
 
@@ -47,7 +47,7 @@ def test_a_panel_uses_only_samples_and_labels_of_a_scrape(panel: dict[str, Any])
 
 def test_every_metric_of_pic_has_a_panel() -> None:
     shown = {name for panel in PANELS for name in SELECTOR.findall(panel["targets"][0]["expr"])}
-    families = metrics.families(VALUES)
+    families = metrics.build_families(VALUES)
 
     assert [it.name for it in families if not shown & {sample.name for sample in it.samples}] == []
 

@@ -13,8 +13,8 @@ from dev.toolchain.versions import KUBERNETES_PLUGIN, PULUMI
 from dev.watch_permissions import watch_permissions
 from pic.cli import main
 from pic.settings.parse import Settings, TargetName, parse
-from pic.settings.permissions import Permission, read_permissions
-from pic.targets.registry import write_permissions
+from pic.settings.permissions import Permission, list_read_permissions
+from pic.targets.registry import list_write_permissions
 from pic.watch.runner.runs import RunLimits
 from tests.support.containerfile import CONTAINERFILE, copied_paths, instructions
 
@@ -72,16 +72,16 @@ def needed(*permissions: Permission) -> set[tuple[str, str, str, str]]:
 READ_SECRETS = DEPLOY / "components/read-secrets/role.yaml"
 PANGOLIN = Settings(register_namespace="pic")
 BOTH = Settings(register_namespace="pic", targets=(TargetName.PANGOLIN, TargetName.PIHOLE))
-LISTED = needed(*read_permissions(Settings(register_namespace="pic", namespaces=("apps",))))
+LISTED = needed(*list_read_permissions(Settings(register_namespace="pic", namespaces=("apps",))))
 # A review asks for the default class with any settings.
 CLASSES = {("networking.k8s.io", "ingressclasses", "list", "")}
-UP = (*read_permissions(PANGOLIN), *write_permissions(PANGOLIN))
+UP = (*list_read_permissions(PANGOLIN), *list_write_permissions(PANGOLIN))
 
 
 @pytest.mark.parametrize(
     ("account", "permissions"),
     [
-        ("preview", tuple(read_permissions(PANGOLIN))),
+        ("preview", tuple(list_read_permissions(PANGOLIN))),
         ("up", UP),
         ("watch", (*UP, *watch_permissions(PANGOLIN, "pic"))),
     ],
@@ -100,14 +100,14 @@ def test_a_component_grants_the_additional_permissions_of_a_setting() -> None:
     classes = Settings(register_namespace="pic", ingress_classes=("",))
 
     assert granted(DEPLOY / "components/pihole/role.yaml") == needed(
-        *write_permissions(BOTH)
+        *list_write_permissions(BOTH)
     ) - needed(*UP)
     statuses = Settings(register_namespace="pic", ingress_status="pangolin.example.com")
     assert granted(DEPLOY / "components/ingress-status/role.yaml") == needed(
-        *write_permissions(statuses)
+        *list_write_permissions(statuses)
     ) - needed(*UP)
     assert granted(DEPLOY / "components/default-class/role.yaml") == needed(
-        *read_permissions(classes), *watch_permissions(classes, "pic")
+        *list_read_permissions(classes), *watch_permissions(classes, "pic")
     ) - needed(*UP, *watch_permissions(PANGOLIN, "pic"))
 
 
@@ -116,7 +116,7 @@ def test_a_component_grants_what_routes_need() -> None:
     routes, _ = parse({"sources": "ingress,httproute", "gateways": gateways}, {})
 
     assert granted(DEPLOY / "components/gateway-api/role.yaml") | CLASSES == needed(
-        *read_permissions(routes), *watch_permissions(routes, "pic")
+        *list_read_permissions(routes), *watch_permissions(routes, "pic")
     ) - needed(*UP, *watch_permissions(PANGOLIN, "pic"))
 
 
@@ -124,7 +124,7 @@ def test_a_component_grants_what_controllers_need() -> None:
     through, _ = parse({"controllers": [{"class": "traefik", "service": "edge/traefik:443"}]}, {})
 
     assert granted(DEPLOY / "components/traefik/role.yaml") | CLASSES == needed(
-        *read_permissions(through)
+        *list_read_permissions(through)
     ) - needed(*UP)
 
 
@@ -133,13 +133,13 @@ def test_a_component_lets_only_the_accounts_that_deploy_get_secrets() -> None:
     on, _ = parse({"targets": "pangolin-api", "readSecrets": True}, {})
     _, binding = documents(READ_SECRETS)
 
-    added = needed(*write_permissions(on)) - needed(*write_permissions(off))
+    added = needed(*list_write_permissions(on)) - needed(*list_write_permissions(off))
     assert granted(READ_SECRETS) == added == {("", "secrets", "get", "")}
     assert [it["name"] for it in binding["subjects"]] == ["pic-up", "pic-watch"]
-    assert list(read_permissions(on)) == list(read_permissions(off))
+    assert list(list_read_permissions(on)) == list(list_read_permissions(off))
     assert list(watch_permissions(on, "pic")) == list(watch_permissions(off, "pic"))
-    assert list(write_permissions(Settings(read_secrets=True))) == list(
-        write_permissions(Settings())
+    assert list(list_write_permissions(Settings(read_secrets=True))) == list(
+        list_write_permissions(Settings())
     )
 
 
@@ -190,7 +190,9 @@ def test_a_pod_has_time_to_finish_a_run() -> None:
 def test_pic_accepts_every_command_line() -> None:
     verbs = {name: pod["containers"][0]["args"] for name, pod in pods().items()}
 
-    assert {name: main.parser(words).parse_args(words).verb for name, words in verbs.items()} == {
+    assert {
+        name: main.build_parser(words).parse_args(words).verb for name, words in verbs.items()
+    } == {
         "pic-up": "up",
         "pic-watch": "watch",
     }

@@ -80,6 +80,6 @@ def test_a_review_is_posted_and_then_edited(
     assert [it["id"] for it in comments] == [comments[0]["id"]] * 3
     for host, made, comment in zip(("first", "second", "third"), commits, comments, strict=True):
         assert f"`{host}.example.com`" in comment["body"]
-        assert offer.is_about(comment["body"], "prod", made)
+        assert offer.is_about_commit(comment["body"], "prod", made)
         assert NO_SNAPSHOT in comment["body"]
     assert NO_ACKNOWLEDGEMENT in capsys.readouterr().out

@@ -35,7 +35,7 @@ EXPLAINED = [*RULES, *rules_of("../overlays/pulumi-operator/alerts/rules.yaml")]
 
 def metric_types() -> dict[str, str]:
     """Return the type of every metric, by name."""
-    text = metrics.exposition(metrics.registry(lambda: MetricValues("1"))).decode()
+    text = metrics.render_exposition(metrics.build_registry(lambda: MetricValues("1"))).decode()
     lines = (line.split() for line in text.splitlines() if line.startswith("# TYPE "))
     return {name: kind for _, _, name, kind in lines}
 
@@ -89,7 +89,9 @@ def test_an_alert_leads_to_its_row(rule: dict[str, Any]) -> None:
     (row,) = (line for line in PAGE.splitlines() if f'<a id="{anchor}"></a>' in line)
 
     assert page == "pic help monitoring"
-    assert notes.get("runbook_url", notes["runbook"]) == pages.address(f"monitoring#{anchor}")
+    assert notes.get("runbook_url", notes["runbook"]) == pages.format_address(
+        f"monitoring#{anchor}"
+    )
     assert row.startswith(f"| `{rule['alert']}` |")
 
 

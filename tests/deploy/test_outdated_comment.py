@@ -11,7 +11,7 @@ from pic.forge import offer, reviews
 from tests.support.forge import BOT, READING, WRITER, WRITING, serving
 from tests.support.wording import says
 
-EARLIER = offer.comment("prod", "b" * 40, f"{offer.marker('prod')}No changes.")
+EARLIER = offer.format_comment("prod", "b" * 40, f"{offer.format_marker('prod')}No changes.")
 
 
 @pytest.fixture
@@ -45,17 +45,19 @@ def test_only_the_job_s_comment_for_this_stack_is_replaced_until_the_next_review
     forge.say("", "of a deleted account")
     for _ in range(100):
         forge.say(WRITER, EARLIER)
-    post(forge, offer.failure("lab", "b" * 40, "https://forge.example.com"))
+    post(forge, offer.format_failure_comment("lab", "b" * 40, "https://forge.example.com"))
     others = bodies(forge)
     post(forge, EARLIER)
 
     assert run_step(forge) == 0
 
     *unchanged, outdated = bodies(forge)
-    assert (unchanged, offer.is_about(outdated, "prod", forge.commit)) == (others, True)
+    assert (unchanged, offer.is_about_commit(outdated, "prod", forge.commit)) == (others, True)
     assert says(outdated, "outdated", forge.commit)
-    report = f"{offer.marker('prod')}A report".encode()
-    assert "edited" in reviews.post_own(reviews.forge_of(forge.environment()), "prod", report)
+    report = f"{offer.format_marker('prod')}A report".encode()
+    assert "edited" in reviews.post_own_report(
+        reviews.detect_forge(forge.environment()), "prod", report
+    )
 
 
 @pytest.mark.parametrize("forge", ["github", "gitea"], indirect=True)

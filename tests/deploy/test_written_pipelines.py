@@ -29,7 +29,7 @@ LINE = "pangolin-ingress-controller @ git+%s@" + COMMIT
 
 @pytest.fixture(autouse=True)
 def installed(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(origin, "origin", lambda: getattr(request, "param", PUBLIC))
+    monkeypatch.setattr(origin, "find_origin", lambda: getattr(request, "param", PUBLIC))
 
 
 def write(root: Path, forge: str, *stacks: str) -> str:
@@ -39,8 +39,12 @@ def write(root: Path, forge: str, *stacks: str) -> str:
 def write_singles(root, forge):
     settings, _ = parse({"targets": "pangolin-api", "registerNamespace": "pic"}, {})
     for stack, url in (("2.10", "file://state"), ("acme/lab", "s3://states")):
-        list(single_workflows.review(root, stack, forge))
-        list(single_workflows.schedule(root, stack, forge, settings, {"PULUMI_BACKEND_URL": url}))
+        list(single_workflows.write_review(root, stack, forge))
+        list(
+            single_workflows.write_schedule(
+                root, stack, forge, settings, {"PULUMI_BACKEND_URL": url}
+            )
+        )
 
 
 def lines_with(fact: str, text: str) -> list[str]:
@@ -55,7 +59,7 @@ def texts(root: Path) -> dict[str, str]:
 def test_actionlint_finds_nothing(tmp_path: Path) -> None:
     program = required(actionlint)
     write(tmp_path, "github", "prod", "acme/1.10")
-    if origin.origin() == PUBLIC:
+    if origin.find_origin() == PUBLIC:
         write_singles(tmp_path, "github")
     commit(tmp_path)
 
@@ -77,7 +81,7 @@ def test_the_files_are_valid_against_the_public_schema(
 ) -> None:
     write_singles(tmp_path / "single", forge)
     write(tmp_path / "pinned", forge, "prod", "acme/1.10")
-    monkeypatch.setattr(origin, "origin", lambda: WHEEL)
+    monkeypatch.setattr(origin, "find_origin", lambda: WHEEL)
     write(tmp_path / "copied", forge, "prod", "acme/1.10")
 
     command = [sys.executable, "-m", "check_jsonschema", "--builtin-schema", *schema]

@@ -41,7 +41,7 @@ def test_a_host_is_published_in_the_real_one_and_goes_with_the_test(
 ) -> None:
     with serve(acme) as server:
         server.watch = witness = Witness(closed={HOST: "/"})
-        resource = client_of(server).create(wanted())
+        resource = client_of(server).create_resource(wanted())
 
         assert (resource, server.reach(HOST), server.writes[0]) == (
             1,
@@ -139,7 +139,7 @@ def test_the_members_of_an_organisation_have_the_names_that_tests_give_them(
     with serve(acme) as server:
         assert server.store.user("home", "ann@example.com") == "user-1"
         assert server.store.role("home", "Devs") == 3
-        client_of(server).create(want)
+        client_of(server).create_resource(want)
 
         assert server.store.user_resources == [("user-1", 1)]
         assert server.store.users["user-1"]["email"] == "ann@example.com"
@@ -167,7 +167,7 @@ def test_what_only_a_simulated_one_can_do_is_skipped(acme: Real) -> None:
     with pytest.raises(pytest.skip.Exception, match=r"about Pangolin 1\.18, not 1\.27"):
         serve(acme, version=V1_18)
     with serve(acme) as server:
-        client_of(server).create(wanted())
+        client_of(server).create_resource(wanted())
         for act in (
             lambda: server.store.user("other", "a@example.com"),
             lambda: server.forbid("createTarget"),

@@ -59,10 +59,10 @@ def commands(text):
 
 def complaint(words, in_block):
     """Return what the parser has against a command; empty if it accepts it."""
-    words = abbreviations.spelled_out(words)
+    words = abbreviations.expand_flags(words)
     try:
         with suppress(SystemExit):  # --help and --version
-            main.parser(words).parse_args(words)
+            main.build_parser(words).parse_args(words)
     except main.UsageError as error:
         # A sentence may end a command early, to name a verb or a flag.
         early = f"arguments are required|{re.escape(words[-1])}: expected"

@@ -9,8 +9,8 @@ from dev.workspace import ROOT
 from pic.cli.setup import variables
 from pic.core import credentials
 from pic.settings.parse import parse
-from pic.settings.permissions import read_permissions
-from pic.targets.registry import write_permissions
+from pic.settings.permissions import list_read_permissions
+from pic.targets.registry import list_write_permissions
 from tests.support.helm import needs_helm, pod_of, render
 from tests.support.typed_pages import File, steps
 
@@ -52,7 +52,7 @@ def test_the_pod_for_pihole_has_the_variables_that_make_a_stack() -> None:
 
     settings, _ = parse({"targets": "pihole"}, environment)
 
-    assert variables.are_the_stack(ROOT, environment)
+    assert variables.is_stack_from_variables(ROOT, environment)
     assert (settings.pihole_url, settings.pihole_target_ip) == (
         "http://192.168.1.2",
         "192.168.1.10",
@@ -64,8 +64,8 @@ def test_the_pod_for_pihole_has_exactly_the_permissions_that_its_watcher_needs()
     objects = by_kind("pihole", "pic-dns.yaml")
     settings, _ = parse({"targets": "pihole", "registerNamespace": "pic"}, {})
     needed = (
-        *read_permissions(settings),
-        *write_permissions(settings),
+        *list_read_permissions(settings),
+        *list_write_permissions(settings),
         *watch_permissions(settings, "pic"),
     )
 

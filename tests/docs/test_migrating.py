@@ -36,7 +36,7 @@ def leading_to(service, port, site):
 
 
 def site_id(publisher, name):
-    return next(it.id for it in publisher.client.reader.sites() if it.nice_id == name)
+    return next(it.id for it in publisher.client.reader.fetch_sites() if it.nice_id == name)
 
 
 def targets(publisher):

@@ -16,7 +16,7 @@ from tests.support.fakes import run_pic
 
 def exists(address: str) -> bool:
     """Say whether an address leads to a page of this checkout and to an anchor of it."""
-    return manual.exists(address.removeprefix(pages.address("")))
+    return manual.exists(address.removeprefix(pages.format_address("")))
 
 
 @pytest.mark.parametrize("reason", Reason)
@@ -48,7 +48,7 @@ def test_help_also_takes_the_other_reasons_that_pic_prints(capsys, reason, start
 
 @pytest.mark.parametrize("code", EXIT_CODES)
 def test_an_exit_code_has_its_row_and_what_explains_it(code: int) -> None:
-    addresses = pages.of_exit_code(code)
+    addresses = pages.list_exit_code_pages(code)
 
     assert addresses[-1].endswith(f"#exit-code-{code}")
     assert all(map(exists, addresses))
@@ -56,22 +56,22 @@ def test_an_exit_code_has_its_row_and_what_explains_it(code: int) -> None:
 
 @pytest.mark.parametrize("reason", [*Ignored, *Verdict])
 def test_what_stops_a_host_has_its_page(reason: Ignored | Verdict) -> None:
-    assert exists(pages.of_stop(str(reason)))
+    assert exists(pages.find_stop_page(str(reason)))
 
 
 def test_refusals_held_changes_and_locks_have_pages_of_their_own() -> None:
-    first = {code: pages.of_exit_code(code)[0] for code in (3, 4, 8)}
+    first = {code: pages.list_exit_code_pages(code)[0] for code in (3, 4, 8)}
 
     assert first == {
-        3: pages.address("held-changes#refusals"),
-        4: pages.address("troubleshooting#locked"),
-        8: pages.address("held-changes#what-pic-holds"),
+        3: pages.format_address("held-changes#refusals"),
+        4: pages.format_address("troubleshooting#locked"),
+        8: pages.format_address("held-changes#what-pic-holds"),
     }
 
 
 def test_a_page_that_does_not_exist_is_detected() -> None:
-    assert not exists(pages.address("nowhere#exit-code-3"))
-    assert not exists(pages.address("commands#exit-code-99"))
+    assert not exists(pages.format_address("nowhere#exit-code-3"))
+    assert not exists(pages.format_address("commands#exit-code-99"))
 
 
 def test_the_pages_are_in_the_repository_of_the_package() -> None:

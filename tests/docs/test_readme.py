@@ -39,7 +39,9 @@ def block(kind: str) -> str:
 def test_the_review_is_what_pic_prints_for_the_ingress_without_its_login(tmp_path: Path) -> None:
     command, *shown = block("console").splitlines()
     with publishing(tmp_path) as publisher:
-        StackFile(tmp_path, "prod").merge({**SETTINGS, "pangolinUrl": publisher.server.url})
+        StackFile(tmp_path, "prod").write_settings(
+            {**SETTINGS, "pangolinUrl": publisher.server.url}
+        )
         apply(publisher, SERVICE, block("yaml"))
         assert list(publisher.deploy().plan.notices) == []
         assert publisher.server.reach("admin.example.com") == "login"

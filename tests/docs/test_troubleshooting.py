@@ -61,7 +61,7 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Any:
     checkout = FakeCheckout(tmp_path)
     checkout.make_healthy()
     checkout.write("Pulumi.yaml", "name: pic\n")
-    StackFile(tmp_path, "prod").merge({"clusterId": CLUSTER, **REMEMBERING})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": CLUSTER, **REMEMBERING})
     told = "pic\n\nActor: alice\nCommit: 0123456789ab\nPipeline: https://ci/1"
     histories.write(tmp_path, 1)
     histories.write(tmp_path, 2, wanted(APP), message=told)

@@ -31,7 +31,7 @@ def _deploy(stage: Stage, code: int) -> None:
 def _open_in_dashboard(old: World, word: str) -> HandMade:
     """Return the resource of a host, for edits over HTTP, since only those are recorded."""
     reader = client_of(old.pangolin).reader
-    (row,) = (row for row in reader.resources() if row.host == old.stage.host(word))
+    (row,) = (row for row in reader.fetch_resources() if row.host == old.stage.host(word))
     return HandMade(reader, row.id, row.nice_id)
 
 

@@ -3,7 +3,7 @@
 import json
 
 from dev.controlplane.api import JSON
-from pic.model.names import object_name
+from pic.model.names import make_object_name
 from tests.engine.stage import APIS, Object, Stage
 
 NOTE = "example.com/note"
@@ -17,7 +17,7 @@ def create_go_object(stage: Stage, uid: str) -> None:
 
     The operator then adds its finalizer and status, and a user adds an annotation.
     """
-    name, host = object_name(stage.name, "web", stage.host("www")), stage.host("www")
+    name, host = make_object_name(stage.name, "web", stage.host("www")), stage.host("www")
     path = APIS["PangolinResource"].format(stage.name)
     body = _go_object(stage, name, uid)
     live = stage.cluster.api.request("POST", f"{path}?{MANAGER}", body)

@@ -117,7 +117,7 @@ class PicUp:
         if settings != self._written.get(stack):
             lines = file.path.read_text().splitlines() if file.path.exists() else ()
             file.path.write_text("".join(f"{it}\n" for it in lines if it.startswith("encryption")))
-            file.merge(settings)
+            file.write_settings(settings)
             self._written[stack] = settings
 
     def _run(self, *command):

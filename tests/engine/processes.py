@@ -3,7 +3,7 @@
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from pic.core.supervisor import parent_of
+from pic.core.supervisor import read_parent_pid
 from tests.engine.stage import Stage
 
 Matches = Callable[[Sequence[bytes]], bool]
@@ -32,7 +32,7 @@ def running(stage: Stage, matches: Matches) -> list[int]:
     """Return the processes of a stage with a matching command line."""
     mark = f"PULUMI_STACK={stage.name}".encode()
     parents = {
-        int(folder.name): parent_of(int(folder.name))
+        int(folder.name): read_parent_pid(int(folder.name))
         for folder in Path("/proc").glob("[0-9]*")
         if matches(_words(folder / "cmdline")) and mark in _words(folder / "environ")
     }

@@ -17,7 +17,8 @@ from pic.model.notices import Reason
 from pic.planning.sources.annotations import NAMES
 from pic.settings.fields import FIELDS
 
-flags = {it: main.parser([it]).verb._option_string_actions for it in sorted(verbs.SUMMARIES)}
+build = getattr(main, "build_parser", None) or main.parser  # the name up to 0.5.0
+flags = {it: build([it]).verb._option_string_actions for it in sorted(verbs.SUMMARIES)}
 interface = {
     "verbs": {verb: " ".join(sorted(known)) for verb, known in flags.items()},
     "settings": {field.key: " ".join(field.environment) for field in FIELDS},

@@ -30,11 +30,15 @@ from pic.core import origin
 from pic.settings.parse import parse
 
 root, stack = Path(sys.argv[1]), sys.argv[2]
-origin.origin = lambda: origin.Origin("git", "https://git.example/pic", "c" * 40)
+from_git = origin.Origin("git", "https://git.example/pic", "c" * 40)
+# The second name of each pair is that up to 0.5.0.
+origin.find_origin = origin.origin = lambda: from_git
+write_review = getattr(single_workflows, "write_review", None) or single_workflows.review
+write_schedule = getattr(single_workflows, "write_schedule", None) or single_workflows.schedule
 settings, _ = parse({"targets": "pangolin-api,pihole", "registerNamespace": stack}, {})
 for forge, backend in (("github", "file://state"), ("gitlab", "s3://states")):
-    list(single_workflows.review(root, stack, forge))
-    list(single_workflows.schedule(root, stack, forge, settings, {"PULUMI_BACKEND_URL": backend}))
+    list(write_review(root, stack, forge))
+    list(write_schedule(root, stack, forge, settings, {"PULUMI_BACKEND_URL": backend}))
 # From 0.4.0 on, the review of a Flux repository has a renderer.
 (root / "apps").mkdir()
 (root / "apps/flux.yaml").write_text(
@@ -42,7 +46,7 @@ for forge, backend in (("github", "file://state"), ("gitlab", "s3://states")):
     " metadata: {name: apps}, spec: {path: ./apps}}"
 )
 for forge in ("github", "gitlab"):
-    list(single_workflows.review(root, "flux", forge))
+    list(write_review(root, "flux", forge))
 """
 
 
@@ -149,7 +153,7 @@ def pod(old: World) -> dict[str, object]:
     secret["data"]["secret"] = base64.b64encode(site["secret"].encode()).decode()
     return {
         "setup": setup,
-        "settings": StackFile(project.path, "prod").settings(),
+        "settings": StackFile(project.path, "prod").read_settings(),
         "secret": secret,
         "site": (method, path, site),
     }

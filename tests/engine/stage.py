@@ -131,7 +131,7 @@ class Stage:
     @property
     def stack_id(self) -> str:
         """The id of the stack."""
-        return str(StackFile(self.workspace.path, self.name).settings()["stackId"])
+        return str(StackFile(self.workspace.path, self.name).read_settings()["stackId"])
 
     @property
     def state_file(self) -> Path:
@@ -164,14 +164,14 @@ class Stage:
     def run_records(self) -> tuple[RunRecord, ...]:
         """The records of the runs of the stack on this machine."""
         url = self.workspace.environment()["PULUMI_BACKEND_URL"]
-        return run_records.read(private_folder.path(), stores.stack_key(url, self.name))
+        return run_records.read(private_folder.locate(), stores.make_stack_key(url, self.name))
 
     def host(self, word: str) -> str:
         return f"{word}.{self.name}.example"
 
     def settings(self, **values: object) -> None:
         """Write settings into the stack file."""
-        StackFile(self.workspace.path, self.name).merge(values)
+        StackFile(self.workspace.path, self.name).write_settings(values)
 
     def add_namespace(self) -> str:
         """Create a namespace with a Service `app`; the stack sees its Ingresses."""

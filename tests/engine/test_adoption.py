@@ -77,7 +77,7 @@ def test_the_next_run_finishes_an_adoption_that_was_killed_before_the_apply(stag
     create_go_object(stage, uid)
     [original] = stage.objects()
     name = original["metadata"]["name"]
-    patch = managed_fields.takeover_patch(original)
+    patch = managed_fields.build_takeover_patch(original)
     stage.cluster.patch("PangolinResource", stage.name, name, patch)
     stage.settings(adopt=True)
 
@@ -95,8 +95,11 @@ def test_the_next_run_finishes_an_adoption_that_was_killed_before_the_apply(stag
 def write_successor(stage: Stage, word: str) -> str:
     """Write the settings of a stack that adopts from this one, and return its name."""
     name = f"{stage.name}-{word}"
-    settings = {**StackFile(stage.workspace.path, stage.name).settings(), "adoptFrom": stage.name}
-    StackFile(stage.workspace.path, name).merge(settings)
+    settings = {
+        **StackFile(stage.workspace.path, stage.name).read_settings(),
+        "adoptFrom": stage.name,
+    }
+    StackFile(stage.workspace.path, name).write_settings(settings)
     return name
 
 
@@ -152,7 +155,7 @@ def test_a_renamed_stack_keeps_its_objects_and_deletes_only_adopted_ones(stage: 
     old, www = stage.object("old"), stage.object("www")
     stack = f"{stage.name}-new"
     stage.workspace.pulumi("stack", "rename", stack)
-    StackFile(stage.workspace.path, stack).merge({"adoptFrom": stage.name})
+    StackFile(stage.workspace.path, stack).write_settings({"adoptFrom": stage.name})
     stage.ingress("old", "old", class_name="nginx")
 
     answer = up(stage, stack)

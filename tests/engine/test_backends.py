@@ -11,9 +11,9 @@ import pytest
 
 from pic.backend import checkpoint, obstacles, stores
 from pic.backend.history import prune
-from pic.backend.location import backend_url
+from pic.backend.location import find_backend_url
 from pic.planning.explain.past import HostHistory
-from pic.report.explain.history import horizon
+from pic.report.explain.history import describe_horizon
 from pic.settings.stack_file import PROJECT
 from tests.engine import servers
 from tests.engine.answers import succeeded
@@ -64,7 +64,7 @@ def backend_stage(stage: Stage, backend: Backend) -> Stage:
 
 def names(stage: Stage, folder: str) -> list[str]:
     with stores.open_store(stage.workspace.extra["PULUMI_BACKEND_URL"]) as store:
-        all_names = store.names(f"{folder}/{PROJECT}/{stage.name}")
+        all_names = store.list_files(f"{folder}/{PROJECT}/{stage.name}")
     return sorted(name for name in all_names if not name.endswith(".attrs"))
 
 
@@ -117,8 +117,8 @@ def the_state_is_read_as_the_engine_exports_it(stage, backend):
     content = checkpoint.read(backend.url, stage.name, backend.credentials) or b""
     exported = json.loads(stage.workspace.pulumi("stack", "export"))
     outputs = json.loads(stage.workspace.pulumi("stack", "output", "--json"))
-    assert checkpoint.export(content) == {"deployment": exported["deployment"]}
-    assert checkpoint.outputs(content) == obstacles.outputs_of({"outputs": outputs})
+    assert checkpoint.parse_export(content) == {"deployment": exported["deployment"]}
+    assert checkpoint.parse_outputs(content) == obstacles.flatten_outputs({"outputs": outputs})
 
 
 def a_lock_holds_until_its_run_is_killed(stage, holder):
@@ -151,7 +151,7 @@ def the_history_is_pruned(stage, backend):
     assert prune(backend.url, PROJECT, stage.name, len(backups)) == 0
 
     messages: list[str] = []
-    url = backend_url(stage.workspace.path, stage.workspace.environment())
+    url = find_backend_url(stage.workspace.path, stage.workspace.environment())
     removed = prune(url, PROJECT, stage.name, 1, messages.append)
 
     assert (removed, messages) == (3 * (len(backups) - 1), [])
@@ -182,4 +182,4 @@ def test_a_legacy_backend_is_pruned_and_its_compressed_history_is_named(stage, t
     assert len(history(plain)) == 2
     said = plain.pic("history").out
     past = HostHistory(deployments=1, since=plain.query("history")["since"], older=1)
-    assert horizon(past) in " ".join(said.split())
+    assert describe_horizon(past) in " ".join(said.split())

@@ -43,13 +43,13 @@ def test_a_stack_is_deployed_and_destroyed_on_machines_without_the_plugins(tools
         (project.path / "__main__.py").write_text(PROGRAM)
         environment = project.environment()
         # Another package of the same name, which the engine must not start for pic.
-        theirs = installation.home(environment) / "plugins/resource-pangolin-v0.0.1"
+        theirs = installation.get_pulumi_home(environment) / "plugins/resource-pangolin-v0.0.1"
         theirs.mkdir(parents=True)
         (theirs / "pulumi-resource-pangolin").write_text("theirs")
 
         def forget():
             for package in plugins.MODULES:
-                shutil.rmtree(plugins.launcher(package, environment).parent)
+                shutil.rmtree(plugins.get_launcher_path(package, environment).parent)
 
         project.pulumi("stack", "init", "dev", "--no-select")
         assert "warning" not in project.pulumi("up", "--yes", "--skip-preview")

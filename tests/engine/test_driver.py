@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from pic.backend.state import read as read_state
-from pic.engine.outcome.events import counts_as_text
+from pic.backend.state import parse as read_state
+from pic.engine.outcome.events import describe_counts
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.policies import denied
 from tests.engine.processes import is_pic, only
@@ -68,7 +68,7 @@ def test_drift_and_preview_show_what_differs_and_up_touches_nothing_else(
     before = (stage.identities(), stage.state_file.read_bytes())
     preview = stage.pic("preview", "--expect-no-changes")
     assert (preview.code, stage.host("new") in preview.out) == (7, True)
-    assert counts_as_text({"create": 2, "update": 1}) in preview.err
+    assert describe_counts({"create": 2, "update": 1}) in preview.err
     assert (stage.identities(), stage.state_file.read_bytes()) == before
 
     recorder.steps()

@@ -10,7 +10,7 @@ from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
 from dev.workspace import ROOT, workspace
 from pic.backend import passphrase
-from pic.engine.outcome.events import counts_as_text
+from pic.engine.outcome.events import describe_counts
 
 EXAMPLE = ROOT / "dev" / "examples" / "01-one-host"
 
@@ -42,7 +42,7 @@ def test_init_diff_and_up_reach_a_host_and_a_passphrase_stays(tmp_path: Path) ->
         plane.kubectl("apply", f"--filename={EXAMPLE}")
         run(*pic, "init", "--pangolin-url", pangolin.url, "--pangolin-org", ORG)
         assert "hello.example.com" in run(*pic, "diff")
-        assert counts_as_text({"create": 1}) in run(*pic, "up")
+        assert describe_counts({"create": 1}) in run(*pic, "up")
         run(*pic, "doctor")
         # The program and the plugin start in the .venv that pic init has made.
         assert "unchanged" in run(

@@ -11,7 +11,7 @@ from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
 from dev.workspace import ROOT, workspace
 from pic.backend import passphrase
-from pic.engine.outcome.events import counts_as_text
+from pic.engine.outcome.events import describe_counts
 
 EXAMPLE = ROOT / "dev" / "examples" / "01-one-host"
 
@@ -47,7 +47,7 @@ def test_the_job_deploys_with_two_secrets_also_after_its_register_has_moved(tool
         (command,) = re.findall(r"-m (pic\.cli\.schedule --stack.*)", workflow)
         secret = file.read_text()
 
-        assert counts_as_text({"create": 1}) in run(*command.split(), KUBECONFIG_WRITE=secret)
+        assert describe_counts({"create": 1}) in run(*command.split(), KUBECONFIG_WRITE=secret)
         assert "pic-state-" in plane.kubectl("get", "configmaps", "--namespace=pic")
 
         init("--register-namespace=platform")

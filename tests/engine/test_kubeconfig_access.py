@@ -177,8 +177,8 @@ def test_the_engine_reads_the_files_of_a_service_account(access: Access, tmp_pat
         "KUBERNETES_SERVICE_PORT": str(server.port),
         "HOME": str(tmp_path),
     }
-    pinned = listing.resolve(Settings(), pod, service_account=tmp_path).pinned
-    access.config.write_text(pinned.as_text())
+    pinned = listing.resolve_access(Settings(), pod, service_account=tmp_path).pinned
+    access.config.write_text(pinned.format_kubeconfig())
     stage.ingress("web", "www")
 
     answer = access.pic("up")

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from pic.model.names import object_name
+from pic.model.names import make_object_name
 from tests.engine.answers import succeeded
 from tests.engine.managed_fields import MANAGED_FIELDS
 from tests.engine.stage import Object, Stage
@@ -24,7 +24,7 @@ def test_an_ingress_becomes_an_object_whose_fields_pic_owns(stage: Stage) -> Non
         "apiVersion": "tunnel.pangolin.io/v1alpha1",
         "kind": "PangolinResource",
         "metadata": {
-            "name": object_name(name, "web", host),
+            "name": make_object_name(name, "web", host),
             "namespace": name,
             "generation": 1,
             "labels": {

@@ -4,7 +4,7 @@ import json
 import secrets
 
 from pic.backend import checkpoint
-from pic.engine.declare.stack_resources import preview_stops
+from pic.engine.declare.stack_resources import describe_stopped_preview
 from pic.planning.sources.annotations import PREFIX
 from pic.report.plans.engine_plan import PLANNED
 from tests.engine.policies import denied
@@ -19,7 +19,7 @@ pulumi.export("read", pulumi.StackReference("organization/pic/{}").require_outpu
 
 
 def outputs(stage):
-    return checkpoint.outputs(stage.state_file.read_bytes())
+    return checkpoint.parse_outputs(stage.state_file.read_bytes())
 
 
 def accesses(stage):
@@ -50,8 +50,8 @@ def test_plain_commands_show_what_matters_and_store_only_what_is_deployed(stage)
     with denied(stage, "www", "UPDATE"):
         stopped = pulumi("up", "--yes", check=False)
         assert "no www hosts here" in stopped
-        assert preview_stops() in stopped
-        pulumi(*preview_stops().rpartition("pulumi ")[2].split(), "--yes", check=False)
+        assert describe_stopped_preview() in stopped
+        pulumi(*describe_stopped_preview().rpartition("pulumi ")[2].split(), "--yes", check=False)
     assert accesses(stage) == {"www": "public", "shop": "public"}
 
     assert PLANNED not in pulumi("destroy", "--run-program", "--yes", "--skip-preview")

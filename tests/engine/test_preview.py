@@ -64,7 +64,7 @@ def project(plane: ControlPlane, tools: Toolchain) -> Iterator[Project]:
         settings = {"clusterId": cluster.id, "namespaces": ["shop", "team"], "stackId": "0" * 16}
         # All tests share a cluster, which has far more objects than an operator could find.
         settings |= {"tunnelNamespace": "pangolin", "operatorLimit": 0}
-        StackFile(project.path, STACK).merge(settings)
+        StackFile(project.path, STACK).write_settings(settings)
         project.pic("up", "--stack", STACK)
         yield Project(project)
 

@@ -5,8 +5,8 @@ from pathlib import Path
 
 from dev.controlplane import ControlPlane
 from pic.cluster.listing import INSTALL_HINT
-from pic.model.names import register_name
-from pic.model.register import bucket_of
+from pic.model.names import make_register_name
+from pic.model.register import choose_bucket
 from tests.engine.answers import Answer, succeeded
 from tests.engine.stage import Cluster, Stage
 from tests.support.admin_api import api_of
@@ -72,7 +72,7 @@ def test_a_run_without_permissions_without_an_api_server_or_without_the_crd_fail
     name = stage.object("www")["metadata"]["name"]
     assert (forbidden.code, forbidden.steps) == (1, ())
     assert sorted(text.partition(': User "nobody"')[0] for text in forbidden.complaints) == [
-        f'configmaps "{register_name(stage.name, bucket_of(www))}" is forbidden',
+        f'configmaps "{make_register_name(stage.name, choose_bucket(www))}" is forbidden',
         f'pangolinresources.tunnel.pangolin.io "{name}" is forbidden',
         "update failed",
     ]

@@ -2,8 +2,8 @@
 
 import json
 
-from pic.model.names import register_name
-from pic.model.register import bucket_of
+from pic.model.names import make_register_name
+from pic.model.register import choose_bucket
 from tests.engine.policies import without_config_maps
 from tests.engine.stage import Object, Stage
 
@@ -12,7 +12,7 @@ LOGIN = {"pangolin.ingress.k8s.io/sso": "true"}
 
 def config_map(stage: Stage, word: str) -> str:
     """Return the name of the ConfigMap that remembers a host."""
-    return register_name(stage.name, bucket_of(stage.host(word)))
+    return make_register_name(stage.name, choose_bucket(stage.host(word)))
 
 
 def buckets(stage: Stage) -> dict[str, dict[str, str]]:

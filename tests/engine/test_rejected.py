@@ -4,7 +4,7 @@ from dev.pangolin_api import Fault, Pangolin
 from dev.pihole import Fault as PiHoleFault
 from pic.planning.sources.annotations import PREFIX
 from pic.report.plans.text import STILL_SERVED
-from pic.run.write_record import unexplained
+from pic.run.write_record import describe_unexplained_failure
 from tests.engine.destroying import destroy, register
 from tests.engine.policies import denied
 from tests.engine.published import public_stage
@@ -140,7 +140,7 @@ def test_a_plain_pulumi_notes_what_it_outlives_and_destroys_the_note(stage):
     stage.ingress("web", "www")
     with denied(stage, "www"):
         assert stage.pulumi("up", "--yes", "--skip-preview", "--continue-on-error").code != 0
-    assert failure(stage, "www") == unexplained()
+    assert failure(stage, "www") == describe_unexplained_failure()
     assert len(warned(stage)) == 1
 
     # The state has no host, and so no hook: this destroy runs no program.

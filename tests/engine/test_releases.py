@@ -55,7 +55,7 @@ def test_nothing_live_is_replaced_and_all_can_be_destroyed(plane, tools, folder)
         assert (plain.code, is_kept(before, world), world.pihole.writes) == (0, True, 0), plain
         assert {op for op, _ in plain.steps} <= {"update"}
         assert world.pangolin.writes[writes:] == []
-        assert checkpoint.outputs(stage.state_file.read_bytes())["held"] == []
+        assert checkpoint.parse_outputs(stage.state_file.read_bytes())["held"] == []
 
         stage.ingress("wiki", "wiki")
         stage.ingress("admin", "admin", annotations={"pihole.io/register": "true"})

@@ -63,7 +63,7 @@ def test_pic_and_pulumi_take_the_same_values(tmp_path: Path, tools: Toolchain) -
     def assert_the_same() -> None:
         config = json.loads(pulumi("config", "--json"))
         theirs = {key.removeprefix("pic:"): it["value"] for key, it in config.items()}
-        assert parse(file.settings(), {}) == parse(theirs, {})
+        assert parse(file.read_settings(), {}) == parse(theirs, {})
 
     (tmp_path / "Pulumi.yaml").write_text("name: pic\nruntime: python\nstackConfigDir: stacks\n")
     file = StackFile(tmp_path, "prod")
@@ -72,13 +72,13 @@ def test_pic_and_pulumi_take_the_same_values(tmp_path: Path, tools: Toolchain) -
     file.path.write_text(TYPED)
 
     assert_the_same()
-    file.merge({"stackId": "0123456789012389"})
+    file.write_settings({"stackId": "0123456789012389"})
     assert_the_same()
 
     for flags in (AS_FLAGS, {"hostPolicy": "{}", "namespaces": ""}):
         file.path.write_text("# A comment\n")
-        file.merge(flags)
-        assert parse(file.settings(), {}) == parse(flags, {})
+        file.write_settings(flags)
+        assert parse(file.read_settings(), {}) == parse(flags, {})
         assert_the_same()
 
 

@@ -11,7 +11,7 @@ import pytest
 
 from dev.pangolin_api import Pangolin
 from pic.model.names import STACK_LABEL
-from pic.targets.pangolin_api.client.naming import stack_of
+from pic.targets.pangolin_api.client.naming import parse_stack_name
 from tests.engine.destroying import destroy, register
 from tests.engine.published import public_stage
 from tests.engine.stage import SECONDS, open_stage
@@ -102,7 +102,11 @@ def pair(request, plane, tools):
             for row in list(pangolin.store.resources.values()):
                 host = row["fullDomain"]
                 if (reach := pangolin.reach(host)) in ("open", "login"):
-                    found[host] = row["resourceId"], stack_of(row["niceId"]), reach == "login"
+                    found[host] = (
+                        row["resourceId"],
+                        parse_stack_name(row["niceId"]),
+                        reach == "login",
+                    )
             return found
 
         yield old, new, live

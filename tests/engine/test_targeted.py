@@ -5,7 +5,7 @@ import re
 
 from dev.controlplane.faults import PLUGIN, Answer, Request, forward, status
 from pic.cluster.events import EVENTS_A_RUN
-from pic.engine.outcome.events import counts_as_text
+from pic.engine.outcome.events import describe_counts
 from tests.engine.recorder import record
 from tests.engine.stage import Stage
 
@@ -107,5 +107,5 @@ def a_destroy_leaves_to_the_engine_what_it_cannot_delete(stage, proxy):
     answer = stage.pic("destroy", "--acknowledge", digest)
 
     assert answer.code == 0, answer
-    assert counts_as_text({"delete": 101}) in answer.out
+    assert describe_counts({"delete": 101}) in answer.out
     assert (stage.objects(), stage.remembered) == ([], [])

@@ -119,7 +119,7 @@ def deploy(stage: Stage, *flags: str) -> tuple[bool, Object]:
     live = {word: declared(it) for word, it in by_word(stage).items()}
     text = json.dumps({"state": state, "live": live, "changed": answer.changed})
     text = text.replace(stage.name, "stack").replace(stage.stack_id, "id")
-    return last_run.SINCE in obstacles.outputs_of(stack), json.loads(IDS.sub("id", text))
+    return last_run.SINCE in obstacles.flatten_outputs(stack), json.loads(IDS.sub("id", text))
 
 
 @pytest.fixture

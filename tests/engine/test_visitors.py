@@ -150,7 +150,7 @@ def test_each_visitor_finds_what_ingresses_and_routes_ask_for(site: Site) -> Non
     assert site.up().is_idle
     assert site.stage.pic("drift", "--expect-no-changes").code == 0
     assert site.stage.pic("status", "--wait", "60").code == 0
-    ask = https_probe.prober(site.proxy.pool())
+    ask = https_probe.make_prober(site.proxy.pool())
     kinds = [ask(site.host(word), "/").kind for word in ("public", "login", "blocked")]
     assert kinds == [
         https_probe.ProbeOutcome.BACKEND,

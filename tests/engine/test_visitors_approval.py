@@ -90,7 +90,7 @@ def test_a_dropped_login_is_held_after_the_answer_one_team(site):
     lines = file.path.read_text().splitlines(keepends=True)
     file.path.write_text("".join(it for it in lines if "pic:clusterId" not in it))
     init_at_a_terminal(stage, "one\n")
-    assert file.settings()["tenants"] == "one"
+    assert file.read_settings()["tenants"] == "one"
     site.ingress("admin", SSO)
     pic(site, 0, "up")
     gets(site, admin=LOGIN)

@@ -18,7 +18,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from dev.pangolin_api import tls
-from pic.core.http import Pool, pool
+from pic.core.http import Pool, make_pool
 from tests.support.http_server import StandInServer
 
 PROXY, PROXY_CA = "PANGOLIN_TEST_PROXY", "PANGOLIN_TEST_PROXY_CA"
@@ -123,7 +123,7 @@ class Proxy:
         return cls((host, int(port)), ssl.create_default_context(cafile=environment.get(PROXY_CA)))
 
     def pool(self) -> Pool:
-        return pool(self.context, dial=lambda *_: socket.create_connection(self.address, 10))
+        return make_pool(self.context, dial=lambda *_: socket.create_connection(self.address, 10))
 
     def connect(self, host: str) -> http.client.HTTPConnection:
         def through_proxy(*_: object) -> socket.socket:

@@ -29,7 +29,7 @@ from pic.pangolin_api import plugin
 from pic.pihole import plugin as pihole_plugin
 from pic.run import stack_config
 from pic.targets.base.partial import PartialError
-from pic.targets.base.values import plain, wrapped
+from pic.targets.base.values import unwrap_values, wrap_values
 from pic.watch.inputs.approvals import PendingApprovals
 from pic.watch.presence import Presence
 from pic.watch.runner import run_report
@@ -37,6 +37,8 @@ from tests.histories.applier import Kubernetes, Operation, StepError, finished
 
 PROJECT = "name: pic\nruntime: python\nstackConfigDir: stacks\n"
 _PLUGINS = {"pangolin": plugin, "pihole": pihole_plugin}
+# tests/compare/recorder.py needs a name that the harness of every commit has.
+wrapped = wrap_values
 
 
 def run(words, environment, site):
@@ -58,9 +60,9 @@ def run(words, environment, site):
         contextlib.redirect_stderr(err),
         _own_log(),
         connected(site),
-        patch("pic.engine.drive.engine.engine_for", engine_for),
+        patch("pic.engine.drive.engine.make_engine", engine_for),
         patch("pic.targets.pihole.provider.provider.Batcher", _Unbatched),
-        patch.object(driver, "import_ahead", lambda: None),
+        patch.object(driver, "start_module_imports", lambda: None),
         patch.object(yaml_text, "read_with_lines", _once(yaml_text.read_with_lines)),
         patch.object(yaml_text, "read", _once(yaml_text.read)),
     ):
@@ -73,8 +75,8 @@ def connected(site):
     """Let a site answer all requests, one after the other."""
     with (
         patch.object(http, "send", functools.partial(_send, site)),
-        patch.object(http, "tls", _tls),
-        patch("pic.targets.pihole.client.lock.lock_path", lambda _: site.folder / "lock"),
+        patch.object(http, "make_tls_context", _tls),
+        patch("pic.targets.pihole.client.lock.build_lock_path", lambda _: site.folder / "lock"),
         patch.object(ThreadPoolExecutor, "submit", _at_once),
         patch.object(importlib.metadata, "distribution", _distribution),
     ):
@@ -94,18 +96,18 @@ class Watcher:
     def announce(self):
         with self._sending:
             # The first answer tells it the time of the cluster.
-            self._approvals.check()
+            self._approvals.refresh()
             self._presence.announce("histories")
 
     def digests(self):
         with self._sending:
-            self._approvals.check()
+            self._approvals.refresh()
         return self._approvals.digests
 
     def run_ended(self, report, code):
         # A watcher passes --allow-held.
         code = 0 if code == 8 else code
-        if not run_report.read(json.dumps(report), code).temporary:
+        if not run_report.parse(json.dumps(report), code).temporary:
             with self._sending:
                 self._approvals.spend()
 
@@ -120,9 +122,9 @@ class _Unbatched:
         with self._open() as hosts:
             return hosts.read()
 
-    async def apply(self, edit):
+    async def apply_edit(self, edit):
         with self._open() as hosts:
-            if error := hosts.apply([edit]).get(edit):
+            if error := hosts.apply_edits([edit]).get(edit):
                 raise error
 
 
@@ -150,7 +152,7 @@ class _Installed:
 
 
 _distribution = functools.cache(_Installed)
-_tls = functools.cache(http.tls)
+_tls = functools.cache(http.make_tls_context)
 
 
 _READ = {}
@@ -195,28 +197,28 @@ class _Engine(Engine):
 
     site: object = None
 
-    def exclusive(self):
+    def hold_local_lock(self):
         return contextlib.nullcontext()
 
-    def _summary(self):
+    def _read_summary(self):
         state = self.find_state()
-        return (state.outputs, state.obstacles) if state else (None, self.state().obstacles)
+        return (state.outputs, state.obstacles) if state else (None, self.read_state().obstacles)
 
-    def _checkpoint(self):
+    def _read_checkpoint(self):
         return b""
 
-    def _exported(self, _content):
+    def _load_export(self, _content):
         resources = self.site.states.get(self.stack)
         return None if resources is None else {"deployment": {"resources": resources}}
 
     def create(self):
         self.site.states[self.stack] = []
 
-    def forget(self, urns):
+    def forget_resources(self, urns):
         states = self.site.states
         states[self.stack] = [it for it in states[self.stack] if it["urn"] not in urns]
 
-    def _run(self, operation, *, program, target=None, **_):
+    def _run_operation(self, operation, *, program, target=None, **_):
         self.site.passes += 1
         self.site.server.luck.is_reading = False
         start = functools.partial(self._start, getattr(program, "variables", {}))
@@ -248,7 +250,7 @@ class _Provider:
     """The provider of a plugin, with plain values and without its pauses."""
 
     def __init__(self, program, environment, configuration):
-        connector = plugin.connector
+        connector = plugin.make_connector
 
         def without_pauses(environment):
             def connect(server):
@@ -259,13 +261,13 @@ class _Provider:
             return connect
 
         with (
-            patch.object(plugin, "connector", without_pauses),
-            patch.object(plugin.serving, "run") as serve,
+            patch.object(plugin, "make_connector", without_pauses),
+            patch.object(plugin.serving, "run_provider") as serve,
         ):
             program.main(environment)
         (self._served,) = serve.call_args.args
         request = sdk.ConfigureRequest(
-            {}, wrapped(configuration), accept_secrets=True, accept_resources=True
+            {}, wrap_values(configuration), accept_secrets=True, accept_resources=True
         )
         self._call("configure", request)
 
@@ -273,36 +275,36 @@ class _Provider:
         try:
             return finished(getattr(self._served, name)(request))
         except PartialError as error:
-            left = error.left.id, plain(error.left.outputs)
-            raise StepError(envelope.of_error(error.reason), left) from error
+            left = error.left.id, unwrap_values(error.left.outputs)
+            raise StepError(envelope.pack_error(error.reason), left) from error
         except PicError as error:
-            raise StepError(envelope.of_error(error)) from error
+            raise StepError(envelope.pack_error(error)) from error
 
     def check(self, urn, inputs):
-        answer = self._call("check", sdk.CheckRequest(urn, {}, wrapped(inputs), b""))
+        answer = self._call("check", sdk.CheckRequest(urn, {}, wrap_values(inputs), b""))
         return [f"{it.property} {it.reason}" for it in answer.failures]
 
     def diff(self, old, inputs):
-        answer = self._call("diff", sdk.DiffRequest(*_known(old), wrapped(inputs), []))
+        answer = self._call("diff", sdk.DiffRequest(*_known(old), wrap_values(inputs), []))
         return "replace" if answer.replaces else "update" if answer.changes else ""
 
     def create(self, urn, inputs):
-        answer = self._call("create", sdk.CreateRequest(urn, wrapped(inputs), 0, preview=False))
-        return answer.resource_id, plain(answer.properties)
+        answer = self._call("create", sdk.CreateRequest(urn, wrap_values(inputs), 0, preview=False))
+        return answer.resource_id, unwrap_values(answer.properties)
 
     def update(self, old, inputs):
-        request = sdk.UpdateRequest(*_known(old), wrapped(inputs), 0, [], preview=False)
-        return plain(self._call("update", request).properties)
+        request = sdk.UpdateRequest(*_known(old), wrap_values(inputs), 0, [], preview=False)
+        return unwrap_values(self._call("update", request).properties)
 
     def read(self, old):
-        answer = self._call("read", sdk.ReadRequest(*_known(old), wrapped(old["inputs"])))
+        answer = self._call("read", sdk.ReadRequest(*_known(old), wrap_values(old["inputs"])))
         if not answer.resource_id:
             return None
-        return {"outputs": plain(answer.properties), "inputs": plain(answer.inputs)}
+        return {"outputs": unwrap_values(answer.properties), "inputs": unwrap_values(answer.inputs)}
 
     def delete(self, old):
         self._call("delete", sdk.DeleteRequest(*_known(old), 0))
 
 
 def _known(entry):
-    return entry["urn"], entry["id"], wrapped(entry["outputs"])
+    return entry["urn"], entry["id"], wrap_values(entry["outputs"])

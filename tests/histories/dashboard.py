@@ -5,7 +5,7 @@ import re
 from copy import deepcopy
 from typing import NamedTuple
 
-from pic.targets.pangolin_api.client.naming import is_for
+from pic.targets.pangolin_api.client.naming import is_for_host
 from tests.histories import doors
 from tests.histories.asks import rule
 from tests.histories.doors import HAND, LOCKS, Door
@@ -206,19 +206,19 @@ def find(store, live):
 def is_marked(store, live, name, host):
     """Say whether a public resource has a name, and pic's marker for a host."""
     rows = (row for row in _rows(store, name) if live.key == (False, row["resourceId"]))
-    return any(is_for(row["niceId"], full_name(host)) for row in rows)
+    return any(is_for_host(row["niceId"], full_name(host)) for row in rows)
 
 
 def is_displaced(store, host):
     """Say whether pic's resource of a host was renamed, and another one has that host now."""
     name = full_name(host)
-    made = (it for it in store.resources.values() if is_for(it["niceId"], name))
+    made = (it for it in store.resources.values() if is_for_host(it["niceId"], name))
     return bool(_rows(store, host)) and any(it["fullDomain"] not in (name, None) for it in made)
 
 
 def has_shared_policy(store, host):
     """Say whether pic's resource of a host is under a shared policy, whatever it is called now."""
-    made = (it for it in store.resources.values() if is_for(it["niceId"], full_name(host)))
+    made = (it for it in store.resources.values() if is_for_host(it["niceId"], full_name(host)))
     return any(it["resourcePolicyId"] is not None for it in made)
 
 

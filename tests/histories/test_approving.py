@@ -68,7 +68,9 @@ def run_for_watcher(lab):
 
 def schedule(lab, forge="github", flags="--state-namespace=pic"):
     folder = lab.site.folder
-    workflow = Path(folder, pipeline_files.single_path(forge, "schedule", "prod", folder))
+    workflow = Path(
+        folder, pipeline_files.find_single_workflow_path(forge, "schedule", "prod", folder)
+    )
     workflow.parent.mkdir(parents=True, exist_ok=True)
     workflow.write_text(f"run: python -m pic.cli.schedule --stack=prod {flags}")
 

@@ -37,12 +37,12 @@ def test_a_history_of_the_sample_breaks_no_invariant(number):
 @pytest.mark.weekly
 @pytest.mark.parametrize("verdict", Verdict)
 def test_the_sample_notices_a_guard_that_lacks_a_verdict(verdict, monkeypatch):
-    decide = _Guard.decide
+    decide = _Guard.decide_approvals
 
     def without_verdict(guard):
         decision = decide(guard)
         return replace(decision, held=[it for it in decision.held if it.verdict != verdict])
 
-    monkeypatch.setattr(_Guard, "decide", without_verdict)
+    monkeypatch.setattr(_Guard, "decide_approvals", without_verdict)
 
     assert machine.search(SEED, [WITNESSES[verdict], *SAMPLE]).found

@@ -165,7 +165,7 @@ def test_a_take_over_that_drops_a_path_waits_also_behind_a_login(
 
 
 def test_the_referee_notices_a_guard_that_lets_a_path_go(monkeypatch):
-    monkeypatch.setattr(reached, "_dropped", lambda *_: [])
+    monkeypatch.setattr(reached, "_find_dropped_routes", lambda *_: [])
     made = Create("a", targets=("/ web.red.svc:80",))
 
     world = replaying.replay([made, Apply("red/a2"), Up(take_over="a")])

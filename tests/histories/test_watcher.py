@@ -42,7 +42,7 @@ def test_a_history_of_the_sample_breaks_no_invariant(number):
 
 
 def test_an_audit_that_doubts_nothing_is_noticed(monkeypatch):
-    monkeypatch.setattr("pic.run.audit_comparison._doubted", lambda *_: frozenset())
+    monkeypatch.setattr("pic.run.audit_comparison._find_doubted_resources", lambda *_: frozenset())
 
     assert 2 in [it.invariant for it in replaying.replay(RESTORED).violations]
 

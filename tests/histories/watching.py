@@ -35,7 +35,7 @@ class _Runs(InlineRuns):
     def start(self, _, doubted=()):
         self._doubted = doubted
 
-    def check(self, now):
+    def poll(self, now):
         doubted, self._doubted = self._doubted, None
         if doubted is None:
             return None, now
@@ -43,11 +43,13 @@ class _Runs(InlineRuns):
         self.ended()
         # A watcher passes --allow-held.
         code = {None: _KILLED, _HELD: 0}.get(result.code, result.code)
-        return run_report.read(json.dumps(result.report), code), now
+        return run_report.parse(json.dumps(result.report), code), now
 
     def deploy(self, doubted):
         self.count += 1
-        with self._site.as_child(watched_run.VARIABLE, watched_run.encode(doubted).encode()):
+        with self._site.as_child(
+            watched_run.VARIABLE, watched_run.format_start_line(doubted).encode()
+        ):
             return self._deploy()
 
 
@@ -83,7 +85,7 @@ class Watcher:
 
     def publishing(self):
         """Return a context in which `pic status --publish` gets the last handover."""
-        with handover.as_file(self._watching.publications.handover) as file:
+        with handover.write_temporary_file(self._watching.publications.handover) as file:
             return self._site.as_child(handover.HANDOVER_VARIABLE, file.read())
 
     def unrepaired(self, referee):

@@ -37,7 +37,7 @@ def run(
 ) -> RunProgram:
     """Run the program against the API server, with a stack that belongs to it."""
     # No CLI runs these tests, so the program would assume that it skips steps.
-    monkeypatch.setattr(processes, "command_line", lambda: ("up", "--yes"))
+    monkeypatch.setattr(processes, "read_cli_arguments", lambda: ("up", "--yes"))
     environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
 
     def run(

@@ -18,7 +18,7 @@ from pic.cluster.listing import CORE, IDENTITY, NETWORKING, PANGOLIN
 from pic.component.past import ComponentState
 from pic.core.errors import EngineError
 from pic.model.names import REPAIRS_ANNOTATION
-from pic.targets.pihole.provider.resource import check_inputs, differences
+from pic.targets.pihole.provider.resource import check_inputs, find_differences
 from tests.support import api as apis
 from tests.support.api import CLUSTER, REGISTER, Answer
 from tests.support.component_mocks import INGRESS, MockedStack
@@ -541,8 +541,8 @@ def test_a_deleted_record_is_written_again_in_each_run_without_a_replacement(sta
 
     inputs, triggers = zip(*(it[f"public/{A}/A"] for it in runs), strict=True)
     assert ([it.get("repairs") for it in inputs], triggers) == ([None, "1", "2"], ("0",) * 3)
-    assert [*differences(inputs[1], inputs[2])] == [("repairs", False)]
-    assert [*differences(inputs[2], check_inputs(inputs[0])[0])] == []
+    assert [*find_differences(inputs[1], inputs[2])] == [("repairs", False)]
+    assert [*find_differences(inputs[2], check_inputs(inputs[0])[0])] == []
     assert check_inputs(inputs[1]) == (inputs[1], [])
 
 
@@ -564,10 +564,11 @@ def test_a_new_component_never_shares_the_identity_that_a_renamed_one_keeps() ->
     renamed = StoredComponent("outer", {}, ComponentRecord("outer", "infra.prod.public", {}))
 
     assert (
-        ComponentState(URN, others=[renamed]).identity("infra.prod.public") == "infra.prod.public.2"
+        ComponentState(URN, others=[renamed]).choose_identity("infra.prod.public")
+        == "infra.prod.public.2"
     )
     assert (
-        ComponentState(URN, record=renamed.record).identity("infra.prod.outer")
+        ComponentState(URN, record=renamed.record).choose_identity("infra.prod.outer")
         == "infra.prod.public"
     )
 

@@ -68,7 +68,7 @@ def test_an_update_prunes_only_its_own_stack(
 def test_only_the_setting_or_the_operator_prunes(run, tmp_path, monkeypatch, case):
     words, config, left = case
     fill(tmp_path, "pic/prod", range(60))
-    monkeypatch.setattr(processes, "command_line", lambda: words)
+    monkeypatch.setattr(processes, "read_cli_arguments", lambda: words)
 
     result = run(config, PULUMI_BACKEND_URL=f"file://{tmp_path}")
 

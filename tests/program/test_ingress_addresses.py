@@ -85,7 +85,7 @@ def test_the_address_stays_if_pangolin_does_not_answer(publisher: Publisher) -> 
     publisher.server.forbid("listResources")
     situation = publisher.situation()
 
-    idle_run.write_back(situation, pytest.fail)
+    idle_run.write_back_to_ingresses(situation, pytest.fail)
     declare(publisher)
 
     assert situation.lacks_hosts
@@ -96,7 +96,7 @@ def test_the_address_stays_while_the_host_is_kept(publisher: Publisher) -> None:
     publisher.api.set_objects(f"{CORE}/services")
     situation = publisher.situation()
 
-    idle_run.write_back(situation, pytest.fail)
+    idle_run.write_back_to_ingresses(situation, pytest.fail)
 
     assert [it.held for it in situation.plan.resources] == [True, True]
     assert sent(publisher) == []
@@ -106,7 +106,7 @@ def test_the_address_stays_while_the_removal_is_held(publisher: Publisher) -> No
     policy = {"prod": ("other.example.com",)}
     situation = publisher.situation(max_removals=0, max_removal_ratio=0.0, host_policy=policy)
 
-    idle_run.write_back(situation, pytest.fail)
+    idle_run.write_back_to_ingresses(situation, pytest.fail)
 
     assert [it.host for it in situation.plan.held] == [HOST]
     assert sent(publisher) == []
@@ -127,6 +127,6 @@ def test_the_watcher_starts_a_run_only_for_its_own_address(
 ) -> None:
     publisher.ingresses(web(manager, "old.example.com"), OTHER)
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
 
     assert evaluator.evaluate()[0].result.in_sync is in_sync

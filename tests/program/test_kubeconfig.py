@@ -92,11 +92,11 @@ def test_12_a_run_whose_kubeconfig_is_switched_fails_so_that_nothing_is_deleted(
 
     def body() -> None:
         values = {"clusterId": CLUSTER, "tunnelNamespaces": "."}
-        config = stack_config.deployable(values, "prod", environment)
+        config = stack_config.load_for_deployment(values, "prod", environment)
         transport = listing.connect(config.settings, environment)
         situation = run_context.read_and_plan(config, transport, environment)
         hooks = Hooks()
-        stack_resources.bind(driving.whole_pass(situation), hooks)
+        stack_resources.bind_hook_context(driving.whole_pass(situation), hooks)
         stack_resources.declare(driving.whole_pass(situation), hooks, stack_resources.Checks(check))
 
     registered = engine.run(body)
@@ -109,11 +109,11 @@ def test_12_a_kubeconfig_that_leads_elsewhere_than_before_is_an_error(
 ) -> None:
     path = tmp_path / "config"
     environment = {"KUBECONFIG": api.kubeconfig(path)}
-    before = listing.resolve(Settings(), environment)
-    before.check_unchanged(listing.resolve(Settings(), environment))
+    before = listing.resolve_access(Settings(), environment)
+    before.check_unchanged(listing.resolve_access(Settings(), environment))
     path.write_text(yaml.safe_dump(kubeconfig("http://other.example.com")))
 
     with pytest.raises(ClusterError) as raised:
-        before.check_unchanged(listing.resolve(Settings(), environment))
+        before.check_unchanged(listing.resolve_access(Settings(), environment))
 
     assert says(raised.value, api.server, "http://other.example.com", "pic:context", "pic up")

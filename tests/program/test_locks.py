@@ -14,11 +14,11 @@ def test_a_program_without_a_cli_above_it_records_nothing(
     api: Api, run: RunProgram, tmp_path: Path
 ) -> None:
     fill_cluster(api, [ingress("web", "a.example.com")])
-    assert processes.cli_above(os.getppid()) == 0
+    assert processes.find_parent_cli(os.getppid()) == 0
 
     assert run(PIC_RUNTIME_DIR=str(tmp_path)).error is None
 
-    assert not private_folder.path({"PIC_RUNTIME_DIR": str(tmp_path)}).exists()
+    assert not private_folder.locate({"PIC_RUNTIME_DIR": str(tmp_path)}).exists()
 
 
 def test_a_backend_that_cannot_be_read_stops_no_program(api: Api, run: RunProgram) -> None:

@@ -52,7 +52,7 @@ def ours(result: ProgramRun) -> list[dict[str, Any]]:
 
 def publish(server: Pangolin, host: str) -> int:
     """Insert our resource of a host, as an earlier run has made it."""
-    nice = naming.nice_id("prod", STACK_ID, host)
+    nice = naming.format_nice_id("prod", STACK_ID, host)
     row = server.store.resource(
         "home", name=host, niceId=nice, fullDomain=host, domainId=server.domain_id, sso=False
     )

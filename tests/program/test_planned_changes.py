@@ -33,7 +33,7 @@ def test_a_run_without_changes_is_silent(api, run):
 @pytest.mark.parametrize("operation", ["refresh", "destroy"])
 def test_only_a_deployment_has_a_plan(api, run, monkeypatch, operation):
     fill_cluster(api, [ingress("web", A)])
-    monkeypatch.setattr(processes, "command_line", lambda: (operation, "--run-program"))
+    monkeypatch.setattr(processes, "read_cli_arguments", lambda: (operation, "--run-program"))
 
     assert run(preview=True).plans == []
 
@@ -41,7 +41,7 @@ def test_only_a_deployment_has_a_plan(api, run, monkeypatch, operation):
 @pytest.mark.parametrize("words", [None, ("up", "--target", "urn")])
 def test_a_run_that_may_skip_steps_says_what_the_plan_is_for(api, run, monkeypatch, words):
     fill_cluster(api, [ingress("web", A)])
-    monkeypatch.setattr(processes, "command_line", lambda: words)
+    monkeypatch.setattr(processes, "read_cli_arguments", lambda: words)
 
     assert OF_WHOLE_RUN in run(preview=True).plans[0][1]
 
@@ -72,7 +72,7 @@ def test_many_new_hosts_hide_no_lost_login_and_no_removal(api, run, state_engine
 @pytest.mark.parametrize("flags", ["--stack acme/prod", "-s acme/prod", "--stack=acme/prod"])
 def test_an_approval_names_the_stack_if_the_user_has(api, run, monkeypatch, flags):
     fill_cluster(api, [], live_object(A))
-    monkeypatch.setattr(processes, "command_line", lambda: ("up", *flags.split()))
+    monkeypatch.setattr(processes, "read_cli_arguments", lambda: ("up", *flags.split()))
 
     assert "pulumi up --stack acme/prod" in str(run().error)
 

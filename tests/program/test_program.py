@@ -398,14 +398,14 @@ def make_plan(uid: str = "uid") -> Plan:
 
 def test_the_digest_depends_on_what_is_declared() -> None:
     digests = {
-        fingerprint.digest(make_plan(), Settings()),
-        fingerprint.digest(make_plan("other"), Settings()),
-        fingerprint.digest(make_plan(), Settings(owner_references=False)),
-        fingerprint.digest(Plan(), Settings()),
+        fingerprint.compute_digest(make_plan(), Settings()),
+        fingerprint.compute_digest(make_plan("other"), Settings()),
+        fingerprint.compute_digest(make_plan(), Settings(owner_references=False)),
+        fingerprint.compute_digest(Plan(), Settings()),
     }
 
     assert len(digests) == 4
-    assert fingerprint.digest(make_plan(), Settings()) == fingerprint.digest(
+    assert fingerprint.compute_digest(make_plan(), Settings()) == fingerprint.compute_digest(
         make_plan(), Settings(events=False)
     )
 
@@ -414,4 +414,6 @@ def test_holding_a_resource_does_not_change_the_digest() -> None:
     [resource] = make_plan().resources
     held = Plan((replace(resource, held=True),))
 
-    assert fingerprint.digest(held, Settings()) == fingerprint.digest(make_plan(), Settings())
+    assert fingerprint.compute_digest(held, Settings()) == fingerprint.compute_digest(
+        make_plan(), Settings()
+    )

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from pic.model.register import bucket_of
+from pic.model.register import choose_bucket
 from tests.support.api import REGISTER, config_maps, fill_cluster, ingress, live_object
 from tests.support.wording import says
 
@@ -25,7 +25,7 @@ def test_the_copy_stays_declared_and_reserves_its_hosts(run, state_engine):
     assert (registered.error, registered.names) == (None, ["cluster", B])
     [bucket], [copy] = registered.register, state_engine.config_maps
     assert (bucket["object"]["data"], bucket["ignoreChanges"]) == (copy["data"], ["data"])
-    assert registered.outputs["register"] == {bucket_of(A): 2}
+    assert registered.outputs["register"] == {choose_bucket(A): 2}
 
 
 def test_an_approval_that_the_register_cannot_record_has_no_effect(run):

@@ -63,7 +63,7 @@ def test_nothing_is_posted_in_a_preview_or_with_events_off(
 def test_a_warning_of_the_last_run_is_not_posted_again(api: Api, tmp_path: Path) -> None:
     fill_cluster(api, [ingress("odd", "")])
     environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
-    config = stack_config.deployable(
+    config = stack_config.load_for_deployment(
         {"clusterId": CLUSTER, "tunnelNamespaces": "."}, "prod", environment
     )
     transport = listing.connect(config.settings, environment)
@@ -75,8 +75,8 @@ def test_a_warning_of_the_last_run_is_not_posted_again(api: Api, tmp_path: Path)
             hooks = Hooks()
             final = driving.final(situation)
             context = replace(final.context, reported_warnings=reported)
-            engine_pass = replace(EnginePass.deploying(final), context=context)
-            stack_resources.bind(engine_pass, hooks)
+            engine_pass = replace(EnginePass.for_deployment(final), context=context)
+            stack_resources.bind_hook_context(engine_pass, hooks)
             stack_resources.declare(engine_pass, hooks)
 
         return engine.run(declare)
@@ -133,7 +133,7 @@ def test_a_warning_that_returns_is_no_conflict_with_its_old_event(api: Api, tmp_
     warning = EventText(Owner("prod", "web", "uid"), "Held", "it would become public")
 
     for since in ("2026-01-01T10:00:00Z", "2026-01-01T10:00:00Z", "2026-01-01T10:24:00Z"):
-        events.warn(transport, warning, since)
+        events.post_warning(transport, warning, since)
 
     first, second_pass, returned = (it["metadata"]["name"] for it in posted(api))
     assert first == second_pass != returned

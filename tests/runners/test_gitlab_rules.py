@@ -27,12 +27,12 @@ STARTS = {
 
 
 def test_each_start_gets_its_jobs_and_no_others(machine, source, monkeypatch):
-    monkeypatch.setattr(origin, "origin", lambda: origin.Origin("git", URL, source.commit))
+    monkeypatch.setattr(origin, "find_origin", lambda: origin.Origin("git", URL, source.commit))
     project = Project(machine)
     settings, _ = parse({"targets": "pangolin-api", "registerNamespace": "pic"}, {})
     list(pipeline_files.write(project.folder, "full", "gitlab"))
-    list(single_workflows.review(project.folder, "single", "gitlab"))
-    list(single_workflows.schedule(project.folder, "single", "gitlab", settings, {}))
+    list(single_workflows.write_review(project.folder, "single", "gitlab"))
+    list(single_workflows.write_schedule(project.folder, "single", "gitlab", settings, {}))
     project.commit()
     project.open_pull_request()
     project.commit({"deploy/wiki.json": ingress("wiki", "wiki.example.com")})

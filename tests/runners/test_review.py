@@ -42,13 +42,13 @@ def test_on_github_one_comment_follows_the_branch_even_without_pic(
         with nullcontext() if installs == "pic" else machine.without_packages():
             assert runner.pull_request().code == 0
         (comment,) = forge.comments
-        assert offer.is_about(comment["body"], "prod", first)
+        assert offer.is_about_commit(comment["body"], "prod", first)
         assert mentions(comment["body"], "new.example.com")
 
         second = project.commit(PUBLIC)
         assert runner.pull_request().code == 0
         (comment,) = forge.comments
-        assert offer.is_about(comment["body"], "prod", second)
+        assert offer.is_about_commit(comment["body"], "prod", second)
         assert mentions(comment["body"], HOST, "becomes public")
 
         # The job no longer reaches pic's repository.
@@ -56,7 +56,7 @@ def test_on_github_one_comment_follows_the_branch_even_without_pic(
         third = project.commit(PROTECTED)
         assert runner.pull_request().code == 1
         (comment,) = forge.comments
-        assert offer.is_about(comment["body"], "prod", third)
+        assert offer.is_about_commit(comment["body"], "prod", third)
         assert mentions(comment["body"], "outdated")
         assert HOST not in comment["body"]
 
@@ -72,7 +72,7 @@ def test_on_gitlab_a_schedule_posts_the_report_and_edits_it(machine, source, tmp
             assert (runner.pull_request().code, runner.comment().code) == (code, 0)
 
             (comment,) = forge.comments
-            assert offer.is_about(comment["body"], "prod", commit)
+            assert offer.is_about_commit(comment["body"], "prod", commit)
             assert mentions(comment["body"], fact)
 
 
@@ -110,7 +110,7 @@ def test_on_a_real_gitea_a_failure_and_a_failed_install_replace_the_comment(
         result = Act(project, source).run("pull_request", event, workflow, token, variables)
         server.finish(job)
         (comment,) = server.api("GET", f"{gitea.REPOSITORY}/issues/1/comments")
-        assert offer.is_about(comment["body"], "prod", commit)
+        assert offer.is_about_commit(comment["body"], "prod", commit)
         comments.append(comment["body"])
         return result.code
 

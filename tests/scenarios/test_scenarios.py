@@ -14,14 +14,14 @@ from dev.fuzz import GATEWAYS
 from pic.model import serialise
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.memory import Ownership, PlanRequest, recall
-from pic.planning.plan import build, decide
+from pic.planning.ownership.memory import Ownership, PlanRequest, assemble_memory
+from pic.planning.plan import build, decide_plan
 from pic.planning.sources.unreadable import with_sources_only
-from pic.run.stack_config import OFFLINE_STACK, stack_label
+from pic.run.stack_config import OFFLINE_STACK, format_stack_label
 from pic.settings.parse import parse
 from pic.snapshot import assemble
-from pic.snapshot.files.branch import offline_snapshot
-from pic.targets.registry import active, build_plan
+from pic.snapshot.files.branch import read_offline_snapshot
+from pic.targets.registry import build_plan, load_active_targets
 from tests.support.scenarios import SCENARIOS, Scenario, load, raw_snapshot, with_secrets
 from tests.support.wording import says
 
@@ -33,22 +33,24 @@ Json = dict[str, Any]
 def request_of(scenario: Scenario) -> PlanRequest:
     settings, _ = parse(scenario.get("settings", {}), {})
     stack = scenario.get("stack")
-    label = stack_label(stack or OFFLINE_STACK)
-    earlier = stack_label(settings.adopt_from) if settings.adopt_from else ""
+    label = format_stack_label(stack or OFFLINE_STACK)
+    earlier = format_stack_label(settings.adopt_from) if settings.adopt_from else ""
     ownership = Ownership(
         label if stack else "",
         adopt=settings.adopt,
         earlier=earlier,
         stack_id=settings.stack_id,
     )
-    snapshot = with_secrets(assemble.snapshot(raw_snapshot(scenario)), scenario, settings)
+    snapshot = with_secrets(assemble.build_snapshot(raw_snapshot(scenario)), scenario, settings)
     snapshot = with_sources_only(snapshot, settings)
-    return PlanRequest(snapshot, settings, label, recall(snapshot, ownership, settings))
+    return PlanRequest(snapshot, settings, label, assemble_memory(snapshot, ownership, settings))
 
 
 def planned(scenario: Scenario) -> Json:
     request = request_of(scenario)
-    return json.loads(json.dumps(serialise.plan(build(request, active(request.settings)))))
+    return json.loads(
+        json.dumps(serialise.dump_plan(build(request, load_active_targets(request.settings))))
+    )
 
 
 def facts(notice: Json) -> Json:
@@ -90,12 +92,12 @@ def test_the_plan_of_a_scenario_is_the_expected_one(path: Path) -> None:
 )
 def test_the_plan_of_an_example_is_the_expected_one(folder: Path) -> None:
     settings, _ = parse({"sources": "ingress,httproute", "gateways": GATEWAYS}, {})
-    snapshot = offline_snapshot([str(folder)], settings, complete=True)
+    snapshot = read_offline_snapshot([str(folder)], settings, complete=True)
 
-    plan = build_plan(snapshot, settings, stack_label(OFFLINE_STACK), Ownership(""))
+    plan = build_plan(snapshot, settings, format_stack_label(OFFLINE_STACK), Ownership(""))
 
     expected = json.loads((HERE / "examples" / f"{folder.name}.json").read_text(encoding="utf-8"))
-    check(json.loads(json.dumps(serialise.plan(plan))), expected, folder.name)
+    check(json.loads(json.dumps(serialise.dump_plan(plan))), expected, folder.name)
 
 
 def test_a_log_that_discards_everything_changes_no_decision() -> None:
@@ -104,8 +106,8 @@ def test_a_log_that_discards_everything_changes_no_decision() -> None:
     assert guarded
     for path in guarded:
         request = request_of(load(path))
-        planners = active(request.settings)
+        planners = load_active_targets(request.settings)
 
-        unlogged = decide(request, planners, NoticeLog())
+        unlogged = decide_plan(request, planners, NoticeLog())
 
-        assert unlogged == decide(request, planners, FullDecisionLog()), path.stem
+        assert unlogged == decide_plan(request, planners, FullDecisionLog()), path.stem

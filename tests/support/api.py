@@ -21,8 +21,8 @@ from pic.model.names import (
     NAME_LABEL,
     STACK_ID_LABEL,
     STACK_LABEL,
-    labels,
-    register_name,
+    make_labels,
+    make_register_name,
 )
 from pic.model.register import Register
 from pic.planning.ownership import next_register
@@ -267,7 +267,7 @@ def live_object(host: str, namespace: str = "prod", name: str = "") -> dict[str,
         "metadata": {
             "namespace": namespace,
             "name": name or f"pic-{host}",
-            "labels": labels("pic.prod", namespace, "web", f"uid-{namespace}-web", STACK_ID),
+            "labels": make_labels("pic.prod", namespace, "web", f"uid-{namespace}-web", STACK_ID),
         },
         "spec": {"name": host, "httpConfig": {"domainName": domain, "subdomain": subdomain}},
     }
@@ -291,11 +291,13 @@ def fill_cluster(
 
 def config_maps(*live: Mapping[str, object]) -> list[dict[str, Any]]:
     """Return the ConfigMaps of a stack that has made these objects."""
-    objects = [pangolin.live_resource(body) for body in live]
+    objects = [pangolin.parse_live_resource(body) for body in live]
     remembered = memories.register(
         (
             replace(
-                next_register.entry_of_live(it), source=f"Ingress/{it.labels[NAME_LABEL]}", serial=1
+                next_register.make_entry_from_live(it),
+                source=f"Ingress/{it.labels[NAME_LABEL]}",
+                serial=1,
             )
             for it in objects
             # Only objects of this stack, and no others.
@@ -313,12 +315,12 @@ def config_maps_of(content: Register) -> list[dict[str, Any]]:
         {
             "metadata": {
                 "namespace": REGISTER_NAMESPACE,
-                "name": register_name("prod", digit),
+                "name": make_register_name("prod", digit),
                 "labels": {STACK_LABEL: "pic.prod", BUCKET_LABEL: digit},
             },
             "data": data,
         }
-        for digit, data in register.data(content).items()
+        for digit, data in register.serialise_buckets(content).items()
     ]
 
 

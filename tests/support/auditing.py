@@ -49,11 +49,11 @@ class InlineRuns(Runs):
         changing = tuple(it for it in plan.resources if it.host in names)
         if not situation.lacks_hosts:
             stack.carry_out(replace(situation, plan=replace(plan, resources=changing)))
-        deployed = json.loads(json.dumps(fingerprint.deployment(situation)))
+        deployed = json.loads(json.dumps(fingerprint.build_outputs(situation)))
         self.report = RunReport(0, deployed=deployed, raw={"version": 1, "exitCode": 0})
         self.count += 1
 
-    def check(self, now):
+    def poll(self, now):
         report, self.report = self.report, None
         return report, now
 
@@ -65,7 +65,7 @@ class Publications(Publisher):
         super().__init__((), {}, lambda *_: None, lambda: None)
         self.handed = []
 
-    def check(self, now):
+    def publish_if_due(self, now):
         if now >= self._due_at:
             self.handed.append(replace(self.handover, readings=dict(self.handover.readings)))
             self._due_at = NEVER
@@ -79,7 +79,9 @@ class Watching:
         self.stack, self.ticks, self.lines = stack, Ticks(), []
         config = stack.config()
         transport = listing.connect(config.settings, stack.environment)
-        store = ObjectStore(listing.listings(config.settings), lambda: self.ticks.now, lambda: None)
+        store = ObjectStore(
+            listing.build_listings(config.settings), lambda: self.ticks.now, lambda: None
+        )
         self.evaluator = Evaluator(config, transport, store, stack.environment)
         self.audit = self.evaluator.audit
         self.audit.budget = budget or self.audit.budget

@@ -14,7 +14,7 @@ from pulumi.runtime.proto import resource_pb2 as proto
 
 from pic.backend import components
 from pic.cluster.listing import NETWORKING, PANGOLIN
-from pic.component.program import Outside, running
+from pic.component.program import Outside, get_running_program
 from pic.core.errors import EngineError
 from pic.model.names import BUCKET_TYPE
 from tests.support.api import REGISTER, Api
@@ -187,7 +187,7 @@ class MockedStack:
         config.set_all_config(self.config)
 
         async def body():
-            running().outside = Outside(
+            get_running_program().outside = Outside(
                 self.environment,
                 self._exported,
                 install=lambda *_: "0.0.0",

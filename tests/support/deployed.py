@@ -6,10 +6,10 @@ from pic.backend.state import StackState, StateResource
 from pic.cluster.listing import Transport
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
-from pic.model.names import labels
+from pic.model.names import make_labels
 from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec
 from pic.planning import changes as comparing
-from pic.planning.ownership.memory import Ownership, recall
+from pic.planning.ownership.memory import Ownership, assemble_memory
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
@@ -38,7 +38,7 @@ def wanted(host: str, namespace: str = "prod", *, sso: bool = False) -> Resource
         http=HttpConfig(domain, subdomain, sso=sso, block_access=False),
         targets=(Backend("web", 80),),
     )
-    resource_labels = labels(STACK, namespace, "web", "uid-1")
+    resource_labels = make_labels(STACK, namespace, "web", "uid-1")
     return Resource(host, namespace, f"pic-{subdomain}", (OWNER,), resource_labels, spec)
 
 
@@ -57,7 +57,7 @@ def make_live(resource: Resource) -> LiveResource:
 
 def state_resource(resource: Resource) -> StateResource:
     """Return the entry of a deployed resource in the state."""
-    inputs = declaration.declaration(resource, Settings()).inputs
+    inputs = declaration.build_declaration(resource, Settings()).inputs
     return StateResource(urn(resource.host), resource.key, inputs)
 
 
@@ -85,8 +85,8 @@ def make_situation(
     """Return a situation with these live objects and these planned resources."""
     config = StackConfig(settings or Settings(cluster_id=CLUSTER), STACK, OURS, ())
     snapshot, plan = Snapshot(CLUSTER, live=live), Plan(planned)
-    memory = recall(snapshot, OURS, config.settings)
-    changes = comparing.between(snapshot, plan, STACK, memory)
+    memory = assemble_memory(snapshot, OURS, config.settings)
+    changes = comparing.compute_changes(snapshot, plan, STACK, memory)
     return RunContext(config, UnusedTransport(), snapshot, plan, changes)
 
 

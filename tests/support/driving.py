@@ -54,7 +54,7 @@ def situation_to_destroy(*hosts: str) -> RunContext:
     """Return a situation in which the removal of everything is acknowledged."""
     resources = tuple(map(wanted, hosts))
     situation = make_situation(tuple(map(make_live, resources)), resources)
-    settings = Settings(cluster_id=CLUSTER, acknowledge=driver.full_removal(situation).digest)
+    settings = Settings(cluster_id=CLUSTER, acknowledge=driver.plan_full_removal(situation).digest)
     config = StackConfig(settings, STACK, OURS, ())
     return replace(situation, config=config, transport=IdentityTransport())
 
@@ -66,10 +66,10 @@ def final(situation, state=None):
 
 def whole_pass(situation, state=None):
     """Return the pass that declares the whole final plan of `pic up`."""
-    return EnginePass.deploying(final(situation, state))
+    return EnginePass.for_deployment(final(situation, state))
 
 
 def up(engine, situation, tell, **options):
     """Deploy as `pic up` does without a terminal."""
-    with engine.exclusive():
-        return driver.up(engine, final(situation, engine.find_state()), tell, **options)
+    with engine.hold_local_lock():
+        return driver.deploy(engine, final(situation, engine.find_state()), tell, **options)

@@ -14,7 +14,7 @@ from google.protobuf.json_format import MessageToDict
 from pulumi.runtime import config, mocks, settings, stack
 from pulumi.runtime.proto import resource_pb2 as proto
 
-from pic.backend.obstacles import outputs_of
+from pic.backend.obstacles import flatten_outputs
 from pic.model.names import BUCKET_TYPE
 from pic.report.plans import engine_plan
 
@@ -110,7 +110,7 @@ class _Monitor(mocks.MockMonitor):
     def RegisterResourceOutputs(self, request: Any) -> Any:  # noqa: N802 - the name in the protocol
         exported = MessageToDict(request.outputs)
         self.result.exported.extend(exported)
-        self.result.outputs.update(outputs_of({"outputs": exported}))
+        self.result.outputs.update(flatten_outputs({"outputs": exported}))
         return empty_pb2.Empty()
 
     def RegisterResourceHook(self, request: Any) -> Any:  # noqa: N802 - the name in the protocol

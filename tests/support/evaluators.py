@@ -2,12 +2,12 @@
 
 from pic.cluster import listing
 from pic.watch.evaluation import Evaluator
-from pic.watch.inputs.store import object_key, pack
+from pic.watch.inputs.store import format_object_key, pack_object
 
 
 def refill(evaluator: Evaluator) -> None:
     """Replace the content of the store with what the server has."""
-    for collection in listing.listings(evaluator.config.settings):
+    for collection in listing.build_listings(evaluator.config.settings):
         objects = listing.list_objects(evaluator.transport, collection)
-        packed = {object_key(raw): pack(collection.kind.name, raw) for raw in objects}
+        packed = {format_object_key(raw): pack_object(collection.kind.name, raw) for raw in objects}
         evaluator.store.replace(collection, packed)

@@ -130,6 +130,6 @@ def page_of(count: int) -> str:
 def review_of(count: int) -> str:
     """Return the page of a review that the guard refuses, of a stack with some hosts."""
     about = shown(count, "Changes to stack prod: refused")
-    rows = exposure.changed_first(about.rows)
+    rows = exposure.sort_by_change(about.rows)
     refusal = Refusal("would remove 2 of 4 hosts, but at most 1 may go within 1 h")
     return page.render(ExposureReport(about.title, rows, footer=about.footer), review(refusal))

@@ -16,7 +16,7 @@ from pic.cli import main
 from pic.core.errors import EngineError
 from pic.core.json_values import Raw
 from pic.engine.drive.engine import Engine
-from pic.engine.outcome.events import Outcome, host_of
+from pic.engine.outcome.events import Outcome, parse_resource_name
 from pic.run import fingerprint
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
@@ -52,28 +52,28 @@ class FakeEngine(Engine):
         self.version.set_result("3.0.0")
 
     @contextlib.contextmanager
-    def exclusive(self) -> Iterator[None]:
+    def hold_local_lock(self) -> Iterator[None]:
         self.log.append("exclusive")
         yield
         self.log.append("done")
 
     def prefetch_outputs(self) -> None:
-        """Do nothing: `outputs` answers at once."""
+        """Do nothing: `read_outputs` answers at once."""
 
-    def outputs(self) -> Raw | None:
+    def read_outputs(self) -> Raw | None:
         self.log.append("outputs")
         return self.stored_outputs
 
-    def obstacles(self) -> Obstacles:
+    def read_obstacles(self) -> Obstacles:
         return self.stored_state.obstacles
 
     def find_state(self) -> StackState | None:
-        state = self.state()
+        state = self.read_state()
         if self.stored_outputs is None:
             return None
         return replace(state, outputs={**state.outputs, **self.stored_outputs})
 
-    def state(self) -> StackState:
+    def read_state(self) -> StackState:
         self.log.append("state")
         return self.stored_state
 
@@ -96,14 +96,14 @@ class FakeEngine(Engine):
         return self.run("up", program)
 
     def up_targeted(self, program: Callable[[], None], urns: Collection[str]) -> Outcome:
-        self.log.append(("targets", *sorted(map(host_of, urns))))
+        self.log.append(("targets", *sorted(map(parse_resource_name, urns))))
         return self.up(program)
 
     def preview(self, program: Callable[[], None]) -> Outcome:
         return self.run("preview", program, preview=True)
 
     def preview_refreshed(self, program: Callable[[], None], urns: Collection[str]) -> Outcome:
-        self.log.append(("refreshed targets", *sorted(map(host_of, urns))))
+        self.log.append(("refreshed targets", *sorted(map(parse_resource_name, urns))))
         return self.preview(program)
 
     def untaint(self, urns: Collection[str]) -> None:
@@ -135,8 +135,8 @@ def unchanged_situation(*hosts: str, settings: Settings | None = None) -> RunCon
 def outputs_of(situation: RunContext, **deployed: str) -> dict[str, Any]:
     """Return the stack outputs after a deployment of a situation."""
     return {
-        "digest": fingerprint.digest(situation.plan, situation.settings),
-        "deployed": {**fingerprint.conditions(situation), **deployed},
+        "digest": fingerprint.compute_digest(situation.plan, situation.settings),
+        "deployed": {**fingerprint.collect_conditions(situation), **deployed},
     }
 
 
@@ -152,7 +152,7 @@ def project(root: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Api]:
     """Work in a project with one stack; its cluster has one Ingress, for HOST."""
     monkeypatch.chdir(root)
     (root / "Pulumi.yaml").write_text("name: pic\n")
-    StackFile(root, "prod").merge({"clusterId": CLUSTER, **REMEMBERING})
+    StackFile(root, "prod").write_settings({"clusterId": CLUSTER, **REMEMBERING})
     with serving() as api:
         fill_cluster(api, [ingress("web", HOST)])
         api.kubeconfig(root / ENVIRONMENT["KUBECONFIG"])
@@ -164,7 +164,7 @@ def use_engine(monkeypatch: pytest.MonkeyPatch, engine: Engine) -> None:
 
     This is the only place where they get one, and no flag or setting selects it.
     """
-    monkeypatch.setattr("pic.engine.drive.engine.engine_for", lambda *_, **__: engine)
+    monkeypatch.setattr("pic.engine.drive.engine.make_engine", lambda *_, **__: engine)
 
 
 def run_pic(

@@ -34,11 +34,11 @@ class HandMade:
         """Make one with targets; it is public unless the switches say otherwise."""
         reader = client_of(pangolin).reader
         body = {"name": "Wiki", "http": True, "protocol": "tcp", "subdomain": subdomain}
-        body["domainId"] = reader.domains()[0].id
-        row: Any = reader.request("PUT", f"{reader.org_path}/resource", "", body)
+        body["domainId"] = reader.fetch_domains()[0].id
+        row: Any = reader.send_request("PUT", f"{reader.org_path}/resource", "", body)
         made = cls(reader, row["resourceId"], row["niceId"])
         made.send("POST", "", **{"sso": False, **switches})
-        site = reader.sites()[0].id
+        site = reader.fetch_sites()[0].id
         for target in targets:
             made.send("PUT", "/target", **{"siteId": site, "method": "http", **target})
         return made
@@ -46,7 +46,7 @@ class HandMade:
     @classmethod
     def protected(cls, pangolin: Pangolin) -> Self:
         """Make one with sso, a role, a password, a rule and a share link."""
-        known = [it.id for it in client_of(pangolin).reader.roles() if it.name == "Devs"]
+        known = [it.id for it in client_of(pangolin).reader.fetch_roles() if it.name == "Devs"]
         role = known[0] if known else pangolin.store.role("home", "Devs")
         made = cls.of(pangolin, sso=True, applyRules=True)
         made.send("POST", "/roles", roleIds=[role])
@@ -56,12 +56,14 @@ class HandMade:
         return made
 
     def send(self, verb: str, path: str, /, **body: Any) -> None:
-        self.reader.request(verb, f"{self.reader.path(self.id)}{path}", "", body)
+        self.reader.send_request(
+            verb, f"{self.reader.format_resource_path(self.id)}{path}", "", body
+        )
 
     def row(self) -> PublicResource:
-        [row] = (it for it in self.reader.resources() if it.id == self.id)
+        [row] = (it for it in self.reader.fetch_resources() if it.id == self.id)
         return row
 
     def entrance(self) -> AccessPolicy:
-        members = Members(self.reader.roles(), self.reader.users())
-        return policies.read(self.reader, self.row(), members, policies.EVERYTHING)
+        members = Members(self.reader.fetch_roles(), self.reader.fetch_users())
+        return policies.fetch_policy(self.reader, self.row(), members, policies.EVERYTHING)

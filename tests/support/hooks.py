@@ -90,7 +90,7 @@ def call_hook(
     async def program() -> None:
         hooks = Hooks(deadline=deadline)
         if transport:
-            hooks.bind(HookContext(transport, Ownership(STACK), events))
+            hooks.set_context(HookContext(transport, Ownership(STACK), events))
         await call(hooks)
 
     return engine.run(program).error

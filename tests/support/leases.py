@@ -6,7 +6,7 @@ from datetime import UTC, datetime, timedelta
 
 from pic.cluster.listing import StatusError
 from pic.core.errors import ClusterError
-from pic.core.json_values import Raw, mapping, text
+from pic.core.json_values import Raw, as_map, as_str
 from pic.watch.leader import Leader, LeaseTimes
 
 COLLECTION = "/apis/coordination.k8s.io/v1/namespaces/pic/leases"
@@ -60,7 +60,7 @@ class Leases:
     @property
     def spec(self) -> Raw:
         """The spec of the one Lease."""
-        return mapping(self.objects[PATH]["spec"], "spec")
+        return as_map(self.objects[PATH]["spec"], "spec")
 
     def get(self, path: str) -> object:
         return self.request("GET", path, None)
@@ -72,7 +72,7 @@ class Leases:
         self.methods.append(method)
         self.before(method)
         handler = {"GET": self._get, "POST": self._create, "PUT": self._replace}[method]
-        answer = handler(path, mapping(body, "body"))
+        answer = handler(path, as_map(body, "body"))
         self.after(method)
         return answer
 
@@ -82,15 +82,15 @@ class Leases:
         return self.objects[path]
 
     def _create(self, path: str, body: Raw) -> Raw:
-        metadata = mapping(body["metadata"], "metadata")
+        metadata = as_map(body["metadata"], "metadata")
         object_path = f"{path}/{metadata['name']}"
         if object_path in self.objects:
             raise StatusError(409, "it already exists")
         return self._store(object_path, {**metadata, "uid": "u-1"}, body)
 
     def _replace(self, path: str, body: Raw) -> Raw:
-        metadata = mapping(body["metadata"], "metadata")
-        old = mapping(self._get(path, body)["metadata"], "metadata")
+        metadata = as_map(body["metadata"], "metadata")
+        old = as_map(self._get(path, body)["metadata"], "metadata")
         if metadata.get("resourceVersion") != old["resourceVersion"]:
             raise StatusError(409, "the object has been modified")
         # The API server keeps the version of an object that a write does not change.
@@ -100,7 +100,7 @@ class Leases:
 
     def _store(self, path: str, metadata: Raw, body: Raw) -> Raw:
         self.version += 1
-        metadata = {**metadata, "resourceVersion": text(self.version)}
+        metadata = {**metadata, "resourceVersion": as_str(self.version)}
         self.objects[path] = {**body, "metadata": metadata}
         return self.objects[path]
 

@@ -2,11 +2,18 @@
 
 from collections.abc import Iterable
 
-from pic.model.names import object_name
+from pic.model.names import make_object_name
 from pic.model.plan import Snapshot
-from pic.model.register import Bucket, HostEntry, RecordEntry, Register, RegisterStatus, bucket_of
+from pic.model.register import (
+    Bucket,
+    HostEntry,
+    RecordEntry,
+    Register,
+    RegisterStatus,
+    choose_bucket,
+)
 from pic.planning.ownership.limits import Limits
-from pic.planning.ownership.memory import Memory, Ownership, recall
+from pic.planning.ownership.memory import Memory, Ownership, assemble_memory
 from pic.settings.parse import Settings
 
 NOW = "2026-01-02T00:00:00Z"
@@ -27,12 +34,12 @@ def remembering(
 ) -> Memory:
     """Return the memory of a run that has read a register."""
     snapshot = Snapshot(CLUSTER, registers={ownership.stack: stored}, now=now)
-    return recall(snapshot, ownership, settings or Settings())
+    return assemble_memory(snapshot, ownership, settings or Settings())
 
 
 def entry(host: str, namespace: str = "prod", source: str = "web", **more: object) -> HostEntry:
     """Return the entry of a host that an Ingress asks for, with the usual name of its object."""
-    name = object_name(namespace, source, host)
+    name = make_object_name(namespace, source, host)
     fields: dict[str, object] = {
         "tunnel": f"{namespace}/default",
         "since": "2025-01-01T00:00:00Z",
@@ -53,6 +60,6 @@ def register(
     hosts = {it.host: it for it in entries}
     by_record = {it.record: it for it in records}
     named = {*hosts, *(it.host for it in by_record.values())}
-    digits = set(map(bucket_of, named))
+    digits = set(map(choose_bucket, named))
     buckets = {digit: Bucket(stack_id, cluster_id, 1) for digit in sorted(digits)}
     return Register(RegisterStatus.READ, hosts, by_record, buckets)

@@ -29,7 +29,7 @@ def whole_register(
             },
             "data": data,
         }
-        for digit, data in register.data(content).items()
+        for digit, data in register.serialise_buckets(content).items()
     ]
 
 

@@ -58,5 +58,5 @@ class Outline(HTMLParser):
 def without_assets(text: str) -> str:
     """Return a page without its style and script, so that a test can compare the rest of it."""
     for name in ("page.css", "page.js"):
-        text = text.replace(page.asset(name), name)
+        text = text.replace(page.read_asset(name), name)
     return re.sub(r"'sha256-[^']+'", "'sha256-…'", text.replace("&#39;", "'"))

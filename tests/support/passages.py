@@ -31,9 +31,9 @@ class Bench:
     def live(self) -> Live:
         store = self.server.store
         emails = frozenset(email for email, _ in store.whitelist)
-        rules = tuple(parse.rule(row) for row in store.rules.values())
-        targets = tuple(parse.target(dict(row)) for row in store.targets.values())
-        live = parse.live(dict(store.resources[self.resource]))
+        rules = tuple(parse.parse_rule(row) for row in store.rules.values())
+        targets = tuple(parse.parse_backend(dict(row)) for row in store.targets.values())
+        live = parse.parse_live_resource(dict(store.resources[self.resource]))
         return replace(live, targets=targets, rules=rules, emails=emails)
 
     def send(self, step: steps.WriteStep) -> None:
@@ -42,7 +42,7 @@ class Bench:
         assert answer.status < 300, (step, answer)
 
     def plan(self, want: Wanted) -> tuple[steps.WriteStep, ...]:
-        return steps.plan(self.live(), want, self.dialect).all
+        return steps.plan_update(self.live(), want, self.dialect).all
 
     def bring(self, want: Wanted) -> None:
         for step in self.plan(want):
@@ -73,7 +73,7 @@ def bench() -> Bench:
     body = {"name": HOST, "http": True, "protocol": "tcp", "domainId": "domain1"}
     server.ask("PUT", "/org/home/resource", {**body, "subdomain": "app"})
     document: Raw = server.ask("GET", "/openapi.json").body  # type: ignore[assignment]
-    return Bench(server, openapi.read(document, ""))
+    return Bench(server, openapi.parse_dialect(document, ""))
 
 
 def hides(before: Wanted, after: Wanted, stale: frozenset[str]) -> bool:

@@ -48,10 +48,10 @@ class MemoryPihole:
         self._fail()
         return tuple(self.records)
 
-    def shadows(self) -> Mapping[str, str]:
+    def read_shadows(self) -> Mapping[str, str]:
         return {}
 
-    def apply(self, edits: Sequence[RecordEdit]) -> Mapping[RecordEdit, PiholeError]:
+    def apply_edits(self, edits: Sequence[RecordEdit]) -> Mapping[RecordEdit, PiholeError]:
         self.gate.wait(10)
         self.edits += edits
         self.log.append(("apply", *((edit.host, edit.ip) for edit in edits)))

@@ -46,7 +46,7 @@ def remember(api: Api, *hosts: str) -> None:
     stored = memories.register(records=entries, cluster_id=CLUSTER)
     labelled = (
         {"metadata": {"labels": {STACK_LABEL: "pic.prod", BUCKET_LABEL: digit}}, "data": data}
-        for digit, data in register.data(stored).items()
+        for digit, data in register.serialise_buckets(stored).items()
     )
     api.set_objects(REGISTER, *labelled)
 

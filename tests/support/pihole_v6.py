@@ -30,4 +30,4 @@ def logged_in(
     server: PiHole, password: str = "", *, take_over: TakeOver = TakeOver.NONE
 ) -> Iterator[V6]:
     with Session(PiholeClient(server.url), password or server.password, no_sleep) as session:
-        yield V6(session, hosts_lines.rules_for(CLUSTER, "", take_over=take_over))
+        yield V6(session, hosts_lines.make_rules(CLUSTER, "", take_over=take_over))

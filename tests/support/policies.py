@@ -3,7 +3,7 @@
 from itertools import product
 
 from dev.pangolin_api.visitors import Gate, Visitor
-from pic.model.access import rule
+from pic.model.access import parse_rule
 from pic.model.policy import AccessPolicy, Part
 
 WORDS = {"allow": "ACCEPT", "deny": "DROP", "pass": "PASS"}
@@ -28,7 +28,7 @@ REQUESTS = list(product(("10.0.0.1", "10.0.0.2", "10.1.0.1", "192.0.2.1"), ("/",
 
 
 def rules(*lines):
-    return tuple(map(rule, lines))
+    return tuple(map(parse_rule, lines))
 
 
 def gate(policy: AccessPolicy) -> Gate:

@@ -14,7 +14,7 @@ from pulumi.provider.experimental.provider import Provider
 from pulumi.runtime.proto import provider_pb2 as proto
 from pulumi.runtime.proto import provider_pb2_grpc, status_pb2
 
-from pic.targets.base.serving import Servicer, installed_version, serve
+from pic.targets.base.serving import Servicer, read_provider_version, serve
 
 Properties = Mapping[str, object]
 
@@ -84,7 +84,7 @@ def talk(
 
     async def run() -> Any:
         port = asyncio.get_running_loop().create_future()
-        servicer = Servicer([], installed_version(), provider, "")
+        servicer = Servicer([], read_provider_version(), provider, "")
         serving = asyncio.create_task(
             serve(servicer, provider.cancel, port.set_result, parent or os.getppid())
         )

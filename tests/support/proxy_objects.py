@@ -6,7 +6,7 @@ from dev.gateway_api.objects import HOST, named
 from pic.settings.kinds import BY_NAME
 from pic.snapshot import assemble, privacy
 from pic.snapshot.assemble import RawSnapshot
-from pic.watch.inputs.store import pack
+from pic.watch.inputs.store import pack_object
 
 # Stands wherever a real object may have a credential.
 PRIVATE = "keep-me-private"
@@ -30,13 +30,13 @@ def by_kind(bodies):
 
 
 def projections(objects):
-    return {kind: [json.loads(pack(kind, it)) for it in objects[kind]] for kind in objects}
+    return {kind: [json.loads(pack_object(kind, it)) for it in objects[kind]] for kind in objects}
 
 
 def parsed(*bodies):
     """Return the snapshot, after checking that a snapshot file gives the same and has no secret."""
-    objects = privacy.needed(by_kind(bodies))
-    snapshot, reduced = assemble.snapshot(RawSnapshot(objects)), projections(objects)
-    assert assemble.snapshot(RawSnapshot(reduced)) == snapshot
+    objects = privacy.redact_objects(by_kind(bodies))
+    snapshot, reduced = assemble.build_snapshot(RawSnapshot(objects)), projections(objects)
+    assert assemble.build_snapshot(RawSnapshot(reduced)) == snapshot
     assert PRIVATE not in json.dumps(reduced)
     return snapshot

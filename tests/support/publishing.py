@@ -109,21 +109,21 @@ class Publisher:
         for declaration in self.declarations(situation):
             self.apply(declaration, live.get(declaration.name, 0))
         for removed in situation.changes.removed:
-            self.client.delete(removed.pangolin_id)
+            self.client.delete_resource(removed.pangolin_id)
         self.remember(situation.plan.register)
         return situation
 
     def apply(self, declaration: Declaration, number: int) -> None:
         wanted = inputs.decode(declaration.inputs)
         client = self.client
-        live = client.reader.live(number, wanted) if number else None
+        live = client.reader.fetch_live(number, wanted) if number else None
         if live:
-            client.update(live, wanted)
+            client.update_resource(live, wanted)
         else:
-            client.create(wanted)
+            client.create_resource(wanted)
 
     def declarations(self, situation: RunContext) -> Sequence[Declaration]:
-        target = targets.load(PangolinApi.name)
+        target = targets.load_target(PangolinApi.name)
         return target.declare(situation.plan, situation.snapshot, situation.settings).resources
 
     def remember(self, register: Register | None) -> None:
@@ -140,7 +140,7 @@ class Publisher:
 
     def id_of(self, host: str = HOST) -> int:
         """Return the id of our resource for a host."""
-        nice = naming.nice_id("prod", STACK_ID, host)
+        nice = naming.format_nice_id("prod", STACK_ID, host)
         rows = self.server.store.resources.values()
         return next(int(row["resourceId"]) for row in rows if row["niceId"] == nice)
 

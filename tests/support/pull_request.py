@@ -45,7 +45,7 @@ def markdown(name: str = "review") -> str:
     with TemporaryDirectory() as folder, chdir(folder):
         shutil.copytree(DATA, folder, dirs_exist_ok=True)
         values = {"clusterId": "cluster-1", "tunnelNamespace": "pangolin"}
-        StackFile(Path(folder), "prod").merge(values)
+        StackFile(Path(folder), "prod").write_settings(values)
         snapshot = snapshot_file.render(raw, Settings(tunnel_namespace="pangolin"))
         Path("prod.json").write_text(snapshot, encoding="utf-8")
         with redirect_stdout(out), redirect_stderr(errors):

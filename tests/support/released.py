@@ -117,7 +117,7 @@ class Released:
 
     @property
     def state(self) -> StackState:
-        return state.read(checkpoint.export(self.text("checkpoint.json").encode()) or {})
+        return state.parse(checkpoint.parse_export(self.text("checkpoint.json").encode()) or {})
 
     def text(self, name: str) -> str:
         """Return a file with the addresses that the servers have now."""

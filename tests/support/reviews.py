@@ -38,7 +38,9 @@ def ingress(name: str, class_name: str = "pangolin", **metadata: object) -> Obje
 
 def checkout(**live: list[Object]) -> None:
     """Write a stack, and the snapshot of a cluster with some objects by kind."""
-    StackFile(Path.cwd(), "prod").merge({"clusterId": "cluster-1", "tunnelNamespace": "shop"})
+    StackFile(Path.cwd(), "prod").write_settings(
+        {"clusterId": "cluster-1", "tunnelNamespace": "shop"}
+    )
     raw = RawSnapshot({"Ingress": [], "Service": [], "PangolinResource": [], **live}, "cluster-1")
     Path("prod.json").write_text(snapshot_file.render(raw, Settings(tunnel_namespace="shop")))
 

@@ -70,13 +70,13 @@ class World:
 
     @property
     def config(self) -> stack_config.StackConfig:
-        return stack_config.of("prod", parse(self.values, {})[0])
+        return stack_config.build("prod", parse(self.values, {})[0])
 
     def raw(self, *objects: Object) -> RawSnapshot:
         kinds = {body["kind"] for body in objects}
         by_kind = {kind: [it for it in objects if it["kind"] == kind] for kind in kinds}
         settings = self.config.settings
-        schema = pangolin.fixed_schema(settings) or pangolin.SCHEMA_TARGETS
+        schema = pangolin.choose_fixed_schema(settings) or pangolin.SCHEMA_TARGETS
         schema = SCHEMA_API if settings.capabilities.direct else schema
         return RawSnapshot(
             {"HTTPRoute": [], **by_kind, **self.deployed}, api.CLUSTER, schema, now=NOW
@@ -85,11 +85,11 @@ class World:
     def see(self, *objects: Object) -> dict[str, str]:
         """Plan, also from a snapshot file, and return who can open each host."""
         config, raw = self.config, self.raw(*objects)
-        self.snapshot = assemble.snapshot(raw)
-        self.plan = plan_steps.plan_for(config, self.snapshot, FullDecisionLog())
+        self.snapshot = assemble.build_snapshot(raw)
+        self.plan = plan_steps.build_plan(config, self.snapshot, FullDecisionLog())
         file = io.BytesIO(snapshot_file.render(raw, config.settings).encode())
-        again = assemble.snapshot(snapshot_file.read("-", config.settings, file))
-        assert plan_steps.plan_for(config, again) == self.plan
+        again = assemble.build_snapshot(snapshot_file.read("-", config.settings, file))
+        assert plan_steps.build_plan(config, again) == self.plan
         return {it.host: self._access(it) for it in self.plan.resources}
 
     def _access(self, resource: Resource) -> str:
@@ -103,8 +103,8 @@ class World:
         assert self.see(*objects)
         config = self.config
         declared = {
-            "PangolinResource": declaration.declarations(self.plan, "", config.settings),
-            "ConfigMap": register.declarations(
+            "PangolinResource": declaration.build_declarations(self.plan, "", config.settings),
+            "ConfigMap": register.build_declarations(
                 self.plan, self.snapshot, config.settings, config.label
             ),
         }
@@ -115,7 +115,7 @@ class World:
 
     @property
     def changes(self) -> Changes:
-        return plan_steps.changes_for(self.config, self.snapshot, self.plan)
+        return plan_steps.compute_changes(self.config, self.snapshot, self.plan)
 
     @property
     def notices(self) -> list[str]:
@@ -127,4 +127,4 @@ class World:
 
     @property
     def backends(self) -> list[str]:
-        return [line for it in self.plan.resources for line in tables.backends(it)]
+        return [line for it in self.plan.resources for line in tables.format_backends(it)]

@@ -98,7 +98,7 @@ def with_secrets(snapshot: Snapshot, scenario: Scenario, settings: Settings) -> 
     transport = SimpleNamespace(get=lambda path: bodies.get(path, {}))
     return replace(
         snapshot,
-        secrets=secrets.read_all(transport, credentials.needed_secrets(snapshot, settings)),
+        secrets=secrets.read_all(transport, credentials.list_needed_secrets(snapshot, settings)),
     )
 
 
@@ -116,7 +116,7 @@ def _objects(scenario: Scenario) -> RawSnapshot:
     schema = SCHEMAS[scenario.get("schema", "target" if legacy else "targets")]
     files = assemble.from_documents(_bodies(scenario.get("manifests", "")), schema)
     if "live" not in scenario:
-        return assemble.as_live(files)
+        return assemble.treat_as_live(files)
     live: dict[str, list[Mapping[str, object]]] = {}
     for body in _bodies(scenario["live"]):
         live.setdefault(str(body["kind"]), []).append(body)
@@ -126,7 +126,7 @@ def _objects(scenario: Scenario) -> RawSnapshot:
 
 
 def _bodies(text: str) -> list[Mapping[str, object]]:
-    return [document.body for document in manifests.parse(text, "scenario")]
+    return [document.body for document in manifests.parse_objects(text, "scenario")]
 
 
 def _live_record(values: Mapping[str, object]) -> LiveRecord:

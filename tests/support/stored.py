@@ -6,7 +6,7 @@ import time
 from datetime import UTC, datetime
 from urllib.parse import parse_qs, urlsplit
 
-from pic.model.register import timestamp
+from pic.model.register import format_time
 from tests.support.api import Answer
 
 _STORED = re.compile(r"(/api/v1/namespaces/[^/]+/(?:secrets|events|configmaps))(?:/([^/]+))?")
@@ -56,7 +56,7 @@ class Stored:
         if path in self.objects:
             return _refusal(409, "already exists")
         self._count += 1
-        now = timestamp(datetime.fromtimestamp(self._api.time or time.time(), UTC))
+        now = format_time(datetime.fromtimestamp(self._api.time or time.time(), UTC))
         body["metadata"] |= {"uid": f"uid-{self._count}", "creationTimestamp": now}
         self.objects[path] = body
         return Answer(body, 201)

@@ -6,8 +6,8 @@ from unittest.mock import ANY
 
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
-from pic.model.names import labels, object_name
-from pic.model.notices import Held, Verdict, acknowledging
+from pic.model.names import make_labels, make_object_name
+from pic.model.notices import Held, Verdict, format_approval_digests
 from pic.model.plan import HttpConfig, LiveRecord, LiveResource, Plan, Snapshot, Spec, TunnelRef
 from pic.model.register import HostEntry, RecordEntry, Register
 from pic.model.resource_id import ResourceId
@@ -61,10 +61,10 @@ def live(  # noqa: PLR0913 - one argument for each thing that tests vary
     uid = f"uid-{namespace}-{ingress_name}"
     return OperatorObject(
         namespace,
-        object_name(namespace, ingress_name, host),
+        make_object_name(namespace, ingress_name, host),
         f"uid-of-{host}",
         host,
-        labels(STACK, namespace, ingress_name, uid, stack_id),
+        make_labels(STACK, namespace, ingress_name, uid, stack_id),
         (Owner(namespace, ingress_name, uid),) if owned else (),
         Spec(
             enabled=True,
@@ -134,7 +134,7 @@ def held(
 
 def digest(snapshot: Snapshot, settings: Settings | None = None) -> str:
     """Return the digest that a review shows for all that is held."""
-    return acknowledging(plan(snapshot, settings).held)
+    return format_approval_digests(plan(snapshot, settings).held)
 
 
 def deployed(snapshot: Snapshot, planned: Plan) -> Snapshot:

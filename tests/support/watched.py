@@ -100,7 +100,7 @@ class FakeCollection:
         """Connect to the server, without retries."""
         server = f"http://127.0.0.1:{self.port}"
         return ApiTransport(
-            http.pool(None),
+            http.make_pool(None),
             server,
             Timeouts(read=read, retries=0),
             Credentials(ServerAccess(""), lambda: ServerAccess("")),

@@ -30,7 +30,7 @@ def test_each_expression_is_filled_in_as_flux_does() -> None:
     done = subprocess.run(
         command, input=given, env=VALUES, capture_output=True, text=True, check=True, timeout=60
     )
-    Substitution(VALUES).fill(body, "")
+    Substitution(VALUES).fill_object(body, "")
 
     assert body == dict(zip(EXPRESSIONS, done.stdout.splitlines(), strict=True))
 
@@ -63,7 +63,7 @@ def test_an_annotation_loses_its_quotes_where_it_does_in_flux(tmp_path: Path, wr
         check=True,
         timeout=60,
     )
-    unquoted = Substitution(VALUES).fill(body, "")
+    unquoted = Substitution(VALUES).fill_object(body, "")
 
     built = next(yaml.safe_load_all(done.stdout))["metadata"].get("annotations", {}).get("ports")
     assert built == annotations["ports"] or unquoted

@@ -14,12 +14,12 @@ def before_and_after_approval(kubeconfig, setup):
     values = surroundings.settings(setup)
     settings, _ = parse(values, {})
     transport = listing.connect(settings, {"KUBECONFIG": str(kubeconfig)})
-    snapshot = assemble.snapshot(listing.read_snapshot(transport, settings))
-    plan = plan_steps.plan_for(stack_config.of("prod", settings), snapshot, FullDecisionLog())
+    snapshot = assemble.build_snapshot(listing.read_snapshot(transport, settings))
+    plan = plan_steps.build_plan(stack_config.build("prod", settings), snapshot, FullDecisionLog())
     if not plan.held:
         return plan, plan
     approving, _ = parse(values | {"acknowledge": [it.digest for it in plan.held]}, {})
-    return plan, plan_steps.plan_for(stack_config.of("prod", approving), snapshot)
+    return plan, plan_steps.build_plan(stack_config.build("prod", approving), snapshot)
 
 
 def backend(plan, host, setup):

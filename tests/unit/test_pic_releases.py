@@ -30,7 +30,7 @@ def test_no_verb_flag_setting_annotation_or_reason_is_gone(release: Path) -> Non
     variables = {field.key: set(field.environment) for field in FIELDS}
 
     for verb, flags in old["verbs"].items():
-        parser = main.parser([verb]).verb
+        parser = main.build_parser([verb]).verb
         assert parser is not None, verb
         assert set(flags.split()) <= set(re.findall(r"--?[\w-]+", parser.format_help())), verb
     for key, names in old["settings"].items():
@@ -51,12 +51,12 @@ def meanings(word: str, flags: set[str]) -> set[str]:
 def test_each_abbreviation_of_a_flag_keeps_its_meaning(release: Path) -> None:
     """A new flag that fails here needs a line in `pic/cli/abbreviations.py`."""
     for verb, written in json.loads((release / "interface.json").read_text())["verbs"].items():
-        old, parser = set(written.split()), main.parser([verb]).verb
+        old, parser = set(written.split()), main.build_parser([verb]).verb
         assert parser is not None
         new = set(parser._option_string_actions)  # noqa: SLF001 - the help lacks hidden flags
         for word in {flag[:end] for flag in old for end in range(3, len(flag))}:
             if len(meant := meanings(word, old)) == 1:
-                assert meanings(abbreviations.spelled_out([verb, word])[1], new) == meant, verb
+                assert meanings(abbreviations.expand_flags([verb, word])[1], new) == meant, verb
 
 
 def test_the_command_takes_an_old_abbreviation(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -64,7 +64,7 @@ def test_the_command_takes_an_old_abbreviation(monkeypatch: pytest.MonkeyPatch) 
 
     assert main.main(["diff", "--snapshot", "snapshot.json", "--exp"], {}) == 7
     assert main.main(["plan", "--snapshot", "snapshot.json", "--co=maxRemovals=1"], {}) == 0
-    assert abbreviations.spelled_out(["explain", "--", "--e"]) == ["explain", "--", "--e"]
+    assert abbreviations.expand_flags(["explain", "--", "--e"]) == ["explain", "--", "--e"]
 
 
 @each_release

@@ -74,7 +74,9 @@ def test_a_published_status_opens_whole_and_no_metric_is_gone(world, pic):
 
     assert facts(old["status"]) <= facts(status)
     assert facts(old["explain"]) <= facts(explained)
-    served = metrics.exposition(metrics.registry(lambda: metrics.MetricValues("1"))).decode()
+    served = metrics.render_exposition(
+        metrics.build_registry(lambda: metrics.MetricValues("1"))
+    ).decode()
     assert set(old["metrics"]) <= set(served.split())
 
 
@@ -83,10 +85,10 @@ def test_a_published_status_opens_whole_and_no_metric_is_gone(world, pic):
 def test_the_next_watcher_takes_a_waiting_approval_once(world, pic):
     old = world.json("watcher.json")
     stored = store(world, "configmaps", old["objects"])
-    config = stack_config.of(world.stack, Settings(register_namespace=world.stack))
+    config = stack_config.build(world.stack, Settings(register_namespace=world.stack))
     approvals = PendingApprovals(listing.connect(Settings(), {"KUBECONFIG": "config"}), config)
 
-    assert approvals.check()
+    assert approvals.refresh()
 
     approved = effect(pic("diff", "--config", f"acknowledge={approvals.digests}"))
     assert approved == {"updated": [old["host"]], "weakened": [old["host"]]}
@@ -123,7 +125,7 @@ def test_a_written_workflow_finds_its_verbs_flags_and_files(world):
 
     commands = [words for text in reviews for words in commands_in(text)]
 
-    verbs = [main.parser(it).parse_args(it).verb for it in commands]
+    verbs = [main.build_parser(it).parse_args(it).verb for it in commands]
     assert verbs == ["diff", "comment"] * len(reviews) != []
     needed = set(re.findall(r"pic_files/\S+", " ".join(files.values())))
     assert needed
@@ -167,5 +169,5 @@ def test_the_next_pod_keeps_the_stack_the_site_and_the_secret_of_newt(world, tmp
     code, _, err = run_pic(capsys, "init", "--from-chart=setup.json", **world.variables, **machine)
 
     assert code == 0, err
-    assert StackFile(tmp_path, "prod").settings() == old["settings"]
+    assert StackFile(tmp_path, "prod").read_settings() == old["settings"]
     assert (list(stored.objects.values()), world.pangolin.writes) == ([old["secret"]], writes)

@@ -14,9 +14,9 @@ from pic.cli.deploy import deploying
 from pic.core import logs, wording
 from pic.core.errors import InterruptedRunError, RefusedError
 from pic.core.remedies import Deploy
-from pic.core.text import visible
+from pic.core.text import make_visible
 from pic.engine.prepare.final_plan import FinalPlan
-from pic.model.notices import Held, acknowledging
+from pic.model.notices import Held, format_approval_digests
 from pic.model.plan import Plan
 from pic.planning.changes import Changes
 from pic.planning.doubts import select_doubts
@@ -45,15 +45,15 @@ class Dialogue:
     stack: str
     has_shown: bool = False
 
-    def approvals(self, final: FinalPlan) -> list[str]:
+    def ask_for_approvals(self, final: FinalPlan) -> list[str]:
         """Show a plan, offer each held change, and return the digests that the user approves."""
         context = final.context
         if final.is_refused or context.kept_register or not _is_open_question(final):
             return []
-        self._show(context, context.plan, context.changes)
-        return self._approved(context.changes.held)
+        self._print_proposal(context, context.plan, context.changes)
+        return self._ask_about_held_changes(context.changes.held)
 
-    def confirm(self, final: FinalPlan) -> None:
+    def confirm_deployment(self, final: FinalPlan) -> None:
         """Ask whether to deploy a plan, and show it first if the user has not seen it.
 
         Raises:
@@ -64,54 +64,56 @@ class Dialogue:
             return
         context = final.context
         if not self.has_shown:
-            self._show(context, context.plan, context.changes)
+            self._print_proposal(context, context.plan, context.changes)
         question = (
             "pic refuses the other changes. Deploy only these?" if final.is_refused else "Deploy?"
         )
-        if context.changes and not self._agrees(question):
+        if context.changes and not self._ask_yes_or_no(question):
             final.raise_refusal()
             raise InterruptedRunError(
                 "Nothing was deployed. To deploy without this question,"
-                f" {wording.step(Deploy('--yes'))}"
+                f" {wording.advise(Deploy('--yes'))}"
             )
 
-    def before_destroy(self, context: RunContext, removal: Changes) -> RunContext:
+    def confirm_destroy(self, context: RunContext, removal: Changes) -> RunContext:
         """Ask whether to delete everything, and return a context that acknowledges a yes.
 
         Raises:
             RefusedError: The user does not say yes. Nothing was deleted.
         """
-        refusals = guard.refusals_of(removal, context.settings)
+        refusals = guard.list_refusals(removal, context.settings)
         is_possible = refusals and all(it.acknowledgeable for it in refusals)
         is_unread = context.unread_targets.keys() - set(self.options.give_up)
         if not (self.has_user and is_possible) or is_unread or self.options.acknowledge:
             return context
-        self._show(context, Plan(), removal)
-        if not self._agrees(f"Delete all of this from stack {self.stack}?"):
+        self._print_proposal(context, Plan(), removal)
+        if not self._ask_yes_or_no(f"Delete all of this from stack {self.stack}?"):
             raise RefusedError("Nothing was deleted.", digest=removal.digest)
-        return self._acknowledged(context, [removal.digest])
+        return self._replan_with_digests(context, [removal.digest])
 
-    def _approved(self, held: Sequence[Held]) -> list[str]:
+    def _ask_about_held_changes(self, held: Sequence[Held]) -> list[str]:
         """Return the digests of the held changes that the user approves."""
         if len(held) > blocks.MANY:
-            is_approved = self._agrees(f"Approve all {len(held):,} held changes?")
-            return [acknowledging(held)] if is_approved else []
+            is_approved = self._ask_yes_or_no(f"Approve all {len(held):,} held changes?")
+            return [format_approval_digests(held)] if is_approved else []
         return [
             it.digest
             for it in held
-            if self._agrees(f"{visible(it.host)} {notice_blocks.would(it)}. Approve?")
+            if self._ask_yes_or_no(
+                f"{make_visible(it.host)} {notice_blocks.describe_effect(it)}. Approve?"
+            )
         ]
 
     def read_again(self, context: RunContext, digests: Sequence[str] = ()) -> RunContext:
         """Return a new context with these approvals, which the user has yet to see."""
         self.has_shown = False
-        return self._acknowledged(context, digests)
+        return self._replan_with_digests(context, digests)
 
-    def _acknowledged(self, context: RunContext, digests: Sequence[str]) -> RunContext:
+    def _replan_with_digests(self, context: RunContext, digests: Sequence[str]) -> RunContext:
         """Read and plan as a run does that gets some more digests with `--acknowledge`."""
         given = ",".join(filter(None, (context.settings.acknowledge, *digests)))
         config = replace(context.config, settings=replace(context.settings, acknowledge=given))
-        deploying.progress_reporter(self.options)("reading the cluster again")
+        deploying.make_progress_reporter(self.options)("reading the cluster again")
         return run_context.read_and_plan(
             config,
             context.transport,
@@ -119,27 +121,27 @@ class Dialogue:
             read_options=context.detail_reader.read_options,
         )
 
-    def _show(self, context: RunContext, plan: Plan, changes: Changes) -> None:
+    def _print_proposal(self, context: RunContext, plan: Plan, changes: Changes) -> None:
         review = reviews.build(reviews.StackRef(PROJECT, self.stack), plan, changes)
-        review = reviews.of_stack(review, context.settings)
-        width = screen.width(sys.stderr)
+        review = reviews.with_host_kind(review, context.settings)
+        width = screen.read_width(sys.stderr)
         view = View(verbose=self.options.verbose, width=width, kind=review.kind)
         proposal = text.render_proposal(
             review, view, select_doubts(plan, context.log.details, changes)
         )
-        self._write(f"\n{proposal}\n")
+        self._write_to_stderr(f"\n{proposal}\n")
         self.has_shown = True
 
-    def _agrees(self, question: str) -> bool:
-        self._write(f"{question} [y/N] ")
+    def _ask_yes_or_no(self, question: str) -> bool:
+        self._write_to_stderr(f"{question} [y/N] ")
         answer = sys.stdin.readline()
         # At the end of the input, the terminal has echoed no line break.
-        self._write("" if answer else "\n")
+        self._write_to_stderr("" if answer else "\n")
         return answer.strip().lower() in _YES
 
-    def _write(self, lines: str) -> None:
+    def _write_to_stderr(self, lines: str) -> None:
         logs.end_progress()
-        sys.stderr.write(screen.fitted(lines, sys.stderr, self.environment))
+        sys.stderr.write(screen.format_for_terminal(lines, sys.stderr, self.environment))
         sys.stderr.flush()
 
     @property

@@ -9,7 +9,7 @@ from typing import TextIO
 
 from pic.cli import screen
 from pic.cli.deploy import counting, deploying, run_log
-from pic.cli.deploy.progress import listed
+from pic.cli.deploy.progress import format_names
 from pic.cli.deploy.run_log import LogContext
 from pic.cli.exits import LoggedError
 from pic.core import logs, wording
@@ -18,15 +18,15 @@ from pic.core.errors import (
     TargetError,
 )
 from pic.engine.declare import plan_messages
-from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outcome, counts_as_text
-from pic.model.notices import Held, Level, Notice, Reason, acknowledging
-from pic.model.plan import LiveResource, Plan, record_id
+from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outcome, describe_counts
+from pic.model.notices import Held, Level, Notice, Reason, format_approval_digests
+from pic.model.plan import LiveResource, Plan, make_record_id
 from pic.planning.changes import Changes
-from pic.planning.classification import classify, newly_public
+from pic.planning.classification import classify_changes, find_newly_public_hosts
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.doubts import drop_doubts, is_doubt
 from pic.report.layout import blocks, groups
-from pic.report.layout.blocks import sentence
+from pic.report.layout.blocks import format_sentence
 from pic.report.plans import accounts
 from pic.report.plans import text as text_report
 from pic.report.plans.text import STILL_SERVED, View
@@ -62,34 +62,37 @@ class Output:
         """Whether standard output would repeat what the question has shown."""
         return self.was_shown and screen.is_terminal(sys.stdout)
 
-    def view(self, context: RunContext) -> View:
+    def make_view(self, context: RunContext) -> View:
         """Return how much of a report to show."""
         kind = context.settings.capabilities.host_kind
-        return View(verbose=self.options.verbose, width=screen.width(sys.stdout), kind=kind)
+        return View(verbose=self.options.verbose, width=screen.read_width(sys.stdout), kind=kind)
 
-    def line(self, text: str, level: int | None = None) -> None:
+    def print_line(self, text: str, level: int | None = None) -> None:
         """Print a line of the report. Without a report, the log gets a line that has a level."""
         if not self.log_only:
             print(text)
         elif level is not None:
             logs.log(level, text)
 
-    def section(self, text: str, stream: TextIO | None = None) -> None:
+    def print_section(self, text: str, stream: TextIO | None = None) -> None:
         """Print a section of the report and an empty line, unless the section is empty."""
         stream = stream or sys.stdout
         if text and not self.log_only:
             print(
-                screen.fitted(text, stream, self.environment), end="\n\n", file=stream, flush=True
+                screen.format_for_terminal(text, stream, self.environment),
+                end="\n\n",
+                file=stream,
+                flush=True,
             )
 
 
 def log_start(context: RunContext) -> None:
     """Log the Ingresses that the run changes something for."""
     log_context = LogContext(context.plan, context.changes, context.snapshot.ingresses)
-    _log(run_log.start_lines(log_context))
+    _log_lines(run_log.build_start_lines(log_context))
 
 
-def conclude(
+def report_result(
     output: Output, context: RunContext, result: DeployResult, *, is_destroy: bool = False
 ) -> None:
     """Log and print what the run did. For a destroy, the context has an empty plan.
@@ -99,43 +102,49 @@ def conclude(
         FailedError: Some resources failed.
         TargetError: No resource failed, but a target did not answer.
     """
-    write_record.post_events(context, result.reasons)
+    write_record.post_failure_events(context, result.reasons)
     logs.end_progress()
     plan = context.plan
     if not is_destroy:
-        _begin_with_unread(output, context, result)
+        _report_unread_targets(output, context, result)
     if result.outcome is None:
         _print_held(output, result.changes.held)
-        _raise_unread(result, said=_said_unread(output, context, is_destroy=is_destroy))
+        _raise_unread(
+            result, said=_list_shown_unread_targets(output, context, is_destroy=is_destroy)
+        )
         _log_idle(output, context)
-        warnings = len(_warnings(plan, plan.notices))
-        line = deploying.idle_line(warnings, len(result.changes.held), context.refused_count)
-        output.line(line, logs.INFO)
-        _print_going(output, context)
+        warnings = len(_select_warnings(plan, plan.notices))
+        line = deploying.describe_idle_run(
+            warnings, len(result.changes.held), context.refused_count
+        )
+        output.print_line(line, logs.INFO)
+        _print_deferred_deletions(output, context)
         return
     # First, so that a run with an error shows it too.
     _print_held(output, list_holds_in_force(result))
     _log_outcome(output, context, result, result.outcome)
     if result.outcome.is_unregistered:
-        raise FailedError("\n".join([f"{UNREGISTERED}:", *causes(result.outcome.failures)]))
+        raise FailedError(
+            "\n".join([f"{UNREGISTERED}:", *describe_causes(result.outcome.failures)])
+        )
     if result.unexpected:
-        names = listed(result.unexpected)
-        step = f"set {wording.setting('fullHours')} to 0, and report this as a defect of pic"
+        names = format_names(result.unexpected)
+        step = f"set {wording.name_setting('fullHours')} to 0, and report this as a defect of pic"
         logs.log(logs.ERROR, f"only a full pass found that {names} differed: {step}")
     left = _print_changes(output, context, result, result.outcome)
-    _end(output, context, result, left, is_destroy=is_destroy)
+    _report_counts_and_failures(output, context, result, left, is_destroy=is_destroy)
 
 
-def _begin_with_unread(output: Output, context: RunContext, result: DeployResult) -> None:
+def _report_unread_targets(output: Output, context: RunContext, result: DeployResult) -> None:
     """Say first which targets were not read, and end a run that has nothing else to say."""
     if not context.unread_targets or output.log_only or output.options.log_format:
         return
     if not (result.changes or result.changes.held or result.failures or result.error):
         _raise_unread(result)
-    logs.log(logs.ERROR, text_report.unread(context.plan.unread))
+    logs.log(logs.ERROR, text_report.render_read_failures(context.plan.unread))
 
 
-def _end(
+def _report_counts_and_failures(
     output: Output,
     context: RunContext,
     result: DeployResult,
@@ -144,47 +153,47 @@ def _end(
     is_destroy: bool,
 ) -> None:
     """Print the counts of a run, and raise what has failed."""
-    changed = counting.once_each(result)
-    bookkeeping = counting.of_result(result)[1]
+    changed = counting.count_distinct_changes(result)
+    bookkeeping = counting.count_run_steps(result)[1]
     if is_destroy:
         # A destroy imports what the state lacks only in order to delete it.
         changed = {
             operation: count for operation, count in changed.items() if operation == "delete"
         }
-    if output.options.verbose and (counts := counts_as_text(bookkeeping)):
-        output.line(f"Of the register, the providers and the stack itself: {counts}.")
+    if output.options.verbose and (counts := describe_counts(bookkeeping)):
+        output.print_line(f"Of the register, the providers and the stack itself: {counts}.")
     if result.error:
-        output.line(f"Done before the error: {counts_as_text(changed) or 'nothing'}.")
+        output.print_line(f"Done before the error: {describe_counts(changed) or 'nothing'}.")
         if result.unfinished:
-            output.line(sentence(_describe_unfinished(result)), logs.ERROR)
+            output.print_line(format_sentence(_describe_unfinished(result)), logs.ERROR)
         raise result.error
     if not result.is_whole:
-        raise _failure(result)
+        raise _make_failure_error(result)
     if left:
         raise FailedError(
-            f"Pangolin still has {listed(left)}, although no Ingress asks for it. Run"
-            f" {wording.command('up')} again, or delete it in the dashboard of Pangolin."
+            f"Pangolin still has {format_names(left)}, although no Ingress asks for it. Run"
+            f" {wording.format_command('up')} again, or delete it in the dashboard of Pangolin."
         )
-    done = counts_as_text(changed) or "nothing changed"
+    done = describe_counts(changed) or "nothing changed"
     plan = context.plan
     outcome = "Done"
-    warnings = len(_warnings(plan, plan.notices))
+    warnings = len(_select_warnings(plan, plan.notices))
     refused = 0 if is_destroy else context.refused_count
-    remaining = deploying.left_open(warnings, len(result.changes.held), refused)
+    remaining = deploying.describe_open_issues(warnings, len(result.changes.held), refused)
     if context.unread_targets and not is_destroy:
         outcome = f"Incomplete without {' and '.join(context.unread_targets)}"
-    output.line(f"{outcome}: {', '.join([done, *remaining])}.", logs.INFO)
-    _raise_unread(result, said=_said_unread(output, context, is_destroy=is_destroy))
+    output.print_line(f"{outcome}: {', '.join([done, *remaining])}.", logs.INFO)
+    _raise_unread(result, said=_list_shown_unread_targets(output, context, is_destroy=is_destroy))
 
 
-def say_if_none_exposed(context: RunContext) -> None:
+def warn_if_none_exposed(context: RunContext) -> None:
     """Warn that Ingresses ask for hosts and get none, also in a run that has nothing to do."""
     if context.plan.resources or not context.plan.notices:
         return
     # A deployment keeps no full log, which costs time in a stack with hosts.
-    sources = plan_steps.plan_for(context.config, context.snapshot, FullDecisionLog()).sources
-    if line := accounts.none_exposed(sources):
-        logs.log(logs.WARN, f"{line}: {wording.command('status')} says why")
+    sources = plan_steps.build_plan(context.config, context.snapshot, FullDecisionLog()).sources
+    if line := accounts.describe_none_exposed(sources):
+        logs.log(logs.WARN, f"{line}: {wording.format_command('status')} says why")
 
 
 def _print_changes(
@@ -192,9 +201,9 @@ def _print_changes(
 ) -> Sequence[str]:
     """Print the changes that the engine has made, and return the removed hosts that are left."""
     failed = {failure.host for failure in result.failures} | result.unfinished
-    changes = made(result)
+    changes = select_completed_changes(result)
     # Without a register, only the engine knows what Kubernetes has deleted.
-    deleted = set(outcome.hosts("delete")) & outcome.taken
+    deleted = set(outcome.list_hosts("delete")) & outcome.taken
     deleted -= {*result.changes.names, *(it.host for it in changes.collected)}
     deleted -= failed | {it.host for it in context.plan.resources}
     kind = context.settings.capabilities.host_kind
@@ -204,19 +213,21 @@ def _print_changes(
         if is_left:
             logs.log(logs.WARN, f"{STILL_SERVED}. Check the Pangolin dashboard")
     elif not is_known:
-        output.section(text_report.render_warnings((), still_served=is_left))
-        output.section(text_report.render_changes(changes, view=output.view(context)))
+        output.print_section(text_report.render_warnings((), still_served=is_left))
+        output.print_section(text_report.render_changes(changes, view=output.make_view(context)))
     for host in sorted(deleted):
-        output.line(f"{host} was already deleted: {kind.deleted} before this run.")
-    removed = _without(result.changes, failed).removed
-    return _unpublished(output, context, removed) if kind.unpublishes else ()
+        output.print_line(f"{host} was already deleted: {kind.deleted} before this run.")
+    removed = _exclude_changes(result.changes, failed).removed
+    return _report_removed_hosts(output, context, removed) if kind.unpublishes else ()
 
 
-def made(result: DeployResult) -> Changes:
+def select_completed_changes(result: DeployResult) -> Changes:
     """Return the planned changes that the engine has made."""
     taken = result.outcome.taken if result.outcome else frozenset()
     failed = {failure.host for failure in result.failures}
-    return _without(result.changes, failed | result.unfinished | (result.changes.names - taken))
+    return _exclude_changes(
+        result.changes, failed | result.unfinished | (result.changes.names - taken)
+    )
 
 
 def list_holds_in_force(result: DeployResult) -> Sequence[Held]:
@@ -227,58 +238,66 @@ def list_holds_in_force(result: DeployResult) -> Sequence[Held]:
     return [held for held in result.changes.held if held.host not in unfinished]
 
 
-def _without(changes: Changes, failed: Collection[str]) -> Changes:
+def _exclude_changes(changes: Changes, failed: Collection[str]) -> Changes:
     """Return the changes without those of some hosts and records."""
     records = replace(
         changes.records,
-        created=tuple(it for it in changes.records.created if record_id(it) not in failed),
-        updated=tuple(it for it in changes.records.updated if record_id(it.record) not in failed),
-        removed=tuple(it for it in changes.records.removed if record_id(it) not in failed),
+        created=tuple(it for it in changes.records.created if make_record_id(it) not in failed),
+        updated=tuple(
+            it for it in changes.records.updated if make_record_id(it.record) not in failed
+        ),
+        removed=tuple(it for it in changes.records.removed if make_record_id(it) not in failed),
     )
     removed = tuple(it for it in changes.removed if it.host not in failed)
     changes = changes.filter_writes(lambda host: host not in failed)
     return replace(changes, removed=removed, records=records)
 
 
-def _unpublished(
+def _report_removed_hosts(
     output: Output, context: RunContext, lives: Sequence[LiveResource]
 ) -> Sequence[str]:
     """Look whether Pangolin has given resources up, and return the hosts that are left."""
     if not lives:
         return ()
     try:
-        left, of_others = published_status.still_published(context, lives)
+        left, of_others = published_status.fetch_remaining_hosts(context, lives)
     except TargetError as error:
         doubt = f"pic could not check whether Pangolin still has the removed hosts: {error}"
-        output.line(doubt, logs.WARN)
+        output.print_line(doubt, logs.WARN)
         return ()
     # Hosts whose removal has failed are not among them.
     removed = "the removed host" if len(lives) == 1 else f"the {len(lives)} removed hosts"
     if left:
-        output.line(f"Pangolin still has {', '.join(left)}.")
+        output.print_line(f"Pangolin still has {', '.join(left)}.")
     elif of_others:
-        output.line(f"Pangolin still has another resource for {', '.join(of_others)}.", logs.WARN)
+        output.print_line(
+            f"Pangolin still has another resource for {', '.join(of_others)}.", logs.WARN
+        )
     else:
-        output.line(f"Pangolin has no resource for {removed} any more.")
+        output.print_line(f"Pangolin has no resource for {removed} any more.")
     return left
 
 
 def _print_held(output: Output, held: Sequence[Held]) -> None:
     if held and output.is_on_screen:
-        command = wording.approval(acknowledging(held))
-        output.section(f"Still held: {blocks.counted(len(held), 'change')}\nTo approve: {command}")
+        command = wording.advise_approval(format_approval_digests(held))
+        output.print_section(
+            f"Still held: {blocks.format_count(len(held), 'change')}\nTo approve: {command}"
+        )
     else:
-        output.section(text_report.render_held(held))
+        output.print_section(text_report.render_held(held))
 
 
-def _print_going(output: Output, context: RunContext) -> None:
+def _print_deferred_deletions(output: Output, context: RunContext) -> None:
     """Print what finalizers keep from being deleted, since there may be nothing else to tell."""
     notices = context.plan.notices
     for notice in [it for it in notices if it.reason is Reason.HELD_BY_FINALIZER]:
-        output.line(text_report.notice_text(notice))
+        output.print_line(text_report.format_notice_text(notice))
 
 
-def _said_unread(output: Output, context: RunContext, *, is_destroy: bool) -> Collection[str]:
+def _list_shown_unread_targets(
+    output: Output, context: RunContext, *, is_destroy: bool
+) -> Collection[str]:
     """Return the targets whose error a terminal has shown above, and that no program asks for."""
     options = output.options
     if is_destroy or output.log_only or options.log_format or getattr(options, "report", ""):
@@ -300,8 +319,8 @@ def _log_outcome(
     notices = [*context.config.remarks, *drop_doubts(context.plan.notices), *context.doubts]
     _show_notices(output, context, list(dict.fromkeys(notices)))
     # The program passes the notices to the engine as warnings, so they come back here.
-    known = {text_report.notice_text(notice) for notice in notices}
-    known.update(text for _, text in plan_messages.messages(context, None, None))
+    known = {text_report.format_notice_text(notice) for notice in notices}
+    known.update(text for _, text in plan_messages.build_messages(context, None, None))
     for warning in outcome.warnings:
         if warning not in known:
             logs.log(logs.WARN, warning)
@@ -312,10 +331,10 @@ def _log_outcome(
             result.changes,
             ingresses,
             has_report=not output.log_only,
-            only_in_state=counting.only_in_state(result),
+            only_in_state=counting.find_state_only_updates(result),
             remembered=context.memory.register.records,
         )
-        _log(run_log.outcome_lines(outcome, log_context))
+        _log_lines(run_log.build_outcome_lines(outcome, log_context))
 
 
 def _log_idle(output: Output, context: RunContext) -> None:
@@ -324,34 +343,34 @@ def _log_idle(output: Output, context: RunContext) -> None:
     settings = context.settings
     # Any warning may be why a run takes no host, although its settings ask for that.
     is_taking = settings.take_over or settings.adopt_from
-    notices = plan.notices if is_taking else deploying.idle_warnings(context)
+    notices = plan.notices if is_taking else deploying.select_idle_warnings(context)
     going = [it for it in plan.notices if it.reason is Reason.HELD_BY_FINALIZER]
-    # `_print_going` prints those.
-    others = [it for it in _warnings(plan, notices) if it not in going]
+    # `_print_deferred_deletions` prints those.
+    others = [it for it in _select_warnings(plan, notices) if it not in going]
     if output.log_only:
         held = [it for it in plan.notices if it.reason in (Reason.HELD, Reason.LEFT_OUTSIDE)]
         others += [*going, *held]
     _show_notices(output, context, others)
 
 
-def _warnings(plan: Plan, notices: Sequence[Notice]) -> list[Notice]:
+def _select_warnings(plan: Plan, notices: Sequence[Notice]) -> list[Notice]:
     """Return the warnings among some notices of a plan, without those about held changes."""
-    return [it for it in groups.besides(plan.held, notices) if it.level is Level.WARNING]
+    return [it for it in groups.omit_hold_notices(plan.held, notices) if it.level is Level.WARNING]
 
 
 def _show_notices(output: Output, context: RunContext, notices: Sequence[Notice]) -> None:
     """Give a log one line for each notice, and a person the warnings and doubts in blocks."""
     if not (output.log_only or output.options.log_format):
         doubts = () if output.was_shown else filter(is_doubt, notices)
-        _print_warnings(output, context, [*_warnings(context.plan, notices), *doubts])
+        _print_warnings(output, context, [*_select_warnings(context.plan, notices), *doubts])
         return
     held = context.changes.held if output.log_only else ()
-    values = plan_log.invalid_values(notices, context.snapshot.ingresses)
-    lines = plan_log.lines(notices, held, values, wording.current())
+    values = plan_log.collect_invalid_values(notices, context.snapshot.ingresses)
+    lines = plan_log.build_lines(notices, held, values, wording.get_renderer())
     if output.is_watched:
         output.for_watcher.extend(lines)
     else:
-        _log(lines)
+        _log_lines(lines)
 
 
 def _print_warnings(output: Output, context: RunContext, warnings: Sequence[Notice]) -> None:
@@ -363,34 +382,34 @@ def _print_warnings(output: Output, context: RunContext, warnings: Sequence[Noti
         warnings = [it for it in warnings if it not in context.plan.notices]
     if not (logs.is_enabled(logs.WARN) or screen.is_terminal(sys.stderr)):
         return
-    opened = newly_public(classify(context.changes))
+    opened = find_newly_public_hosts(classify_changes(context.changes))
     view = View(verbose=output.options.verbose)
     # Like the log, the warnings must not end a run whose standard error is closed.
     with contextlib.suppress(OSError, ValueError):
-        output.section(text_report.render_notices(warnings, view, opened), sys.stderr)
+        output.print_section(text_report.render_notices(warnings, view, opened), sys.stderr)
 
 
-def _log(lines: Iterable[LogLine]) -> None:
+def _log_lines(lines: Iterable[LogLine]) -> None:
     for line in lines:
         logs.log(line.level, line.message, **line.fields)
 
 
-def causes(failures: tuple[Failure, ...]) -> list[str]:
+def describe_causes(failures: tuple[Failure, ...]) -> list[str]:
     """Return one line for each cause, with the resources that failed for it."""
     hosts: dict[str, list[str]] = {}
     for failure in failures:
         cause = f"({failure.kind.value}): {failure.message}"
         hosts.setdefault(cause, []).append(failure.host)
-    return [f"{listed(names)} {cause}" for cause, names in hosts.items()]
+    return [f"{format_names(names)} {cause}" for cause, names in hosts.items()]
 
 
 def _describe_unfinished(result: DeployResult) -> str:
     names = sorted(result.unfinished)
-    count = blocks.counted(len(names), "change")
-    return f"the run ended early, and left {count} unfinished: {listed(names)}"
+    count = blocks.format_count(len(names), "change")
+    return f"the run ended early, and left {count} unfinished: {format_names(names)}"
 
 
-def _failure(result: DeployResult) -> FailedError:
+def _make_failure_error(result: DeployResult) -> FailedError:
     failures = result.failures
     only_records = all(CAPABILITIES[failure.target].records for failure in failures)
     noun = "DNS record" if only_records else "resource"
@@ -399,10 +418,15 @@ def _failure(result: DeployResult) -> FailedError:
     if result.outcome and result.unfinished:
         lines = [_describe_unfinished(result), *result.outcome.abort_reasons]
         if failures:
-            lines = [f"{summary}:", *causes(failures), sentence(lines[0]), *lines[1:]]
+            lines = [
+                f"{summary}:",
+                *describe_causes(failures),
+                format_sentence(lines[0]),
+                *lines[1:],
+            ]
         return FailedError("\n".join(lines))
     if result.changes.names.difference(it.host for it in failures):
         summary += "; the others are done"
-    message = "\n".join([f"{summary}:", *causes(failures)])
+    message = "\n".join([f"{summary}:", *describe_causes(failures)])
     # The engine never got a host that was withheld, so no line of the log names it.
     return FailedError(message) if result.deferred else LoggedError(message, summary)

@@ -4,14 +4,16 @@ from collections import Counter
 from collections.abc import Collection
 
 from pic.backend.obstacles import is_bookkeeping
-from pic.engine.outcome.events import DeployResult, Outcome, host_of
+from pic.engine.outcome.events import DeployResult, Outcome, parse_resource_name
 
 _IMPORT = "import"
 _UPDATE = "update"
 _DELETE = "delete"
 
 
-def split(outcome: Outcome, listed: Collection[str]) -> tuple[dict[str, int], dict[str, int]]:
+def count_outcome_steps(
+    outcome: Outcome, listed: Collection[str]
+) -> tuple[dict[str, int], dict[str, int]]:
     """Return how many resources each operation changed, and how many only in the books.
 
     The engine also updates a host whose declaration differs from the state while the host itself
@@ -21,33 +23,46 @@ def split(outcome: Outcome, listed: Collection[str]) -> tuple[dict[str, int], di
         outcome: What the engine did.
         listed: The hosts and records that the report names.
     """
-    moved = Counter({_UPDATE: len(_unlisted(outcome, listed))})
+    moved = Counter({_UPDATE: len(_find_unlisted_updates(outcome, listed))})
     return dict(Counter(outcome.changed) - moved), dict(Counter(outcome.bookkeeping) + moved)
 
 
-def _unlisted(outcome: Outcome, listed: Collection[str]) -> list[str]:
-    updated = outcome.succeeded(_UPDATE)
-    return [urn for urn in updated if not is_bookkeeping(urn) and host_of(urn) not in listed]
+def _find_unlisted_updates(outcome: Outcome, listed: Collection[str]) -> list[str]:
+    updated = outcome.find_succeeded_urns(_UPDATE)
+    return [
+        urn for urn in updated if not is_bookkeeping(urn) and parse_resource_name(urn) not in listed
+    ]
 
 
-def only_in_state(result: DeployResult) -> set[str]:
+def find_state_only_updates(result: DeployResult) -> set[str]:
     """Return the URNs of the hosts and records whose update counts as bookkeeping."""
-    return set(_unlisted(result.outcome or Outcome(), {*result.changes.names, *result.unexpected}))
+    return set(
+        _find_unlisted_updates(
+            result.outcome or Outcome(), {*result.changes.names, *result.unexpected}
+        )
+    )
 
 
-def of_result(result: DeployResult) -> tuple[dict[str, int], dict[str, int]]:
+def count_run_steps(result: DeployResult) -> tuple[dict[str, int], dict[str, int]]:
     """Return the counts of `split` for a whole run."""
-    return split(result.outcome or Outcome(), {*result.changes.names, *result.unexpected})
+    return count_outcome_steps(
+        result.outcome or Outcome(), {*result.changes.names, *result.unexpected}
+    )
 
 
-def once_each(result: DeployResult) -> dict[str, int]:
+def count_distinct_changes(result: DeployResult) -> dict[str, int]:
     """Return the changes of a run, in which a host that took two steps counts once.
 
     An import and an update are one adoption. An import and a deletion are one deletion.
     """
     outcome = result.outcome or Outcome()
     listed = {*result.changes.names, *result.unexpected}
-    imported = {urn for urn in outcome.succeeded(_IMPORT) if not is_bookkeeping(urn)}
-    deleted = imported.intersection(outcome.succeeded(_DELETE))
-    updated = sum(host_of(it) in listed for it in imported.intersection(outcome.succeeded(_UPDATE)))
-    return dict(Counter(of_result(result)[0]) - Counter({_UPDATE: updated, _IMPORT: len(deleted)}))
+    imported = {urn for urn in outcome.find_succeeded_urns(_IMPORT) if not is_bookkeeping(urn)}
+    deleted = imported.intersection(outcome.find_succeeded_urns(_DELETE))
+    updated = sum(
+        parse_resource_name(it) in listed
+        for it in imported.intersection(outcome.find_succeeded_urns(_UPDATE))
+    )
+    return dict(
+        Counter(count_run_steps(result)[0]) - Counter({_UPDATE: updated, _IMPORT: len(deleted)})
+    )

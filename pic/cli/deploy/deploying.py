@@ -20,11 +20,11 @@ from pic.core.errors import (
     PicError,
     SettingsError,
 )
-from pic.core.remedies import offered
-from pic.core.text import json_text
+from pic.core.remedies import get_offered_digest
+from pic.core.text import format_json
 from pic.engine.outcome.events import DeployResult, Failure
 from pic.model.notices import Level, Notice
-from pic.model.serialise import held_json, present
+from pic.model.serialise import drop_absent, dump_held
 from pic.planning.detail_levels import ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint, run_context
@@ -46,7 +46,7 @@ class RunOutcome:
     for_watcher: list["LogLine"] = field(default_factory=list)
 
 
-def idle_warnings(context: RunContext) -> list[Notice]:
+def select_idle_warnings(context: RunContext) -> list[Notice]:
     """Return the warnings that a run shows although it has nothing to deploy.
 
     A terminal gets all of them. A log is spared those that an earlier deployment has reported.
@@ -59,15 +59,15 @@ def idle_warnings(context: RunContext) -> list[Notice]:
     return [it for it in warnings if (it.about.key, it.reason.value) not in recorded]
 
 
-def idle_line(warnings: int, held: int = 0, refused: int = 0) -> str:
+def describe_idle_run(warnings: int, held: int = 0, refused: int = 0) -> str:
     """Return the last line of a run that has deployed nothing."""
     if held or refused:
-        return f"Nothing else to do: {', '.join(left_open(warnings, held, refused))}."
+        return f"Nothing else to do: {', '.join(describe_open_issues(warnings, held, refused))}."
     remain = "warning remains" if warnings == 1 else "warnings remain"
     return f"{NOTHING_TO_DO} {warnings:,} {remain}." if warnings else NOTHING_TO_DO
 
 
-def left_open(warnings: int, held: int, refused: int) -> list[str]:
+def describe_open_issues(warnings: int, held: int, refused: int) -> list[str]:
     """Return the counts of what still needs the user after a run."""
     counts = (
         (held, "change held", "changes held"),
@@ -124,16 +124,16 @@ def read_and_plan(
         EngineError: There is no Pulumi CLI.
     """
     # It needs Unix, and on Windows the verb has to load in order to say so.
-    from pic.engine.drive.engine import engine_for  # noqa: PLC0415
+    from pic.engine.drive.engine import make_engine  # noqa: PLC0415
 
-    stack, run_config = common.deployable(options, environment)
+    stack, run_config = common.load_deployable_stack(options, environment)
     settings = run_config.settings
     steal_after = settings.lock_timeout if getattr(options, "steal_locks", False) else None
-    access = listing.resolve(settings, environment)
-    engine = engine_for(stack, environment, access.pinned, steal_after=steal_after)
+    access = listing.resolve_access(settings, environment)
+    engine = make_engine(stack, environment, access.pinned, steal_after=steal_after)
     engine.prefetch_outputs()
-    progress_reporter(options)("reading the cluster")
-    transport = listing.connect_to(access)
+    make_progress_reporter(options)("reading the cluster")
+    transport = listing.connect_to_cluster(access)
     context = run_context.read_and_plan(
         run_config, transport, environment, read_options=read_options, deploys=deploys
     )
@@ -142,21 +142,21 @@ def read_and_plan(
     return engine, context
 
 
-def progress_reporter(options: argparse.Namespace) -> Callable[[str], None]:
+def make_progress_reporter(options: argparse.Namespace) -> Callable[[str], None]:
     """Return a function that says what pic does now: in the progress line, or in the log.
 
     The next line replaces the progress line, so a problem goes to `common.say` instead.
     """
 
-    def tell(action: str) -> None:
-        if options.quiet or not logs.progress(action):
-            common.progress(options, action)
+    def report_progress(action: str) -> None:
+        if options.quiet or not logs.show_progress(action):
+            common.print_progress(options, action)
 
-    return tell
+    return report_progress
 
 
 @contextlib.contextmanager
-def stoppable() -> Iterator[None]:
+def handle_stop_signals() -> Iterator[None]:
     """Let SIGINT and SIGTERM end a run cleanly, also between two passes of the engine.
 
     Raises:
@@ -179,7 +179,7 @@ def stoppable() -> Iterator[None]:
             signal.signal(signal.SIGTERM, before)
 
 
-def check_report(path: str | None) -> None:
+def create_report_file(path: str | None) -> None:
     """Create the file of the report, before the run does anything.
 
     Raises:
@@ -216,8 +216,8 @@ def write_report(
     failures = result.failures if result else ()
     body: dict[str, object] = {
         "version": 1,
-        "exitCode": _exit_code(failures, error) or exit_code,
-        "changed": counting.of_result(result)[0] if result else {},
+        "exitCode": _choose_exit_code(failures, error) or exit_code,
+        "changed": counting.count_run_steps(result)[0] if result else {},
         "failures": [
             {
                 "target": failure.target,
@@ -229,22 +229,22 @@ def write_report(
             for failure in (result.all_failures if result else ())
         ],
         "error": str(error) if error else None,
-        "held": [held_json(held) for held in (result.changes.held if result else ())],
+        "held": [dump_held(held) for held in (result.changes.held if result else ())],
     }
-    if error and (digest := offered(error.remedy)):
+    if error and (digest := get_offered_digest(error.remedy)):
         body["acknowledge"] = digest
     if result:
-        body |= present({"fullAt": result.full_at or None, "unexpected": [*result.unexpected]})
-        body |= present({"bookkeeping": counting.of_result(result)[1]})
-        body |= present({"unfinished": sorted(result.unfinished)})
+        body |= drop_absent({"fullAt": result.full_at or None, "unexpected": [*result.unexpected]})
+        body |= drop_absent({"bookkeeping": counting.count_run_steps(result)[1]})
+        body |= drop_absent({"unfinished": sorted(result.unfinished)})
     if record.for_watcher:
         body["log"] = [asdict(line) for line in record.for_watcher]
     if context and not error:
-        body["deployed"] = fingerprint.deployment(context)
-    Path(path).write_text(json_text(body) + "\n")
+        body["deployed"] = fingerprint.build_outputs(context)
+    Path(path).write_text(format_json(body) + "\n")
 
 
-def _exit_code(failures: tuple[Failure, ...], error: PicError | None) -> int:
+def _choose_exit_code(failures: tuple[Failure, ...], error: PicError | None) -> int:
     if error:
         return error.exit_code
     return FailedError.exit_code if failures else 0

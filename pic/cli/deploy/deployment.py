@@ -16,7 +16,7 @@ from pic.core.clock import Clock
 from pic.core.errors import HELD, FailedError, TargetError
 from pic.engine.drive import driver
 from pic.engine.drive.engine import Engine
-from pic.engine.drive.passes import import_ahead
+from pic.engine.drive.passes import start_module_imports
 from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from pic.model.problems import ReadyState
@@ -24,7 +24,7 @@ from pic.planning.detail_levels import ReadMode
 from pic.run import https_probe, pending_deletions, provenance, published_status
 from pic.run.run_context import RunContext
 
-__all__ = ["deploy", "import_ahead", "prepare"]
+__all__ = ["deploy", "prepare_engine", "start_module_imports"]
 
 
 def deploy(
@@ -37,17 +37,17 @@ def deploy(
     """Deploy what a run has planned, and return the exit code."""
     # If a host needs an object to be gone, wait a moment, and read and plan again.
     context = pending_deletions.wait_and_replan(
-        context, environment, Clock(partial(common.say, options))
+        context, environment, Clock(partial(common.print_message, options))
     )
 
     dialogue = asking.Dialogue(options, environment, engine.stack)
-    with _agreed_plan(engine, context, dialogue) as final:
+    with _confirm_plan_and_lock(engine, context, dialogue) as final:
         context = final.context
-        prepare(engine, context, options, environment)
+        prepare_engine(engine, context, options, environment)
         conclusion.log_start(context)
-        tell = deploying.progress_reporter(options)
-        warn = partial(common.say, options)
-        result = driver.up(engine, final, tell, full=options.full, warn=warn)
+        tell = deploying.make_progress_reporter(options)
+        warn = partial(common.print_message, options)
+        result = driver.deploy(engine, final, tell, full=options.full, warn=warn)
 
     # With a target partly unread the other hosts are done, but the run is no success.
     result = replace(result, unread_targets={**context.partly_unread, **result.unread_targets})
@@ -56,51 +56,53 @@ def deploy(
     output = conclusion.Output(
         options, environment, dialogue.has_shown, options.log_only, record.for_watcher
     )
-    _report(output, final, result)
+    _report_deployment(output, final, result)
     if options.wait:
-        _wait(context, options)
+        _wait_for_hosts(context, options)
     return HELD if result.changes.held and not options.allow_held else 0
 
 
 @contextlib.contextmanager
-def _agreed_plan(
+def _confirm_plan_and_lock(
     engine: Engine, context: RunContext, dialogue: asking.Dialogue
 ) -> Iterator[FinalPlan]:
     """Lock the stack, and provide the final plan. A user at a terminal has agreed to it."""
     if not dialogue.has_user:
-        with engine.exclusive():
+        with engine.hold_local_lock():
             yield FinalPlan(context, engine.find_state(), RunMode.PIC)
         return
     while True:
         # The stack is not locked yet, or an open question would keep every other run out.
         state = engine.find_state()
         final = FinalPlan(context, state, RunMode.PIC)
-        if digests := dialogue.approvals(final):
+        if digests := dialogue.ask_for_approvals(final):
             final = FinalPlan(dialogue.read_again(context, digests), state, RunMode.PIC)
-        dialogue.confirm(final)
-        with engine.exclusive():
+        dialogue.confirm_deployment(final)
+        with engine.hold_local_lock():
             if final.is_based_on(engine.find_state()):
                 yield final
                 return
-        common.say(dialogue.options, "another run has changed the stack, so pic plans again")
+        common.print_message(
+            dialogue.options, "another run has changed the stack, so pic plans again"
+        )
         context = dialogue.read_again(context)
 
 
-def _report(output: conclusion.Output, final: FinalPlan, result: DeployResult) -> None:
+def _report_deployment(output: conclusion.Output, final: FinalPlan, result: DeployResult) -> None:
     """Print what the run did, and raise what has failed or is refused."""
     if final.is_refused:
         try:
-            conclusion.conclude(output, final.context, result)
+            conclusion.report_result(output, final.context, result)
         except (FailedError, TargetError) as error:
             # The exit code is that of the refusal.
-            logs.log(logs.ERROR, exits.message_of(error, output.options))
-        final.raise_refusal(conclusion.made(result).names)
+            logs.log(logs.ERROR, exits.format_error(error, output.options))
+        final.raise_refusal(conclusion.select_completed_changes(result).names)
     if not output.is_watched:
-        conclusion.say_if_none_exposed(final.context)
-    conclusion.conclude(output, final.context, result)
+        conclusion.warn_if_none_exposed(final.context)
+    conclusion.report_result(output, final.context, result)
 
 
-def prepare(
+def prepare_engine(
     engine: Engine,
     context: RunContext,
     options: argparse.Namespace,
@@ -108,20 +110,20 @@ def prepare(
 ) -> None:
     """Give the engine a progress display, and the message for the history of the stack."""
     progress = Progress(options, is_brief=getattr(options, "log_only", False))
-    progress.expect(context.changes)
-    engine.on_progress = progress.step
-    engine.message = provenance.message(
-        provenance.of_environment(environment, context.settings.acknowledge)
+    progress.set_total(context.changes)
+    engine.on_progress = progress.print_update
+    engine.message = provenance.format_message(
+        provenance.read_from_environment(environment, context.settings.acknowledge)
     )
 
 
 def _show_counts(options: argparse.Namespace, counts: str) -> None:
     """Show how many hosts are ready: in the progress line, or else in a line of its own."""
-    if options.quiet or not logs.progress(f"waiting for the hosts: {counts}"):
-        common.say(options, counts)
+    if options.quiet or not logs.show_progress(f"waiting for the hosts: {counts}"):
+        common.print_message(options, counts)
 
 
-def _wait(context: RunContext, options: argparse.Namespace) -> None:
+def _wait_for_hosts(context: RunContext, options: argparse.Namespace) -> None:
     """Wait until the operator, or Pangolin itself, reports every planned host as ready.
 
     Raises:
@@ -134,12 +136,12 @@ def _wait(context: RunContext, options: argparse.Namespace) -> None:
     mode = ReadMode.REPORT if options.probe else ReadMode.PLAN
     read: https_probe.Read = published_status.Poller(context, mode).read
     if options.probe:
-        read = partial(https_probe.read_and_probe, read, https_probe.prober())
-    report = wait.wait_for(
+        read = partial(https_probe.read_and_probe, read, https_probe.make_prober())
+    report = wait.wait_until_ready(
         read,
         keys,
         options.wait,
-        Clock(partial(common.say, options), progress=partial(_show_counts, options)),
+        Clock(partial(common.print_message, options), progress=partial(_show_counts, options)),
     )
     logs.end_progress()
     if report.is_ready:
@@ -150,5 +152,5 @@ def _wait(context: RunContext, options: argparse.Namespace) -> None:
         for row in report.rows:
             if row.readiness is not ReadyState.READY:
                 logs.log(logs.ERROR, "host not ready", host=hosts[row.key], text=row.message)
-    table = f"{status.as_text(report)}\n\n{status.counts_line(report)}"
+    table = f"{status.format_report(report)}\n\n{status.format_counts(report)}"
     raise exits.LoggedError(f"{summary}:\n{table}", summary)

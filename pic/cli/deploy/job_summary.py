@@ -13,11 +13,11 @@ from pic.cli.deploy.deploying import RunOutcome
 from pic.cli.review.reporting import SUMMARY
 from pic.core import logs
 from pic.core.errors import PicError
-from pic.core.text import visible
+from pic.core.text import make_visible
 from pic.model.notices import Ending
 from pic.planning.decision_log import FullDecisionLog
 from pic.report.layout import groups
-from pic.report.layout.blocks import sentence
+from pic.report.layout.blocks import format_sentence
 from pic.report.plans import accounts, text
 from pic.run import plan_steps
 from pic.run.run_context import RunContext
@@ -30,14 +30,14 @@ GITLAB_TESTS = "pic-refused.xml"
 
 def write(record: RunOutcome, error: PicError | None, environment: Mapping[str, str]) -> None:
     """Write the summary, and a warning for each refused or held host. This never fails the job."""
-    undone = list(_undone(record.context)) if record.context else []
+    undone = list(_find_undeployed_hosts(record.context)) if record.context else []
     # As a block of code, no text from the cluster counts as Markdown.
-    body = textwrap.indent("\n\n".join(filter(None, _sections(record, error))), "    ")
+    body = textwrap.indent("\n\n".join(filter(None, _render_sections(record, error))), "    ")
     path = environment.get(SUMMARY)
     try:
         if environment.get("GITLAB_CI"):
             path = GITLAB_SUMMARY
-            _as_tests(undone).write(GITLAB_TESTS, encoding="utf-8")
+            _build_junit_report(undone).write(GITLAB_TESTS, encoding="utf-8")
         elif environment.get("GITHUB_ACTIONS"):
             for host, why in undone:
                 print(f"::warning::{host} is {why}".replace("%", "%25"))
@@ -48,21 +48,21 @@ def write(record: RunOutcome, error: PicError | None, environment: Mapping[str, 
         logs.log(logs.WARN, f"cannot write the summary of the job: {failure}")
 
 
-def _undone(context: RunContext) -> Iterator[tuple[str, str]]:
+def _find_undeployed_hosts(context: RunContext) -> Iterator[tuple[str, str]]:
     """Yield each host that pic refuses, holds or keeps as it was, with the cause in one line."""
     if not context.plan.notices:
         return
     # A deployment keeps no full log, and so no account of its sources.
-    plan = plan_steps.plan_for(context.config, context.snapshot, FullDecisionLog())
+    plan = plan_steps.build_plan(context.config, context.snapshot, FullDecisionLog())
     for source in plan.sources:
         for outcome in source.hosts:
             if outcome.ending in (Ending.REFUSED, Ending.HELD):
-                state = accounts.state(outcome, accounts.ALL_LIVE)
-                why = f"{state} for {source.about.title}. {sentence(outcome.stop.message)}"
-                yield visible(outcome.host or "a rule without a host"), visible(why)
+                state = accounts.describe_host_state(outcome, accounts.ALL_LIVE)
+                why = f"{state} for {source.about.title}. {format_sentence(outcome.stop.message)}"
+                yield make_visible(outcome.host or "a rule without a host"), make_visible(why)
 
 
-def _sections(record: RunOutcome, error: PicError | None) -> Iterator[str]:
+def _render_sections(record: RunOutcome, error: PicError | None) -> Iterator[str]:
     if error:
         yield f"Failed: {error}"
     if record.context is None or record.result is None:
@@ -70,11 +70,14 @@ def _sections(record: RunOutcome, error: PicError | None) -> Iterator[str]:
     plan = record.context.plan
     held = record.result.changes.held
     yield text.render_held(conclusion.list_holds_in_force(record.result))
-    yield text.render_warnings(list(groups.besides(held, plan.notices)))
-    yield text.render_changes(conclusion.made(record.result)) or "No host has changed."
+    yield text.render_warnings(list(groups.omit_hold_notices(held, plan.notices)))
+    yield (
+        text.render_changes(conclusion.select_completed_changes(record.result))
+        or "No host has changed."
+    )
 
 
-def _as_tests(undone: list[tuple[str, str]]) -> ET.ElementTree:
+def _build_junit_report(undone: list[tuple[str, str]]) -> ET.ElementTree:
     """Return a report in JUnit's format, with a failed test for each host."""
     suite = ET.Element("testsuite", name="pic")
     for host, why in undone:

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from pic.cli import common
 from pic.core import logs
-from pic.engine.outcome.events import Outcome, host_of, owner_of
+from pic.engine.outcome.events import Outcome, load_urn_target, parse_resource_name
 from pic.model.names import BUCKET_TYPE
 from pic.model.plan import RECORD_TYPE, is_host
 from pic.planning.changes import Changes
@@ -43,7 +43,7 @@ class Progress:
     _since: float = 0.0
     _said: set[str] = field(default_factory=set)
 
-    def step(self, outcome: Outcome) -> None:
+    def print_update(self, outcome: Outcome) -> None:
         """Print what is new, unless the last look is less than a second old."""
         now = self.now()
         if now - self.last < SECONDS:
@@ -55,13 +55,15 @@ class Progress:
         count = f"{done:,} of {total:,} {'change' if total == 1 else 'changes'} {self.ended}"
         causes = list(outcome.waits.values())
         unexplained = {
-            urn: it for urn, it in outcome.running.items() if host_of(urn) not in outcome.waits
+            urn: it
+            for urn, it in outcome.running.items()
+            if parse_resource_name(urn) not in outcome.waits
         }
-        self._say_once(causes)
-        line = _what_is_awaited(unexplained, causes if outcome.running else [])
+        self._print_new_lines(causes)
+        line = _describe_current_wait(unexplained, causes if outcome.running else [])
         if total:
             line = f"{count}, {line}"
-        if self.options.quiet or logs.progress(line):
+        if self.options.quiet or logs.show_progress(line):
             return
         if total:
             self._log_count(count, now)
@@ -69,7 +71,7 @@ class Progress:
             self._running = dict(outcome.running)
             self._since = now
         if now - self._since >= SILENCE_SECONDS:
-            self._say_once(_waits(unexplained))
+            self._print_new_lines(_describe_running_steps(unexplained))
 
     def _log_count(self, count: str, now: float) -> None:
         if self._counted is None:
@@ -79,31 +81,31 @@ class Progress:
         if is_due and count != self._count:
             self._count = count
             self._counted = now
-            common.say(self.options, count)
+            common.print_message(self.options, count)
 
-    def _say_once(self, lines: Iterable[str]) -> None:
+    def _print_new_lines(self, lines: Iterable[str]) -> None:
         for line in lines:
             if line not in self._said:
                 self._said.add(line)
-                common.say(self.options, line)
+                common.print_message(self.options, line)
 
-    def expect(self, changes: Changes) -> None:
+    def set_total(self, changes: Changes) -> None:
         """Take the number of changes that a run sets out to make."""
         hosts = (changes.created, changes.updated, changes.removed, changes.moved)
         records = (changes.records.created, changes.records.updated, changes.records.removed)
         self.total = sum(map(len, (*hosts, *records)))
 
 
-def _what_is_awaited(unexplained: Mapping[str, str], causes: list[str]) -> str:
+def _describe_current_wait(unexplained: Mapping[str, str], causes: list[str]) -> str:
     """Name what the run waits for: a running step, else the last cause of a wait, else Pulumi."""
-    if waits := _waits(unexplained, most=1):
+    if waits := _describe_running_steps(unexplained, most=1):
         return waits[0]
     if causes:
         return causes[-1]
     return "waiting for Pulumi"
 
 
-def _waits(running: Mapping[str, str], most: int = MOST_NAMED) -> list[str]:
+def _describe_running_steps(running: Mapping[str, str], most: int = MOST_NAMED) -> list[str]:
     """Return one line for each system and operation, with the hosts that wait for it."""
     names: dict[str, list[str]] = {}
     for urn, operation in sorted(running.items()):
@@ -111,17 +113,19 @@ def _waits(running: Mapping[str, str], most: int = MOST_NAMED) -> list[str]:
         if f"{BUCKET_TYPE}::" in urn:
             names[f"the cluster to {verb}"] = ["the register"]
         elif is_host(urn) or RECORD_TYPE in urn:
-            names.setdefault(f"{_system(urn)} to {verb.partition('-')[0]}", []).append(host_of(urn))
-    return [f"waiting for {what} {listed(hosts, most)}" for what, hosts in names.items()]
+            names.setdefault(f"{_describe_system(urn)} to {verb.partition('-')[0]}", []).append(
+                parse_resource_name(urn)
+            )
+    return [f"waiting for {what} {format_names(hosts, most)}" for what, hosts in names.items()]
 
 
-def _system(urn: str) -> str:
-    hooks = owner_of(urn).hooks()
+def _describe_system(urn: str) -> str:
+    hooks = load_urn_target(urn).load_hooks()
     system = hooks.system if hooks else "cluster"
     return f"the {system}" if system.islower() else system
 
 
-def listed(names: Sequence[str], most: int = MOST_NAMED) -> str:
+def format_names(names: Sequence[str], most: int = MOST_NAMED) -> str:
     """Return the first names, and how many more there are. There may be hundreds."""
     rest = f" and {len(names) - most} more" if len(names) > most else ""
     return ", ".join(names[:most]) + rest

@@ -8,10 +8,18 @@ import logging
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from pic.engine.outcome.events import Failure, Outcome, host_of
-from pic.model.ingress import Ingress, Owner, managed_hosts
+from pic.engine.outcome.events import Failure, Outcome, parse_resource_name
+from pic.model.ingress import Ingress, Owner, parse_managed_hosts
 from pic.model.notices import Ref
-from pic.model.plan import RECORD_TYPE, LiveResource, Plan, Record, Resource, is_host, record_id
+from pic.model.plan import (
+    RECORD_TYPE,
+    LiveResource,
+    Plan,
+    Record,
+    Resource,
+    is_host,
+    make_record_id,
+)
 from pic.model.register import RecordEntry
 from pic.planning.changes import Changes
 from pic.run.plan_log import LogLine
@@ -49,7 +57,7 @@ class LogContext:
     remembered: Mapping[str, RecordEntry] = field(default_factory=dict)
 
 
-def start_lines(context: LogContext) -> tuple[LogLine, ...]:
+def build_start_lines(context: LogContext) -> tuple[LogLine, ...]:
     """Return one line for each Ingress that the run changes something for."""
     changes = context.changes
     owners: list[Sequence[Owner]] = [
@@ -58,27 +66,27 @@ def start_lines(context: LogContext) -> tuple[LogLine, ...]:
         *(live.sources for live in changes.removed),
         *(record.owners for record in changes.records.written),
     ]
-    names = sorted({_name(owner) for group in owners for owner in group})
+    names = sorted({_format_owner(owner) for group in owners for owner in group})
     return tuple(LogLine(logging.DEBUG, "reconcile started", {"ingress": name}) for name in names)
 
 
-def outcome_lines(outcome: Outcome, context: LogContext) -> tuple[LogLine, ...]:
+def build_outcome_lines(outcome: Outcome, context: LogContext) -> tuple[LogLine, ...]:
     """Return one line for each resource that the engine changed or could not change, by name.
 
     At the end there is one line for each Ingress with a failure.
     """
     log = _OutcomeLog(outcome, context)
-    steps = sorted(_steps(outcome), key=lambda step: host_of(step[1]))
+    steps = sorted(_list_finished_steps(outcome), key=lambda step: parse_resource_name(step[1]))
     steps = [(op, urn) for op, urn in steps if op != "update" or urn not in context.only_in_state]
-    lines = [log.step_line(op, urn) for op, urn in steps]
-    changed = {host_of(urn) for _, urn in steps}
+    lines = [log.build_step_line(op, urn) for op, urn in steps]
+    changed = {parse_resource_name(urn) for _, urn in steps}
     # The engine reads a resource before it changes it. A failed read leaves no step.
     unread = [failure for failure in outcome.failures if failure.host not in changed]
-    lines += [log.unread_line(failure) for failure in unread]
-    return (*lines, *log.ingress_lines())
+    lines += [log.build_unread_line(failure) for failure in unread]
+    return (*lines, *log.build_ingress_lines())
 
 
-def _steps(outcome: Outcome) -> Iterator[tuple[str, str]]:
+def _list_finished_steps(outcome: Outcome) -> Iterator[tuple[str, str]]:
     for op in RESULTS:
         urns = sorted({it for it in outcome.steps.get(op, ()) if outcome.running.get(it) != op})
         yield from ((op, urn) for urn in urns if _is_logged(urn))
@@ -93,28 +101,33 @@ class _OutcomeLog:
 
     def __init__(self, outcome: Outcome, context: LogContext) -> None:
         self.failures = {failure.host: failure.message for failure in outcome.failures}
-        self.resources = _resources(context)
+        self.resources = _describe_resources_by_host(context)
         described = () if context.has_report else context.changes.written
         self.access = {it.host: str(it.policy.label) for it in described}
         self.losses = {it.host: ", ".join(it.losses) for it in described if it.losses}
         self.deletion_losses = context.changes.deletion_losses
-        self.records = {record_id(record): record for record in context.plan.records}
+        self.records = {make_record_id(record): record for record in context.plan.records}
         self.old_ips = {
-            record_id(update.record): update.live.ip for update in context.changes.records.updated
+            make_record_id(update.record): update.live.ip
+            for update in context.changes.records.updated
         }
         self.annotated = {
             host: f"{ingress.namespace}/{ingress.name}"
             for ingress in context.ingresses
-            for host in sorted(managed_hosts([ingress]))
+            for host in sorted(parse_managed_hosts([ingress]))
         }
         self.remembered = context.remembered
         self.errors: dict[str, list[str]] = {}
 
-    def step_line(self, op: str, urn: str) -> LogLine:
-        name = host_of(urn)
-        return self.record_line(op, name) if RECORD_TYPE in urn else self.resource_line(op, name)
+    def build_step_line(self, op: str, urn: str) -> LogLine:
+        name = parse_resource_name(urn)
+        return (
+            self.build_record_line(op, name)
+            if RECORD_TYPE in urn
+            else self.build_resource_line(op, name)
+        )
 
-    def resource_line(self, op: str, host: str) -> LogLine:
+    def build_resource_line(self, op: str, host: str) -> LogLine:
         ingress, key = self.resources.get(host, ("", ""))
         fields = {"ingress": ingress, "host": host, "object": key}
         if host in self.failures:
@@ -128,24 +141,26 @@ class _OutcomeLog:
             fields["loses"] = ", ".join(self.deletion_losses[host])
         return LogLine(logging.INFO, f"resource {RESULTS[op]}", fields)
 
-    def unread_line(self, failure: Failure) -> LogLine:
+    def build_unread_line(self, failure: Failure) -> LogLine:
         """Return the line for a resource that the engine could not even read."""
         if CAPABILITIES[failure.target].records:
-            return self.record_line("read", failure.host)
-        return self.resource_line("read", failure.host)
+            return self.build_record_line("read", failure.host)
+        return self.build_resource_line("read", failure.host)
 
-    def record_line(self, op: str, name: str) -> LogLine:
+    def build_record_line(self, op: str, name: str) -> LogLine:
         host, _, _ = name.rpartition("/")
         planned = self.records.get(name)
-        ingress = _names(planned.owners) if planned else self.former_ingress(name, host)
+        ingress = (
+            _format_owners(planned.owners) if planned else self.find_former_ingress(name, host)
+        )
         if name in self.failures:
             error = self.add_error(ingress, name)
             fields = {"ingress": ingress, "operation": op, "error": error}
             return LogLine(logging.ERROR, "pi-hole api error", fields)
-        fields = {"ingress": ingress, "host": host, **self.addresses(op, name, planned)}
+        fields = {"ingress": ingress, "host": host, **self.build_address_fields(op, name, planned)}
         return LogLine(logging.INFO, f"dns record {RESULTS[op]}", fields)
 
-    def former_ingress(self, name: str, host: str) -> str:
+    def find_former_ingress(self, name: str, host: str) -> str:
         """Return the Ingress of a record that the plan no longer has."""
         entry = self.remembered.get(name)
         if entry is None or not entry.source:
@@ -154,7 +169,7 @@ class _OutcomeLog:
         kind, _, source = entry.source.partition("/")
         return Ref(kind, entry.namespace, source).short
 
-    def addresses(self, op: str, name: str, planned: Record | None) -> dict[str, str]:
+    def build_address_fields(self, op: str, name: str, planned: Record | None) -> dict[str, str]:
         new = planned.ip if planned else ""
         match RESULTS[op]:
             case "deleted":
@@ -169,28 +184,31 @@ class _OutcomeLog:
         self.errors.setdefault(ingress, []).append(f"{name}: {self.failures[name]}")
         return self.failures[name]
 
-    def ingress_lines(self) -> Iterator[LogLine]:
+    def build_ingress_lines(self) -> Iterator[LogLine]:
         for ingress, errors in sorted(self.errors.items()):
             fields = {"ingress": ingress, "error": "\n".join(errors)}
             yield LogLine(logging.ERROR, "reconcile failed", fields)
 
 
-def _resources(context: LogContext) -> dict[str, tuple[str, str]]:
+def _describe_resources_by_host(context: LogContext) -> dict[str, tuple[str, str]]:
     """Return the Ingresses and the object of each host that is planned or to be removed."""
     removed = {live.host: live for live in context.changes.removed}
     planned = {resource.host: resource for resource in context.plan.resources}
     by_host: dict[str, LiveResource | Resource] = {**removed, **planned}
-    return {host: (_names(_owners(entry)), "/".join(entry.key)) for host, entry in by_host.items()}
+    return {
+        host: (_format_owners(_find_owners(entry)), "/".join(entry.key))
+        for host, entry in by_host.items()
+    }
 
 
-def _owners(resource: LiveResource | Resource) -> tuple[Owner, ...]:
+def _find_owners(resource: LiveResource | Resource) -> tuple[Owner, ...]:
     """Return the Ingresses of an object: its ownerReferences, or the one in its labels."""
-    return resource.owners or Owner.of_labels(resource.namespace, resource.labels)
+    return resource.owners or Owner.from_labels(resource.namespace, resource.labels)
 
 
-def _names(owners: Iterable[Owner]) -> str:
-    return ",".join(map(_name, owners))
+def _format_owners(owners: Iterable[Owner]) -> str:
+    return ",".join(map(_format_owner, owners))
 
 
-def _name(owner: Owner) -> str:
+def _format_owner(owner: Owner) -> str:
     return owner.about.short

@@ -16,11 +16,19 @@ from pic.backend.command import CommandResult
 from pic.backend.locks import Judge, LockOwner
 from pic.cli.doctor.project import PROJECT_FILE, CheckedStack
 from pic.core import private_folder, wording
-from pic.core.json_values import mapping, sequence, text
-from pic.report.findings import USAGE, Finding, failed, passed, run_check, skipped, warned
+from pic.core.json_values import as_list, as_map, as_str
+from pic.report.findings import (
+    USAGE,
+    Finding,
+    make_failure,
+    make_pass,
+    make_skip,
+    make_warning,
+    run_check,
+)
 from pic.run import stack_config
 from pic.settings.parse import Settings
-from pic.settings.stack_file import PROJECT, StackFile, short_name
+from pic.settings.stack_file import PROJECT, StackFile, shorten_stack_name
 from pic.targets.base.doctor_context import DoctorContext
 
 CHECKS = ("passphrase", "locks", "state")
@@ -40,84 +48,90 @@ def examine(context: DoctorContext, stack: CheckedStack, *, has_project: bool) -
     if not context.pulumi:
         reason = "there is no pulumi on PATH"
     if reason:
-        yield from (skipped(name, reason) for name in ("backend", *CHECKS))
+        yield from (make_skip(name, reason) for name in ("backend", *CHECKS))
         return
-    findings = run_check("backend", lambda: _backend(context, stack.name))
+    findings = run_check("backend", lambda: _check_backend(context, stack.name))
     yield from findings
     if any(finding.is_failure for finding in findings):
-        yield from (skipped(name, "the state backend does not answer") for name in CHECKS)
+        yield from (make_skip(name, "the state backend does not answer") for name in CHECKS)
     elif stack.name:
         settings = stack.settings or Settings()
-        yield from run_check("passphrase", partial(_passphrase, context, stack.name))
-        yield from run_check("locks", partial(_locks, context, stack.name, settings))
-        yield from run_check("state", partial(_state, context, stack.name, settings))
+        yield from run_check("passphrase", partial(_check_passphrase, context, stack.name))
+        yield from run_check("locks", partial(_check_locks, context, stack.name, settings))
+        yield from run_check("state", partial(_check_state, context, stack.name, settings))
     else:
-        yield from (skipped(name, "the name of the stack is unknown") for name in CHECKS)
+        yield from (make_skip(name, "the name of the stack is unknown") for name in CHECKS)
 
 
-def _url(context: DoctorContext) -> str:
+def _read_backend_url(context: DoctorContext) -> str:
     """Return the URL of the backend; empty if the CLI is not logged in or cannot reach it."""
     result = context.run_pulumi("whoami", "--verbose", "--json")
-    return text(mapping(json.loads(result.stdout), "whoami").get("url")) if result.code == 0 else ""
+    return (
+        as_str(as_map(json.loads(result.stdout), "whoami").get("url")) if result.code == 0 else ""
+    )
 
 
-def _backend(context: DoctorContext, stack: str | None) -> Iterator[Finding]:
+def _check_backend(context: DoctorContext, stack: str | None) -> Iterator[Finding]:
     result = context.run_pulumi("stack", "ls", "--json")
     if result.code != 0:
         damage = None
         if stack:
             # Ask for this state alone: the list of stacks fails if any is damaged, and names none.
             complaint = context.run_pulumi("stack", "export", "--stack", stack).stderr
-            damage = obstacles.diagnosis(stack, complaint)
+            damage = obstacles.diagnose_complaint(stack, complaint)
         remedy = "set PULUMI_BACKEND_URL, or run pulumi login"
-        yield failed("backend", *(damage or (result.reason, remedy)))
+        yield make_failure("backend", *(damage or (result.reason, remedy)))
         return
-    stacks = sequence(json.loads(result.stdout), "stacks")
-    names = {short_name(text(mapping(entry, "stack").get("name"))) for entry in stacks}
+    stacks = as_list(json.loads(result.stdout), "stacks")
+    names = {shorten_stack_name(as_str(as_map(entry, "stack").get("name"))) for entry in stacks}
     # The URL of a PostgreSQL backend may contain a password.
-    url = _USER_INFO.sub("//…@", _url(context))
-    if stack and short_name(stack) not in names:
-        advice = f"{wording.deployer()} creates the stack, or run pulumi stack init {stack}"
-        if wording.current().is_scheduled:
-            advice = f"{wording.deployer()} keeps its own state in the cluster"
-        yield passed("backend", f"{url} has no stack {stack} yet", advice)
+    url = _USER_INFO.sub("//…@", _read_backend_url(context))
+    if stack and shorten_stack_name(stack) not in names:
+        advice = f"{wording.name_deployer()} creates the stack, or run pulumi stack init {stack}"
+        if wording.get_renderer().is_scheduled:
+            advice = f"{wording.name_deployer()} keeps its own state in the cluster"
+        yield make_pass("backend", f"{url} has no stack {stack} yet", advice)
     else:
-        yield passed("backend", url)
+        yield make_pass("backend", url)
 
 
-def _state(context: DoctorContext, stack: str, settings: Settings) -> Iterator[Finding]:
+def _check_state(context: DoctorContext, stack: str, settings: Settings) -> Iterator[Finding]:
     name = "state"
     result = context.run_pulumi("stack", "export", "--stack", stack)
     if result.code == NO_STACK:
-        yield skipped(name, "the state backend does not have the stack yet")
+        yield make_skip(name, "the state backend does not have the stack yet")
         return
     if result.code != 0:
         other = result.reason, "check your access to the state backend"
-        yield failed(name, *(obstacles.diagnosis(stack, result.stderr) or other))
+        yield make_failure(name, *(obstacles.diagnose_complaint(stack, result.stderr) or other))
         return
-    stored = state.read(mapping(json.loads(result.stdout), "state"))
+    stored = state.parse(as_map(json.loads(result.stdout), "state"))
     found = stored.obstacles
-    own = short_name(stack), settings.adopt_from
-    labels = (stack_config.stack_label(it) for it in own if it)
+    own = shorten_stack_name(stack), settings.adopt_from
+    labels = (stack_config.format_stack_label(it) for it in own if it)
     if found.damage:
-        yield failed(name, *obstacles.damaged(stack, found.damage))
-    elif former := stored.former_label(*labels):
-        yield failed(name, *obstacles.renamed(stack, former), USAGE)
+        yield make_failure(name, *obstacles.describe_damage(stack, found.damage))
+    elif former := stored.find_former_label(*labels):
+        yield make_failure(name, *obstacles.describe_rename(stack, former), USAGE)
     elif foreign := found.foreign:
         more = f" and {len(foreign) - 1} more" if foreign[1:] else ""
         advice = (
-            f"deploy this stack with pulumi up, because {wording.command('up')}, preview, watch"
+            f"deploy this stack with pulumi up, because {wording.format_command('up')}, preview, watch"
             " and destroy refuse it"
         )
-        yield warned(name, f"the state has more than pic declares: {foreign[0]}{more}", advice)
+        yield make_warning(
+            name, f"the state has more than pic declares: {foreign[0]}{more}", advice
+        )
     elif stored.pending:
-        advice = f"run {wording.for_stack('up', '--full')} to adopt what that run made"
-        yield warned(name, "the state has pending operations of a run that was killed", advice)
+        advice = f"run {wording.format_stack_command('up', '--full')} to adopt what that run made"
+        yield make_warning(
+            name, "the state has pending operations of a run that was killed", advice
+        )
     else:
-        yield passed(name, "the state has only what pic declares")
+        yield make_pass(name, "the state has only what pic declares")
 
 
-def _passphrase(context: DoctorContext, stack: str) -> Iterator[Finding]:
+def _check_passphrase(context: DoctorContext, stack: str) -> Iterator[Finding]:
     """Encrypt a text with a copy of the stack file: this needs the same passphrase as a run."""
     name = "passphrase"
     # `config set` writes the stack file, so it gets a copy.
@@ -131,16 +145,16 @@ def _passphrase(context: DoctorContext, stack: str) -> Iterator[Finding]:
             *("--config-file", str(copy), "--stack", stack),
         )
         if result.code == NO_STACK and file.exists() and b"encryptionsalt:" in copy.read_bytes():
-            result = _first_run(context, copy)
+            result = _create_probe_stack(context, copy)
     if result.code == NO_STACK:
-        yield skipped(name, "the state backend does not have the stack yet")
+        yield make_skip(name, "the state backend does not have the stack yet")
     elif result.code != 0:
-        yield failed(name, *_unusable(context, stack, result.reason), USAGE)
+        yield make_failure(name, *_explain_encryption_failure(context, stack, result.reason), USAGE)
     else:
-        yield passed(name, "Pulumi can encrypt the secrets of the stack")
+        yield make_pass(name, "Pulumi can encrypt the secrets of the stack")
 
 
-def _first_run(context: DoctorContext, copy: Path) -> CommandResult:
+def _create_probe_stack(context: DoctorContext, copy: Path) -> CommandResult:
     """Create the stack from a copy of its file, in a throw-away project and backend beside it."""
     folder = copy.parent
     (folder / PROJECT_FILE).write_text(f"name: {PROJECT}\nruntime: python\n", encoding="utf-8")
@@ -156,57 +170,63 @@ def _first_run(context: DoctorContext, copy: Path) -> CommandResult:
     return elsewhere.run_pulumi("stack", "init", "probe", "--no-select")
 
 
-def _unusable(context: DoctorContext, stack: str, reason: str) -> tuple[str, str]:
+def _explain_encryption_failure(context: DoctorContext, stack: str, reason: str) -> tuple[str, str]:
     """Return why the CLI cannot encrypt, and the remedy."""
     if "passphrase must be set" in reason or passphrase.is_missing(reason, context.environment):
         return "there is no passphrase", f"set {obstacles.KEY_VARIABLES}"
-    if diagnosis := obstacles.diagnosis(stack, reason):
+    if diagnosis := obstacles.diagnose_complaint(stack, reason):
         return diagnosis
     return reason, "check the secrets provider of the stack, and your access to it"
 
 
-def _locks(context: DoctorContext, stack: str, settings: Settings) -> Iterator[Finding]:
+def _check_locks(context: DoctorContext, stack: str, settings: Settings) -> Iterator[Finding]:
     name = "locks"
-    url = _url(context)
+    url = _read_backend_url(context)
     if not url:
-        yield skipped(name, "the state backend does not answer")
-    elif (store := stores.folder(url, context.root)) is None:
-        yield skipped(name, "pic can read locks only in a file:// backend")
+        yield make_skip(name, "the state backend does not answer")
+    elif (store := stores.make_folder_store(url, context.root)) is None:
+        yield make_skip(name, "pic can read locks only in a file:// backend")
     else:
-        place = locks.folder(stack)
-        files = [store.root / place / it for it in locks.files(store.names(place))]
-        key = stores.stack_key(stores.absolute(url, context.root), stack)
-        records = run_records.read(private_folder.path(context.environment), key)
+        place = locks.get_stack_folder(stack)
+        files = [store.root / place / it for it in locks.select_lock_files(store.list_files(place))]
+        key = stores.make_stack_key(stores.make_absolute_url(url, context.root), stack)
+        records = run_records.read(private_folder.locate(context.environment), key)
         judge = Judge(records, host=context.host)
         unreadable = unreadable_locks.find(store, stack)
         stale_before = context.now - settings.lock_timeout
         for file in files:
-            yield _lock(file, judge, stack, stale_before, is_unreadable=file.name in unreadable)
+            yield _check_lock_file(
+                file, judge, stack, stale_before, is_unreadable=file.name in unreadable
+            )
         if not files:
-            yield passed(name, "no run holds a lock")
+            yield make_pass(name, "no run holds a lock")
 
 
-def _lock(
+def _check_lock_file(
     file: Path, judge: Judge, stack: str, stale_before: datetime, *, is_unreadable: bool
 ) -> Finding:
     name = "locks"
     remedy = f"pulumi cancel --yes --stack {stack}"
     try:
-        lock = locks.read(file.read_text(encoding="utf-8"))
+        lock = locks.parse_file(file.read_text(encoding="utf-8"))
     except FileNotFoundError:
-        return passed(name, "a run has just released its lock")
+        return make_pass(name, "a run has just released its lock")
     except ValueError as error:
-        return failed(name, f"{file.name} cannot be read: {error}", _way_out("", remedy))
+        return make_failure(
+            name, f"{file.name} cannot be read: {error}", _describe_lock_remedy("", remedy)
+        )
     if is_unreadable:
-        return failed(name, f"the attributes of {file.name} cannot be read", _way_out("", remedy))
-    match judge.owner(lock):
+        return make_failure(
+            name, f"the attributes of {file.name} cannot be read", _describe_lock_remedy("", remedy)
+        )
+    match judge.classify_owner(lock):
         case LockOwner.RUNNING:
             message = f"{lock} has the lock, and that process is running"
-            return passed(name, message, "wait until that run ends")
+            return make_pass(name, message, "wait until that run ends")
         case LockOwner.ENDED:
             message = f"{lock} has the lock, but that process has ended"
-            return failed(
-                name, message, f"{wording.local_deployer()} removes the lock, or run {remedy}"
+            return make_failure(
+                name, message, f"{wording.name_local_deployer()} removes the lock, or run {remedy}"
             )
         case LockOwner.UNKNOWN:
             # This machine has no record of the run, so only the age of the lock tells.
@@ -215,14 +235,14 @@ def _lock(
             )
             advice = f"check on {lock.host} whether that run is active"
             return (
-                failed(name, message, _way_out(lock.host, remedy))
+                make_failure(name, message, _describe_lock_remedy(lock.host, remedy))
                 if lock.since < stale_before
-                else warned(name, message, advice)
+                else make_warning(name, message, advice)
             )
         case owner:
             assert_never(owner)
 
 
-def _way_out(host: str, remedy: str) -> str:
+def _describe_lock_remedy(host: str, remedy: str) -> str:
     where = f" on {host}" if host else ""
-    return f"if no run is active{where}, run {wording.command('up', '--steal-locks')} or {remedy}"
+    return f"if no run is active{where}, run {wording.format_command('up', '--steal-locks')} or {remedy}"

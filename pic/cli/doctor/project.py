@@ -12,10 +12,10 @@ from pic.cli.project_files import environment_folder
 from pic.cli.project_files.requirements import NAMES_PIC
 from pic.cli.setup import tenants
 from pic.core import wording, yaml_text
-from pic.core.json_values import Raw, mapping
+from pic.core.json_values import Raw, as_map
 from pic.core.yaml_text import YamlError
 from pic.engine.drive import loopback, selection
-from pic.report.findings import USAGE, Finding, failed, passed, run_check, warned
+from pic.report.findings import USAGE, Finding, make_failure, make_pass, make_warning, run_check
 from pic.run import stack_config
 from pic.settings import project_file
 from pic.settings.parse import Settings, parse
@@ -46,55 +46,57 @@ class CheckedStack:
 
 def examine(context: DoctorContext) -> Iterator[Finding]:
     """Yield the findings on the project and its environment."""
-    yield from run_check(NAME, lambda: _project(context))
+    yield from run_check(NAME, lambda: _check_project_file(context))
     variable = "PULUMI_EXPERIMENTAL"
-    if context.flag(variable):
-        yield failed("experiments", f"{variable} is set", f"unset {variable}", USAGE)
+    if context.is_flag_set(variable):
+        yield make_failure("experiments", f"{variable} is set", f"unset {variable}", USAGE)
     else:
-        yield passed("experiments", f"{variable} is not set")
+        yield make_pass("experiments", f"{variable} is not set")
     variable = "PULUMI_SKIP_CHECKPOINTS"
-    if context.flag(variable):
-        yield passed(
+    if context.is_flag_set(variable):
+        yield make_pass(
             "checkpoints", f"{variable} is set, so Pulumi writes the state once for each run"
         )
     else:
         advice = f"set {variable}=true to make a plain pulumi up faster with many hosts"
-        yield passed("checkpoints", f"{variable} is not set", advice)
-    if objection := selection.objection(context.environment):
-        yield failed("options", *objection, USAGE)
-    if variable := loopback.proxy(context.environment):
+        yield make_pass("checkpoints", f"{variable} is not set", advice)
+    if objection := selection.describe_skipping_variables(context.environment):
+        yield make_failure("options", *objection, USAGE)
+    if variable := loopback.find_proxy_variable(context.environment):
         advice = f"before you run a plain pulumi up, add {loopback.ADDRESS} to no_proxy"
-        yield passed("proxy", f"{variable} is set, and pic bypasses it to reach Pulumi", advice)
+        yield make_pass("proxy", f"{variable} is set, and pic bypasses it to reach Pulumi", advice)
 
 
-def _project(context: DoctorContext) -> Iterator[Finding]:
+def _check_project_file(context: DoctorContext) -> Iterator[Finding]:
     name = NAME
     try:
         content = yaml_text.read(context.root / PROJECT_FILE)
     except FileNotFoundError:
         message = f"{PROJECT_FILE} is not in this folder"
-        yield failed(name, message, "run pic in the folder of the project", USAGE)
+        yield make_failure(name, message, "run pic in the folder of the project", USAGE)
         return
     except YamlError as error:
-        yield failed(name, f"{PROJECT_FILE} cannot be read: {error}", "correct the file", USAGE)
+        yield make_failure(
+            name, f"{PROJECT_FILE} cannot be read: {error}", "correct the file", USAGE
+        )
         return
-    project = mapping(content, PROJECT_FILE)
-    if reason := project_file.foreign(project):
-        remedy = project_file.own_folder()
-        other = foreign.project(context.root)
+    project = as_map(content, PROJECT_FILE)
+    if reason := project_file.explain_foreign(project):
+        remedy = project_file.advise_own_folder()
+        other = foreign.read_project(context.root)
         if other and other.is_python:
-            instead = foreign.alternatives()["doctor"]
+            instead = foreign.describe_alternatives()["doctor"]
             remedy = f"for a pic.Exposure in its program, {instead}. Or {remedy}"
-        yield failed(name, f"{PROJECT_FILE} has {reason}", remedy, USAGE)
-    elif mapping(project.get("options"), "options").get("refresh") != "always":
+        yield make_failure(name, f"{PROJECT_FILE} has {reason}", remedy, USAGE)
+    elif as_map(project.get("options"), "options").get("refresh") != "always":
         advice = "set it, so that a plain pulumi up repairs objects that were changed by hand"
-        yield warned(name, f"{PROJECT_FILE} does not have options.refresh: always", advice)
-    elif platform.system() != "Linux" and not context.flag("PULUMI_RUN_PROGRAM"):
+        yield make_warning(name, f"{PROJECT_FILE} does not have options.refresh: always", advice)
+    elif platform.system() != "Linux" and not context.is_flag_set("PULUMI_RUN_PROGRAM"):
         # Only Linux shows the program the command line of the CLI, and so its operation.
         advice = "outside Linux, a plain pulumi up needs --run-program or PULUMI_RUN_PROGRAM=true"
-        yield passed(name, f"{PROJECT_FILE} has options.refresh: always", advice)
+        yield make_pass(name, f"{PROJECT_FILE} has options.refresh: always", advice)
     else:
-        yield passed(name, f"{PROJECT_FILE} has options.refresh: always")
+        yield make_pass(name, f"{PROJECT_FILE} has options.refresh: always")
     if not reason:
         yield from examine_plain_pulumi(context, project)
 
@@ -103,24 +105,24 @@ def read_stack(context: DoctorContext) -> tuple[CheckedStack, list[Finding]]:
     """Return the stack as far as it can be read, and the findings on it."""
     stack = CheckedStack()
 
-    def check() -> Iterator[Finding]:
+    def check_stack_file() -> Iterator[Finding]:
         # An error in a later step must not lose what the earlier steps found out.
         nonlocal stack
-        name = context.stack or stack_config.only_stack(context.root)
+        name = context.stack or stack_config.find_only_stack(context.root)
         file = StackFile(context.root, name)
         stack = CheckedStack(name)
-        stored = file.settings()
+        stored = file.read_settings()
         settings, remarks = parse(
-            {**stored, **stack_config.overrides(context.pairs)}, context.environment
+            {**stored, **stack_config.parse_overrides(context.pairs)}, context.environment
         )
         stack = CheckedStack(name, settings)
         noun = "setting" if len(stored) == 1 else "settings"
-        found = warned if remarks else passed
+        found = make_warning if remarks else make_pass
         advice = "; ".join(notice.message for notice in remarks)
         yield found("stack", f"{file.display_path} has {len(stored)} {noun}", advice)
         yield from tenants.examine(settings)
 
-    findings = run_check("stack", check)
+    findings = run_check("stack", check_stack_file)
     return stack, findings
 
 
@@ -136,40 +138,46 @@ def examine_plain_pulumi(context: DoctorContext, project: Raw) -> Iterator[Findi
     if not (name := options.get("virtualenv")):
         return
     folder = context.root / str(name)
-    brings_pic = _brings_pic(context.root)
-    anew = f"delete {REQUIREMENTS}, and run {wording.for_stack('init')} to write a new one"
+    brings_pic = _provides_pic(context.root)
+    anew = (
+        f"delete {REQUIREMENTS}, and run {wording.format_stack_command('init')} to write a new one"
+    )
     if not os.path.lexists(folder):
         # The CLI makes a missing environment from the requirements.
         if not brings_pic:
             message = f"there is no {name}, and {REQUIREMENTS} does not list pic"
-            yield failed(PLAIN_PULUMI, message, anew, USAGE)
+            yield make_failure(PLAIN_PULUMI, message, anew, USAGE)
         return
-    if problem := _problem(folder / "bin" / "python", context):
+    if problem := _find_python_problem(folder / "bin" / "python", context):
         remedy = f"remove {name}, and run pulumi install"
         remedy = remedy if brings_pic else f"{anew}; then {remedy}"
-        yield failed(PLAIN_PULUMI, f"pulumi up cannot run, because {name} {problem}", remedy, USAGE)
+        yield make_failure(
+            PLAIN_PULUMI, f"pulumi up cannot run, because {name} {problem}", remedy, USAGE
+        )
     elif not brings_pic:
         message = f"{REQUIREMENTS} does not list pic, so pulumi up fails in a clone"
-        yield warned(PLAIN_PULUMI, message, anew)
-    elif not _is_checkout(context.root) and (other := environment_folder.other_pic(folder)):
+        yield make_warning(PLAIN_PULUMI, message, anew)
+    elif not _is_checkout(context.root) and (
+        other := environment_folder.find_version_mismatch(folder)
+    ):
         remedy = (
             f"to use this pic there, delete {name} and {REQUIREMENTS}, and run"
-            f" {wording.for_stack('init')}"
+            f" {wording.format_stack_command('init')}"
         )
-        yield warned(PLAIN_PULUMI, other, remedy)
+        yield make_warning(PLAIN_PULUMI, other, remedy)
 
 
 def _is_checkout(root: Path) -> bool:
     return (root / "pic" / "__init__.py").is_file()
 
 
-def _brings_pic(root: Path) -> bool:
+def _provides_pic(root: Path) -> bool:
     file = root / REQUIREMENTS
     lines = file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
     return _is_checkout(root) or bool(NAMES_PIC.search(lines))
 
 
-def _problem(python: Path, context: DoctorContext) -> str:
+def _find_python_problem(python: Path, context: DoctorContext) -> str:
     try:
         # Pulumi lists the packages with pip.
         result = subprocess.run(  # noqa: S603 - the Python of the project, without a shell

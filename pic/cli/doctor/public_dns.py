@@ -12,7 +12,7 @@ from pic.cluster.proxies import parse_ip
 from pic.core.resolver import Resolver
 from pic.model.names import is_under
 from pic.model.plan import Family, Plan
-from pic.report.findings import Finding, passed, skipped, warned
+from pic.report.findings import Finding, make_pass, make_skip, make_warning
 from pic.report.layout import groups
 from pic.settings.parse import Settings
 
@@ -34,25 +34,25 @@ def examine(plan: Plan, settings: Settings, resolve: Resolver) -> Iterator[Findi
         return
     if _is_internal(pangolin):
         message = f"{pangolin} is not where visitors reach Pangolin. Set {SETTING} to that address"
-        yield skipped(NAME, message)
+        yield make_skip(NAME, message)
         return
-    asked = _sample(hosts)
+    asked = _choose_sample_hosts(hosts)
     address = parse_ip(pangolin)
     addresses_by_host = resolve({*asked, *([] if address else [pangolin])}, SECONDS)
     expected = frozenset([str(address)]) if address else addresses_by_host.get(pangolin)
     if expected is None:
-        yield skipped(NAME, f"the resolver did not answer for {pangolin}, the name of Pangolin")
+        yield make_skip(NAME, f"the resolver did not answer for {pangolin}, the name of Pangolin")
     elif not expected:
         advice = f"create its DNS record, or set {SETTING} to the public address of Pangolin"
-        yield warned(NAME, f"{pangolin}, the name of Pangolin, has no address", advice)
+        yield make_warning(NAME, f"{pangolin}, the name of Pangolin, has no address", advice)
     else:
-        shown = pangolin if address else _with_addresses(pangolin, expected)
+        shown = pangolin if address else _format_with_addresses(pangolin, expected)
         rest = f". pic looked up {len(asked)} of {len(hosts)} hosts" if hosts[MOST_HOSTS:] else ""
         found = {host: addresses_by_host.get(host) for host in asked}
-        yield from _compared(found, expected, plan, f"Pangolin at {shown}{rest}")
+        yield from _check_addresses(found, expected, plan, f"Pangolin at {shown}{rest}")
 
 
-def _sample(hosts: Sequence[str]) -> list[str]:
+def _choose_sample_hosts(hosts: Sequence[str]) -> list[str]:
     """Return some hosts of each parent domain, since one wildcard record usually serves those."""
     seen = Counter[str]()
     turns = dict[str, int]()
@@ -63,7 +63,7 @@ def _sample(hosts: Sequence[str]) -> list[str]:
     return sorted(sorted(turns, key=turns.__getitem__)[:MOST_HOSTS])
 
 
-def _compared(
+def _check_addresses(
     addresses_by_host: Mapping[str, frozenset[str] | None],
     expected: frozenset[str],
     plan: Plan,
@@ -77,38 +77,42 @@ def _compared(
     for host, found in addresses_by_host.items():
         if found is None:
             without_response.append(host)
-        elif _agree(found, expected):
+        elif _have_common_addresses(found, expected):
             right += 1
         elif any((host, ip) in records for ip in found):
             local.append(host)
         else:
-            wrong.append(_with_addresses(host, found))
+            wrong.append(_format_with_addresses(host, found))
     if wrong:
         verb = "does" if len(wrong) == 1 else "do"
-        yield warned(
+        yield make_warning(
             NAME,
-            f"{groups.listed(wrong)} {verb} not resolve to {where}",
+            f"{groups.format_first_names(wrong)} {verb} not resolve to {where}",
             "point a wildcard record, or a record for each host, at Pangolin. If visitors reach"
             f" Pangolin at another address, set {SETTING} to it. If your network has its own"
             " answers for these names, check them from outside",
         )
     elif right:
         count = "1 host resolves" if right == 1 else f"{right} hosts resolve"
-        yield passed(NAME, f"{count} to {where}")
+        yield make_pass(NAME, f"{count} to {where}")
     reasons = {
         "pic's record in Pi-hole hides the public record of": local,
         "the resolver did not answer for": without_response,
     }
-    yield from (skipped(NAME, f"{why} {groups.listed(it)}") for why, it in reasons.items() if it)
+    yield from (
+        make_skip(NAME, f"{why} {groups.format_first_names(it)}")
+        for why, it in reasons.items()
+        if it
+    )
 
 
-def _agree(found: frozenset[str], expected: frozenset[str]) -> bool:
+def _have_common_addresses(found: frozenset[str], expected: frozenset[str]) -> bool:
     """Say whether both have an address in common, in each version of IP that both have."""
     families = set(map(Family.of, found)) & set(map(Family.of, expected))
     return bool(families) and families == set(map(Family.of, found & expected))
 
 
-def _with_addresses(name: str, addresses: frozenset[str]) -> str:
+def _format_with_addresses(name: str, addresses: frozenset[str]) -> str:
     return f"{name} ({', '.join(sorted(addresses)) or 'no address'})"
 
 

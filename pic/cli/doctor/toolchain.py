@@ -5,10 +5,10 @@ from collections.abc import Iterator, Sequence
 from importlib import metadata
 from pathlib import Path
 
-from pic.backend.installation import PLUGIN_SDK, cached_plugins, home, parse_version
+from pic.backend.installation import PLUGIN_SDK, find_cached_plugins, get_pulumi_home, parse_version
 from pic.cli.project_files import requirements
 from pic.core import wording
-from pic.report.findings import Finding, failed, passed, run_check, skipped, warned
+from pic.report.findings import Finding, make_failure, make_pass, make_skip, make_warning, run_check
 from pic.targets.base.doctor_context import DoctorContext
 
 # The first with an exit code for a stack that does not exist. Pulumi.yaml demands the same.
@@ -21,96 +21,98 @@ REQUIREMENTS = "requirements.txt"
 
 def examine(context: DoctorContext) -> Iterator[Finding]:
     """Yield the findings on the toolchain."""
-    yield from run_check("pulumi", lambda: _cli(context))
-    yield from run_check("plugin", lambda: _plugin(context))
-    yield from run_check("packages", lambda: _packages(context.root / REQUIREMENTS))
+    yield from run_check("pulumi", lambda: _check_cli(context))
+    yield from run_check("plugin", lambda: _check_plugin(context))
+    yield from run_check("packages", lambda: _check_packages(context.root / REQUIREMENTS))
 
 
-def _as_text(version: Sequence[int]) -> str:
+def _format_version(version: Sequence[int]) -> str:
     return ".".join(map(str, version))
 
 
-def _cli(context: DoctorContext) -> Iterator[Finding]:
+def _check_cli(context: DoctorContext) -> Iterator[Finding]:
     name = "pulumi"
-    remedy = f"install Pulumi {_as_text(CLI_MINIMUM)} or newer"
+    remedy = f"install Pulumi {_format_version(CLI_MINIMUM)} or newer"
     if not context.pulumi:
-        remedy = (
-            f"{remedy} with {wording.for_stack('init')} --install-pulumi, or add its folder to PATH"
-        )
-        yield failed(name, "there is no pulumi on PATH", remedy)
+        remedy = f"{remedy} with {wording.format_stack_command('init')} --install-pulumi, or add its folder to PATH"
+        yield make_failure(name, "there is no pulumi on PATH", remedy)
         return
     result = context.run_pulumi("version")
     version = parse_version(result.stdout.strip())
     if version is None:
-        yield failed(name, f"{context.pulumi} does not print its version", remedy)
+        yield make_failure(name, f"{context.pulumi} does not print its version", remedy)
     elif version < CLI_MINIMUM:
-        yield failed(name, f"{_as_text(version)} at {context.pulumi} is too old", remedy)
+        yield make_failure(
+            name, f"{_format_version(version)} at {context.pulumi} is too old", remedy
+        )
     else:
-        yield passed(name, f"{_as_text(version)} at {context.pulumi}")
+        yield make_pass(name, f"{_format_version(version)} at {context.pulumi}")
 
 
-def _plugin(context: DoctorContext) -> Iterator[Finding]:
+def _check_plugin(context: DoctorContext) -> Iterator[Finding]:
     name = "plugin"
-    cached = cached_plugins(context.environment)
-    sdk = _installed(SDK)
+    cached = find_cached_plugins(context.environment)
+    sdk = _read_installed_version(SDK)
     version = parse_version(sdk or "")
     if version is None:
-        yield failed(name, f"the Python package {SDK} is missing", f"install {REQUIREMENTS}")
+        yield make_failure(name, f"the Python package {SDK} is missing", f"install {REQUIREMENTS}")
     elif not PLUGIN_MINIMUM <= version < PLUGIN_END:
-        versions = f">={_as_text(PLUGIN_MINIMUM)},<{_as_text(PLUGIN_END)}"
-        yield failed(name, f"pic is not tested with {SDK} {sdk}", f'pip install "{SDK}{versions}"')
+        versions = f">={_format_version(PLUGIN_MINIMUM)},<{_format_version(PLUGIN_END)}"
+        yield make_failure(
+            name, f"pic is not tested with {SDK} {sdk}", f'pip install "{SDK}{versions}"'
+        )
     elif version in cached:
-        yield passed(name, f"kubernetes {sdk}")
+        yield make_pass(name, f"kubernetes {sdk}")
     else:
-        versions = ", ".join(map(_as_text, sorted(cached))) or "no version"
+        versions = ", ".join(map(_format_version, sorted(cached))) or "no version"
         # The engine needs exactly the version of the Python package.
-        yield failed(
+        yield make_failure(
             name,
-            f"kubernetes {sdk} is missing. {home(context.environment)}/plugins has {versions}",
+            f"kubernetes {sdk} is missing. {get_pulumi_home(context.environment)}/plugins has {versions}",
             f"pulumi plugin install resource kubernetes {sdk}",
         )
 
 
-def _packages(file: Path) -> Iterator[Finding]:
+def _check_packages(file: Path) -> Iterator[Finding]:
     name = "packages"
     remedy = f"pip install -r {REQUIREMENTS}"
     if not file.is_file():
-        yield skipped(name, f"{REQUIREMENTS} is not in this folder")
+        yield make_skip(name, f"{REQUIREMENTS} is not in this folder")
         return
     written = file.read_text(encoding="utf-8")
-    pins = requirements.pins(written)
-    installed = {package: _installed(package) for package in pins}
+    pins = requirements.parse_pins(written)
+    installed = {package: _read_installed_version(package) for package in pins}
     missing = sorted(package for package, version in installed.items() if version is None)
     different = sorted(
         package for package, version in installed.items() if version not in (None, pins[package])
     )
     if SDK in different:
         remedy = f"install {SDK}=={pins[SDK]} beside pic, with the tool that installed pic"
-        yield warned(name, requirements.other_plugin(written), remedy)
-    elif (missing or different) and not _runs_in(file.parent):
+        yield make_warning(name, requirements.find_plugin_mismatch(written), remedy)
+    elif (missing or different) and not _is_project_python(file.parent):
         # pipx and uv tool choose the versions themselves, and pip does not reach them.
-        yield passed(name, f"pic brings its own packages. {REQUIREMENTS} is for clones and CI")
+        yield make_pass(name, f"pic brings its own packages. {REQUIREMENTS} is for clones and CI")
     elif missing:
-        yield failed(name, f"missing: {', '.join(missing)}", remedy)
+        yield make_failure(name, f"missing: {', '.join(missing)}", remedy)
     elif different and not (file.parent / "pic").is_dir():
         # pip has chosen these versions for the wheel, within the ranges that pic supports.
         message = f"{len(pins)} installed, {len(different)} of them not in the pinned version"
-        yield passed(name, message, f"to use the same versions as CI, run {remedy}")
+        yield make_pass(name, message, f"to use the same versions as CI, run {remedy}")
     elif different:
         message = (
             f"of {len(pins)} packages, these are not in the pinned version: {', '.join(different)}"
         )
-        yield warned(name, message, remedy)
+        yield make_warning(name, message, remedy)
     else:
-        yield passed(name, f"{len(pins)} installed in their pinned versions")
+        yield make_pass(name, f"{len(pins)} installed in their pinned versions")
 
 
-def _runs_in(root: Path) -> bool:
+def _is_project_python(root: Path) -> bool:
     """Say whether this Python is an environment in the folder of the project."""
     return Path(sys.prefix).parent.resolve() == root.resolve()
 
 
-def _installed(package: str) -> str | None:
+def _read_installed_version(package: str) -> str | None:
     """Return the version of an installed package; None if it is not installed."""
     try:
         return metadata.version(package)

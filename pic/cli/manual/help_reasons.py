@@ -18,7 +18,7 @@ _OUTCOME_BY_ADDRESS = (
 )
 
 
-def named(name: str) -> Reason | None:
+def find_reason(name: str) -> Reason | None:
     """Return the reason of that name, in upper or lower case."""
     for reason in Reason:
         if reason.value.lower() == name.lower():
@@ -26,13 +26,13 @@ def named(name: str) -> Reason | None:
     return None
 
 
-def explained(reason: Reason) -> str:
+def format_reason_page(reason: Reason) -> str:
     """Return what `pic help REASON` shows."""
-    paragraphs = [f"# {reason.value} ({_KINDS[reason.level]})", *paragraphs_about(reason)]
-    return "\n\n".join(map(_filled, paragraphs)) + "\n"
+    paragraphs = [f"# {reason.value} ({_KINDS[reason.level]})", *describe_reason(reason)]
+    return "\n\n".join(map(_wrap_paragraph, paragraphs)) + "\n"
 
 
-def paragraphs_about(reason: Reason) -> list[str]:
+def describe_reason(reason: Reason) -> list[str]:
     """Return the cause of a notice, what it does to a host, and the remedy."""
     advice = reason.advice
     paragraphs = [advice.cause]
@@ -44,19 +44,19 @@ def paragraphs_about(reason: Reason) -> list[str]:
     return paragraphs
 
 
-def listed() -> str:
+def format_reason_list() -> str:
     """Return the names of all reasons."""
     paragraphs = [
         "# Notices",
         "A notice is a warning or a remark about one object. Notices appear in the plan and in the"
         " log of a run. A warning also appears as an Event of the Ingress."
-        f" {wording.command('help')} REASON explains each of these reasons.",
+        f" {wording.format_command('help')} REASON explains each of these reasons.",
     ]
     for level, kind in _KINDS.items():
         names = sorted(reason.value for reason in Reason if reason.level is level)
         paragraphs += [f"## {kind.capitalize()}s", ", ".join(names)]
-    return "\n\n".join(map(_filled, paragraphs)) + "\n"
+    return "\n\n".join(map(_wrap_paragraph, paragraphs)) + "\n"
 
 
-def _filled(text: str) -> str:
+def _wrap_paragraph(text: str) -> str:
     return textwrap.fill(text, WIDTH, break_long_words=False, break_on_hyphens=False)

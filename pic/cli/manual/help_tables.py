@@ -11,24 +11,24 @@ _RULE = re.compile(r"\|[\s:|-]*-[\s:|-]*")
 _BAR = re.compile(r"(?<!\\)\|")
 
 
-def laid_out(lines: Sequence[str]) -> Iterator[str]:
+def lay_out_tables(lines: Sequence[str]) -> Iterator[str]:
     """Yield one text for each line of a page, so that a reader can begin at any row of a table."""
     is_code = False
     for is_table, group in groupby(lines, lambda it: it.startswith("|")):
         part = list(group)
         if is_table and not is_code and part[1:] and _RULE.fullmatch(part[1]):
-            yield from _table(_cells(part[0]), [_cells(it) for it in part[2:]])
+            yield from _format_table(_split_cells(part[0]), [_split_cells(it) for it in part[2:]])
         else:
             is_code ^= sum(it.lstrip().startswith("```") for it in part) % 2 == 1
             yield from part
 
 
-def _cells(line: str) -> list[str]:
+def _split_cells(line: str) -> list[str]:
     inner = line.strip().removeprefix("|").removesuffix("|")
     return [it.strip().replace("\\|", "|") for it in _BAR.split(inner)]
 
 
-def _table(head: Sequence[str], rows: Sequence[Sequence[str]]) -> list[str]:
+def _format_table(head: Sequence[str], rows: Sequence[Sequence[str]]) -> list[str]:
     """Return columns if they fit, and else a paragraph for each row."""
     widths = [max(map(len, column)) for column in zip(head, *rows, strict=False)]
     if sum(widths) + 2 * (len(widths) - 1) <= WIDTH:
@@ -36,17 +36,19 @@ def _table(head: Sequence[str], rows: Sequence[Sequence[str]]) -> list[str]:
         return ["  ".join(map(str.ljust, line, widths)).rstrip() + "\n" for line in lines]
     # A single further column needs no label in each paragraph.
     labels = [f"{it}: " if it and head[2:] else "" for it in head[1:]]
-    paragraphs = [_paragraph(row, labels) for row in rows]
+    paragraphs = [_format_row_as_paragraph(row, labels) for row in rows]
     return ["", "", *(f"{it}\n" for it in paragraphs[:-1]), *paragraphs[-1:]]
 
 
-def _paragraph(row: Sequence[str], labels: Sequence[str]) -> str:
+def _format_row_as_paragraph(row: Sequence[str], labels: Sequence[str]) -> str:
     facts = (label + cell for label, cell in zip(labels, row[1:], strict=False) if cell)
     hanging = _INDENT + "  " * any(labels)
-    return "".join([_filled(row[0], "", ""), *(_filled(it, _INDENT, hanging) for it in facts)])
+    return "".join(
+        [_wrap_text(row[0], "", ""), *(_wrap_text(it, _INDENT, hanging) for it in facts)]
+    )
 
 
-def _filled(text: str, first: str, further: str) -> str:
+def _wrap_text(text: str, first: str, further: str) -> str:
     lines = textwrap.fill(
         text,
         WIDTH,

@@ -30,10 +30,10 @@ def create(root: Path) -> Iterator[str]:
         yield (
             f"did not create {NAME}, which a plain pulumi up needs, because this Python has neither"
             " pip nor ensurepip. On Debian and Ubuntu, install the package python3-venv. Then run"
-            f" {wording.for_stack('init')} again"
+            f" {wording.format_stack_command('init')} again"
         )
         return
-    _make(root / NAME)
+    _create_venv(root / NAME)
     yield f"created {NAME}, so that a plain pulumi up finds pic"
 
 
@@ -48,11 +48,11 @@ def repair(root: Path) -> Iterator[str]:
         yield f"{NAME} is a symbolic link. Remove the link before you run pulumi install"
         return
     link.unlink()
-    _make(link)
+    _create_venv(link)
     yield f"replaced the link {NAME} by a folder, because pulumi install refuses a link"
 
 
-def other_pic(folder: Path) -> str:
+def find_version_mismatch(folder: Path) -> str:
     """Say that an environment has another pic; empty if it has this one, or does not tell."""
     try:
         result = subprocess.run(  # noqa: S603 - the Python of the project, without a shell
@@ -75,7 +75,7 @@ def other_pic(folder: Path) -> str:
     )
 
 
-def _make(folder: Path) -> None:
+def _create_venv(folder: Path) -> None:
     own = {"base": str(folder), "platbase": str(folder)}
     # Unlike a bare path, addsitedir also follows an editable installation.
     lines = {

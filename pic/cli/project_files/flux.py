@@ -12,7 +12,7 @@ from pic.core.errors import ManifestError
 from pic.snapshot.files import manifest_files, manifests
 from pic.snapshot.files.layout import OF_FLUX
 from pic.snapshot.files.manifest_files import FileFilter
-from pic.snapshot.loose import group_of, word
+from pic.snapshot.loose import get_api_group, get_str
 
 FLATE_VERSION = "0.5.1"
 _ARCHIVE = (
@@ -34,39 +34,43 @@ class _Kustomization(NamedTuple):
     folder: PurePosixPath
 
 
-def entry(root: Path) -> str:
+def find_entry_folder(root: Path) -> str:
     """Return the folder from which Flux reaches all its Kustomizations; empty if there is none."""
-    found = list(_kustomizations(root))
+    found = list(_read_kustomizations(root))
     if not found:
         return ""
     # One that applies no other may be part of a component, which is outside every such folder.
-    parents = [it for it in found if any(_applies(it, other) for other in found)] or found
-    tops = [it for it in parents if not any(_applies(other, it) for other in parents)] or parents
-    folder = os.path.commonpath([_start(*it) for it in tops]) or "."
+    parents = [
+        it for it in found if any(_applies_kustomization(it, other) for other in found)
+    ] or found
+    tops = [
+        it for it in parents if not any(_applies_kustomization(other, it) for other in parents)
+    ] or parents
+    folder = os.path.commonpath([_choose_start_folder(*it) for it in tops]) or "."
     return folder if _PLAIN_PATH.fullmatch(folder) else "."
 
 
-def _applies(outer: _Kustomization, inner: _Kustomization) -> bool:
+def _applies_kustomization(outer: _Kustomization, inner: _Kustomization) -> bool:
     return outer.file != inner.file and inner.file.is_relative_to(outer.folder)
 
 
-def _start(file: PurePosixPath, folder: PurePosixPath) -> PurePosixPath:
+def _choose_start_folder(file: PurePosixPath, folder: PurePosixPath) -> PurePosixPath:
     """Return where a renderer finds a Kustomization. That of a bootstrap applies itself."""
     return folder if file.is_relative_to(folder) else file.parent
 
 
-def _kustomizations(root: Path) -> Iterator[_Kustomization]:
+def _read_kustomizations(root: Path) -> Iterator[_Kustomization]:
     """Yield each Flux Kustomization that applies a folder in `root`."""
     files = FileFilter([".venv"], skip_broken=True)
     # A repository without manifests is an error to the reader.
     with suppress(ManifestError):
-        for where, content in manifest_files.contents([str(root)], io.BytesIO(), files=files):
+        for where, content in manifest_files.read_contents([str(root)], io.BytesIO(), files=files):
             if not (isinstance(content, bytes) and OF_FLUX.encode() in content):
                 continue
             with suppress(ManifestError):
-                for body in (it.body for it in manifests.parse(content, where)):
-                    path = word(body, "spec", "path").lstrip("/")
-                    if group_of(body) == OF_FLUX and path and (root / path).is_dir():
+                for body in (it.body for it in manifests.parse_objects(content, where)):
+                    path = get_str(body, "spec", "path").lstrip("/")
+                    if get_api_group(body) == OF_FLUX and path and (root / path).is_dir():
                         file = PurePosixPath(os.path.relpath(where, root))
                         yield _Kustomization(file, PurePosixPath(path))
 
@@ -76,12 +80,12 @@ def with_flate(workflow: str, forge: str, folder: str) -> str:
     if forge == "gitlab":
         place = "$venv"
         removal = "    - rm -f comment.md\n"
-        script = "".join(f"    - {line}\n" for line in _download(place))
+        script = "".join(f"    - {line}\n" for line in _build_download_commands(place))
         workflow = workflow.replace(removal, removal + script)
     else:
         place = "$RUNNER_TEMP"
         review = "      - run: >\n"
-        script = "".join(f"          {line}\n" for line in _download(place))
+        script = "".join(f"          {line}\n" for line in _build_download_commands(place))
         workflow = workflow.replace(review, f"      - run: |\n{script}{review}", 1)
     command = (
         f"{place}/flate build all --path {folder} --restrict-egress --allow-missing-secrets"
@@ -92,7 +96,7 @@ def with_flate(workflow: str, forge: str, folder: str) -> str:
     )
 
 
-def _download(place: str) -> list[str]:
+def _build_download_commands(place: str) -> list[str]:
     """Return the commands that unpack flate, if its archive has the digest of the release.
 
     The digest has a line of its own, so that a user can put a fixed one there.

@@ -26,14 +26,14 @@ _ABOUT_SNAPSHOT = "it plans from the file of pic-snapshot.yml, and pic-comment.y
 _SHORT_ACTION = re.compile(r"""^( *(?:- +)?uses: +["']?)(?=[\w-]+/)""", re.MULTILINE)
 
 
-def templates(forge: str) -> str:
+def choose_template_forge(forge: str) -> str:
     """Return the forge whose templates this one runs."""
     if forge in LIKE_GITEA:
         return GITHUB
     return forge
 
 
-def folder(root: Path, forge: str) -> str:
+def find_workflow_folder(root: Path, forge: str) -> str:
     """Return the folder for a workflow. A new one would hide the workflows of a later one."""
     for name in _FOLDERS[forge]:
         if _has_files(root / name):
@@ -46,7 +46,7 @@ def _has_files(path: Path) -> bool:
     return any(it.is_file() for it in path.rglob("*"))
 
 
-def adapted(text: str, forge: str) -> str:
+def adapt_workflow(text: str, forge: str) -> str:
     """Return a workflow or an action of GitHub, changed so that it works on a forge."""
     if forge not in LIKE_GITEA:
         return text
@@ -60,12 +60,12 @@ def adapted(text: str, forge: str) -> str:
     return _SHORT_ACTION.sub(r"\1https://github.com/", text)
 
 
-def advice(root: Path, forge: str) -> Iterator[str]:
+def describe_workflow_obstacles(root: Path, forge: str) -> Iterator[str]:
     """Yield what could keep the written workflows from starting."""
     if forge in LIKE_GITEA:
         yield (
             "The runner needs the label ubuntu-24.04, Node, git, and Python 3.11 or newer with"
-            f" venv. See {wording.command('help')} pipelines#gitea"
+            f" venv. See {wording.format_command('help')} pipelines#gitea"
         )
     if forge != GITHUB:
         return

@@ -12,13 +12,13 @@ _OUTER = (".pre", ".post")
 
 def choose(root: Path, usual: str) -> str:
     """Return the usual stage if the project has it, and else its last one, as a value in YAML."""
-    stages = [it for it in _stages(root, root / MAIN, set()) if it not in _OUTER]
+    stages = [it for it in _read_stages(root, root / MAIN, set()) if it not in _OUTER]
     if not stages or usual in stages:
         return usual
     return json.dumps(stages[-1])
 
 
-def _stages(root: Path, file: Path, seen: set[Path]) -> list[object]:
+def _read_stages(root: Path, file: Path, seen: set[Path]) -> list[object]:
     """Return the stages that a file lists, or else those of the local files that it includes."""
     if file in seen:
         return []
@@ -30,16 +30,16 @@ def _stages(root: Path, file: Path, seen: set[Path]) -> list[object]:
         return []
     if not isinstance(document, dict):
         return []
-    stages = _listed(document.get("stages", []))
-    for entry in reversed(_listed(document.get("include", []))):
+    stages = _flatten_values(document.get("stages", []))
+    for entry in reversed(_flatten_values(document.get("include", []))):
         path = entry.get("local") if isinstance(entry, dict) else entry
         if not stages and isinstance(path, str):
-            stages = _stages(root, root / path.lstrip("/"), seen)
+            stages = _read_stages(root, root / path.lstrip("/"), seen)
     return stages
 
 
-def _listed(value: object) -> list[object]:
+def _flatten_values(value: object) -> list[object]:
     """Return one value or a list of them as a flat list. An anchor can put a list into another."""
     if isinstance(value, list):
-        return [it for item in value for it in _listed(item)]
+        return [it for item in value for it in _flatten_values(item)]
     return [value]

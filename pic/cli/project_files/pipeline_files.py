@@ -43,15 +43,15 @@ def write(root: Path, stack: str, forge: str) -> Iterator[str]:
     Raises:
         SettingsError: A file cannot be read or written.
     """
-    with explained_errors():
-        yield from _write(root, stack, forge)
+    with explain_file_errors():
+        yield from _write_pipelines(root, stack, forge)
 
 
-def single_path(forge: str, part: str, stack: str, root: Path = Path()) -> str:
+def find_single_workflow_path(forge: str, part: str, stack: str, root: Path = Path()) -> str:
     """Return the file of a stack's review or schedule, as `--only` writes it in `root`."""
     if forge == forges.GITLAB:
         return f"pic-{part}-{stack}.gitlab-ci.yml"
-    return f"{forges.folder(root, forge)}/pic-{part}-{stack}.yml"
+    return f"{forges.find_workflow_folder(root, forge)}/pic-{part}-{stack}.yml"
 
 
 def refuse_duplicates(root: Path, stack: str, forge: str, only: str | None) -> None:
@@ -61,15 +61,17 @@ def refuse_duplicates(root: Path, stack: str, forge: str, only: str | None) -> N
         SettingsError: The full pipeline would stand beside a workflow of `--only`.
     """
     name = stack.rpartition("/")[2]
-    with explained_errors():
+    with explain_file_errors():
         if only:
             full = _PIPELINE
             if forge != forges.GITLAB:
-                full = f"{forges.folder(root, forge)}/{_FULL_WORKFLOWS[only]}"
-            paths = [Path(full), Path(full).with_name(_named(Path(full).name, name))]
-            found = [str(it) for it in paths if name in _STACK.findall(_text(root / it))]
+                full = f"{forges.find_workflow_folder(root, forge)}/{_FULL_WORKFLOWS[only]}"
+            paths = [Path(full), Path(full).with_name(_make_file_name(Path(full).name, name))]
+            found = [str(it) for it in paths if name in _STACK.findall(_read_text(root / it))]
         else:
-            singles = (single_path(forge, part, name, root) for part in _FULL_WORKFLOWS)
+            singles = (
+                find_single_workflow_path(forge, part, name, root) for part in _FULL_WORKFLOWS
+            )
             found = [it for it in singles if (root / it).exists()]
     if found:
         problem = f"stack {name} already has such a job, and would run it twice"
@@ -77,24 +79,28 @@ def refuse_duplicates(root: Path, stack: str, forge: str, only: str | None) -> N
 
 
 @contextmanager
-def explained_errors() -> Iterator[None]:
+def explain_file_errors() -> Iterator[None]:
     """Turn an error of the file system into a SettingsError that names the file."""
     try:
         yield
     except OSError as error:
         problem = (
-            f"{error.filename}: {error.strerror}. Correct that, and run {wording.for_stack('init')}"
+            f"{error.filename}: {error.strerror}. Correct that, and run {wording.format_stack_command('init')}"
             " again"
         )
         raise SettingsError([problem]) from error
 
 
-def _write(root: Path, stack: str, forge: str) -> Iterator[str]:
+def _write_pipelines(root: Path, stack: str, forge: str) -> Iterator[str]:
     organization, _, name = stack.rpartition("/")
     # pic's own action names other actions in a way that only GitHub is sure to resolve.
-    pin = None if forge in forges.LIKE_GITEA else _pin()
-    second = name if is_second(root, name, forge) else ""
-    files = _gitlab(second, pin) if forge == forges.GITLAB else _github(root, forge, second, pin)
+    pin = None if forge in forges.LIKE_GITEA else _find_github_commit()
+    second = name if is_second_stack(root, name, forge) else ""
+    files = (
+        _render_gitlab_pipeline(second, pin)
+        if forge == forges.GITLAB
+        else _render_github_workflows(root, forge, second, pin)
+    )
     inputs = rf'\1stack: "{name}"' + (
         rf'\n\1organization: "{organization}"' if organization else ""
     )
@@ -102,26 +108,30 @@ def _write(root: Path, stack: str, forge: str) -> Iterator[str]:
     for path, text in files.items():
         grouped = re.sub(r"(group: pic-\w+)-prod", rf"\1-{name}", text)
         staged = grouped.replace("stage: deploy", f"stage: {gitlab_stages.choose(root, 'deploy')}")
-        yield create(root, path, re.sub(r'( +)stack: "prod"', inputs, staged))
+        yield create_file(root, path, re.sub(r'( +)stack: "prod"', inputs, staged))
     if forge == "gitlab":
-        yield from include(root, next(iter(files)))
+        yield from add_gitlab_include(root, next(iter(files)))
     if is_new:
-        yield from _source(root, forge, pin)
-    yield from forges.advice(root, forge)
-    yield _secrets(forge, second)
+        yield from _provide_pic(root, forge, pin)
+    yield from forges.describe_workflow_obstacles(root, forge)
+    yield _describe_needed_secrets(forge, second)
     yield (
-        f"For the next steps, see {wording.command('help')} pipelines and"
-        f" {wording.command('help')} pipelines#secrets"
+        f"For the next steps, see {wording.format_command('help')} pipelines and"
+        f" {wording.format_command('help')} pipelines#secrets"
     )
 
 
-def _secrets(forge: str, second: str) -> str:
+def _describe_needed_secrets(forge: str, second: str) -> str:
     others = (
         "the credentials of the state backend, and PANGOLIN_API_KEY or PIHOLE_PASSWORD if a target"
         " needs it"
     )
     if forge != forges.GITLAB:
-        own = f". For this stack, all their names end with {ending(second)}" if second else ""
+        own = (
+            f". For this stack, all their names end with {make_secret_suffix(second)}"
+            if second
+            else ""
+        )
         names = "KUBECONFIG_READ and KUBECONFIG_WRITE"
         return f"Before you merge, store the secrets {names}, {others}{own}"
     prefix = f"pic-{second}" if second else "pic"
@@ -131,59 +141,66 @@ def _secrets(forge: str, second: str) -> str:
     )
 
 
-def _pin() -> tuple[str, str] | None:
+def _find_github_commit() -> tuple[str, str] | None:
     """Return the repository on github.com and the commit of this pic."""
-    found = origin.origin()
+    found = origin.find_origin()
     match = _ON_GITHUB.fullmatch(found.url)
     return (match[1], found.commit) if match and found.commit and not found.subdirectory else None
 
 
-def is_second(root: Path, stack: str, forge: str) -> bool:
+def is_second_stack(root: Path, stack: str, forge: str) -> bool:
     """Say whether the files need the stack in their names, because another stack came first."""
     if forge == forges.GITLAB:
         plain = [root / _PIPELINE]
     else:
-        plain = [root / forges.folder(root, forge) / source.name for source in _workflows(forge)]
-    if any((path.parent / _named(path.name, stack)).exists() for path in plain):
+        plain = [
+            root / forges.find_workflow_folder(root, forge) / source.name
+            for source in _list_workflow_templates(forge)
+        ]
+    if any((path.parent / _make_file_name(path.name, stack)).exists() for path in plain):
         return True
-    stacks = {it for path in plain for it in _STACK.findall(_text(path))}
+    stacks = {it for path in plain for it in _STACK.findall(_read_text(path))}
     if stacks:
         return stack not in stacks
-    return any(root.glob(single_path(forge, "schedule", "*", root)))
+    return any(root.glob(find_single_workflow_path(forge, "schedule", "*", root)))
 
 
-def _workflows(forge: str) -> list[Path]:
+def _list_workflow_templates(forge: str) -> list[Path]:
     sources = sorted((shipped.ROOT / "deploy/ci/github").glob("*.yml"))
     return [it for it in sources if it.name not in _LEFT_OUT.get(forge, ())]
 
 
-def _named(file: str, second: str) -> str:
+def _make_file_name(file: str, second: str) -> str:
     return file.replace(".", f"-{second}.", 1) if second else file
 
 
-def ending(stack: str) -> str:
+def make_secret_suffix(stack: str) -> str:
     """Return what ends the names of the secrets of a second stack, on GitHub."""
     return "_" + re.sub(r"\W", "_", stack).upper()
 
 
-def _github(root: Path, forge: str, second: str, pin: tuple[str, str] | None) -> Mapping[str, str]:
+def _render_github_workflows(
+    root: Path, forge: str, second: str, pin: tuple[str, str] | None
+) -> Mapping[str, str]:
     files = {}
-    folder = forges.folder(root, forge)
-    for source in _workflows(forge):
-        text = forges.adapted(_text(source), forge).replace(forges.GITHUB_FOLDER, folder)
+    folder = forges.find_workflow_folder(root, forge)
+    for source in _list_workflow_templates(forge):
+        text = forges.adapt_workflow(_read_text(source), forge).replace(
+            forges.GITHUB_FOLDER, folder
+        )
         if pin:
             text = text.replace("./.github/actions/pic", f"{'@'.join(pin)} # a commit of pic")
         if second:
             # Not every plan has environments, so only its name keeps a secret to one stack.
-            text = re.sub(r"(\{\{ (?:secrets|vars)\.\w+)", rf"\1{ending(second)}", text)
+            text = re.sub(r"(\{\{ (?:secrets|vars)\.\w+)", rf"\1{make_secret_suffix(second)}", text)
             text = re.sub(r'(?m)((?:^name: |workflows: \[")pic \w+)', rf"\1 {second}", text)
             text = re.sub(r"\b(pic-[a-z]+)\.yml", rf"\1-{second}.yml", text)
-        files[f"{folder}/{_named(source.name, second)}"] = text
+        files[f"{folder}/{_make_file_name(source.name, second)}"] = text
     return files
 
 
-def _gitlab(second: str, pin: tuple[str, str] | None) -> Mapping[str, str]:
-    text = _text(shipped.ROOT / "deploy/ci/gitlab" / _PIPELINE)
+def _render_gitlab_pipeline(second: str, pin: tuple[str, str] | None) -> Mapping[str, str]:
+    text = _read_text(shipped.ROOT / "deploy/ci/gitlab" / _PIPELINE)
     if pin:
         repository, commit = pin
         text = text.replace(
@@ -195,31 +212,31 @@ def _gitlab(second: str, pin: tuple[str, str] | None) -> Mapping[str, str]:
     if second:
         text = re.sub(r"pic-(read|write)\b", rf"pic-{second}-\1", text)
         text += f"      environment: pic-{second}\n"
-    return {_named(_PIPELINE, second): text}
+    return {_make_file_name(_PIPELINE, second): text}
 
 
-def include(root: Path, file: str, *, may_append: bool = False) -> Iterator[str]:
+def add_gitlab_include(root: Path, file: str, *, may_append: bool = False) -> Iterator[str]:
     """Make GitLab read a file, or say how. A main file that the user has edited stays as it is."""
     if not os.path.lexists(root / _MAIN):
-        yield create(root, _MAIN, f"include:\n  - local: {file}\n")
-    elif file in _text(root / _MAIN):
+        yield create_file(root, _MAIN, f"include:\n  - local: {file}\n")
+    elif file in _read_text(root / _MAIN):
         return
-    elif may_append and _AS_WRITTEN.fullmatch(_text(root / _MAIN)):
+    elif may_append and _AS_WRITTEN.fullmatch(_read_text(root / _MAIN)):
         with (root / _MAIN).open("a", encoding="utf-8") as main:
             main.write(f"  - local: {file}\n")
         yield f"added {file} to {_MAIN}"
     else:
         yield f"Add `- local: {file}` under the key `include` of {_MAIN}"
-        if not _ONLY_PIC.fullmatch(_text(root / _MAIN)):
+        if not _ONLY_PIC.fullmatch(_read_text(root / _MAIN)):
             yield (
                 "Before that, give your own jobs rules, or pic's schedules run them too, and a"
                 " merge request with a review can be merged although they fail. See"
-                f" {wording.command('help')} pipelines#a-gitlab-project-that-has-other-jobs. If"
+                f" {wording.format_command('help')} pipelines#a-gitlab-project-that-has-other-jobs. If"
                 f" your stages come from another repository, name one of them in {file}"
             )
 
 
-def _source(root: Path, forge: str, pin: tuple[str, str] | None) -> Iterator[str]:
+def _provide_pic(root: Path, forge: str, pin: tuple[str, str] | None) -> Iterator[str]:
     """Give the jobs a way to install pic, and say which."""
     if pin:
         yield (
@@ -227,16 +244,16 @@ def _source(root: Path, forge: str, pin: tuple[str, str] | None) -> Iterator[str
             " make sure that the jobs can read it"
         )
         return
-    folder, names = _COPIES[forges.templates(forge)]
+    folder, names = _COPIES[forges.choose_template_forge(forge)]
     for name in names:
         text = (shipped.ROOT / name).read_text(encoding="utf-8")
-        yield create(root, f"{folder}/{name}", forges.adapted(text, forge))
-    yield installed_pic(root)
+        yield create_file(root, f"{folder}/{name}", forges.adapt_workflow(text, forge))
+    yield describe_installed_pic(root)
 
 
-def installed_pic(root: Path) -> str:
+def describe_installed_pic(root: Path) -> str:
     """Say which pic a job gets from the requirements of the project."""
-    line = _REQUIREMENT.search(_text(root / "requirements.txt"))
+    line = _REQUIREMENT.search(_read_text(root / "requirements.txt"))
     if (root / "pic/__main__.py").exists():
         return "The jobs run the pic in this folder"
     if line and not re.search(r"file://|ssh://", line[0]):
@@ -247,11 +264,11 @@ def installed_pic(root: Path) -> str:
     )
 
 
-def _text(path: Path) -> str:
+def _read_text(path: Path) -> str:
     return path.read_text(encoding="utf-8", errors="replace") if path.is_file() else ""
 
 
-def create(root: Path, name: str, content: str | bytes) -> str:
+def create_file(root: Path, name: str, content: str | bytes) -> str:
     """Write a file unless it exists, and return a line that says which happened."""
     path = root / name
     if os.path.lexists(path):

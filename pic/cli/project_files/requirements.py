@@ -35,7 +35,7 @@ class PackageSource:
     is_wheel: bool = False  # then the line is a path in the project
 
 
-def source_of(origin: Origin) -> PackageSource:
+def choose_source(origin: Origin) -> PackageSource:
     """Choose the commit where it is known, and else a wheel of the installed files."""
     if origin.requirement and not origin.url.startswith("file:"):
         pushed = "only what is committed and pushed in your checkout of pic"
@@ -43,49 +43,49 @@ def source_of(origin: Origin) -> PackageSource:
             origin.requirement, f"A clone gets {pushed}" if origin.kind == "checkout" else ""
         )
     if origin.requirement:
-        return _local(origin.requirement, origin.url)
+        return _make_local_source(origin.requirement, origin.url)
     if origin.kind == "checkout" and origin.path:
         url = origin.path.as_uri()
         line = Origin("git", url, origin.commit).requirement or f"{DISTRIBUTION} @ {url}"
-        return _local(line, url)
-    if name := wheel.name():
+        return _make_local_source(line, url)
+    if name := wheel.find_file_name():
         # Wheels of one release have one name, so the folder tells them apart.
         folder = installed_version().replace("+", "-")
         return PackageSource(f"./vendor/pic-{folder}/{name}", is_wheel=True)
     return PackageSource("", f"This pic is not installed as a package. Add its git URL to {FILE}")
 
 
-def source_for_job(origin: Origin) -> PackageSource:
+def choose_job_source(origin: Origin) -> PackageSource:
     """Prefer a wheel to a folder of this machine or to ssh, since a runner can use neither."""
     is_reachable = origin.requirement and origin.url.startswith(("https://", "http://"))
-    if not is_reachable and wheel.name():
-        return source_of(Origin("wheel"))
-    return source_of(origin)
+    if not is_reachable and wheel.find_file_name():
+        return choose_source(Origin("wheel"))
+    return choose_source(origin)
 
 
-def pins(written: str) -> dict[str, str]:
+def parse_pins(written: str) -> dict[str, str]:
     """Return the version of each package that the text of a requirements file pins."""
     return dict(_PIN.findall(written))
 
 
-def installed_versions() -> dict[str, str]:
+def read_installed_versions() -> dict[str, str]:
     """Return the versions in which the running pic has the packages of its lock."""
     versions = {}
-    for package in pins(_lock()):
+    for package in parse_pins(_read_lock_file()):
         # A newer version of a dependency may no longer need this package.
         with contextlib.suppress(metadata.PackageNotFoundError):
             versions[package] = metadata.version(package)
     return versions
 
 
-def text(root: Path, source: PackageSource, versions: Mapping[str, str]) -> str:
+def render_file(root: Path, source: PackageSource, versions: Mapping[str, str]) -> str:
     """Return the file for a project that already has the wheel, if the source is one."""
-    lock = _lock()
+    lock = _read_lock_file()
     head = (
         "# To upgrade: install the new pic, delete this file and .venv, and run pic init again.\n"
     )
     # Only the lock has hashes. They are worth keeping as long as both choose the same plugin.
-    if source.is_wheel and versions.get(PLUGIN_SDK) == pins(lock)[PLUGIN_SDK]:
+    if source.is_wheel and versions.get(PLUGIN_SDK) == parse_pins(lock)[PLUGIN_SDK]:
         digest = hashlib.sha256((root / source.line).read_bytes()).hexdigest()
         return f"{head}{source.line} --hash=sha256:{digest}\n{lock}"
     # One hash makes pip demand a hash of everything, and a repository has none.
@@ -93,22 +93,22 @@ def text(root: Path, source: PackageSource, versions: Mapping[str, str]) -> str:
     return f"{head}{source.line}\n{pinned}"
 
 
-def problem(written: str, source: PackageSource, commit: str) -> str:
+def find_problem(written: str, source: PackageSource, commit: str) -> str:
     """Say why an existing file does not give a clone the running pic; empty if it does."""
-    remedy = f"To use this pic, delete {FILE} and .venv, and run {wording.for_stack('init')} again"
+    remedy = f"To use this pic, delete {FILE} and .venv, and run {wording.format_stack_command('init')} again"
     if not NAMES_PIC.search(written):
         return f"{FILE} does not list pic, so a plain pulumi up fails in a clone. {remedy}"
     # By the commit alone, because one colleague uses ssh and another https.
     if (commit or source.line) not in written:
         return f"{FILE} names another installation of pic than this one. {remedy}"
-    if difference := other_plugin(written):
+    if difference := find_plugin_mismatch(written):
         return f"{difference}. {remedy}"
     return ""
 
 
-def other_plugin(written: str) -> str:
+def find_plugin_mismatch(written: str) -> str:
     """Say that a file chooses another Kubernetes plugin than the running pic; empty if not."""
-    pinned = pins(written).get(PLUGIN_SDK)
+    pinned = parse_pins(written).get(PLUGIN_SDK)
     installed = metadata.version(PLUGIN_SDK)
     if pinned in (None, installed):
         return ""
@@ -118,11 +118,11 @@ def other_plugin(written: str) -> str:
     )
 
 
-def _lock() -> str:
+def _read_lock_file() -> str:
     return (shipped.ROOT / FILE).read_text(encoding="utf-8")
 
 
-def _local(line: str, url: str) -> PackageSource:
+def _make_local_source(line: str, url: str) -> PackageSource:
     return PackageSource(
         line, f"Only this machine has {url}. Put a URL that others can reach into {FILE}"
     )

@@ -6,9 +6,9 @@ from pathlib import Path
 
 from pic.cli import shipped
 from pic.cli.project_files import environment_folder, requirements, wheel
-from pic.cli.project_files.pipeline_files import create, explained_errors
+from pic.cli.project_files.pipeline_files import create_file, explain_file_errors
 from pic.core import wording
-from pic.core.origin import origin
+from pic.core.origin import find_origin
 
 PROJECT_FILE = "Pulumi.yaml"
 _PROGRAM = "__main__.py"
@@ -28,55 +28,57 @@ def write(root: Path, *, for_job: bool = False) -> Iterator[str]:
     Raises:
         SettingsError: A file cannot be written.
     """
-    choose = requirements.source_for_job if for_job else requirements.source_of
-    with explained_errors():
-        source = choose(origin())
+    choose = requirements.choose_job_source if for_job else requirements.choose_source
+    with explain_file_errors():
+        source = choose(find_origin())
         if not (root / PROJECT_FILE).exists():
-            yield from _project(root, source)
+            yield from _write_project(root, source)
         # A checkout of pic is a project too, and its program imports the folder next to it.
         elif (root / _PROGRAM).exists() and not (root / "pic" / "__init__.py").exists():
-            yield from _requirements(root, source)
-            yield from _environment(root)
+            yield from _write_requirements(root, source)
+            yield from _update_environment(root)
 
 
-def _project(root: Path, source: requirements.PackageSource) -> Iterator[str]:
-    yield create(root, ".gitignore", b".venv\n.pulumi/\n__pycache__/\n")
-    yield from _requirements(root, source)
+def _write_project(root: Path, source: requirements.PackageSource) -> Iterator[str]:
+    yield create_file(root, ".gitignore", b".venv\n.pulumi/\n__pycache__/\n")
+    yield from _write_requirements(root, source)
     for name in _COPIED:
-        yield create(root, name, (shipped.ROOT / name).read_bytes())
+        yield create_file(root, name, (shipped.ROOT / name).read_bytes())
     yield from environment_folder.create(root)
 
 
-def _environment(root: Path) -> Iterator[str]:
+def _update_environment(root: Path) -> Iterator[str]:
     """Bring the environment of an existing project in line with its requirements."""
     yield from environment_folder.repair(root)
     # If they name another pic, then that one belongs into the environment.
-    if _problem(root):
+    if _find_requirements_problem(root):
         return
     name = environment_folder.NAME
-    if other := environment_folder.other_pic(root / name):
-        yield f"{other}. To update it, remove {name} and run {wording.for_stack('init')} again"
+    if other := environment_folder.find_version_mismatch(root / name):
+        yield f"{other}. To update it, remove {name} and run {wording.format_stack_command('init')} again"
     yield from environment_folder.create(root)
 
 
-def _problem(root: Path) -> str:
-    installed = origin()
+def _find_requirements_problem(root: Path) -> str:
+    installed = find_origin()
     written = (root / requirements.FILE).read_text(encoding="utf-8", errors="replace")
-    packed = requirements.source_for_job(installed)
+    packed = requirements.choose_job_source(installed)
     if packed.is_wheel and packed.line in written:
-        return requirements.problem(written, packed, "")
-    return requirements.problem(written, requirements.source_of(installed), installed.commit)
+        return requirements.find_problem(written, packed, "")
+    return requirements.find_problem(
+        written, requirements.choose_source(installed), installed.commit
+    )
 
 
-def _requirements(root: Path, source: requirements.PackageSource) -> Iterator[str]:
+def _write_requirements(root: Path, source: requirements.PackageSource) -> Iterator[str]:
     path = root / requirements.FILE
     if os.path.lexists(path):
-        if problem := _problem(root):
+        if problem := _find_requirements_problem(root):
             yield problem
         return
     if source.is_wheel:
-        yield create(root, source.line.removeprefix("./"), wheel.packed())
-    text = requirements.text(root, source, requirements.installed_versions())
-    yield create(root, requirements.FILE, text.encode())
+        yield create_file(root, source.line.removeprefix("./"), wheel.pack())
+    text = requirements.render_file(root, source, requirements.read_installed_versions())
+    yield create_file(root, requirements.FILE, text.encode())
     if source.caveat:
         yield source.caveat

@@ -12,9 +12,9 @@ from pic.cli.project_files import flux, forges, gitlab_stages, pipeline_files, r
 from pic.core import origin, wording
 from pic.core.errors import SettingsError
 from pic.settings import project_file
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings
-from pic.settings.stack_file import short_name
+from pic.settings.stack_file import shorten_stack_name
 from pic.settings.targets import TargetName
 
 REVIEW = "review"
@@ -35,23 +35,27 @@ _SECRET = re.compile(r"\{\{ *secrets\.(\w+)")
 _STATE_NAMESPACE = re.compile(r"""^[^#\n]*--state-namespace[= ]["']?([a-z0-9-]+)""", re.MULTILINE)
 
 
-def review(root: Path, stack: str, forge: str) -> Iterator[str]:
+def write_review(root: Path, stack: str, forge: str) -> Iterator[str]:
     """Write the review; yield a line for each file, then what is left to do.
 
     Raises:
         SettingsError: A job could not install this pic, or a file cannot be written.
     """
-    name = short_name(stack)
-    with pipeline_files.explained_errors():
+    name = shorten_stack_name(stack)
+    with pipeline_files.explain_file_errors():
         values = {}
         entry = ""
-        if not os.path.lexists(root / pipeline_files.single_path(forge, REVIEW, name, root)):
+        if not os.path.lexists(
+            root / pipeline_files.find_single_workflow_path(forge, REVIEW, name, root)
+        ):
             values["PIC"], lines = _provide_pic(root)
-            entry = flux.entry(root)
+            entry = flux.find_entry_folder(root)
             yield from lines
-        text = _filled(forge, REVIEW, NAME=name, STAGE=gitlab_stages.choose(root, "test"), **values)
-        text = flux.with_flate(text, forges.templates(forge), entry) if entry else text
-        yield from _write(root, name, forge, REVIEW, text)
+        text = _fill_template(
+            forge, REVIEW, NAME=name, STAGE=gitlab_stages.choose(root, "test"), **values
+        )
+        text = flux.with_flate(text, forges.choose_template_forge(forge), entry) if entry else text
+        yield from _write_workflow(root, name, forge, REVIEW, text)
     if entry:
         yield (
             f"This is a Flux repository, so the job downloads flate {flux.FLATE_VERSION}, and"
@@ -70,26 +74,26 @@ def review(root: Path, stack: str, forge: str) -> Iterator[str]:
             "A merge request links to its report. Its job posts no comment, because a branch could"
             " read the token. An optional schedule can post the comments"
         )
-    yield f"Commit, and open a pull request. See {wording.command('help')} review-a-pull-request"
+    yield f"Commit, and open a pull request. See {wording.format_command('help')} review-a-pull-request"
 
 
 def _provide_pic(root: Path) -> tuple[str, list[str]]:
     """Return what pip installs in a review, and the lines for the user."""
-    found = origin.origin()
+    found = origin.find_origin()
     is_usable = bool(_PLAIN_REQUIREMENT.fullmatch(found.requirement))
     installs = f"The job installs commit {found.commit[:12]} of {found.url}, and must reach it"
     if is_usable and found.url.startswith(("https://", "http://")):
         return found.requirement, [f"{installs} without a password"]
     # A runner has neither the folders of this machine nor its key for ssh.
-    source = requirements.source_of(origin.Origin("wheel"))
+    source = requirements.choose_source(origin.Origin("wheel"))
     if source.is_wheel:
         path = source.line.removeprefix("./")
-        content = wheel.packed()
-        said = pipeline_files.create(root, path, content)
+        content = wheel.pack()
+        said = pipeline_files.create_file(root, path, content)
         # pip checks the hash, so a pull request that replaces the wheel gets no code run.
         digest = hashlib.sha256((root / path).read_bytes()).hexdigest()
         return f"{origin.DISTRIBUTION} @ file://$PWD/{path}#sha256={digest}", [said]
-    line = requirements.source_of(found).line
+    line = requirements.choose_source(found).line
     if _PLAIN_REQUIREMENT.fullmatch(line):
         remedy = "If the runner cannot reach that, put git+https://HOST/PATH@COMMIT in its place"
         return line, [f"The job installs {line}. {remedy}"]
@@ -97,7 +101,7 @@ def _provide_pic(root: Path) -> tuple[str, list[str]]:
     raise SettingsError([f"{problem}. Install pic from its git URL or from a wheel"])
 
 
-def schedule(
+def write_schedule(
     root: Path, stack: str, forge: str, settings: Settings, environment: Mapping[str, str]
 ) -> Iterator[str]:
     """Write the schedule; yield a line for each file, then what the job does.
@@ -105,31 +109,35 @@ def schedule(
     Raises:
         SettingsError: A file cannot be read or written.
     """
-    name = short_name(stack)
-    backend = _shared_backend(root, environment)
+    name = shorten_stack_name(stack)
+    backend = _find_shared_backend(root, environment)
     flags = f"--stack={stack}"
-    namespace = register_namespace(settings)
+    namespace = choose_register_namespace(settings)
     if not (backend or namespace):
         yield "pic wrote no schedule, because the stack is not complete. Repeat this command then"
         return
     if not backend:
         # The job names it, so that the state is still found when the register moves.
         flags += f" --state-namespace={namespace}"
-    secrets = _secrets(root, settings, environment)
-    with pipeline_files.explained_errors():
-        is_second = _is_second(root, name, forge)
+    secrets = _list_secrets(root, settings, environment)
+    with pipeline_files.explain_file_errors():
+        is_second = _is_second_stack(root, name, forge)
         scope = f"pic-{name}-write" if is_second else "pic-write"
         stage = gitlab_stages.choose(root, "deploy")
-        text = _filled(forge, SCHEDULE, NAME=name, FLAGS=flags, ENVIRONMENT=scope, STAGE=stage)
-        text = _with_packages(text, root, backend)
+        text = _fill_template(
+            forge, SCHEDULE, NAME=name, FLAGS=flags, ENVIRONMENT=scope, STAGE=stage
+        )
+        text = _select_install_lines(text, root, backend)
         if forge == forges.GITLAB:
-            text = text.replace("__SECRETS__", _gitlab_variables(secrets))
+            text = text.replace("__SECRETS__", _format_gitlab_variables(secrets))
         else:
-            text = _with_secrets(text, secrets, pipeline_files.ending(name) if is_second else "")
-        yield from _write(root, name, forge, SCHEDULE, text)
-        yield pipeline_files.installed_pic(root)
+            text = _with_secrets(
+                text, secrets, pipeline_files.make_secret_suffix(name) if is_second else ""
+            )
+        yield from _write_workflow(root, name, forge, SCHEDULE, text)
+        yield pipeline_files.describe_installed_pic(root)
     # A file that existed has been kept, and may name another namespace than the settings.
-    if place := state_namespace(root, stack, forge):
+    if place := read_state_namespace(root, stack, forge):
         yield (
             f"The job keeps its own state in a ConfigMap in the namespace {place}. It shares no"
             " lock with this machine, so deploy only through the job once it runs"
@@ -140,7 +148,7 @@ def schedule(
     )
 
 
-def what_to_store(
+def describe_needed_secrets(
     root: Path, stack: str, forge: str, settings: Settings, environment: Mapping[str, str]
 ) -> Iterator[str]:
     """Yield which secrets the written schedule needs, and what to do then.
@@ -148,13 +156,13 @@ def what_to_store(
     Raises:
         SettingsError: The file cannot be read.
     """
-    name = short_name(stack)
-    text = _written(root, name, forge)
+    name = shorten_stack_name(stack)
+    text = _read_schedule(root, name, forge)
     if not text:
         return
     if forge == forges.GITLAB:
-        names = _gitlab_variables(_secrets(root, settings, environment))
-        scope = f"pic-{name}-write" if _is_second(root, name, forge) else "pic-write"
+        names = _format_gitlab_variables(_list_secrets(root, settings, environment))
+        scope = f"pic-{name}-write" if _is_second_stack(root, name, forge) else "pic-write"
         todo = (
             f"Store the protected variables {names} for the environment {scope}. Then commit, push,"
             ' and create an hourly pipeline schedule with the description "pic up"'
@@ -165,10 +173,10 @@ def what_to_store(
             place = "the repository, where everyone who may push can read them"
         names = ", ".join(dict.fromkeys(_SECRET.findall(text)))
         todo = f"Store the secrets {names} in {place}. Then commit and push"
-    yield f"{todo}. See {wording.command('help')} run-on-a-schedule"
+    yield f"{todo}. See {wording.format_command('help')} run-on-a-schedule"
 
 
-def misfits(
+def check_schedules(
     root: Path, stack: str, settings: Settings, environment: Mapping[str, str]
 ) -> Iterator[str]:
     """Yield a warning for each written schedule of a stack that no longer fits its settings.
@@ -178,97 +186,100 @@ def misfits(
     Raises:
         SettingsError: A file cannot be read.
     """
-    name = short_name(stack)
+    name = shorten_stack_name(stack)
     seen = set()
     for forge in forges.ALL:
-        path = pipeline_files.single_path(forge, SCHEDULE, name, root)
-        text = _written(root, name, forge)
+        path = pipeline_files.find_single_workflow_path(forge, SCHEDULE, name, root)
+        text = _read_schedule(root, name, forge)
         # Gitea and Forgejo also read GitHub's folder. Only their workflows name actions by URL.
         if not text or path in seen or (forge == forges.GITHUB and "uses: https://" in text):
             continue
         seen.add(path)
-        reasons = list(_state_misfit(root, text, settings, environment))
+        reasons = list(_check_state_namespace(root, text, settings, environment))
         # On GitLab, a job gets every variable without naming it.
         if forge != forges.GITLAB:
-            reasons += _missing_secrets(text, settings)
+            reasons += _check_secrets(text, settings)
         if reasons:
-            renew = wording.for_stack("init", f"--ci {forge} --only {SCHEDULE}")
+            renew = wording.format_stack_command("init", f"--ci {forge} --only {SCHEDULE}")
             yield f"Warning: {path} no longer fits the settings."
             yield from (f"  {it}" for it in reasons)
             yield "  To renew the workflow, delete the file and run:"
             yield f"    {renew}"
 
 
-def _state_misfit(
+def _check_state_namespace(
     root: Path, text: str, settings: Settings, environment: Mapping[str, str]
 ) -> Iterator[str]:
     found = _STATE_NAMESPACE.search(text)
     if not found:
         return
     keeps = f"The job keeps its state in the namespace {found[1]}"
-    register = register_namespace(settings)
-    if _shared_backend(root, environment):
+    register = choose_register_namespace(settings)
+    if _find_shared_backend(root, environment):
         yield f"{keeps}, but this project uses a shared state backend."
     elif register not in ("", found[1]):
-        yield f"{keeps}, but {wording.setting('registerNamespace')} is {register}."
+        yield f"{keeps}, but {wording.name_setting('registerNamespace')} is {register}."
         yield (
             f"If the stack has hosts, deploy once before you renew, so that pic moves the register"
             f" to {register}."
         )
 
 
-def _missing_secrets(text: str, settings: Settings) -> Iterator[str]:
+def _check_secrets(text: str, settings: Settings) -> Iterator[str]:
     if TargetName.PANGOLIN_API in settings.targets and "PANGOLIN_API_KEY" not in text:
         yield "The job does not get PANGOLIN_API_KEY."
     if TargetName.PIHOLE in settings.targets and not re.search("PIHOLE_(PASSWORD|API_TOKEN)", text):
         yield "The job does not get PIHOLE_PASSWORD."
 
 
-def _written(root: Path, name: str, forge: str) -> str:
+def _read_schedule(root: Path, name: str, forge: str) -> str:
     """Return the text of a stack's schedule; empty if there is none."""
-    file = root / pipeline_files.single_path(forge, SCHEDULE, name, root)
-    with pipeline_files.explained_errors():
+    file = root / pipeline_files.find_single_workflow_path(forge, SCHEDULE, name, root)
+    with pipeline_files.explain_file_errors():
         return file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
 
 
-def state_namespace(root: Path, stack: str, forge: str) -> str:
+def read_state_namespace(root: Path, stack: str, forge: str) -> str:
     """Return where the written schedule keeps its state; empty if it uses a shared backend."""
-    found = _STATE_NAMESPACE.search(_written(root, short_name(stack), forge))
+    found = _STATE_NAMESPACE.search(_read_schedule(root, shorten_stack_name(stack), forge))
     return found[1] if found else ""
 
 
-def kubeconfig_secret(root: Path, stack: str, forge: str) -> str:
+def describe_kubeconfig_secret(root: Path, stack: str, forge: str) -> str:
     """Say under which name the written schedule expects its kubeconfig."""
-    name = short_name(stack)
+    name = shorten_stack_name(stack)
     if forge == forges.GITLAB:
         return "the variable KUBECONFIG"
-    ending = pipeline_files.ending(name) if _is_second(root, name, forge) else ""
+    ending = pipeline_files.make_secret_suffix(name) if _is_second_stack(root, name, forge) else ""
     return f"the secret KUBECONFIG_WRITE{ending}"
 
 
-def _shared_backend(root: Path, environment: Mapping[str, str]) -> str:
+def _find_shared_backend(root: Path, environment: Mapping[str, str]) -> str:
     """Return the URL of the state backend; empty if a job cannot reach it."""
-    url = location.backend_url(root, environment)
+    url = location.find_backend_url(root, environment)
     if not url and environment.get("PULUMI_ACCESS_TOKEN"):
         return "https://api.pulumi.com"
     return "" if url.startswith(stores.FILE) else url
 
 
-def _secrets(root: Path, settings: Settings, environment: Mapping[str, str]) -> list[str]:
+def _list_secrets(root: Path, settings: Settings, environment: Mapping[str, str]) -> list[str]:
     """Return the secrets that a job needs besides its kubeconfig."""
-    backend = _shared_backend(root, environment)
-    return [*_target_secrets(settings, environment), *_state_secrets(root, backend, environment)]
+    backend = _find_shared_backend(root, environment)
+    return [
+        *_list_target_secrets(settings, environment),
+        *_list_state_secrets(root, backend, environment),
+    ]
 
 
-def _target_secrets(settings: Settings, environment: Mapping[str, str]) -> Iterator[str]:
+def _list_target_secrets(settings: Settings, environment: Mapping[str, str]) -> Iterator[str]:
     if TargetName.PANGOLIN_API in settings.targets:
         yield "PANGOLIN_API_KEY"
     if TargetName.PIHOLE in settings.targets:
         yield "PIHOLE_API_TOKEN" if environment.get("PIHOLE_API_TOKEN") else "PIHOLE_PASSWORD"
 
 
-def _state_secrets(root: Path, backend: str, environment: Mapping[str, str]) -> Iterator[str]:
-    if backend and backend != project_file.backend(root):
+def _list_state_secrets(root: Path, backend: str, environment: Mapping[str, str]) -> Iterator[str]:
+    if backend and backend != project_file.read_backend(root):
         yield "PULUMI_BACKEND_URL"
     yield from _CREDENTIALS.get(backend.partition("://")[0], ())
     passphrase = "PULUMI_CONFIG_PASSPHRASE"  # noqa: S105 - the name of a variable
@@ -276,16 +287,18 @@ def _state_secrets(root: Path, backend: str, environment: Mapping[str, str]) -> 
         yield passphrase
 
 
-def _is_second(root: Path, name: str, forge: str) -> bool:
+def _is_second_stack(root: Path, name: str, forge: str) -> bool:
     """Say whether the secrets need the name of the stack, because another stack came first."""
-    own = root / pipeline_files.single_path(forge, SCHEDULE, name, root)
+    own = root / pipeline_files.find_single_workflow_path(forge, SCHEDULE, name, root)
     if own.is_file():
         text = own.read_text(encoding="utf-8", errors="replace")
-        return f"WRITE{pipeline_files.ending(name)}" in text or f"pic-{name}-write" in text
-    return pipeline_files.is_second(root, name, forge)
+        return (
+            f"WRITE{pipeline_files.make_secret_suffix(name)}" in text or f"pic-{name}-write" in text
+        )
+    return pipeline_files.is_second_stack(root, name, forge)
 
 
-def _with_packages(text: str, root: Path, backend: str) -> str:
+def _select_install_lines(text: str, root: Path, backend: str) -> str:
     """Keep only the lines that install what this project needs."""
     if not backend.startswith(("s3://", "postgres://")):
         # With those packages, pic deletes old history.
@@ -301,21 +314,21 @@ def _with_secrets(text: str, secrets: list[str], ending: str) -> str:
     return text.replace("# __SECRETS__", "\n          ".join(lines))
 
 
-def _gitlab_variables(secrets: list[str]) -> str:
+def _format_gitlab_variables(secrets: list[str]) -> str:
     return ", ".join(["KUBECONFIG (type File)", *secrets])
 
 
-def _filled(forge: str, part: str, **values: str) -> str:
-    template = shipped.ROOT / f"deploy/ci/{part}/{forges.templates(forge)}.yml"
+def _fill_template(forge: str, part: str, **values: str) -> str:
+    template = shipped.ROOT / f"deploy/ci/{part}/{forges.choose_template_forge(forge)}.yml"
     text = template.read_text(encoding="utf-8")
     return re.sub(r"__([A-Z]+)__", lambda it: values.get(it[1], it[0]), text)
 
 
-def _write(root: Path, name: str, forge: str, part: str, text: str) -> Iterator[str]:
-    path = pipeline_files.single_path(forge, part, name, root)
-    yield pipeline_files.create(root, path, forges.adapted(text, forge))
-    yield from forges.advice(root, forge)
+def _write_workflow(root: Path, name: str, forge: str, part: str, text: str) -> Iterator[str]:
+    path = pipeline_files.find_single_workflow_path(forge, part, name, root)
+    yield pipeline_files.create_file(root, path, forges.adapt_workflow(text, forge))
+    yield from forges.describe_workflow_obstacles(root, forge)
     if forge == "gitlab":
-        yield from pipeline_files.include(root, path, may_append=True)
+        yield from pipeline_files.add_gitlab_include(root, path, may_append=True)
     if not (root / ".git").exists():
         yield "This folder is not the root of a git repository. The workflow runs only from there"

@@ -17,23 +17,23 @@ _SITE = Path(__file__).parents[3]
 _METADATA = ("METADATA", "WHEEL", "entry_points.txt", "licenses")
 
 
-def name(site: Path = _SITE) -> str:
+def find_file_name(site: Path = _SITE) -> str:
     """Return the file name of the wheel; empty if no installer put pic into this folder."""
-    installed = _installed(site)
+    installed = _find_distribution(site)
     if not (installed and installed.files):
         return ""
-    return f"{_stem(installed)}-py3-none-any.whl"
+    return f"{_format_stem(installed)}-py3-none-any.whl"
 
 
-def packed(site: Path = _SITE) -> bytes:
+def pack(site: Path = _SITE) -> bytes:
     """Return the wheel that `name` names."""
-    installed = _installed(site)
+    installed = _find_distribution(site)
     if installed is None:
         raise metadata.PackageNotFoundError(DISTRIBUTION)
-    info = f"{_stem(installed)}.dist-info"
+    info = f"{_format_stem(installed)}.dist-info"
     paths = sorted(it.as_posix() for it in installed.files or () if _is_packed(it.parts, info))
     files = {path: (site / path).read_bytes() for path in paths}
-    rows = [f"{path},sha256={_digest(data)},{len(data)}\n" for path, data in files.items()]
+    rows = [f"{path},sha256={_compute_digest(data)},{len(data)}\n" for path, data in files.items()]
     files[f"{info}/RECORD"] = f"{''.join(rows)}{info}/RECORD,,\n".encode()
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w") as archive:
@@ -44,11 +44,11 @@ def packed(site: Path = _SITE) -> bytes:
     return buffer.getvalue()
 
 
-def _installed(site: Path) -> metadata.Distribution | None:
+def _find_distribution(site: Path) -> metadata.Distribution | None:
     return next(iter(metadata.distributions(name=DISTRIBUTION, path=[str(site)])), None)
 
 
-def _stem(installed: metadata.Distribution) -> str:
+def _format_stem(installed: metadata.Distribution) -> str:
     return f"{DISTRIBUTION.replace('-', '_')}-{installed.version}"
 
 
@@ -58,5 +58,5 @@ def _is_packed(parts: tuple[str, ...], info: str) -> bool:
     return parts[0] in ("pic", "pic_files") and "__pycache__" not in parts
 
 
-def _digest(data: bytes) -> str:
+def _compute_digest(data: bytes) -> str:
     return base64.urlsafe_b64encode(hashlib.sha256(data).digest()).rstrip(b"=").decode()

@@ -23,7 +23,7 @@ def add_manifests(verb: argparse.ArgumentParser) -> None:
     )
     verb.add_argument(
         "--namespace",
-        type=common.namespace,
+        type=common.parse_namespace,
         default="",
         metavar="NAME",
         help="the namespace for manifests that have none, as in kubectl",
@@ -43,7 +43,7 @@ def add_manifests(verb: argparse.ArgumentParser) -> None:
     )
     verb.add_argument(
         "--render",
-        type=_rendering,
+        type=_parse_render_flag,
         default=(None, ""),
         metavar="TOOL",
         help="render each folder with your own tool: kustomize, helm=RELEASE, or kustomize-helm for"
@@ -66,7 +66,7 @@ def add_manifests(verb: argparse.ArgumentParser) -> None:
     )
 
 
-def _rendering(text: str) -> tuple[Tool, str]:
+def _parse_render_flag(text: str) -> tuple[Tool, str]:
     """Return the tool that `--render` names, and the name of the release."""
     tool, equals, release = text.partition("=")
     is_release = tool == Tool.HELM and names.is_object_name(release)
@@ -78,23 +78,23 @@ def _rendering(text: str) -> tuple[Tool, str]:
     return Tool(tool), release
 
 
-def file_options(options: argparse.Namespace) -> FileOptions:
+def read_file_options(options: argparse.Namespace) -> FileOptions:
     """Return how to read manifest files, as the flags say.
 
     Raises:
         SettingsError: Two flags name standard input, or a variable is not NAME=VALUE.
         ManifestError: A file with variables cannot be read.
     """
-    how = without_variables(options)
+    how = make_options_without_variables(options)
     return replace(
-        how, variables=variable_files.values(options.substitute, options.substitute_from)
+        how, variables=variable_files.read_variables(options.substitute, options.substitute_from)
     )
 
 
-def without_variables(options: argparse.Namespace) -> FileOptions:
+def make_options_without_variables(options: argparse.Namespace) -> FileOptions:
     """Return the same for a caller that reads the variables itself."""
     deleted = (getattr(options, flag, ()) for flag in ("base", "removed"))
-    sources = variable_files.spelled_out(options.substitute_from)
+    sources = variable_files.normalise_stdin_paths(options.substitute_from)
     check_stdin(options.manifests, *deleted, [options.snapshot], sources)
     tool, release = options.render
     return FileOptions(

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 
 from pic.cli import common
 from pic.core import wording
-from pic.core.text import visible
+from pic.core.text import make_visible
 from pic.model.files import FilesRead
 from pic.model.names import HTTP_ROUTE
 from pic.model.plan import Plan, Snapshot
@@ -20,58 +20,67 @@ _ODD = re.compile(r"[^A-Za-z0-9._/-]")
 _LONGEST = 253
 
 
-def say(options: argparse.Namespace, files: FilesRead | None) -> None:
+def print_skipped_files(options: argparse.Namespace, files: FilesRead | None) -> None:
     """Say how many files were left out, if any were."""
     if files is None or not (files.skipped or files.excluded):
         return
     skipper = "pic" if files.compared else "--skip-broken"
     left_out = {skipper: len(files.skipped), "--exclude": files.excluded}
     parts = ", ".join(f"{flag} left out {count}" for flag, count in left_out.items() if count)
-    common.say(options, f"read {_many(files.files, 'file')}; {parts}")
+    common.print_message(options, f"read {_format_count(files.files, 'file')}; {parts}")
 
 
-def say_unselected(
+def print_unselected_sources(
     options: argparse.Namespace, snapshot: Snapshot, plan: Plan, settings: Settings
 ) -> None:
     """Say that none of the Ingresses in the files counts, and how to try them."""
     files = snapshot.files
     if files and files.routes and not settings.gateways and not (plan.resources or plan.records):
         flags = "--config sources=ingress,httproute --config gateways=NAMESPACE/NAME"
-        common.say(
+        common.print_message(
             options,
-            f"the files have {_many(files.routes, HTTP_ROUTE)}. To include those of a Gateway that"
+            f"the files have {_format_count(files.routes, HTTP_ROUTE)}. To include those of a Gateway that"
             f" is meant for the internet, add {flags}",
         )
-    if files is None or not files.ingresses or _counts(snapshot, files, plan, settings):
+    if (
+        files is None
+        or not files.ingresses
+        or _may_count_without_class(snapshot, files, plan, settings)
+    ):
         return
     read = (
-        f"read {_many(files.files, 'file')}, {_many(files.objects, 'object')},"
-        f" {_many(files.ingresses, 'Ingress')}"
+        f"read {_format_count(files.files, 'file')}, {_format_count(files.objects, 'object')},"
+        f" {_format_count(files.ingresses, 'Ingress')}"
     )
     if settings.namespaces and not snapshot.ingresses and not snapshot.unreadable:
-        common.say(options, f"{read}; none is in a namespace of {wording.setting('namespaces')}")
-    elif not _any_ours(snapshot, files, settings):
-        tally = visible(", ".join(_tally(files.classes)))
-        common.say(
-            options, f"{read}; none has a class in {wording.setting('ingressClasses')} ({tally})"
+        common.print_message(
+            options, f"{read}; none is in a namespace of {wording.name_setting('namespaces')}"
+        )
+    elif not _has_own_class(snapshot, files, settings):
+        tally = make_visible(", ".join(_format_class_counts(files.classes)))
+        common.print_message(
+            options,
+            f"{read}; none has a class in {wording.name_setting('ingressClasses')} ({tally})",
         )
         if "" in files.classes:
             ours = next(filter(None, settings.ingress_classes), selection.OWN_CLASS)
             step = f"set its spec.ingressClassName to {ours}"
-            common.say(options, f"to expose an Ingress that has no class, {step}")
-        common.say(
+            common.print_message(options, f"to expose an Ingress that has no class, {step}")
+        common.print_message(
             options,
             "to expose those that opt in, add their controller to"
-            f" {wording.setting('controllers')} ({wording.command('help')}"
+            f" {wording.name_setting('controllers')} ({wording.format_command('help')}"
             " keep-your-ingress-controller)",
         )
         # Whoever has opted some Ingresses in, or has a stack, does not mean all of a class.
         if not snapshot.cluster_id and not any(map(selection.opts_in, snapshot.ingresses)):
             trial = "only to see a plan in which all of them bypass their controller"
-            common.say(options, f"{trial}, add {_flag(files.classes)}")
+            common.print_message(options, f"{trial}, add {_format_classes_flag(files.classes)}")
 
 
-def _counts(snapshot: Snapshot, files: FilesRead, plan: Plan, settings: Settings) -> bool:
+def _may_count_without_class(
+    snapshot: Snapshot, files: FilesRead, plan: Plan, settings: Settings
+) -> bool:
     """Say whether an Ingress of the files may count, whatever its class is."""
     if not settings.capabilities.hosts:
         return True
@@ -82,16 +91,16 @@ def _counts(snapshot: Snapshot, files: FilesRead, plan: Plan, settings: Settings
     return bool(plan.resources or plan.records)
 
 
-def _any_ours(snapshot: Snapshot, files: FilesRead, settings: Settings) -> bool:
+def _has_own_class(snapshot: Snapshot, files: FilesRead, settings: Settings) -> bool:
     # An Ingress that cannot be read counts as well: its notice says what is wrong.
     classes = {*files.classes, *(it.class_name for it in snapshot.ingresses if it.origin)}
     named = any(selection.may_be_ours(name, settings) for name in classes if name)
     if named or snapshot.cluster_id:
         return named
-    return selection.any_ours(snapshot.ingresses, snapshot.classes, settings)
+    return selection.has_source_for_pic(snapshot.ingresses, snapshot.classes, settings)
 
 
-def _tally(classes: Mapping[str, int]) -> Iterator[str]:
+def _format_class_counts(classes: Mapping[str, int]) -> Iterator[str]:
     ordered = sorted(classes.items(), key=lambda item: (not item[0], -item[1], item[0]))
     for name, count in ordered[:MOST_CLASSES]:
         yield f"{name or 'without a class'} {count}"
@@ -99,13 +108,13 @@ def _tally(classes: Mapping[str, int]) -> Iterator[str]:
         yield f"{len(ordered) - MOST_CLASSES} more classes"
 
 
-def _flag(classes: Mapping[str, int]) -> str:
+def _format_classes_flag(classes: Mapping[str, int]) -> str:
     """Return the flag that selects some classes, as a shell reads it."""
     # The setting takes only the characters of class names. In its patterns, ? matches any other.
     patterns = sorted({_ODD.sub("?", name[:_LONGEST]) for name in classes})
     return f"--config ingressClasses={shlex.quote(json.dumps(patterns))}"
 
 
-def _many(count: int, noun: str) -> str:
+def _format_count(count: int, noun: str) -> str:
     plural = f"{noun}es" if noun.endswith("s") else f"{noun}s"
     return f"{count} {noun if count == 1 else plural}"

@@ -12,7 +12,7 @@ from pic.run.offline import review as offline
 from pic.snapshot.files import branch, sides
 
 
-def review(options: argparse.Namespace, environment: Mapping[str, str]) -> Review:
+def review_branch(options: argparse.Namespace, environment: Mapping[str, str]) -> Review:
     """Return what the branch changes.
 
     Raises:
@@ -20,25 +20,27 @@ def review(options: argparse.Namespace, environment: Mapping[str, str]) -> Revie
     """
     if options.render_command and not options.manifests:
         options.manifests = ["."]
-    _check(options)
-    wording.choose(offline.WithoutDigests(program=wording.current().program))
-    with sides.opened(options.base, options.manifests) as both:
+    _check_flags(options)
+    wording.set_renderer(offline.WithoutDigests(program=wording.get_renderer().program))
+    with sides.open_sides(options.base, options.manifests) as both:
         try:
             files, settings = offline_sides.read(options, environment, both)
         except ManifestError as error:
-            raise ManifestError(both.shown(error.where), both.shown(error.problem)) from error
-    compared = offline.compare(files, settings)
+            raise ManifestError(
+                both.format_place(error.where), both.format_place(error.problem)
+            ) from error
+    compared = offline.compare_sides(files, settings)
     context = compared.comparison.context
-    file_summary.say(options, context.snapshot.files)
-    file_summary.say_unselected(options, context.snapshot, context.plan, settings.branch)
-    result = offline.review_of(compared, settings)
+    file_summary.print_skipped_files(options, context.snapshot.files)
+    file_summary.print_unselected_sources(options, context.snapshot, context.plan, settings.branch)
+    result = offline.build_review(compared, settings)
     if both.base:
         return result
     hint = "The base has no manifests at these paths. If they have moved, add their old path."
     return replace(result, caveat=f"{result.caveat} {hint}")
 
 
-def _check(options: argparse.Namespace) -> None:
+def _check_flags(options: argparse.Namespace) -> None:
     reporting.check_sources(options)
     if not options.base or not all(options.base):
         advice = "Name the target branch, such as origin/main, or a folder with its files"

@@ -9,9 +9,9 @@ from pic.model.plan import Plan
 from pic.planning.decision_log import FullDecisionLog
 from pic.run import stack_config
 from pic.run.readers import Reading
-from pic.run.run_context import RunContext, gather
+from pic.run.run_context import RunContext, gather_context
 from pic.settings.targets import TargetName
-from pic.snapshot.files.branch import offline_schema
+from pic.snapshot.files.branch import choose_offline_schema
 
 # Whoever gives a setting that only the operator has, has chosen the operator.
 _CHOOSING_SETTINGS = frozenset({"targets", "resourceSchema", "tunnelNamespace", "tunnelNamespaces"})
@@ -30,19 +30,24 @@ def choose_target(options: argparse.Namespace, context: RunContext) -> RunContex
     if not options.offline or options.stack or options.component:
         return context
     # Files with deployed PangolinResources are those of a cluster that uses the operator.
-    if context.snapshot.live or _CHOOSING_SETTINGS & stack_config.overrides(options.config).keys():
+    if (
+        context.snapshot.live
+        or _CHOOSING_SETTINGS & stack_config.parse_overrides(options.config).keys()
+    ):
         return context
     refusals = _find_missing_features(context.plan)
     if not refusals:
         return context
     settings = replace(context.settings, targets=(TargetName.PANGOLIN_API,))
     # Standard input cannot be read again, so the second plan takes the objects of the first.
-    snapshot = replace(context.snapshot, schema=offline_schema(settings))
-    for_api = gather(replace(context.config, settings=settings), Reading(snapshot), FullDecisionLog)
+    snapshot = replace(context.snapshot, schema=choose_offline_schema(settings))
+    for_api = gather_context(
+        replace(context.config, settings=settings), Reading(snapshot), FullDecisionLog
+    )
     sources = [source for source, _ in refusals - _find_missing_features(for_api.plan)]
     if not sources:
         return context
-    common.say(
+    common.print_message(
         options,
         f"planning for the Integration API, because the Pangolin operator lacks a feature that"
         f" {min(sources).title} uses. To plan for the operator, add --config targets=pangolin",

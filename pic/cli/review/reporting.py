@@ -10,7 +10,7 @@ from pic.cli import common, exits, screen
 from pic.cli.review import file_flags, file_summary
 from pic.core import logs, wording
 from pic.core.errors import RefusedError, SettingsError, TargetError
-from pic.core.text import json_text, visible
+from pic.core.text import format_json, make_visible
 from pic.model.plan import ReadFailure, require_read
 from pic.model.serialise import Json
 from pic.report.plans import accounts, change_rows, markdown
@@ -30,36 +30,36 @@ DIFFERENT = 7
 
 FORMATS: Mapping[str, Callable[[Review, View], str]] = {
     "text": lambda review, view: f"{text_report.render_review(review, view)}\n",
-    "json": lambda review, _: json_text(_json(review)) + "\n",
+    "json": lambda review, _: format_json(_serialise_review(review)) + "\n",
     "markdown": lambda review, _: markdown.render_review(review),
-    "html": lambda review, _: _html(review),
+    "html": lambda review, _: _render_html(review),
 }
 
 
-def _html(review: Review) -> str:
+def _render_html(review: Review) -> str:
     from pic.report import page  # noqa: PLC0415 - it loads a template library
 
     return page.render_review(review)
 
 
-def _json(review: Review) -> Json:
+def _serialise_review(review: Review) -> Json:
     sources = accounts.as_json(review.sources, rows=review.all_sources)
     return {**reviews.as_json(review), **({"sources": sources} if review.sources else {})}
 
 
-def add_all(verb: argparse.ArgumentParser) -> None:
+def add_all_flag(verb: argparse.ArgumentParser) -> None:
     """Add the flag that shows every Ingress."""
     verb.add_argument(
         "--all", action="store_true", help="show what became of each Ingress, ignored ones as well"
     )
 
 
-def view(options: argparse.Namespace) -> View:
+def make_view(options: argparse.Namespace) -> View:
     """Return how much of a report to show on standard output."""
-    return View(options.all, options.verbose, screen.width(sys.stdout))
+    return View(options.all, options.verbose, screen.read_width(sys.stdout))
 
 
-def add(verb: argparse.ArgumentParser) -> None:
+def add_review_flags(verb: argparse.ArgumentParser) -> None:
     """Add the flags for the files of a branch, and for the report."""
     file_flags.add_manifests(verb)
     verb.add_argument(
@@ -83,14 +83,14 @@ def add(verb: argparse.ArgumentParser) -> None:
     verb.add_argument(
         "--output", choices=tuple(FORMATS), default="text", help="report format (default: text)"
     )
-    add_out(verb)
-    add_all(verb)
+    add_out_flag(verb)
+    add_all_flag(verb)
     verb.add_argument(
         "--expect-no-changes", action="store_true", help="exit with code 7 if there are changes"
     )
 
 
-def add_out(verb: argparse.ArgumentParser) -> None:
+def add_out_flag(verb: argparse.ArgumentParser) -> None:
     """Add the flag that names the file of a report."""
     verb.add_argument(
         "--out",
@@ -102,7 +102,7 @@ def add_out(verb: argparse.ArgumentParser) -> None:
 
 def add_snapshot(verb: argparse.ArgumentParser) -> None:
     """Add the flag that names a snapshot file."""
-    pic = wording.current().program
+    pic = wording.get_renderer().program
     verb.add_argument(
         "--snapshot",
         default="",
@@ -124,11 +124,11 @@ def add_offline(verb: argparse.ArgumentParser) -> None:
     )
 
 
-def sources(options: argparse.Namespace, environment: Mapping[str, str]) -> Sources:
+def prepare_sources(options: argparse.Namespace, environment: Mapping[str, str]) -> Sources:
     """Return where to read what is shown, as the flags say, and print that pic reads it."""
     if not options.offline and not options.snapshot:
-        common.progress(options, "reading the cluster")
-    branch = Branch(options.manifests, options=file_flags.file_options(options))
+        common.print_progress(options, "reading the cluster")
+    branch = Branch(options.manifests, options=file_flags.read_file_options(options))
     return Sources(environment, branch, options.snapshot, options.offline, options.complete)
 
 
@@ -147,7 +147,7 @@ def check_sources(options: argparse.Namespace) -> None:
     check_stdin(options.manifests, [options.snapshot])
 
 
-def compare(options: argparse.Namespace, environment: Mapping[str, str]) -> Comparison:
+def compare_branch(options: argparse.Namespace, environment: Mapping[str, str]) -> Comparison:
     """Compare the cluster, or its snapshot file, with the branch that the flags name.
 
     Raises:
@@ -155,21 +155,25 @@ def compare(options: argparse.Namespace, environment: Mapping[str, str]) -> Comp
         ClusterError: pic cannot read the whole cluster.
     """
     check_stdin(options.manifests, options.base, options.removed, [options.snapshot])
-    stack, config = common.load(options, environment)
-    if not (options.snapshot or options.quiet or logs.progress("reading the cluster")):
-        common.progress(options, "reading the cluster")
-    read = file_flags.file_options(options)
+    stack, config = common.load_stack(options, environment)
+    if not (options.snapshot or options.quiet or logs.show_progress("reading the cluster")):
+        common.print_progress(options, "reading the cluster")
+    read = file_flags.read_file_options(options)
     branch = Branch(options.manifests, options.base, options.removed, read)
-    result = comparison.compare(stack, config, Sources(environment, branch, options.snapshot))
+    result = comparison.compare_branch(
+        stack, config, Sources(environment, branch, options.snapshot)
+    )
     logs.end_progress()
     context = result.context
     common.check_snapshot(options, context.snapshot.cluster_id)
-    file_summary.say(options, context.snapshot.files)
-    file_summary.say_unselected(options, context.snapshot, context.plan, config.settings)
+    file_summary.print_skipped_files(options, context.snapshot.files)
+    file_summary.print_unselected_sources(options, context.snapshot, context.plan, config.settings)
     return result
 
 
-def deliver(review: Review, options: argparse.Namespace, environment: Mapping[str, str]) -> int:
+def deliver_report(
+    review: Review, options: argparse.Namespace, environment: Mapping[str, str]
+) -> int:
     """Write the whole report and return the exit code: 3 if the guard refuses, 7 for changes.
 
     Raises:
@@ -179,20 +183,20 @@ def deliver(review: Review, options: argparse.Namespace, environment: Mapping[st
     logs.end_progress()
     review = replace(review, all_sources=options.all)
     is_shown = options.out == STDOUT
-    shown = view(options) if is_shown else View(options.all, options.verbose)
+    shown = make_view(options) if is_shown else View(options.all, options.verbose)
     text = FORMATS[options.output](review, replace(shown, kind=review.kind))
     if is_shown and options.output == "text":
-        text = screen.fitted(text, sys.stdout, environment)
-    write(text, options.out)
+        text = screen.format_for_terminal(text, sys.stdout, environment)
+    write_report(text, options.out)
     if not is_shown and screen.is_terminal(sys.stderr):
-        common.say(options, f"wrote the report to {options.out}")
+        common.print_message(options, f"wrote the report to {options.out}")
     if path := environment.get(SUMMARY):
-        _write(markdown.render_review(review), path, "a")
-    end_if_unread(review.changes.unread, is_shown=is_shown and options.output == "text")
-    return _conclude(review, options)
+        _write_file(markdown.render_review(review), path, "a")
+    raise_if_unread(review.changes.unread, is_shown=is_shown and options.output == "text")
+    return _report_exit_code(review, options)
 
 
-def end_if_unread(read_failures: Sequence[ReadFailure], *, is_shown: bool) -> None:
+def raise_if_unread(read_failures: Sequence[ReadFailure], *, is_shown: bool) -> None:
     """End a verb whose report lacks a target.
 
     Args:
@@ -211,7 +215,7 @@ def end_if_unread(read_failures: Sequence[ReadFailure], *, is_shown: bool) -> No
     require_read(read_failures)
 
 
-def write(text: str, out: str) -> None:
+def write_report(text: str, out: str) -> None:
     """Write a report to standard output, or to a file.
 
     Raises:
@@ -220,10 +224,10 @@ def write(text: str, out: str) -> None:
     if out == STDOUT:
         sys.stdout.write(text)
     else:
-        _write(text, out, "w")
+        _write_file(text, out, "w")
 
 
-def _write(text: str, path: str, mode: str) -> None:
+def _write_file(text: str, path: str, mode: str) -> None:
     try:
         with Path(path).open(mode, encoding="utf-8") as file:
             file.write(text)
@@ -231,15 +235,17 @@ def _write(text: str, path: str, mode: str) -> None:
         raise SettingsError([f"{path} cannot be written: {error.strerror}"]) from error
 
 
-def _conclude(review: Review, options: argparse.Namespace) -> int:
+def _report_exit_code(review: Review, options: argparse.Namespace) -> int:
     if review.refusals:
         # The report may go to a file, but the log of a job must show why the job fails.
-        reasons = visible(" ".join(refusal.message for refusal in review.refusals))
+        reasons = make_visible(" ".join(refusal.message for refusal in review.refusals))
         digest = review.changes.digest if review.acknowledgeable else ""
         code = RefusedError.exit_code
-        exits.fail(options, f"the guard refuses these changes: {reasons}", code, digest)
+        exits.log_failure(options, f"the guard refuses these changes: {reasons}", code, digest)
         return code
     if options.expect_no_changes and review.has_changes:
-        exits.fail(options, f"there are changes: {change_rows.verdict(review)}", DIFFERENT)
+        exits.log_failure(
+            options, f"there are changes: {change_rows.format_headline(review)}", DIFFERENT
+        )
         return DIFFERENT
     return 0

@@ -5,11 +5,11 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from pic.backend import location, stores
-from pic.cli.setup.questions import is_yes, not_yes_or_no
+from pic.cli.setup.questions import find_yes_no_problem, is_yes
 from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.settings import project_file
-from pic.targets.base.setup import Ask, checked
+from pic.targets.base.setup import Ask, ask_until_valid
 
 IN_FOLDER = "file://state"
 SCHEMES = ("file", "s3", "gs", "azblob", "postgres", "https", "http")
@@ -49,58 +49,64 @@ def choose(
     # A URL in the project would override a login that is only unreadable, as with a locked keyring.
     if not (url or is_configured(root, environment) or location.has_encrypted_login(environment)):
         # A pipeline cannot use a folder, so none is offered.
-        url = checked(ask, URL_QUESTION, _url_problem) if has_pipeline else _offer(root, ask)
+        url = (
+            ask_until_valid(ask, URL_QUESTION, _find_url_problem)
+            if has_pipeline
+            else _ask_for_folder_or_url(root, ask)
+        )
     if not url:
         return ""
-    if problem := _url_problem(url):
+    if problem := _find_url_problem(url):
         raise SettingsError([problem])
-    if (recorded := project_file.backend(root)) not in ("", url):
+    if (recorded := project_file.read_backend(root)) not in ("", url):
         problem = "Pulumi.yaml names another state backend, which may have the state"
         raise SettingsError(
             [
-                f"{problem}. Change backend.url there ({wording.command('help')}"
+                f"{problem}. Change backend.url there ({wording.format_command('help')}"
                 " state#moving-a-stack)"
             ]
         )
     return "" if recorded else url
 
 
-def _url_problem(url: str) -> str:
+def _find_url_problem(url: str) -> str:
     scheme, _, place = url.partition("://")
     if scheme not in SCHEMES or not place:
         schemes = ", ".join(f"{it}://" for it in SCHEMES)
         return f"the URL of a state backend needs a path, and starts with one of {schemes}"
     if _CREDENTIAL.search(url):
         problem = "the URL has a credential, which would be committed with Pulumi.yaml"
-        return (
-            f"{problem}. Put the credential into the environment ({wording.command('help')} state)"
-        )
+        return f"{problem}. Put the credential into the environment ({wording.format_command('help')} state)"
     return ""
 
 
 def is_configured(root: Path, environment: Mapping[str, str]) -> bool:
     """Say whether Pulumi has a state backend in a project."""
     # With a token alone, the CLI takes Pulumi Cloud.
-    return bool(location.backend_url(root, environment) or environment.get("PULUMI_ACCESS_TOKEN"))
+    return bool(
+        location.find_backend_url(root, environment) or environment.get("PULUMI_ACCESS_TOKEN")
+    )
 
 
-def _offer(root: Path, ask: Ask) -> str:
+def _ask_for_folder_or_url(root: Path, ask: Ask) -> str:
     # An existing project may have a state that only the variables of its pipeline name.
     is_new = not (root / project_file.NAME).exists()
-    question = QUESTION.format(_shared()) + ("[Y/n] " if is_new else "[y/N] ")
-    answer = checked(ask, question, lambda it: (_url_problem if "://" in it else not_yes_or_no)(it))
+    question = QUESTION.format(_describe_shared_backend()) + ("[Y/n] " if is_new else "[y/N] ")
+    answer = ask_until_valid(
+        ask, question, lambda it: (_find_url_problem if "://" in it else find_yes_no_problem)(it)
+    )
     if is_yes(answer) or (is_new and not answer):
         return IN_FOLDER
-    return answer if "://" in answer else checked(ask, URL_QUESTION, _url_problem)
+    return answer if "://" in answer else ask_until_valid(ask, URL_QUESTION, _find_url_problem)
 
 
-def record(root: Path, url: str, *, has_schedule: bool = False) -> Iterator[str]:
+def record_url(root: Path, url: str, *, has_schedule: bool = False) -> Iterator[str]:
     """Write the URL into the project, make its folder if it has one, and yield what was done.
 
     Raises:
         SettingsError: A file cannot be written.
     """
-    store = stores.folder(url, root)
+    store = stores.make_folder_store(url, root)
     try:
         if store:
             # The CLI does not make it.
@@ -117,10 +123,10 @@ def record(root: Path, url: str, *, has_schedule: bool = False) -> Iterator[str]
         yield "  Only commands on this machine use it. The job has its own state."
     elif url == IN_FOLDER:
         yield "  The state is in this folder, and has no secrets. Commit it with the project."
-        yield f"  A team needs {_shared()}"
+        yield f"  A team needs {_describe_shared_backend()}"
 
 
-def advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) -> Iterator[str]:
+def list_advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) -> Iterator[str]:
     """Yield what the user must know about the backend that is now in force."""
     if not is_configured(root, environment) and location.has_encrypted_login(environment):
         yield (
@@ -128,21 +134,21 @@ def advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) ->
             " pulumi whoami to see why, or repeat this command with --backend URL"
         )
     elif has_pipeline and not is_configured(root, environment):
-        yield f"The pipeline needs a state backend. Set PULUMI_BACKEND_URL to {_shared()}"
+        yield f"The pipeline needs a state backend. Set PULUMI_BACKEND_URL to {_describe_shared_backend()}"
     elif not is_configured(root, environment):
         yield (
-            f"{wording.local_deployer()} needs a state backend. Set PULUMI_BACKEND_URL, or run"
-            f" {wording.for_stack('init')} --backend {IN_FOLDER} to keep the state in this folder"
+            f"{wording.name_local_deployer()} needs a state backend. Set PULUMI_BACKEND_URL, or run"
+            f" {wording.format_stack_command('init')} --backend {IN_FOLDER} to keep the state in this folder"
         )
-    recorded = project_file.backend(root)
+    recorded = project_file.read_backend(root)
     if recorded and environment.get("PULUMI_BACKEND_URL", "") not in ("", recorded):
         yield f"PULUMI_BACKEND_URL is set, and overrides the state backend in {project_file.NAME}"
-    if has_pipeline and location.backend_url(root, environment).startswith(stores.FILE):
+    if has_pipeline and location.find_backend_url(root, environment).startswith(stores.FILE):
         yield (
             "A pipeline cannot use a state in a folder, because each job would lose its changes."
-            f" For the jobs and for yourself, set PULUMI_BACKEND_URL to {_shared()}"
+            f" For the jobs and for yourself, set PULUMI_BACKEND_URL to {_describe_shared_backend()}"
         )
 
 
-def _shared() -> str:
-    return f"a shared backend, such as a bucket ({wording.command('help')} state)."
+def _describe_shared_backend() -> str:
+    return f"a shared backend, such as a bucket ({wording.format_command('help')} state)."

@@ -25,19 +25,19 @@ from pic.cli.setup import (
 )
 from pic.cluster import listing
 from pic.cluster.listing import Transport
-from pic.cluster.review_access import CRDS, is_allowed, served_kinds
+from pic.cluster.review_access import CRDS, fetch_served_kinds, is_allowed
 from pic.core import wording
 from pic.core.errors import ClusterError, PicError, SettingsError
 from pic.core.remedies import Set
 from pic.planning.ownership import rebuild
-from pic.report.layout.blocks import sentence
+from pic.report.layout.blocks import format_sentence
 from pic.settings import plain_values
-from pic.settings.kinds import PANGOLIN, register_namespace
+from pic.settings.kinds import PANGOLIN, choose_register_namespace
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import StackFile
 from pic.targets import registry
-from pic.targets.base.setup import Ask, Line, Rerun, SetupResult, setting
-from pic.targets.registry import permissions_for_up
+from pic.targets.base.setup import Ask, Line, Rerun, SetupResult, ask_for_setting
+from pic.targets.registry import list_up_permissions
 
 NEXT_VERBS = ("diff", "up")
 _SITE = "defaultTunnel"
@@ -91,19 +91,24 @@ def bind_stack(  # noqa: PLR0913 - the last five are optional
     """
     file = StackFile(root, stack)
     file.refuse_other_sources()
-    stored = file.settings() if file.path.exists() else {}
+    stored = file.read_settings() if file.path.exists() else {}
     given = {**stored, **overrides}
     # Which names a site or a tunnel may have depends on the target, which may still be open.
     known = {key: it for key, it in given.items() if key != _SITE or "targets" in given}
     settings, _ = parse(known, environment)
     transport = listing.connect(settings, environment)
     if "targets" not in given:
-        overrides = {**overrides, **_target(given, settings, transport, ask, is_asked=is_asked)}
+        overrides = {
+            **overrides,
+            **_choose_target(given, settings, transport, ask, is_asked=is_asked),
+        }
         settings, _ = parse({**stored, **overrides}, environment)
-    examine = partial(_review, file, environment, ask, has_site=_SITE in given)
+    examine = partial(_review_targets, file, environment, ask, has_site=_SITE in given)
     review = examine(settings)
     while review.is_unread and "pangolinUrl" not in given:
-        if not (answers := target.corrected(settings, list(map(str, review.problems)), ask)):
+        if not (
+            answers := target.ask_for_corrections(settings, list(map(str, review.problems)), ask)
+        ):
             break
         overrides = {**overrides, **answers}
         settings, _ = parse({**stored, **overrides}, environment)
@@ -111,7 +116,7 @@ def bind_stack(  # noqa: PLR0913 - the last five are optional
     if review.site:
         overrides = {**overrides, _SITE: review.site}
         settings, _ = parse({**stored, **overrides}, environment)
-    proxies, offered = _proxies(given, transport, settings, ask)
+    proxies, offered = _offer_proxies(given, transport, settings, ask)
     overrides = {**overrides, **proxies}
     settings, _ = parse({**stored, **overrides}, environment)
     result = write_stack_file(
@@ -127,19 +132,19 @@ def bind_stack(  # noqa: PLR0913 - the last five are optional
         environment=environment,
         has_job=has_job,
         objection=partial(
-            _objection, file, environment, is_new=not file.path.exists(), has_job=has_job
+            _check_deployable, file, environment, is_new=not file.path.exists(), has_job=has_job
         ),
     )
     advice = [
-        *target.advice(settings),
-        *controllers.advice(settings),
-        *tenants.advice(settings),
+        *target.list_advice(settings),
+        *controllers.list_advice(settings),
+        *tenants.list_advice(settings),
     ]
     text = "\n".join([result.text, *advice, *([""] if offered else []), *offered])
-    return replace(result, text=text, warning=target.warning(settings))
+    return replace(result, text=text, warning=target.format_operator_warning(settings))
 
 
-def _proxies(
+def _offer_proxies(
     given: Mapping[str, object], transport: Transport, settings: Settings, ask: Ask
 ) -> tuple[dict[str, object], list[str]]:
     """Return the settings for the proxies that the user wants, and lines about the others."""
@@ -156,12 +161,14 @@ def _proxies(
     return values, lines
 
 
-def _review(
+def _review_targets(
     file: StackFile, environment: Mapping[str, str], ask: Ask, settings: Settings, *, has_site: bool
 ) -> SetupResult:
     reviews = (
-        it.review(file, settings, environment, partial(setting, ask, key=_SITE), has_site=has_site)
-        for it in registry.active(settings)
+        it.review_setup(
+            file, settings, environment, partial(ask_for_setting, ask, key=_SITE), has_site=has_site
+        )
+        for it in registry.load_active_targets(settings)
     )
     first, *others = [*filter(None, reviews), SetupResult()]
     # Only the first target asks questions.
@@ -172,7 +179,7 @@ def _review(
     )
 
 
-def _target(
+def _choose_target(
     given: Mapping[str, object],
     settings: Settings,
     transport: Transport,
@@ -182,7 +189,7 @@ def _target(
 ) -> Mapping[str, object]:
     if pihole := target.offer_pihole(settings, ask):
         return pihole
-    has_operator = not any(_missing_crds(transport))
+    has_operator = not any(_find_missing_crds(transport))
     # The operator may have hosts of a stack that is bound already: moving them is a migration.
     if settings.cluster_id and has_operator:
         return {}
@@ -220,22 +227,26 @@ def write_stack_file(  # noqa: PLR0913 - the last eight are optional
         raise SettingsError(
             [
                 f"stack {file.stack} belongs to cluster {settings.cluster_id}, but this is cluster"
-                f" {cluster_id}. Check {wording.setting('context')} and KUBECONFIG, or use another"
-                f" stack. {rebuild.advice(settings, [Set('clusterId', cluster_id)])}"
+                f" {cluster_id}. Check {wording.name_setting('context')} and KUBECONFIG, or use another"
+                f" stack. {rebuild.format_advice(settings, [Set('clusterId', cluster_id)])}"
             ]
         )
     found = tunnels.read(transport, settings)
     chosen = tunnels.choose(found or {}, settings, ask)
     review = review or SetupResult()
-    crds = list(_missing_crds(transport)) if settings.capabilities.objects else []
-    with_tunnels = _with_chosen(settings, chosen)
-    needed = () if found is None else tunnels.still_needed(found, with_tunnels)
+    crds = list(_find_missing_crds(transport)) if settings.capabilities.objects else []
+    with_tunnels = _with_chosen_settings(settings, chosen)
+    needed = () if found is None else tunnels.describe_open_choice(found, with_tunnels)
     is_asked = is_asked and not file.path.exists()
     if is_asked and (crds or needed or review.is_open):
         of_target = review.problems or review.unchecked
-        why = _no_target() if crds else needed or of_target
-        return _unwritten({**overrides, **chosen}, why)
-    chosen.update(_register(file, transport, with_tunnels, ask, is_asked=is_asked, has_job=has_job))
+        why = _describe_missing_target() if crds else needed or of_target
+        return _make_unwritten_result({**overrides, **chosen}, why)
+    chosen.update(
+        _choose_register_namespace(
+            file, transport, with_tunnels, ask, is_asked=is_asked, has_job=has_job
+        )
+    )
     values: dict[str, object] = {**overrides, "clusterId": cluster_id}
     if not settings.stack_id:
         values["stackId"] = secrets.token_hex(8)
@@ -244,30 +255,34 @@ def write_stack_file(  # noqa: PLR0913 - the last eight are optional
             values.setdefault("foreignProtection", "hold")
             values.update(auto_approve.choose(values, ask))
     values.update(chosen)
-    settings = _with_chosen(settings, chosen)
+    settings = _with_chosen_settings(settings, chosen)
     # The namespace of a job is among the steps to which the user has yet to agree.
     may_create = is_asked and not has_job
-    created = register.create_usual(transport, register_namespace(settings)) if may_create else ()
+    created = (
+        register.create_usual_namespace(transport, choose_register_namespace(settings))
+        if may_create
+        else ()
+    )
     missing = [
         *crds,
-        *(_other_target() if crds else ()),
-        *_missing_permissions(transport, settings),
-        *_missing_register(transport, settings, has_job=has_job),
+        *(_suggest_integration_api() if crds else ()),
+        *_find_missing_permissions(transport, settings),
+        *_check_register_namespace(transport, settings, has_job=has_job),
     ]
     is_unasked = not file.path.exists() and not (is_asked and asked)
     offers_api = not (needed or crds)
     defaults = _explain_defaults(overrides, settings, offers_api=offers_api) if is_unasked else []
     # Last, so that an error of the cluster leaves no file behind.
-    lines = [*created, *_merge(file, values), *defaults]
+    lines = [*created, *_write_settings(file, values), *defaults]
     # At a terminal pic has chosen the best place, and the role of a job reaches any namespace.
     if not (is_asked or has_job):
-        lines += register.advice(chosen.get("registerNamespace", ""))
+        lines += register.list_advice(chosen.get("registerNamespace", ""))
     if needed and not settings.cluster_id:
         # A stack that was bound before may have hosts, and moving those is a migration.
-        needed = [*needed, *_other_target()]
-    awaited = () if found is None else tunnels.awaited(found, settings)
-    next_steps = _next_steps(file.stack, next_verbs, environment)
-    result = _result(lines, missing, needed or awaited, review, next_steps)
+        needed = [*needed, *_suggest_integration_api()]
+    awaited = () if found is None else tunnels.describe_missing_tunnel(found, settings)
+    next_steps = _list_next_steps(file.stack, next_verbs, environment)
+    result = _build_result(lines, missing, needed or awaited, review, next_steps)
     if result.is_ready and (refused := objection()):
         notes = ["", *review.notes] if review.notes else []
         return replace(refused, text="\n".join([*lines, *notes, "", _NOT_READY, refused.text]))
@@ -285,18 +300,18 @@ def _explain_defaults(
             cause = "you named a namespace for tunnels"
         lines += ["", f"pic chose the operator in spite of PANGOLIN_URL, because {cause}."]
         if offers_api:
-            lines += _other_target()
+            lines += _suggest_integration_api()
     if "foreignProtection" not in given and settings.capabilities.hosts:
         lines += [
             "",
-            f"pic asked no questions, so it left {wording.setting('foreignProtection')} unset.",
+            f"pic asked no questions, so it left {wording.name_setting('foreignProtection')} unset.",
             "To refuse a new public host whenever its protection is in doubt, run:",
-            f"  {wording.for_stack('init')} --config foreignProtection=hold",
+            f"  {wording.format_stack_command('init')} --config foreignProtection=hold",
         ]
     return lines
 
 
-def _objection(
+def _check_deployable(
     file: StackFile, environment: Mapping[str, str], *, is_new: bool, has_job: bool
 ) -> BindResult | None:
     """Say why `pic up` would not deploy a written stack; None if it would.
@@ -304,18 +319,22 @@ def _objection(
     The exit code is 0 unless the stack file is wrong for this cluster. A script may go on to
     install what is missing, or to approve the run.
     """
-    up = wording.command("up")
+    up = wording.format_command("up")
     try:
-        found = readiness.refusals(
-            file.stack, file.settings(), environment, creates_namespace=has_job
+        found = readiness.find_refusals(
+            file.stack, file.read_settings(), environment, creates_namespace=has_job
         )
     except PicError as error:
-        return BindResult("\n".join(_section(f"{up} would fail:", str(error).splitlines())), 0)
+        return BindResult(
+            "\n".join(_format_section(f"{up} would fail:", str(error).splitlines())), 0
+        )
     if not found:
         return None
-    lines = [*_section(f"{up} would refuse to deploy:", [it.message for it in found])]
+    lines = [*_format_section(f"{up} would refuse to deploy:", [it.message for it in found])]
     if all(it.acknowledgeable for it in found):
-        return BindResult("\n".join([*lines, sentence(readiness.how_to_approve())]), 0)
+        return BindResult(
+            "\n".join([*lines, format_sentence(readiness.describe_how_to_approve())]), 0
+        )
     if is_new:
         lines.append(
             f"To give this new stack another name, delete {file.display_path}, and repeat this"
@@ -324,32 +343,34 @@ def _objection(
     return BindResult("\n".join(lines), ClusterError.exit_code)
 
 
-def _merge(file: StackFile, values: Mapping[str, object]) -> Sequence[str]:
+def _write_settings(file: StackFile, values: Mapping[str, object]) -> Sequence[str]:
     """Write settings, and return a line for each, with the value that it replaces."""
-    before = file.settings() if file.path.exists() else {}
-    file.merge(values)
+    before = file.read_settings() if file.path.exists() else {}
+    file.write_settings(values)
     lines = [f"wrote {file.display_path}"]
     for key, value in values.items():
-        lines.append(f"  {wording.setting(key)}: {value}")
-        old = str(_as_flag(before.get(key, value)))
+        lines.append(f"  {wording.name_setting(key)}: {value}")
+        old = str(_format_flag_value(before.get(key, value)))
         if plain_values.expand_text(key, before.get(key)) == plain_values.expand_text(key, value):
             continue
         # A flag spells `true` as text, and the file may have a boolean.
-        if old.lower() != str(_as_flag(value)).lower():
+        if old.lower() != str(_format_flag_value(value)).lower():
             lines.append(f"    This replaces {old}")
     return lines
 
 
-def _next_steps(stack: str, verbs: Sequence[str], environment: Mapping[str, str]) -> Sequence[str]:
+def _list_next_steps(
+    stack: str, verbs: Sequence[str], environment: Mapping[str, str]
+) -> Sequence[str]:
     if not verbs:
         return ()
-    if wording.current().is_scheduled:
+    if wording.get_renderer().is_scheduled:
         return (
-            f"  {wording.for_stack('diff')}",
-            f"Then commit, push, and run {wording.deployer()}.",
+            f"  {wording.format_stack_command('diff')}",
+            f"Then commit, push, and run {wording.name_deployer()}.",
         )
     return (
-        *(f"  {wording.for_stack(verb)}" for verb in verbs),
+        *(f"  {wording.format_stack_command(verb)}" for verb in verbs),
         "Or deploy with Pulumi itself:",
         *list_pulumi_setup(stack, environment),
         f"  pulumi up --stack {stack}",
@@ -358,19 +379,19 @@ def _next_steps(stack: str, verbs: Sequence[str], environment: Mapping[str, str]
 
 def list_pulumi_setup(stack: str, environment: Mapping[str, str]) -> Iterator[str]:
     """Yield the commands without which a plain `pulumi up` asks questions, or fails in a script."""
-    if passphrase.variables(environment):
+    if passphrase.make_variables(environment):
         yield f"  export {passphrase.VARIABLE}="
     yield f"  pulumi stack select --create {stack}"
 
 
-def _other_target() -> Sequence[str]:
+def _suggest_integration_api() -> Sequence[str]:
     return (
         "To use the Integration API instead, which is recommended:",
-        f"  {wording.for_stack('init')} --config targets=pangolin-api {target.FLAGS}",
+        f"  {wording.format_stack_command('init')} --config targets=pangolin-api {target.FLAGS}",
     )
 
 
-def _register(  # noqa: PLR0913 - the last two say who runs pic, and for whom
+def _choose_register_namespace(  # noqa: PLR0913 - the last two say who runs pic, and for whom
     file: StackFile,
     transport: Transport,
     settings: Settings,
@@ -383,34 +404,36 @@ def _register(  # noqa: PLR0913 - the last two say who runs pic, and for whom
     if settings.register_namespace:
         return {}
     if is_asked:
-        of_project = register.of_other_stacks(file, listing.read_cluster_id(transport, settings))
+        of_project = register.find_shared_namespace(
+            file, listing.read_cluster_id(transport, settings)
+        )
         namespace = register.choose_at_terminal(transport, settings, ask, of_project=of_project)
     elif has_job:
         namespace = register.choose_for_job(transport, settings, ask)
     else:
-        namespace = register.choose(transport, settings, ask)
+        namespace = register.choose_namespace(transport, settings, ask)
     return {"registerNamespace": namespace} if namespace else {}
 
 
-def _no_target() -> Sequence[Line]:
+def _describe_missing_target() -> Sequence[Line]:
     return (
         "pic needs the URL of Pangolin's Integration API, or an operator in the cluster.",
-        f"To turn the API on, see {wording.command('help')} pangolin-api. Then run:",
+        f"To turn the API on, see {wording.format_command('help')} pangolin-api. Then run:",
         Rerun("  ", target.FLAGS),
     )
 
 
-def _unwritten(answers: Mapping[str, object], why: Sequence[Line]) -> BindResult:
+def _make_unwritten_result(answers: Mapping[str, object], why: Sequence[Line]) -> BindResult:
     """Say why there is no stack. Each command in the text carries the answers so far."""
-    renderer = wording.current()
-    values = (shlex.quote(f"{key}={_as_flag(it)}") for key, it in answers.items())
+    renderer = wording.get_renderer()
+    values = (shlex.quote(f"{key}={_format_flag_value(it)}") for key, it in answers.items())
     flags = " ".join([renderer.stack_flags, *(f"--config {it}" for it in values)]).strip()
     lines = ["", "pic wrote no stack, because the stack would not expose your hosts.", *why]
-    with wording.using(replace(renderer, stack_flags=flags)):
+    with wording.use_renderer(replace(renderer, stack_flags=flags)):
         return BindResult("\n".join(map(str, lines)), ClusterError.exit_code)
 
 
-def _as_flag(value: object) -> object:
+def _format_flag_value(value: object) -> object:
     if isinstance(value, dict):
         return json.dumps(value, default=str)
     if not isinstance(value, list):
@@ -418,7 +441,7 @@ def _as_flag(value: object) -> object:
     return ",".join(value) if all(isinstance(it, str) for it in value) else json.dumps(value)
 
 
-def _with_chosen(settings: Settings, chosen: Mapping[str, str]) -> Settings:
+def _with_chosen_settings(settings: Settings, chosen: Mapping[str, str]) -> Settings:
     parsed, _ = parse(chosen, {})
     return replace(
         settings,
@@ -428,28 +451,30 @@ def _with_chosen(settings: Settings, chosen: Mapping[str, str]) -> Settings:
     )
 
 
-def _missing_crds(transport: Transport) -> Iterator[str]:
-    served = served_kinds(transport)
+def _find_missing_crds(transport: Transport) -> Iterator[str]:
+    served = fetch_served_kinds(transport)
     for plural in CRDS:
         if plural not in served:
             yield f"CRD {plural}.{PANGOLIN} is missing: {listing.INSTALL_HINT}"
 
 
-def _missing_permissions(transport: Transport, settings: Settings) -> Iterator[str]:
-    required = (it for it in permissions_for_up(settings) if not it.optional)
+def _find_missing_permissions(transport: Transport, settings: Settings) -> Iterator[str]:
+    required = (it for it in list_up_permissions(settings) if not it.optional)
     if denied := [it for it in required if not is_allowed(transport, it)]:
         yield from (f"the permission to {it} ({it.why})" for it in denied)
         yield (
-            f"Grant the permissions ({wording.command('help')} permissions), and run"
-            f" {wording.for_stack('init')}"
+            f"Grant the permissions ({wording.format_command('help')} permissions), and run"
+            f" {wording.format_stack_command('init')}"
         )
 
 
-def _missing_register(transport: Transport, settings: Settings, *, has_job: bool) -> Iterator[str]:
-    if not (namespace := register_namespace(settings)):
+def _check_register_namespace(
+    transport: Transport, settings: Settings, *, has_job: bool
+) -> Iterator[str]:
+    if not (namespace := choose_register_namespace(settings)):
         yield (
             "a namespace for the register, which records who owns which host. Choose one in"
-            f" which only the platform team can write: {wording.for_stack('init')}"
+            f" which only the platform team can write: {wording.format_stack_command('init')}"
             f" --register-namespace {register.DEFAULT}"
         )
     elif has_job and register.is_absent(transport, namespace):
@@ -458,7 +483,7 @@ def _missing_register(transport: Transport, settings: Settings, *, has_job: bool
         yield f"{finding.message}: {finding.remedy}"
 
 
-def _result(
+def _build_result(
     done: Sequence[str],
     missing: Sequence[str],
     needed: Sequence[Line],
@@ -469,8 +494,8 @@ def _result(
     if review.notes:
         lines += ["", *review.notes]
     problems = [
-        *_section("pic cannot use Pangolin yet:", review.problems),
-        *_section("The cluster lacks:", missing),
+        *_format_section("pic cannot use Pangolin yet:", review.problems),
+        *_format_section("The cluster lacks:", missing),
     ]
     if reasons := [*problems, *review.unchecked, *needed]:
         # Last, and in place of the next steps, which would deploy nothing.
@@ -483,5 +508,5 @@ def _result(
     return BindResult("\n".join(lines), code, is_ready=not reasons)
 
 
-def _section(title: str, lines: Sequence[Line]) -> Sequence[str]:
+def _format_section(title: str, lines: Sequence[Line]) -> Sequence[str]:
     return [title, *(f"  {it}" for it in lines)] if lines else []

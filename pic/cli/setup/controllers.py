@@ -14,7 +14,7 @@ from pic.planning.sources import selection
 from pic.settings.field import Tenants
 from pic.settings.kinds import BY_NAME, INGRESS_CLASS, SERVICE
 from pic.settings.parse import Settings
-from pic.snapshot.loose import maps_at, word
+from pic.snapshot.loose import get_maps, get_str
 from pic.targets.base.setup import Ask
 
 _NAME = "app.kubernetes.io/name"
@@ -33,7 +33,7 @@ def offer(transport: Transport, settings: Settings, ask: Ask) -> tuple[list[Entr
     """Return the entries for `pic:controllers` that the user wants, and lines about the others."""
     chosen = []
     lines = []
-    for at, entry in enumerate(found(transport, settings)):
+    for at, entry in enumerate(find_controllers(transport, settings)):
         warning = () if at else WARNING
         has = f"The cluster has the ingress controller {entry['class']} at {entry['service']}."
         question = "May its Ingresses go out through Pangolin if they opt in with an annotation?"
@@ -42,55 +42,57 @@ def offer(transport: Transport, settings: Settings, ask: Ask) -> tuple[list[Entr
             continue
         lines += [
             f"{has} To expose",
-            f"some of its Ingresses, read {wording.command('help')} keep-your-ingress-controller,"
+            f"some of its Ingresses, read {wording.format_command('help')} keep-your-ingress-controller,"
             " and run:",
-            f"  {wording.for_stack('init')} --config 'controllers={json.dumps([entry])}'",
+            f"  {wording.format_stack_command('init')} --config 'controllers={json.dumps([entry])}'",
         ]
     return chosen, lines
 
 
-def advice(settings: Settings) -> Sequence[str]:
+def list_advice(settings: Settings) -> Sequence[str]:
     """Return what the user of a stack with controllers has to know."""
     if not settings.controllers:
         return ()
     needs_policy = settings.tenants is Tenants.MANY and settings.host_policy is None
     policy = (
         "pic exposes no host of an ingress controller until you set"
-        f" {wording.setting('hostPolicy')}."
+        f" {wording.name_setting('hostPolicy')}."
     )
     return ("", *WARNING, *[policy] * needs_policy)
 
 
-def found(transport: Transport, settings: Settings) -> Iterator[Entry]:
+def find_controllers(transport: Transport, settings: Settings) -> Iterator[Entry]:
     """Yield each class of another controller that has exactly one Service for HTTPS."""
     # The offer is only a convenience, so an account without these permissions does without it.
     with suppress(ClusterError):
         classes = listing.list_objects(transport, Listing(BY_NAME[INGRESS_CLASS]))
-        others = [it for it in classes if not selection.is_ours(_name(it), settings)]
+        others = [it for it in classes if not selection.is_ours(_get_name(it), settings)]
         labelled = Listing(BY_NAME[SERVICE], label=_NAME)
         services = listing.list_objects(transport, labelled) if others else []
         for it in others:
-            serving = [service for service in services if _serves(service, it)]
+            serving = [service for service in services if _serves_class(service, it)]
             if len(serving) == 1:
-                place = f"{word(serving[0], 'metadata', 'namespace')}/{_name(serving[0])}"
-                yield {"class": _name(it), "service": f"{place}:{_HTTPS}"}
+                place = f"{get_str(serving[0], 'metadata', 'namespace')}/{_get_name(serving[0])}"
+                yield {"class": _get_name(it), "service": f"{place}:{_HTTPS}"}
 
 
-def _serves(service: Raw, ingress_class: Raw) -> bool:
+def _serves_class(service: Raw, ingress_class: Raw) -> bool:
     """Say whether a Service has the labels that the controller's chart gives to its class too."""
-    name = word(service, "metadata", "labels", _NAME)
+    name = get_str(service, "metadata", "labels", _NAME)
     releases = [
-        word(it, "metadata", "labels", "app.kubernetes.io/instance")
+        get_str(it, "metadata", "labels", "app.kubernetes.io/instance")
         for it in (service, ingress_class)
     ]
-    is_named = name in word(ingress_class, "spec", "controller") or (
-        name == word(ingress_class, "metadata", "labels", _NAME)
+    is_named = name in get_str(ingress_class, "spec", "controller") or (
+        name == get_str(ingress_class, "metadata", "labels", _NAME)
     )
     # The webhook of ingress-nginx has the same labels and the same port.
-    ports = (it for it in maps_at(service, "spec", "ports") if "webhook" not in word(it, "name"))
+    ports = (
+        it for it in get_maps(service, "spec", "ports") if "webhook" not in get_str(it, "name")
+    )
     is_same = releases[1] in ("", releases[0])
     return bool(name) and is_named and is_same and any(it.get("port") == _HTTPS for it in ports)
 
 
-def _name(body: Raw) -> str:
-    return word(body, "metadata", "name")
+def _get_name(body: Raw) -> str:
+    return get_str(body, "metadata", "name")

@@ -28,11 +28,11 @@ def offer(
     transport: Transport, settings: Settings, ask: Ask
 ) -> tuple[dict[str, object], list[str]]:
     """Return the settings for the Gateways that the user wants, or else lines about them."""
-    objects = {GATEWAY: _listed(transport, GATEWAY)}
+    objects = {GATEWAY: _fetch_objects(transport, GATEWAY)}
     if not objects[GATEWAY]:
         return {}, []
-    objects.update({kind: _listed(transport, kind) for kind in (GATEWAY_CLASS, SERVICE)})
-    snapshot = assemble.snapshot(assemble.RawSnapshot(objects))
+    objects.update({kind: _fetch_objects(transport, kind) for kind in (GATEWAY_CLASS, SERVICE)})
+    snapshot = assemble.build_snapshot(assemble.RawSnapshot(objects))
     services = GatewayServices(snapshot)
     gateways = [it for it in snapshot.gateways if _is_usable(it, settings)]
     chosen = []
@@ -40,10 +40,10 @@ def offer(
     warning: Sequence[str] = WARNING
     for gateway in gateways:
         name = str(gateway.source.about)
-        found = services.of(gateway)
+        found = services.find_services(gateway)
         if not found and not gateway.has_status:
             lines.append(
-                f"The Gateway {name} has no controller. Read {wording.command('help')} gateway-api."
+                f"The Gateway {name} has no controller. Read {wording.format_command('help')} gateway-api."
             )
             continue
         place = f" at {found[0].namespace}/{found[0].name}" if len(found) == 1 else ""
@@ -53,28 +53,28 @@ def offer(
         if not confirm(ask, question):
             lines.append(has)
             continue
-        chosen.append(_entry(name))
+        chosen.append(_make_gateway_entry(name))
         if not place:
             lines.append(
                 f"pic cannot tell the Service of {name}. Add service to"
-                f" {wording.setting('gateways')}."
+                f" {wording.name_setting('gateways')}."
             )
     sources = list(dict.fromkeys([*map(str, settings.sources), "httproute"]))
     if chosen:
         return {"sources": sources, "gateways": chosen}, lines
-    if any(it.has_status or services.of(it) for it in gateways):
+    if any(it.has_status or services.find_services(it) for it in gateways):
         # The command names no Gateway, because pic cannot tell which of them are internal.
-        entries = json.dumps([_entry("NAMESPACE/NAME")])
+        entries = json.dumps([_make_gateway_entry("NAMESPACE/NAME")])
         flags = f"--config sources={','.join(sources)} --config 'gateways={entries}'"
         lines += [
             "To expose all routes of a Gateway that is meant for the internet, read",
-            f"{wording.command('help')} keep-your-ingress-controller, and run:",
-            f"  {wording.for_stack('init')} {flags}",
+            f"{wording.format_command('help')} keep-your-ingress-controller, and run:",
+            f"  {wording.format_stack_command('init')} {flags}",
         ]
     return {}, lines
 
 
-def _entry(name: str) -> dict[str, str]:
+def _make_gateway_entry(name: str) -> dict[str, str]:
     return {"gateway": name, "target": "gateway"}
 
 
@@ -84,7 +84,7 @@ def _is_usable(gateway: Gateway, settings: Settings) -> bool:
     return any(it.protocol in ("HTTP", "HTTPS") for it in gateway.listeners)
 
 
-def _listed(transport: Transport, kind: str) -> Sequence[Raw]:
+def _fetch_objects(transport: Transport, kind: str) -> Sequence[Raw]:
     # The offer is only a convenience, so an account without these permissions does without it.
     with suppress(ClusterError):
         return listing.list_objects(transport, Listing(BY_NAME[kind]))

@@ -14,10 +14,10 @@ from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.pod_wording import USUAL_NAMESPACE
 from pic.run import stack_config
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings
 from pic.settings.permissions import Permission
-from pic.settings.stack_file import StackFile, short_name
+from pic.settings.stack_file import StackFile, shorten_stack_name
 
 QUESTION = "Set up this account? [y/N] "
 _HALFWAY = (
@@ -40,21 +40,21 @@ class _Job:
 
     @property
     def secret(self) -> job_objects.JobObject:
-        return job_objects.token_secret(self.name, self.namespace)
+        return job_objects.make_token_secret(self.name, self.namespace)
 
-    def kubeconfig(self, token: str) -> str:
-        return job_kubeconfig.text(self.access, self.name, token, self.context)
+    def render_kubeconfig(self, token: str) -> str:
+        return job_kubeconfig.render(self.access, self.name, token, self.context)
 
 
-def offer(stack: StackFile, forge: str, settings: Settings) -> str:
+def describe_how_to_set_up(stack: StackFile, forge: str, settings: Settings) -> str:
     """Say how to get an account for a schedule that was written without one."""
     repeat = f"repeat this command with {job_kubeconfig.FLAG} ~/pic.kubeconfig"
-    if register_namespace(settings) != register.DEFAULT:
+    if choose_register_namespace(settings) != register.DEFAULT:
         return f"If the job has no account yet, {repeat}"
     # A job should not write there, and the workflow names that namespace for its state.
     part = single_workflows.SCHEDULE
-    name = short_name(stack.stack)
-    workflow = pipeline_files.single_path(forge, part, name, stack.root)
+    name = shorten_stack_name(stack.stack)
+    workflow = pipeline_files.find_single_workflow_path(forge, part, name, stack.root)
     return (
         f"If the job has no account yet, delete {workflow}, and {repeat} --register-namespace"
         f" {USUAL_NAMESPACE}"
@@ -83,54 +83,63 @@ def set_up(
         ClusterError: The cluster refuses a step, or the token does not work.
     """
     settings = stack_config.load(stack.root, stack.stack, (), environment).settings
-    job = _job(stack, forge, settings, environment)
-    file = job_kubeconfig.place(named, stack.root, job.name)
-    wanted = list(job_objects.objects(job.name, job.namespace, job.granted))
-    steps = job_steps.plan(job.transport, wanted, register_namespace(settings))
+    job = _load_job(stack, forge, settings, environment)
+    file = job_kubeconfig.resolve_safe_path(named, stack.root, job.name)
+    wanted = list(job_objects.build_objects(job.name, job.namespace, job.granted))
+    steps = job_steps.plan(job.transport, wanted, choose_register_namespace(settings))
     before = job_token.read(job.transport, job.secret)
-    if not steps and job_kubeconfig.is_written(file, job.kubeconfig(before)):
+    if not steps and job_kubeconfig.is_written(file, job.render_kubeconfig(before)):
         yield f"The job's account {job.namespace}/{job.name} and {file} are up to date."
         return
-    yield from _shown(job, steps, file)
+    yield from _describe_steps(job, steps, file)
     consent()
     try:
         for step in steps:
-            job_steps.take(job.transport, step)
+            job_steps.apply_step(job.transport, step)
             yield f"{step.action}d {step.subject}"
-        token = job_token.issued(job.transport, job.secret)
-        job_token.prove(job_token.connect(job.cluster, job.access, token), job.granted)
+        token = job_token.wait_for_token(job.transport, job.secret)
+        job_token.wait_for_permissions(
+            job_token.connect(job.cluster, job.access, token), job.granted
+        )
     except ClusterError as error:
         raise ClusterError(f"{error}\n{_HALFWAY}") from error
     # Once more, because the question may have waited for long.
-    job_kubeconfig.write(job_kubeconfig.place(file, stack.root, job.name), job.kubeconfig(token))
+    job_kubeconfig.write(
+        job_kubeconfig.resolve_safe_path(file, stack.root, job.name), job.render_kubeconfig(token)
+    )
     yield f"wrote {file}"
-    secret = single_workflows.kubeconfig_secret(stack.root, stack.stack, forge)
+    secret = single_workflows.describe_kubeconfig_secret(stack.root, stack.stack, forge)
     yield f"Store its content as {secret}, and then delete the file."
     if token == before:
         yield "The token is the same as before, so a kubeconfig that you have stored still works."
 
 
-def _job(stack: StackFile, forge: str, settings: Settings, environment: Mapping[str, str]) -> _Job:
-    if stack.settings().get("kubeconfig"):
-        problem = f"with {wording.setting('kubeconfig')}, the job would ignore its own kubeconfig"
+def _load_job(
+    stack: StackFile, forge: str, settings: Settings, environment: Mapping[str, str]
+) -> _Job:
+    if stack.read_settings().get("kubeconfig"):
+        problem = (
+            f"with {wording.name_setting('kubeconfig')}, the job would ignore its own kubeconfig"
+        )
         raise SettingsError([f"{problem}. Remove it from {stack.display_path}, and set KUBECONFIG"])
-    cluster = listing.resolve(settings, environment)
-    access = cluster.first()
+    cluster = listing.resolve_access(settings, environment)
+    access = cluster.read_initial_credentials()
     if not (access.verify and access.server.startswith("https:")):
-        server = job_kubeconfig.server_of(access)
+        server = job_kubeconfig.format_server_url(access)
         problem = f"your kubeconfig does not verify {server}, so anyone could get the job's token"
         remedy = "Use a kubeconfig with an https URL, and without insecure-skip-tls-verify"
         raise SettingsError([f"{problem}. {remedy}"])
-    transport = listing.connect_to(cluster)
+    transport = listing.connect_to_cluster(cluster)
     # The current context may have changed while the user answered questions.
     if listing.read_cluster_id(transport, settings) != settings.cluster_id:
         raise SettingsError([f"your kubeconfig no longer leads to the cluster of {stack.stack}"])
-    name = job_objects.account_name(stack.stack, settings)
-    state = single_workflows.state_namespace(stack.root, stack.stack, forge)
+    name = job_objects.make_account_name(stack.stack, settings)
+    state = single_workflows.read_state_namespace(stack.root, stack.stack, forge)
     return _Job(
         name=name,
-        namespace=job_steps.present_namespace(transport, name) or register_namespace(settings),
-        granted=job_objects.permissions(settings, state),
+        namespace=job_steps.read_account_namespace(transport, name)
+        or choose_register_namespace(settings),
+        granted=job_objects.list_permissions(settings, state),
         # The job reads the same stack file, and so looks for the context that it names.
         context=settings.context or name,
         cluster=cluster,
@@ -139,30 +148,30 @@ def _job(stack: StackFile, forge: str, settings: Settings, environment: Mapping[
     )
 
 
-def _shown(job: _Job, steps: Sequence[JobStep], file: Path) -> Iterator[str]:
-    yield f"For the job's account in {job_kubeconfig.server_of(job.access)}, pic will:"
+def _describe_steps(job: _Job, steps: Sequence[JobStep], file: Path) -> Iterator[str]:
+    yield f"For the job's account in {job_kubeconfig.format_server_url(job.access)}, pic will:"
     for step in steps:
         yield f"  {step}"
         if "rules" in step.subject.fields and step.action is not JobAction.DELETE:
-            rules = job_objects.described(job.granted, step.subject.namespace)
+            rules = job_objects.describe_rules(job.granted, step.subject.namespace)
             yield from (f"      {it}" for it in rules)
     yield f"  {'replace' if file.exists() else 'write'} {file}, which only you can read"
     yield f"The token works until you delete the {job.secret}."
-    yield from _warnings(job)
+    yield from _list_warnings(job)
 
 
-def _warnings(job: _Job) -> Iterator[str]:
+def _list_warnings(job: _Job) -> Iterator[str]:
     places = {(it.resource, it.namespace) for it in job.granted}
     if ("secrets", "") in places:
         yield (
-            f"Warning: with {wording.setting('readSecrets')}, the job can read every Secret whose"
-            f" name it knows. To limit that, set {wording.setting('namespaces')}."
+            f"Warning: with {wording.name_setting('readSecrets')}, the job can read every Secret whose"
+            f" name it knows. To limit that, set {wording.name_setting('namespaces')}."
         )
     if ("configmaps", register.DEFAULT) in places:
         yield (
             f"Warning: the job can change every ConfigMap in {register.DEFAULT}, such as that of"
             " the cluster's DNS, because the register or the state is there. See"
-            f" {wording.command('help')} run-on-a-schedule#the-jobs-account"
+            f" {wording.format_command('help')} run-on-a-schedule#the-jobs-account"
         )
     if job.access.proxy or proxies.is_local(job.access.server):
         yield (

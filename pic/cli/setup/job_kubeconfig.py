@@ -18,7 +18,7 @@ _CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE--
 _LARGEST = 2**20
 
 
-def place(named: Path, root: Path, account: str = "") -> Path:
+def resolve_safe_path(named: Path, root: Path, account: str = "") -> Path:
     """Return the file to write, with the links in its folder resolved.
 
     Args:
@@ -33,7 +33,7 @@ def place(named: Path, root: Path, account: str = "") -> Path:
         # A shell leaves the tilde in `--flag=~/file`.
         named = named.expanduser()
         file = named.parent.resolve() / named.name
-        problem = _folder_problem(file.parent, root) or _file_problem(file, account)
+        problem = _find_folder_problem(file.parent, root) or _find_file_problem(file, account)
     except (OSError, RuntimeError) as error:
         problem = f"cannot be used: {error}"
     if problem:
@@ -41,7 +41,7 @@ def place(named: Path, root: Path, account: str = "") -> Path:
     return file
 
 
-def _folder_problem(folder: Path, root: Path) -> str:
+def _find_folder_problem(folder: Path, root: Path) -> str:
     for above in (folder, *folder.parents):
         # Not by name: some file systems ignore case.
         if os.path.lexists(above / ".git") or (above.exists() and above.samefile(root)):
@@ -51,31 +51,31 @@ def _folder_problem(folder: Path, root: Path) -> str:
     return ""
 
 
-def _file_problem(file: Path, account: str) -> str:
+def _find_file_problem(file: Path, account: str) -> str:
     if file.is_symlink():
         return "is a symbolic link"
     head = f"{_HEAD}{account}.\n" if account else _HEAD
-    if file.exists() and not _content(file).startswith(head):
+    if file.exists() and not _read_content(file).startswith(head):
         return "exists, and is not a kubeconfig that pic wrote for this job"
     return ""
 
 
-def _content(file: Path) -> str:
+def _read_content(file: Path) -> str:
     if not file.is_file():
         return ""
     with file.open(encoding="utf-8", errors="replace") as stream:
         return stream.read(_LARGEST)
 
 
-def server_of(access: ServerAccess) -> str:
+def format_server_url(access: ServerAccess) -> str:
     """Return the URL of the API server, without the user's own login, if it has one."""
     url = urlsplit(access.server)
     return url._replace(netloc=url.netloc.rpartition("@")[2]).geturl()
 
 
-def text(access: ServerAccess, account: str, token: str, context: str) -> str:
+def render(access: ServerAccess, account: str, token: str, context: str) -> str:
     """Return a kubeconfig that trusts the server as `access` does, and has none of its secrets."""
-    cluster = {"server": server_of(access)}
+    cluster = {"server": format_server_url(access)}
     # The file of an authority may hold a private key too.
     if certificates := _CERTIFICATE.findall(access.authority):
         pem = "".join(f"{it}\n" for it in certificates)
@@ -95,7 +95,7 @@ def text(access: ServerAccess, account: str, token: str, context: str) -> str:
 
 def is_written(file: Path, content: str) -> bool:
     """Say whether the file has this content, and only its owner can read it."""
-    return _content(file) == content and not file.stat().st_mode & 0o077
+    return _read_content(file) == content and not file.stat().st_mode & 0o077
 
 
 def write(file: Path, content: str) -> None:
@@ -109,7 +109,7 @@ def write(file: Path, content: str) -> None:
         file.unlink(missing_ok=True)
         descriptor = os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
         try:
-            _fill(descriptor, content)
+            _write_if_private(descriptor, content)
         except BaseException:
             file.unlink()
             raise
@@ -118,7 +118,7 @@ def write(file: Path, content: str) -> None:
         raise SettingsError([f"{problem}. Name another file in {FLAG}"]) from error
 
 
-def _fill(descriptor: int, content: str) -> None:
+def _write_if_private(descriptor: int, content: str) -> None:
     with os.fdopen(descriptor, "w", encoding="utf-8") as stream:
         if os.fstat(descriptor).st_mode & 0o077:
             raise PermissionError(0, "its file system lets others read it")

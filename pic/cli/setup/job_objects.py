@@ -10,9 +10,9 @@ from dataclasses import dataclass, replace
 
 from pic.core.json_values import Raw
 from pic.settings.parse import Settings
-from pic.settings.permissions import Permission, register_permissions
-from pic.settings.stack_file import short_name
-from pic.targets.registry import permissions_for_up
+from pic.settings.permissions import Permission, list_register_permissions
+from pic.settings.stack_file import shorten_stack_name
+from pic.targets.registry import list_up_permissions
 
 # Its value is the name of the account. pic changes no object without it.
 LABEL = "pic.ingress.k8s.io/job"
@@ -57,7 +57,7 @@ class JobObject:
         """Its path on the API server."""
         return f"{self.collection}/{self.name}"
 
-    def body(self) -> Raw:
+    def build_body(self) -> Raw:
         """Return the object to create."""
         metadata: dict[str, object] = {"name": self.name}
         # Other stacks may come to use the namespace, so it must not go with this account.
@@ -68,44 +68,44 @@ class JobObject:
         return {"metadata": metadata, **self.fields}
 
 
-def account_name(stack: str, settings: Settings) -> str:
+def make_account_name(stack: str, settings: Settings) -> str:
     """Return the name of the account and of all its objects."""
-    name = short_name(stack)
+    name = shorten_stack_name(stack)
     # Two stacks may share a name, and not every name of a stack is valid in Kubernetes.
     digest = hashlib.sha256(f"{name}/{settings.stack_id}".encode()).hexdigest()
     name_parts = re.findall(r"[a-z0-9]+", name[:40].lower())
     return "-".join(["pic-job", *name_parts, digest[:8]])
 
 
-def permissions(settings: Settings, state_namespace: str) -> list[Permission]:
+def list_permissions(settings: Settings, state_namespace: str) -> list[Permission]:
     """Return what the job may do. `state_namespace` is empty with a shared state backend."""
-    needed = list(permissions_for_up(settings))
+    needed = list(list_up_permissions(settings))
     if state_namespace:
         # If it is another namespace, the register was there before, and the job has to move it.
         needed.append(Permission("", "configmaps", "list", "to move the register", state_namespace))
-        needed += register_permissions(replace(settings, register_namespace=state_namespace))
+        needed += list_register_permissions(replace(settings, register_namespace=state_namespace))
     return needed
 
 
-def objects(name: str, home: str, granted: Sequence[Permission]) -> Iterator[JobObject]:
+def build_objects(name: str, home: str, granted: Sequence[Permission]) -> Iterator[JobObject]:
     """Yield the objects of an account in the namespace `home`, in the order of their creation."""
     yield JobObject(ACCOUNT, name, home, {"automountServiceAccountToken": False})
     subjects = [{"kind": ACCOUNT, "name": name, "namespace": home}]
     for namespace in sorted({it.namespace for it in granted}):
         role, binding = (ROLE, BINDING) if namespace else (CLUSTER_ROLE, CLUSTER_BINDING)
-        yield JobObject(role, name, namespace, {"rules": _rules(granted, namespace)})
+        yield JobObject(role, name, namespace, {"rules": _build_rules(granted, namespace)})
         reference = {"apiGroup": RBAC, "kind": role, "name": name}
         yield JobObject(binding, name, namespace, {"roleRef": reference, "subjects": subjects})
     # Last, so that a setup that fails halfway leaves no credential.
-    yield token_secret(name, home)
+    yield make_token_secret(name, home)
 
 
-def token_secret(name: str, home: str) -> JobObject:
+def make_token_secret(name: str, home: str) -> JobObject:
     """Return the Secret into which Kubernetes puts a token that does not expire."""
     return JobObject(SECRET, name, home, {"type": "kubernetes.io/service-account-token"})
 
 
-def _verbs(
+def _group_verbs(
     granted: Iterable[Permission], namespace: str
 ) -> Mapping[tuple[str, str, str], Sequence[str]]:
     """Return the verbs in a namespace, by API group, resource and the name of the only object."""
@@ -116,9 +116,9 @@ def _verbs(
     return {key: sorted(verbs[key]) for key in sorted(verbs)}
 
 
-def _rules(granted: Iterable[Permission], namespace: str) -> list[Raw]:
+def _build_rules(granted: Iterable[Permission], namespace: str) -> list[Raw]:
     rules: list[Raw] = []
-    for (group, resource, name), verbs in _verbs(granted, namespace).items():
+    for (group, resource, name), verbs in _group_verbs(granted, namespace).items():
         rule = {"apiGroups": [group], "resources": [resource], "verbs": verbs}
         if name:
             rule["resourceNames"] = [name]
@@ -126,9 +126,9 @@ def _rules(granted: Iterable[Permission], namespace: str) -> list[Raw]:
     return rules
 
 
-def described(granted: Iterable[Permission], namespace: str) -> Iterator[str]:
+def describe_rules(granted: Iterable[Permission], namespace: str) -> Iterator[str]:
     """Yield a line for each rule of the role in a namespace."""
-    for (group, resource, name), verbs in _verbs(granted, namespace).items():
+    for (group, resource, name), verbs in _group_verbs(granted, namespace).items():
         line = f"{', '.join(verbs)} {resource}"
         if group:
             line += f" ({group})"

@@ -9,8 +9,8 @@ from pic.cli.setup.job_objects import BINDING, CLUSTER_BINDING, LABEL, NAMESPACE
 from pic.cluster.listing import StatusError, Transport
 from pic.core import wording
 from pic.core.errors import ClusterError, RefusedError
-from pic.core.json_values import Raw, mapping
-from pic.snapshot.loose import maps_at, name_of, word
+from pic.core.json_values import Raw, as_map
+from pic.snapshot.loose import get_maps, get_name, get_str
 
 AS_ADMINISTRATOR = "This needs a kubeconfig that lets you administer the cluster"
 
@@ -39,34 +39,34 @@ class JobStep:
         return f"{self.action} {self.subject}"
 
 
-def read(transport: Transport, subject: JobObject) -> Raw:
+def read_object(transport: Transport, subject: JobObject) -> Raw:
     """Return an object; an empty one if it does not exist.
 
     Raises:
         ClusterError: It cannot be read.
     """
-    return _get(transport, subject.path, str(subject))
+    return _fetch_if_present(transport, subject.path, str(subject))
 
 
-def _get(transport: Transport, path: str, what: str) -> Raw:
+def _fetch_if_present(transport: Transport, path: str, what: str) -> Raw:
     try:
-        return mapping(transport.get(path), what)
+        return as_map(transport.get(path), what)
     except StatusError as error:
         if error.status == 404:
             return {}
         raise ClusterError(f"cannot read {what}: {error}. {AS_ADMINISTRATOR}") from error
 
 
-def present_namespace(transport: Transport, name: str) -> str:
+def read_account_namespace(transport: Transport, name: str) -> str:
     """Return where the account is; empty for a new one. It stays there, and so keeps its token.
 
     The binding tells, because a tenant could give an account of their own that name and label.
     """
-    binding = read(transport, JobObject(CLUSTER_BINDING, name, "", {}))
+    binding = read_object(transport, JobObject(CLUSTER_BINDING, name, "", {}))
     if not _is_own(binding, name):
         return ""
-    own = (it for it in maps_at(binding, "subjects") if it.get("name") == name)
-    return word(next(own, {}), "namespace")
+    own = (it for it in get_maps(binding, "subjects") if it.get("name") == name)
+    return get_str(next(own, {}), "namespace")
 
 
 def plan(transport: Transport, wanted: Sequence[JobObject], register: str) -> list[JobStep]:
@@ -81,61 +81,63 @@ def plan(transport: Transport, wanted: Sequence[JobObject], register: str) -> li
         RefusedError: Another's object has one of the names.
         ClusterError: The cluster cannot be read, or lacks a namespace.
     """
-    steps = list(_namespaces(transport, wanted, register))
+    steps = list(_plan_namespace_steps(transport, wanted, register))
     foreign = []
     for subject in wanted:
-        live = read(transport, subject)
+        live = read_object(transport, subject)
         if not live:
             steps.append(JobStep(JobAction.CREATE, subject))
         elif not _is_own(live, subject.name):
             foreign.append(str(subject))
         elif any(live.get(key) != value for key, value in subject.fields.items()):
-            steps.append(JobStep(JobAction.UPDATE, subject, _version(live)))
+            steps.append(JobStep(JobAction.UPDATE, subject, _get_resource_version(live)))
     if foreign:
         raise RefusedError(
             f"someone else has created {', '.join(foreign)}, so pic changed nothing in the cluster."
             " Delete that if nobody needs it, and repeat this command"
         )
-    return [*steps, *_obsolete(transport, wanted)]
+    return [*steps, *_plan_role_deletions(transport, wanted)]
 
 
-def _namespaces(
+def _plan_namespace_steps(
     transport: Transport, wanted: Sequence[JobObject], register: str
 ) -> Iterator[JobStep]:
     used = sorted({it.namespace for it in wanted} - {""})
-    missing = [it for it in used if not read(transport, JobObject(NAMESPACE, it, "", {}))]
+    missing = [it for it in used if not read_object(transport, JobObject(NAMESPACE, it, "", {}))]
     if others := [it for it in missing if it != register]:
         raise ClusterError(
             f"the job needs a role in the namespace {' and in '.join(others)}, which the cluster"
             " lacks, so pic changed nothing there. Create what is missing, or correct the settings,"
-            f" such as {wording.setting('namespaces')}. Then repeat this command"
+            f" such as {wording.name_setting('namespaces')}. Then repeat this command"
         )
     if missing:
         yield JobStep(JobAction.CREATE, JobObject(NAMESPACE, register, "", {}))
 
 
-def _obsolete(transport: Transport, wanted: Sequence[JobObject]) -> Iterator[JobStep]:
+def _plan_role_deletions(transport: Transport, wanted: Sequence[JobObject]) -> Iterator[JobStep]:
     """Yield the deletion of each role in a namespace that the settings no longer name."""
     name = wanted[0].name
     kept = {it.path for it in wanted}
     for kind in (BINDING, ROLE):
         everywhere = JobObject(kind, name, "", {}).collection
-        listed = _get(transport, f"{everywhere}?labelSelector={LABEL}%3D{name}", f"the {kind}s")
-        for live in maps_at(listed, "items"):
-            subject = JobObject(kind, name, word(live, "metadata", "namespace"), {})
-            if name_of(live) == name and subject.path not in kept:
-                yield JobStep(JobAction.DELETE, subject, _version(live))
+        listed = _fetch_if_present(
+            transport, f"{everywhere}?labelSelector={LABEL}%3D{name}", f"the {kind}s"
+        )
+        for live in get_maps(listed, "items"):
+            subject = JobObject(kind, name, get_str(live, "metadata", "namespace"), {})
+            if get_name(live) == name and subject.path not in kept:
+                yield JobStep(JobAction.DELETE, subject, _get_resource_version(live))
 
 
 def _is_own(live: Raw, name: str) -> bool:
-    return word(live, "metadata", "labels", LABEL) == name
+    return get_str(live, "metadata", "labels", LABEL) == name
 
 
-def _version(live: Raw) -> str:
-    return word(live, "metadata", "resourceVersion")
+def _get_resource_version(live: Raw) -> str:
+    return get_str(live, "metadata", "resourceVersion")
 
 
-def take(transport: Transport, step: JobStep) -> None:
+def apply_step(transport: Transport, step: JobStep) -> None:
     """Take a step. It fails if someone has created or changed the object since the plan.
 
     Raises:
@@ -146,7 +148,7 @@ def take(transport: Transport, step: JobStep) -> None:
     try:
         match step.action:
             case JobAction.CREATE:
-                transport.request("POST", subject.collection, subject.body())
+                transport.request("POST", subject.collection, subject.build_body())
             case JobAction.UPDATE:
                 transport.request("PATCH", subject.path, {"metadata": seen, **subject.fields})
             case JobAction.DELETE:

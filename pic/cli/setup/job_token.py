@@ -14,7 +14,7 @@ from pic.cluster.review_access import is_allowed
 from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.settings.permissions import Permission
-from pic.snapshot.loose import word
+from pic.snapshot.loose import get_str
 
 Pause = Callable[[float], None]
 # In seconds, and about 25 in all. A controller writes the token, and caches learn of new roles.
@@ -23,17 +23,17 @@ _PAUSES = tuple(0.1 * 2**it for it in range(8))
 
 def read(transport: Transport, secret: JobObject) -> str:
     """Return the token in a Secret; empty if there is none yet."""
-    encoded = word(job_steps.read(transport, secret), "data", "token")
+    encoded = get_str(job_steps.read_object(transport, secret), "data", "token")
     return base64.b64decode(encoded).decode(errors="replace")
 
 
-def issued(transport: Transport, secret: JobObject, pause: Pause = time.sleep) -> str:
+def wait_for_token(transport: Transport, secret: JobObject, pause: Pause = time.sleep) -> str:
     """Wait for the token in a Secret.
 
     Raises:
         ClusterError: None comes.
     """
-    for _ in _attempts(pause):
+    for _ in _pace_attempts(pause):
         if token := read(transport, secret):
             return token
     raise ClusterError(
@@ -44,27 +44,29 @@ def issued(transport: Transport, secret: JobObject, pause: Pause = time.sleep) -
 def connect(cluster: ClusterAccess, own: ServerAccess, token: str) -> Transport:
     """Connect to the server of the user's `own` access, with no credential but the token."""
     access = replace(own, certificate="", key="", impersonation=(), authorization=f"Bearer {token}")
-    return listing.connect_to(replace(cluster, read=lambda _: access))
+    return listing.connect_to_cluster(replace(cluster, read=lambda _: access))
 
 
-def prove(as_job: Transport, granted: Sequence[Permission], pause: Pause = time.sleep) -> None:
+def wait_for_permissions(
+    as_job: Transport, granted: Sequence[Permission], pause: Pause = time.sleep
+) -> None:
     """Wait until the token has all its permissions.
 
     Raises:
         ClusterError: It does not get them, or the server does not accept it.
     """
     problem = ""
-    for _ in _attempts(pause):
-        if not (problem := _problem(as_job, granted)):
+    for _ in _pace_attempts(pause):
+        if not (problem := _find_permission_problem(as_job, granted)):
             return
     raise ClusterError(
         f"the job's token does not work: {problem}. Your kubeconfig may lead to a proxy with its"
         " own login, such as Rancher, Omni or GKE's DNS endpoint. Use one that leads to the API"
-        f" server itself, or see {wording.command('help')} run-on-a-schedule#a-proxy-with-a-login"
+        f" server itself, or see {wording.format_command('help')} run-on-a-schedule#a-proxy-with-a-login"
     )
 
 
-def _problem(as_job: Transport, granted: Sequence[Permission]) -> str:
+def _find_permission_problem(as_job: Transport, granted: Sequence[Permission]) -> str:
     try:
         denied = next((it for it in granted if not is_allowed(as_job, it)), None)
     except ClusterError as error:
@@ -72,7 +74,7 @@ def _problem(as_job: Transport, granted: Sequence[Permission]) -> str:
     return f"it may not {denied}" if denied else ""
 
 
-def _attempts(pause: Pause) -> Iterator[None]:
+def _pace_attempts(pause: Pause) -> Iterator[None]:
     yield
     for seconds in _PAUSES:
         pause(seconds)

@@ -9,7 +9,7 @@ _FOLDER = "/var/run/newt"
 _HEALTH_FILE = f"{_FOLDER}/healthy"
 
 
-def deployment(site: str, namespace: str, endpoint: str) -> Raw:
+def build_deployment(site: str, namespace: str, endpoint: str) -> Raw:
     """Return the Deployment of the newt that connects a site to the dashboard at `endpoint`."""
     labels = {"app.kubernetes.io/name": "newt", "pic.ingress.k8s.io/site": site}
     pod = {
@@ -24,7 +24,7 @@ def deployment(site: str, namespace: str, endpoint: str) -> Raw:
         },
         # newt copies its secret into its configuration file, which so stays off the disk.
         "volumes": [{"name": "run", "emptyDir": {"medium": "Memory", "sizeLimit": "1Mi"}}],
-        "containers": [_container(site, endpoint)],
+        "containers": [_build_container(site, endpoint)],
     }
     return {
         "apiVersion": "apps/v1",
@@ -41,8 +41,8 @@ def deployment(site: str, namespace: str, endpoint: str) -> Raw:
     }
 
 
-def _container(site: str, endpoint: str) -> Raw:
-    secret = newt_secrets.name_for(site)
+def _build_container(site: str, endpoint: str) -> Raw:
+    secret = newt_secrets.format_secret_name(site)
     keys = {"NEWT_ID": newt_secrets.ID_KEY, "NEWT_SECRET": newt_secrets.SECRET_KEY}
     values = {
         "CONFIG_FILE": f"{_FOLDER}/config.json",
@@ -64,9 +64,9 @@ def _container(site: str, endpoint: str) -> Raw:
         ],
         # newt has the file while its pings pass through the tunnel. The kubelet delays the restart
         # of a container that ran under ten minutes, which would prolong an outage of Pangolin.
-        "startupProbe": _probe(period=5, failures=132),
-        "livenessProbe": _probe(period=30, failures=10),
-        "readinessProbe": _probe(period=10, failures=3),
+        "startupProbe": _build_probe(period=5, failures=132),
+        "livenessProbe": _build_probe(period=30, failures=10),
+        "readinessProbe": _build_probe(period=10, failures=3),
         "resources": {"requests": {"cpu": "50m", "memory": "128Mi"}, "limits": {"memory": "256Mi"}},
         "securityContext": {
             "allowPrivilegeEscalation": False,
@@ -77,7 +77,7 @@ def _container(site: str, endpoint: str) -> Raw:
     }
 
 
-def _probe(period: int, failures: int) -> Raw:
+def _build_probe(period: int, failures: int) -> Raw:
     return {
         "exec": {"command": ["test", "-f", _HEALTH_FILE]},
         "periodSeconds": period,

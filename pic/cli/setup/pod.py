@@ -26,7 +26,7 @@ from pic.core.errors import (
     SettingsError,
     TargetError,
 )
-from pic.core.json_values import MalformedError, Raw, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, as_list, as_map, as_str
 from pic.core.pod_wording import Chart, Pod
 from pic.core.remedies import Set
 from pic.core.yaml_text import YamlError
@@ -65,7 +65,7 @@ class ChartValues:
     @property
     def namespace(self) -> str:
         """The namespace of the release."""
-        return text(self.settings.get("registerNamespace"))
+        return as_str(self.settings.get("registerNamespace"))
 
 
 def set_up(file: StackFile, path: Path, environment: Mapping[str, str]) -> None:
@@ -74,40 +74,42 @@ def set_up(file: StackFile, path: Path, environment: Mapping[str, str]) -> None:
     Raises:
         PicError: A value is wrong, or a server does not answer. An Event of the pod says so too.
     """
-    values = _read(path)
-    chart = pod_wording.described_chart(environment) or Chart(values.namespace, values.key_secret)
+    values = _read_chart_values(path)
+    chart = pod_wording.parse_chart_variable(environment) or Chart(
+        values.namespace, values.key_secret
+    )
     # No advice may lead into this pod, which does not run yet.
-    wording.choose(Pod(chart=replace(chart, sites=tuple(values.sites), workload="")))
+    wording.set_renderer(Pod(chart=replace(chart, sites=tuple(values.sites), workload="")))
     transport = listing.connect(Settings(), environment)
     try:
         pod_checks.check_volume(file.root, chart.claim, environment)
         settings = _write_stack(file, values, transport, environment)
         unavailable = _prepare_targets(file, settings, values, transport, environment)
     except PicError as error:
-        failure = PicError(_in_one_line(error))
+        failure = PicError(_format_in_one_line(error))
         failure.exit_code = error.exit_code
-        _tell_pod(transport, values.namespace, str(failure), environment)
+        _post_failure_event(transport, values.namespace, str(failure), environment)
         raise failure from error
     if unavailable:
-        message = f"{_in_one_line(unavailable)}. The pod starts for its other target"
+        message = f"{_format_in_one_line(unavailable)}. The pod starts for its other target"
         logs.log(logs.WARN, message)
-        _tell_pod(transport, values.namespace, message, environment)
+        _post_failure_event(transport, values.namespace, message, environment)
 
 
-def _in_one_line(error: PicError) -> str:
+def _format_in_one_line(error: PicError) -> str:
     """Join the problems of an error, since an Event and the status of a container show one line."""
     *first, last = str(error).split("\n")
     return ". ".join([*(it.removesuffix(".") for it in first), last])
 
 
-def _read(path: Path) -> ChartValues:
+def _read_chart_values(path: Path) -> ChartValues:
     try:
-        content = mapping(yaml_text.read(path), "the file")
+        content = as_map(yaml_text.read(path), "the file")
         return ChartValues(
-            mapping(content.get("settings"), "settings"),
-            text(content.get("endpoint")),
-            [text(it) for it in sequence(content.get("sites"), "sites")],
-            text(content.get("keySecret")),
+            as_map(content.get("settings"), "settings"),
+            as_str(content.get("endpoint")),
+            [as_str(it) for it in as_list(content.get("sites"), "sites")],
+            as_str(content.get("keySecret")),
         )
     except (OSError, YamlError, MalformedError) as error:
         raise SettingsError([f"--from-chart {path} cannot be read: {error}"]) from error
@@ -117,11 +119,11 @@ def _write_stack(
     file: StackFile, values: ChartValues, transport: Transport, environment: Mapping[str, str]
 ) -> Settings:
     cluster_id = listing.read_cluster_id(transport, Settings())
-    derived = stack_config.derived_id(cluster_id, values.namespace, file.stack)
+    derived = stack_config.derive_stack_id(cluster_id, values.namespace, file.stack)
     given = {"clusterId": cluster_id, "stackId": derived, **values.settings}
-    settings = stack_config.deployable(given, file.stack, environment).settings
+    settings = stack_config.load_for_deployment(given, file.stack, environment).settings
     guard.check_cluster(cluster_id, settings)
-    file.merge(given)
+    file.write_settings(given)
     if values.settings.keys().isdisjoint(("stackId", "clusterId")):
         _refuse_other_cluster(file, settings, environment)
     logs.log(logs.INFO, f"stack {file.stack} has the id {settings.stack_id}")
@@ -133,13 +135,13 @@ def _refuse_other_cluster(
 ) -> None:
     """Refuse the state of another cluster, which a derived `pic:clusterId` would never notice."""
     engine = Engine(file.root, file.stack, environment, command=Command(environment))
-    deployed = mapping((engine.outputs() or {}).get("deployed"), "deployed")
-    if (other := text(deployed.get("cluster"))) not in ("", settings.cluster_id):
-        old_id = stack_config.derived_id(other, settings.register_namespace, file.stack)
+    deployed = as_map((engine.read_outputs() or {}).get("deployed"), "deployed")
+    if (other := as_str(deployed.get("cluster"))) not in ("", settings.cluster_id):
+        old_id = stack_config.derive_stack_id(other, settings.register_namespace, file.stack)
         step = Set("stackId", f'"{old_id}"')
         raise RefusedError(
             f"the state of stack {file.stack} belongs to the cluster {other}, so give this release"
-            f" another value for stack. {rebuild.advice(settings, [step])}"
+            f" another value for stack. {rebuild.format_advice(settings, [step])}"
         )
 
 
@@ -163,18 +165,18 @@ def _prepare_targets(
         outage = _provide_sites(settings, values, transport, environment)
     if outage and not (can.records and _has_sites(values, transport)):
         raise outage
-    of_pihole = _pihole_error(file, settings, environment) if can.records else None
+    of_pihole = _probe_pihole(file, settings, environment) if can.records else None
     # Nothing about Pi-hole may keep a block or a login from reaching a host.
     if of_pihole and not can.hosts:
         raise of_pihole
     return outage or of_pihole
 
 
-def _pihole_error(
+def _probe_pihole(
     file: StackFile, settings: Settings, environment: Mapping[str, str]
 ) -> PiholeError | None:
-    target = registry.load(TargetName.PIHOLE)
-    review = target.review(file, settings, environment, lambda _: "", has_site=False)
+    target = registry.load_target(TargetName.PIHOLE)
+    review = target.review_setup(file, settings, environment, lambda _: "", has_site=False)
     if review and review.unchecked:
         return PiholeError("\n".join(map(str, review.unchecked)))
     return None
@@ -191,22 +193,24 @@ def _provide_sites(
     silent_dashboard = None
     if values.sites:
         # First, so that the key does not go to the dashboard if the two addresses are swapped.
-        silent_dashboard = _outage_of(
+        silent_dashboard = _run_and_catch_outage(
             lambda: provisioning.check_endpoint(
                 values.endpoint, settings.pangolin_ca, "pangolin.url"
             )
         )
     if not silent_dashboard:
-        return _outage_of(lambda: _create_sites(settings, values, transport, environment))
+        return _run_and_catch_outage(
+            lambda: _create_sites(settings, values, transport, environment)
+        )
     if not _has_sites(values, transport):
         raise silent_dashboard
-    if _outage_of(lambda: provisioning.connect(settings, environment)):
+    if _run_and_catch_outage(lambda: provisioning.connect_to_pangolin(settings, environment)):
         return silent_dashboard
     # The API answers, so Pangolin is up, and the address of the dashboard is wrong.
     raise silent_dashboard
 
 
-def _outage_of(step: Callable[[], object]) -> PangolinError | None:
+def _run_and_catch_outage(step: Callable[[], object]) -> PangolinError | None:
     """Run a step, and return its error if a later try may succeed with the same values."""
     try:
         step()
@@ -220,25 +224,29 @@ def _outage_of(step: Callable[[], object]) -> PangolinError | None:
 def _create_sites(
     settings: Settings, values: ChartValues, transport: Transport, environment: Mapping[str, str]
 ) -> None:
-    reader = provisioning.connect(settings, environment)
+    reader = provisioning.connect_to_pangolin(settings, environment)
     for name in values.sites:
-        secret = _secret(transport, values, name)
-        if provisioning.provide(reader, name, secret):
+        secret = _locate_newt_secret(transport, values, name)
+        if provisioning.ensure_site(reader, name, secret):
             logs.log(logs.INFO, f"created the site {name}, whose credentials are in the {secret}")
-    provisioning.require(reader, settings.default_tunnel)
+    provisioning.require_sites(reader, settings.default_tunnel)
 
 
 def _has_sites(values: ChartValues, transport: Transport) -> bool:
     """Say whether an earlier pod has seen each site that the setup is to create."""
-    found = (_secret(transport, values, name).read() for name in values.sites)
+    found = (_locate_newt_secret(transport, values, name).read() for name in values.sites)
     return all(credentials and credentials.site for credentials in found)
 
 
-def _secret(transport: Transport, values: ChartValues, site: str) -> newt_secrets.NewtSecret:
-    return newt_secrets.NewtSecret(transport, values.namespace, newt_secrets.name_for(site))
+def _locate_newt_secret(
+    transport: Transport, values: ChartValues, site: str
+) -> newt_secrets.NewtSecret:
+    return newt_secrets.NewtSecret(
+        transport, values.namespace, newt_secrets.format_secret_name(site)
+    )
 
 
-def _tell_pod(
+def _post_failure_event(
     transport: Transport, namespace: str, message: str, environment: Mapping[str, str]
 ) -> None:
     name = environment.get("POD_NAME") or socket.gethostname()

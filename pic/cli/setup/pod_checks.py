@@ -11,10 +11,10 @@ from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.core import wording
 from pic.core.errors import EngineError, SettingsError
-from pic.model.operators import or_the_api
+from pic.model.operators import format_api_hint
 from pic.settings.kinds import BY_NAME, TUNNEL
 from pic.settings.parse import Settings
-from pic.snapshot.parse import identity
+from pic.snapshot.parse import parse_identity
 
 
 def check_volume(root: Path, claim: str, environment: Mapping[str, str]) -> None:
@@ -28,7 +28,7 @@ def check_volume(root: Path, claim: str, environment: Mapping[str, str]) -> None
     Raises:
         EngineError: A folder cannot be written.
     """
-    store = stores.folder(location.backend_url(root, environment), root)
+    store = stores.make_folder_store(location.find_backend_url(root, environment), root)
     if store is None:
         return
     # A state that was copied into the volume may belong to another user than the volume does.
@@ -41,11 +41,11 @@ def check_volume(root: Path, claim: str, environment: Mapping[str, str]) -> None
             volume = f"the volume {claim}" if claim else "the volume of the state"
             raise EngineError(
                 f"user {os.getuid()} cannot write to {folder} in {volume} ({error.strerror}), so"
-                f" {volume_remedy(error)}"
+                f" {describe_volume_remedy(error)}"
             ) from error
 
 
-def volume_remedy(error: OSError) -> str:
+def describe_volume_remedy(error: OSError) -> str:
     """Return what to do about a failed write, as a clause."""
     if error.errno in (errno.ENOSPC, errno.EDQUOT):
         return "enlarge the volume, with state.volume.size"
@@ -69,27 +69,27 @@ def check_tunnels(transport: Transport, settings: Settings) -> None:
     if settings.tunnel_namespaces:
         # Tenants may bring their tunnels later.
         return
-    hint = or_the_api(settings.pangolin_org)
+    hint = format_api_hint(settings.pangolin_org)
     if not namespace:
         raise SettingsError(
             [
-                f"{wording.setting('tunnelNamespace')} is not set, so set it to the namespace of"
+                f"{wording.name_setting('tunnelNamespace')} is not set, so set it to the namespace of"
                 f" the operator's PangolinTunnels{hint}"
             ]
         )
     listed = listing.list_objects(transport, listing.Listing(BY_NAME[TUNNEL], namespace))
-    names = sorted(name for _, name in map(identity, listed))
+    names = sorted(name for _, name in map(parse_identity, listed))
     if not names:
         raise SettingsError(
             [
                 f"namespace {namespace} has no PangolinTunnel, so create one there, or correct"
-                f" {wording.setting('tunnelNamespace')}{hint}"
+                f" {wording.name_setting('tunnelNamespace')}{hint}"
             ]
         )
     if default not in names and not settings.tunnel_class_mapping:
         raise SettingsError(
             [
                 f"namespace {namespace} has no PangolinTunnel {default}, so set"
-                f" {wording.setting('defaultTunnel')} to one of its tunnels ({', '.join(names)})"
+                f" {wording.name_setting('defaultTunnel')} to one of its tunnels ({', '.join(names)})"
             ]
         )

@@ -5,7 +5,7 @@ import sys
 from dataclasses import dataclass, field
 
 from pic.cli import screen
-from pic.targets.base.setup import Ask, checked
+from pic.targets.base.setup import Ask, ask_until_valid
 
 _YES = ("y", "yes")
 _NO = ("n", "no")
@@ -22,7 +22,7 @@ def ask(options: argparse.Namespace, question: str) -> str:
     """Return the answer of a user at a terminal; empty without a terminal."""
     if not can_ask(options):
         return ""
-    sys.stderr.write(screen.wrapped(question.rstrip(" "), sys.stderr) + " ")
+    sys.stderr.write(screen.wrap_text(question.rstrip(" "), sys.stderr) + " ")
     sys.stderr.flush()
     return sys.stdin.readline().strip()
 
@@ -45,12 +45,12 @@ def is_yes(answer: str) -> bool:
     return answer.lower() in _YES
 
 
-def not_yes_or_no(answer: str) -> str:
+def find_yes_no_problem(answer: str) -> str:
     """Return what to say about an answer that is neither; empty for yes and for no."""
     return "" if answer.lower() in (*_YES, *_NO) else "Answer y or n."
 
 
 def confirm(ask: Ask, question: str, *, default: bool = False, needed: str = "") -> bool:
-    """Ask until the user says yes or no, or takes the default; `needed` is as in `checked`."""
-    answer = checked(ask, question, not_yes_or_no, needed=needed)
+    """Ask until the user says yes or no, or takes the default; `needed` is as in `ask_until_valid`."""
+    answer = ask_until_valid(ask, question, find_yes_no_problem, needed=needed)
     return is_yes(answer) if answer else default

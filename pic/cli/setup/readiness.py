@@ -9,11 +9,11 @@ from dataclasses import replace
 
 from pic.cluster import listing
 from pic.core import wording
-from pic.planning.guard.refusals import Refusal, refusals_of
+from pic.planning.guard.refusals import Refusal, list_refusals
 from pic.run import run_context, stack_config
 
 
-def refusals(
+def find_refusals(
     stack: str,
     values: Mapping[str, object],
     environment: Mapping[str, str],
@@ -33,18 +33,18 @@ def refusals(
         ClusterError: The cluster cannot be read completely.
         TargetError: Pangolin or Pi-hole cannot be read.
     """
-    config = stack_config.deployable(values, stack, environment)
+    config = stack_config.load_for_deployment(values, stack, environment)
     transport = listing.connect(config.settings, environment)
     context = run_context.read_and_plan(config, transport, environment, deploys=False)
     changes = context.changes
     if creates_namespace:
         changes = replace(changes, missing_namespace="")
-    found = refusals_of(changes, config.settings)
+    found = list_refusals(changes, config.settings)
     if not found and context.unread_targets:
         raise next(iter(context.unread_targets.values()))
     return found
 
 
-def how_to_approve() -> str:
+def describe_how_to_approve() -> str:
     """Say where to get the digest of a refusal. It may depend on the state, which was not read."""
-    return f"if that is intended, {wording.for_stack('up')} shows how to approve it"
+    return f"if that is intended, {wording.format_stack_command('up')} shows how to approve it"

@@ -9,16 +9,16 @@ from pic.cluster.listing import CORE, StatusError, Transport, read_register
 from pic.cluster.review_access import is_allowed
 from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
-from pic.core.json_values import mapping, sequence
+from pic.core.json_values import as_list, as_map
 from pic.core.pod_wording import USUAL_NAMESPACE
 from pic.model.names import BUCKET_LABEL
-from pic.report.findings import Finding, failed, passed, skipped
-from pic.settings.kinds import CONFIG_MAP, register_namespace
+from pic.report.findings import Finding, make_failure, make_pass, make_skip
+from pic.settings.kinds import CONFIG_MAP, choose_register_namespace
 from pic.settings.parse import Settings, Tenants, parse
 from pic.settings.permissions import Permission
-from pic.settings.stack_file import StackFile, stacks
-from pic.snapshot.loose import maps_at, word
-from pic.targets.base.setup import Ask, setting
+from pic.settings.stack_file import StackFile, list_stacks
+from pic.snapshot.loose import get_maps, get_str
+from pic.targets.base.setup import Ask, ask_for_setting
 
 NAME = "register"
 # Every cluster has it, and who may write there controls the cluster anyway.
@@ -51,11 +51,13 @@ def choose_at_terminal(
         return of_project
     other = settings.tunnel_namespace or DEFAULT
     is_new = is_absent(transport, USUAL_NAMESPACE)
-    if not _may_write(transport, USUAL_NAMESPACE) or (is_new and not _may_create(transport)):
-        return setting(ask, f"{QUESTION}[{other}] ", "registerNamespace") or other
+    if not _may_write(transport, USUAL_NAMESPACE) or (
+        is_new and not _may_create_namespace(transport)
+    ):
+        return ask_for_setting(ask, f"{QUESTION}[{other}] ", "registerNamespace") or other
     if _may_write(transport, other) and _has_registers(transport, settings):
         return other
-    places = _places(transport)
+    places = _fetch_register_namespaces(transport)
     # Any tenant can label a ConfigMap, so such a namespace is named, but is never the default.
     elsewhere = "" if USUAL_NAMESPACE in places else ", ".join(places)
     is_trusted = is_new or settings.tenants is Tenants.ONE or _has_accounts(transport)
@@ -63,39 +65,41 @@ def choose_at_terminal(
         return USUAL_NAMESPACE
     lead = ELSEWHERE.format(elsewhere) if elsewhere else ""
     question = f"{lead}{QUESTION}[{USUAL_NAMESPACE}] "
-    return setting(ask, question, "registerNamespace") or USUAL_NAMESPACE
+    return ask_for_setting(ask, question, "registerNamespace") or USUAL_NAMESPACE
 
 
-def of_other_stacks(file: StackFile, cluster_id: str) -> str:
+def find_shared_namespace(file: StackFile, cluster_id: str) -> str:
     """Return the namespace that a project's other stacks of a cluster share; empty if none."""
     places = set()
-    for name in stacks(file.root):
+    for name in list_stacks(file.root):
         try:
-            other, _ = parse(StackFile(file.root, name).settings(), {})
+            other, _ = parse(StackFile(file.root, name).read_settings(), {})
         except SettingsError:
             # A broken stack must not stop a new one. `pic doctor` names it.
             continue
         if other.cluster_id == cluster_id:
-            places.add(register_namespace(other))
+            places.add(choose_register_namespace(other))
     return places.pop() if len(places) == 1 else ""
 
 
-def create_usual(transport: Transport, namespace: str) -> Sequence[str]:
+def create_usual_namespace(transport: Transport, namespace: str) -> Sequence[str]:
     """Create a missing namespace if it is the usual one, and say so. Another may be misspelt.
 
     Raises:
         ClusterError: The cluster refuses, or does not answer.
     """
     if not (
-        namespace == USUAL_NAMESPACE and is_absent(transport, namespace) and _may_create(transport)
+        namespace == USUAL_NAMESPACE
+        and is_absent(transport, namespace)
+        and _may_create_namespace(transport)
     ):
         return ()
     subject = job_objects.JobObject(job_objects.NAMESPACE, namespace, "", {})
-    job_steps.take(transport, job_steps.JobStep(job_steps.JobAction.CREATE, subject))
+    job_steps.apply_step(transport, job_steps.JobStep(job_steps.JobAction.CREATE, subject))
     return (f"created the namespace {namespace}, where pic records who owns which host",)
 
 
-def choose(transport: Transport, settings: Settings, ask: Ask) -> str:
+def choose_namespace(transport: Transport, settings: Settings, ask: Ask) -> str:
     """Return the namespace for a script or an existing stack that names none; empty if open."""
     if _suits_shipped_roles(transport, settings):
         default = USUAL_NAMESPACE
@@ -103,10 +107,10 @@ def choose(transport: Transport, settings: Settings, ask: Ask) -> str:
         return settings.tunnel_namespace
     elif settings.capabilities.objects:
         # It follows the tunnels, once their namespace is known.
-        return setting(ask, QUESTION, "registerNamespace")
+        return ask_for_setting(ask, QUESTION, "registerNamespace")
     else:
         default = DEFAULT
-    return setting(ask, f"{QUESTION}[{default}] ", "registerNamespace") or default
+    return ask_for_setting(ask, f"{QUESTION}[{default}] ", "registerNamespace") or default
 
 
 def choose_for_job(transport: Transport, settings: Settings, ask: Ask) -> str:
@@ -116,8 +120,8 @@ def choose_for_job(transport: Transport, settings: Settings, ask: Ask) -> str:
         SettingsError: Nobody has said that the usual namespace is safe for the job's token.
     """
     if _is_beside_tunnels(settings) or _has_registers(transport, settings):
-        return choose(transport, settings, ask)
-    if answer := setting(ask, f"{QUESTION}[{USUAL_NAMESPACE}] ", "registerNamespace"):
+        return choose_namespace(transport, settings, ask)
+    if answer := ask_for_setting(ask, f"{QUESTION}[{USUAL_NAMESPACE}] ", "registerNamespace"):
         return answer
     if not (is_absent(transport, USUAL_NAMESPACE) or _has_accounts(transport)):
         problem = (
@@ -129,7 +133,7 @@ def choose_for_job(transport: Transport, settings: Settings, ask: Ask) -> str:
     return USUAL_NAMESPACE
 
 
-def advice(namespace: str) -> Sequence[str]:
+def list_advice(namespace: str) -> Sequence[str]:
     """Return how to move a register that pic's roles do not reach."""
     if namespace in ("", USUAL_NAMESPACE):
         return ()
@@ -137,9 +141,9 @@ def advice(namespace: str) -> Sequence[str]:
         "",
         f"pic records who owns which host in ConfigMaps in {namespace}.",
         f"Its roles for pipelines and pods allow that only in the namespace {USUAL_NAMESPACE}.",
-        f"If you will use those roles, run this before the first {wording.deployer()}:",
+        f"If you will use those roles, run this before the first {wording.name_deployer()}:",
         f"  kubectl create namespace {USUAL_NAMESPACE}",
-        f"  {wording.for_stack('init')} --register-namespace {USUAL_NAMESPACE}",
+        f"  {wording.format_stack_command('init')} --register-namespace {USUAL_NAMESPACE}",
     )
 
 
@@ -175,17 +179,17 @@ def _may_write(transport: Transport, namespace: str) -> bool:
     return is_allowed(transport, permission)
 
 
-def _may_create(transport: Transport) -> bool:
+def _may_create_namespace(transport: Transport) -> bool:
     return is_allowed(transport, Permission("", "namespaces", "create", "for the register"))
 
 
-def _places(transport: Transport) -> list[str]:
+def _fetch_register_namespaces(transport: Transport) -> list[str]:
     """Return the namespaces that have a register; none if pic may not look everywhere."""
     try:
         found = listing.list_objects(transport, listing.Listing(listing.REGISTER, "", BUCKET_LABEL))
     except listing.ForbiddenError:
         return []
-    return sorted({word(it, "metadata", "namespace") for it in found})
+    return sorted({get_str(it, "metadata", "namespace") for it in found})
 
 
 def _has_accounts(transport: Transport) -> bool:
@@ -193,19 +197,21 @@ def _has_accounts(transport: Transport) -> bool:
 
     A tenant might create a namespace with the usual name, but cannot create such a binding.
     """
-    subjects = (it for binding in _bindings(transport) for it in maps_at(binding, "subjects"))
+    subjects = (
+        it for binding in _fetch_bindings(transport) for it in get_maps(binding, "subjects")
+    )
     return any(it.get("namespace") == USUAL_NAMESPACE for it in subjects)
 
 
-def _bindings(transport: Transport) -> Iterator[object]:
+def _fetch_bindings(transport: Transport) -> Iterator[object]:
     for account in _DEPLOYING_ACCOUNTS:
         name = f"{account}-cluster"
-        yield _if_readable(transport, f"{BINDINGS}/{name}", f"ClusterRoleBinding {name}")
+        yield _fetch_if_readable(transport, f"{BINDINGS}/{name}", f"ClusterRoleBinding {name}")
     of_jobs = f"{BINDINGS}?labelSelector={job_objects.LABEL}"
-    yield from maps_at(_if_readable(transport, of_jobs, "the ClusterRoleBindings"), "items")
+    yield from get_maps(_fetch_if_readable(transport, of_jobs, "the ClusterRoleBindings"), "items")
 
 
-def _if_readable(transport: Transport, path: str, what: str) -> object:
+def _fetch_if_readable(transport: Transport, path: str, what: str) -> object:
     try:
         return transport.get(path)
     except StatusError as error:
@@ -217,7 +223,7 @@ def _if_readable(transport: Transport, path: str, what: str) -> object:
 def is_absent(transport: Transport, namespace: str) -> bool:
     """Say whether the cluster is known to lack a namespace."""
     try:
-        return _read(transport, namespace) is None
+        return _read_namespace(transport, namespace) is None
     except StatusError:
         return False
 
@@ -229,24 +235,24 @@ def examine(transport: Transport, namespace: str) -> Finding:
         ClusterError: The cluster does not answer.
     """
     try:
-        found = _read(transport, namespace)
+        found = _read_namespace(transport, namespace)
     except StatusError as error:
         if error.status != 403:
             raise ClusterError(f"cannot read namespace {namespace}: {error}") from error
-        return skipped(NAME, f"pic is not allowed to check whether namespace {namespace} exists")
-    init = wording.for_stack("init")
+        return make_skip(NAME, f"pic is not allowed to check whether namespace {namespace} exists")
+    init = wording.format_stack_command("init")
     other = f"{init} --register-namespace NAMESPACE"
     subject = f"namespace {namespace}, which should hold the register,"
     if found is None:
         remedy = f"run kubectl create namespace {namespace}, or choose another with {other}"
-        return failed(NAME, f"{subject} does not exist", remedy)
-    if mapping(mapping(found, "namespace").get("metadata"), "metadata").get("deletionTimestamp"):
+        return make_failure(NAME, f"{subject} does not exist", remedy)
+    if as_map(as_map(found, "namespace").get("metadata"), "metadata").get("deletionTimestamp"):
         remedy = f"create the namespace again afterwards, or choose another with {other}"
-        return failed(NAME, f"{subject} is being deleted", remedy)
-    return passed(NAME, f"namespace {namespace} exists")
+        return make_failure(NAME, f"{subject} is being deleted", remedy)
+    return make_pass(NAME, f"namespace {namespace} exists")
 
 
-def _read(transport: Transport, namespace: str) -> object:
+def _read_namespace(transport: Transport, namespace: str) -> object:
     try:
         return transport.get(f"{CORE}/namespaces/{namespace}")
     except StatusError as error:
@@ -256,4 +262,4 @@ def _read(transport: Transport, namespace: str) -> object:
             raise
     # The roles of pic may list namespaces, but get only kube-system.
     listed = transport.get(f"{CORE}/namespaces?fieldSelector=metadata.name%3D{namespace}")
-    return next(iter(sequence(mapping(listed, "namespaces").get("items"), "items")), None)
+    return next(iter(as_list(as_map(listed, "namespaces").get("items"), "items")), None)

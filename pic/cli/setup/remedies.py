@@ -4,12 +4,12 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 
 from pic.core import wording
-from pic.settings.stack_file import stacks
+from pic.settings.stack_file import list_stacks
 
 
-def naming_stack(root: Path, stack: str | None) -> AbstractContextManager[None]:
+def name_stack_in_commands(root: Path, stack: str | None) -> AbstractContextManager[None]:
     """Return a context in which commands name the stack, if the project has others."""
-    renderer = wording.current()
-    if stack and len(stacks(root)) > 1:
-        renderer = renderer.for_stack(stack)
-    return wording.using(renderer)
+    renderer = wording.get_renderer()
+    if stack and len(list_stacks(root)) > 1:
+        renderer = renderer.with_stack(stack)
+    return wording.use_renderer(renderer)

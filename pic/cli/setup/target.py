@@ -6,7 +6,7 @@ from pic.cli.setup.questions import confirm
 from pic.core import wording
 from pic.model import operators
 from pic.settings.parse import Settings
-from pic.targets.base.setup import NEEDED, Ask, setting
+from pic.targets.base.setup import NEEDED, Ask, ask_for_setting
 
 PANGOLIN_API = {"targets": ["pangolin-api"]}
 API_QUESTION = f"""pic can use Pangolin's Integration API, or the operator in this cluster.
@@ -58,43 +58,48 @@ def offer(
     url = given.get("pangolinUrl") or defaults.pangolin_url
     if not url:
         if not has_operator:
-            url = setting(ask, NO_OPERATOR + URL_QUESTION, "pangolinUrl", needed=NEEDED)
+            url = ask_for_setting(ask, NO_OPERATOR + URL_QUESTION, "pangolinUrl", needed=NEEDED)
         elif confirm(ask, API_QUESTION, default=True):
-            url = setting(ask, OR_OPERATOR + URL_QUESTION, "pangolinUrl")
+            url = ask_for_setting(ask, OR_OPERATOR + URL_QUESTION, "pangolinUrl")
     if not url:
         return {}
     values: dict[str, object] = {**PANGOLIN_API, "pangolinUrl": url}
     if "pangolinOrg" not in given and (
-        org := defaults.pangolin_org or setting(ask, ORG_QUESTION, "pangolinOrg", needed=NEEDED)
+        org := defaults.pangolin_org
+        or ask_for_setting(ask, ORG_QUESTION, "pangolinOrg", needed=NEEDED)
     ):
         values["pangolinOrg"] = org
     return values
 
 
-def corrected(settings: Settings, problems: Sequence[str], ask: Ask) -> dict[str, object]:
+def ask_for_corrections(settings: Settings, problems: Sequence[str], ask: Ask) -> dict[str, object]:
     """Show why Pangolin cannot be read, and return the answers that the user changes."""
     said = "\n".join(["pic cannot read Pangolin:", f"  {problems[0]}", _AGAIN])
-    url = setting(ask, f"{said}\nURL [{settings.pangolin_url}]: ", "pangolinUrl")
-    org = setting(ask, f"Organisation [{settings.pangolin_org}]: ", "pangolinOrg")
+    url = ask_for_setting(ask, f"{said}\nURL [{settings.pangolin_url}]: ", "pangolinUrl")
+    org = ask_for_setting(ask, f"Organisation [{settings.pangolin_org}]: ", "pangolinOrg")
     return {key: it for key, it in (("pangolinUrl", url), ("pangolinOrg", org)) if it}
 
 
-def warning(settings: Settings) -> Sequence[str]:
+def format_operator_warning(settings: Settings) -> Sequence[str]:
     """Return what the user of an operator must read before anything else."""
     if not settings.capabilities.objects:
         return ()
-    return (f"Warning: this stack uses an operator. {operators.FAILURE}.", operators.way_out(), "")
+    return (
+        f"Warning: this stack uses an operator. {operators.FAILURE}.",
+        operators.advise_way_out(),
+        "",
+    )
 
 
-def advice(settings: Settings) -> Iterator[str]:
+def list_advice(settings: Settings) -> Iterator[str]:
     """Yield what the user must know about settings of a target that is not in force."""
     if settings.pangolin_url and not settings.capabilities.direct:
         yield (
-            f"pic sends nothing to {wording.setting('pangolinUrl')} until"
-            f" {wording.setting('targets')} has pangolin-api. See"
+            f"pic sends nothing to {wording.name_setting('pangolinUrl')} until"
+            f" {wording.name_setting('targets')} has pangolin-api. See"
         )
-        yield f"  {wording.command('help')} operator#from-the-operator-to-the-integration-api"
+        yield f"  {wording.format_command('help')} operator#from-the-operator-to-the-integration-api"
     if settings.pihole_url and not settings.capabilities.records:
         targets = ",".join([*settings.targets, "pihole"])
         yield f"To keep DNS records in the Pi-hole at {settings.pihole_url} too, run:"
-        yield f"  {wording.for_stack('init')} --config targets={targets}"
+        yield f"  {wording.format_stack_command('init')} --config targets={targets}"

@@ -3,9 +3,9 @@
 from collections.abc import Iterator, Mapping, Sequence
 
 from pic.core import wording
-from pic.report.findings import Finding, warned
+from pic.report.findings import Finding, make_warning
 from pic.settings.parse import Settings, Tenants
-from pic.targets.base.setup import Ask, setting
+from pic.targets.base.setup import Ask, ask_for_setting
 
 QUESTION = """Who uses this cluster?
   many  Several teams. No namespace can take a host from another.
@@ -20,7 +20,7 @@ def choose(given: Mapping[str, object], ask: Ask) -> Mapping[str, object]:
     # A stack that is bound to its cluster has had this question, and Enter leaves no setting.
     if "tenants" in given or "clusterId" in given:
         return {}
-    answer = setting(ask, QUESTION, "tenants")
+    answer = ask_for_setting(ask, QUESTION, "tenants")
     if not answer:
         return {}
     if answer.lower() == Tenants.ONE and "maxWeakened" not in given:
@@ -29,7 +29,7 @@ def choose(given: Mapping[str, object], ask: Ask) -> Mapping[str, object]:
     return {"tenants": answer}
 
 
-def advice(settings: Settings) -> Sequence[str]:
+def list_advice(settings: Settings) -> Sequence[str]:
     """Return the warning of `pic init`, if one applies."""
     if not _weakens_by_default(settings):
         return ()
@@ -38,7 +38,7 @@ def advice(settings: Settings) -> Sequence[str]:
         f"Warning: {_CAUSE}, so",
         f"{_EFFECT}.",
         "To hold such changes, run:",
-        f"  {wording.for_stack('init')} --config maxWeakened=0",
+        f"  {wording.format_stack_command('init')} --config maxWeakened=0",
     )
 
 
@@ -46,10 +46,10 @@ def examine(settings: Settings) -> Iterator[Finding]:
     """Yield the warning of `pic doctor`, if one applies."""
     if _weakens_by_default(settings):
         remedy = (
-            f"set {wording.setting('maxWeakened')} to 0, or to the number of hosts that one run"
+            f"set {wording.name_setting('maxWeakened')} to 0, or to the number of hosts that one run"
             " may open"
         )
-        yield warned("approvals", f"{_CAUSE}, so {_EFFECT}", remedy)
+        yield make_warning("approvals", f"{_CAUSE}, so {_EFFECT}", remedy)
 
 
 def _weakens_by_default(settings: Settings) -> bool:

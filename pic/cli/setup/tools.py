@@ -8,7 +8,7 @@ from pic.core import wording
 from pic.targets.base.setup import Ask
 
 
-def provide(environment: Mapping[str, str], ask: Ask, *, agreed: bool) -> Iterator[str]:
+def install_missing(environment: Mapping[str, str], ask: Ask, *, agreed: bool) -> Iterator[str]:
     """Install what is missing if the user agrees, and yield what to tell them.
 
     Raises:
@@ -20,15 +20,15 @@ def provide(environment: Mapping[str, str], ask: Ask, *, agreed: bool) -> Iterat
     missing = " and ".join(name for name, found in needed.items() if not found)
     if not missing:
         return
-    folder = installation.home(environment)
+    folder = installation.get_pulumi_home(environment)
     question = (
-        f"{wording.local_deployer()} needs {missing}.\n"
+        f"{wording.name_local_deployer()} needs {missing}.\n"
         f"Download to {folder} with Pulumi's installer? [y/N] "
     )
     if not (agreed or confirm(ask, question)):
         yield (
-            f"{wording.local_deployer()} needs {missing}. To install, run"
-            f" {wording.for_stack('init')}"
+            f"{wording.name_local_deployer()} needs {missing}. To install, run"
+            f" {wording.format_stack_command('init')}"
             " --install-pulumi"
         )
         return

@@ -9,8 +9,8 @@ from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.settings.kinds import BY_NAME, TUNNEL
 from pic.settings.parse import Settings, Tenants
-from pic.snapshot.parse import identity
-from pic.targets.base.setup import NEEDED, Ask, Line, Rerun, checked
+from pic.snapshot.parse import parse_identity
+from pic.targets.base.setup import NEEDED, Ask, Line, Rerun, ask_until_valid
 
 TRUST_QUESTION = """All tunnels are in namespace {}, and every host would use them.
 Is the platform team the only one that can create tunnels there? [y/n] """
@@ -34,7 +34,7 @@ def read(transport: Transport, settings: Settings) -> Tunnels | None:
         # The list of what the cluster lacks already contains the CRD or the permission.
         return None
     tunnels: dict[str, list[str]] = {}
-    for namespace, name in sorted(set(map(identity, listed))):
+    for namespace, name in sorted(set(map(parse_identity, listed))):
         tunnels.setdefault(namespace, []).append(name)
     return tunnels
 
@@ -42,7 +42,7 @@ def read(transport: Transport, settings: Settings) -> Tunnels | None:
 def choose(tunnels: Tunnels, settings: Settings, ask: Ask) -> dict[str, str]:
     """Return the settings for the namespace of the tunnels and for the default one among them."""
     is_open = tunnels and not (settings.tunnel_namespace or settings.tunnel_namespaces)
-    namespace = _namespace(tuple(tunnels), settings, ask) if is_open else ""
+    namespace = _choose_namespace(tuple(tunnels), settings, ask) if is_open else ""
     if not namespace:
         return {}
     names = tunnels[namespace]
@@ -51,13 +51,13 @@ def choose(tunnels: Tunnels, settings: Settings, ask: Ask) -> dict[str, str]:
     if settings.cluster_id or default in names or default != Settings().default_tunnel:
         return {"tunnelNamespace": namespace}
     question = NAME_QUESTION.format(namespace, ", ".join(names))
-    name = names[0] if len(names) == 1 else _one_of(names, question, ask)
+    name = names[0] if len(names) == 1 else _ask_for_choice(names, question, ask)
     return {"tunnelNamespace": namespace, **({"defaultTunnel": name} if name else {})}
 
 
-def _namespace(namespaces: Sequence[str], settings: Settings, ask: Ask) -> str:
+def _choose_namespace(namespaces: Sequence[str], settings: Settings, ask: Ask) -> str:
     if len(namespaces) > 1:
-        return _one_of(namespaces, NAMESPACE_QUESTION.format(", ".join(namespaces)), ask)
+        return _ask_for_choice(namespaces, NAMESPACE_QUESTION.format(", ".join(namespaces)), ask)
     # A tenant who made the only tunnel would otherwise get the hosts of all, and the register.
     is_trusted = settings.tenants is Tenants.ONE or confirm(
         ask, TRUST_QUESTION.format(namespaces[0]), needed=NEEDED
@@ -65,12 +65,12 @@ def _namespace(namespaces: Sequence[str], settings: Settings, ask: Ask) -> str:
     return namespaces[0] if is_trusted else ""
 
 
-def _one_of(names: Sequence[str], question: str, ask: Ask) -> str:
+def _ask_for_choice(names: Sequence[str], question: str, ask: Ask) -> str:
     problem = f"Answer one of {', '.join(names)}."
-    return checked(ask, question, lambda it: "" if it in names else problem, needed=NEEDED)
+    return ask_until_valid(ask, question, lambda it: "" if it in names else problem, needed=NEEDED)
 
 
-def still_needed(tunnels: Tunnels, settings: Settings) -> Sequence[Line]:
+def describe_open_choice(tunnels: Tunnels, settings: Settings) -> Sequence[Line]:
     """Return which choice about tunnels is still open, with the remedy; nothing if none is."""
     namespace = settings.tunnel_namespace
     default = settings.default_tunnel
@@ -87,15 +87,15 @@ def still_needed(tunnels: Tunnels, settings: Settings) -> Sequence[Line]:
         )
     where = ", ".join(tunnels) or "none yet"
     return (
-        f"{wording.setting('tunnelNamespace')} is not set. Namespaces with tunnels: {where}.",
+        f"{wording.name_setting('tunnelNamespace')} is not set. Namespaces with tunnels: {where}.",
         "pic exposes no new host until you choose where the tunnels are.",
-        *_choice_of_namespace(tunnels),
+        *_suggest_namespace_flag(tunnels),
         "To use the tunnels in the namespace of each Ingress:",
         Rerun("  ", "--config tunnelNamespaces=."),
     )
 
 
-def awaited(tunnels: Tunnels, settings: Settings) -> Sequence[Line]:
+def describe_missing_tunnel(tunnels: Tunnels, settings: Settings) -> Sequence[Line]:
     """Return what to do if none of the namespaces that the stack names has a tunnel yet."""
     named = [it for it in (settings.tunnel_namespace, *settings.tunnel_namespaces) if it]
     is_anywhere = "." in named
@@ -104,19 +104,19 @@ def awaited(tunnels: Tunnels, settings: Settings) -> Sequence[Line]:
     where = "the namespace of any Ingress" if is_anywhere else f"namespace {' or '.join(named)}"
     lines: list[Line] = [
         f"There is no PangolinTunnel in {where}, so pic cannot expose a host.",
-        f"Create a tunnel named {settings.default_tunnel} there ({wording.command('help')}"
+        f"Create a tunnel named {settings.default_tunnel} there ({wording.format_command('help')}"
         " operator). Then run:",
         Rerun("  "),
     ]
     if tunnels:
         lines += [
             f"Namespaces with tunnels: {', '.join(tunnels)}.",
-            *_choice_of_namespace(tunnels),
+            *_suggest_namespace_flag(tunnels),
         ]
     return lines
 
 
-def _choice_of_namespace(tunnels: Tunnels) -> Sequence[Line]:
+def _suggest_namespace_flag(tunnels: Tunnels) -> Sequence[Line]:
     example = next(iter(tunnels)) if len(tunnels) == 1 else "NAMESPACE"
     return (
         "To use a namespace in which only the platform team can create tunnels:",

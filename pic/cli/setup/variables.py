@@ -14,7 +14,7 @@ from pic.core import credentials, logs, pod_wording, wording
 from pic.core.errors import SettingsError
 from pic.run import stack_config
 from pic.settings.parse import Settings, parse
-from pic.settings.stack_file import FOLDER, StackFile, stacks
+from pic.settings.stack_file import FOLDER, StackFile, list_stacks
 
 STACK = "pihole"
 _PURPOSES = {
@@ -25,9 +25,9 @@ _PURPOSES = {
 _OF_PANGOLIN = ("PANGOLIN_URL", "PANGOLIN_ORG", credentials.API_KEY)
 
 
-def are_the_stack(root: Path, environment: Mapping[str, str]) -> bool:
+def is_stack_from_variables(root: Path, environment: Mapping[str, str]) -> bool:
     """Say whether the variables are all that describes a stack in this project."""
-    if stacks(root) or not (root / "Pulumi.yaml").is_file():
+    if list_stacks(root) or not (root / "Pulumi.yaml").is_file():
         return False
     # Whoever names a Pangolin has lost a stack file, and must not get a watcher without hosts.
     if any(credentials.is_given(name, environment) for name in _OF_PANGOLIN):
@@ -37,7 +37,7 @@ def are_the_stack(root: Path, environment: Mapping[str, str]) -> bool:
 
 
 @contextlib.contextmanager
-def project(
+def enter_temporary_project(
     root: Path, namespace: str, pairs: Sequence[str], environment: Mapping[str, str]
 ) -> Iterator[Mapping[str, str]]:
     """Work in a temporary copy of a project that has the stack, and yield its environment.
@@ -53,36 +53,38 @@ def project(
         ClusterError: The cluster does not answer.
     """
     environment = {**environment, wording.VARIABLES_VARIABLE: "true"}
-    wording.choose(pod_wording.for_pod(wording.current(), environment, namespace))
-    values = _values(namespace, pairs, environment)
+    wording.set_renderer(
+        pod_wording.make_pod_renderer(wording.get_renderer(), environment, namespace)
+    )
+    values = _derive_stack_settings(namespace, pairs, environment)
     with tempfile.TemporaryDirectory(prefix="pic-project-") as name, contextlib.chdir(name):
         folder = Path(name)
         for entry in root.iterdir():
             if entry.name != FOLDER:
                 (folder / entry.name).symlink_to(entry)
-        StackFile(folder, STACK).merge(values)
+        StackFile(folder, STACK).write_settings(values)
         if not environment.get("PULUMI_BACKEND_URL"):
             environment = {**environment, "PULUMI_BACKEND_URL": folder.as_uri()}
         logs.log(logs.INFO, f"stack {STACK} comes from variables, with the id {values['stackId']}")
         yield environment
 
 
-def _values(
+def _derive_stack_settings(
     namespace: str, pairs: Sequence[str], environment: Mapping[str, str]
 ) -> dict[str, object]:
     values: dict[str, object] = {"targets": ["pihole"]}
     if namespace:
         values["registerNamespace"] = namespace
-    settings, _ = parse({**values, **stack_config.overrides(pairs)}, environment)
-    if problems := list(_missing(settings, environment)):
+    settings, _ = parse({**values, **stack_config.parse_overrides(pairs)}, environment)
+    if problems := list(_check_variables(settings, environment)):
         raise SettingsError(problems)
-    access = listing.resolve(settings, environment, in_subprocess=True)
-    cluster_id = listing.read_cluster_id(listing.connect_to(access), settings)
-    stack_id = stack_config.derived_id(cluster_id, namespace, STACK)
+    access = listing.resolve_access(settings, environment, in_subprocess=True)
+    cluster_id = listing.read_cluster_id(listing.connect_to_cluster(access), settings)
+    stack_id = stack_config.derive_stack_id(cluster_id, namespace, STACK)
     return {**values, "clusterId": cluster_id, "stackId": stack_id}
 
 
-def _missing(settings: Settings, environment: Mapping[str, str]) -> Iterator[str]:
+def _check_variables(settings: Settings, environment: Mapping[str, str]) -> Iterator[str]:
     has_password = credentials.is_given(credentials.PIHOLE_PASSWORD, environment)
     given = (
         settings.pihole_url,

@@ -12,15 +12,15 @@ from pic.core import logs, wording
 from pic.core.component_wording import ComponentRenderer
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.remedies import Approve
-from pic.core.text import visible
-from pic.settings.stack_file import stacks
+from pic.core.text import make_visible
+from pic.settings.stack_file import list_stacks
 from pic.watch.inputs.approvals import DIGEST
 
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "acknowledge",
         "Approve a change that the watcher in the cluster holds, or a run that its guard refuses."
@@ -44,42 +44,46 @@ def add(verbs: common.Verbs) -> None:
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Leave an approval for each digest, or for none if no watcher can take one of them."""
     digests = dict.fromkeys(filter(None, ",".join(options.digests).lower().split(",")))
-    instead = _in_project(options, environment, ",".join(digests))
+    instead = _suggest_local_approval(options, environment, ",".join(digests))
     try:
-        found = finding.candidates(options, environment, with_unpublished=True)
-        holders = {digest: _holder(digest, found) for digest in digests or [""]}
+        found = finding.fetch_matching_statuses(options, environment, with_unpublished=True)
+        holders = {digest: _choose_watcher(digest, found) for digest in digests or [""]}
     except SettingsError as error:
         raise SettingsError([*error.problems, *instead]) from error
     except ClusterError as error:
         raise ClusterError("\n".join([str(error), *instead])) from error
     for digest, holder in holders.items():
-        _approve(digest, holder)
+        _store_approval(digest, holder)
         if digest in holder.status.offers:
-            print(f"Approved {visible(holder.status.offers[digest])}.")
+            print(f"Approved {make_visible(holder.status.offers[digest])}.")
         else:
             print(f"Stored the approval of {digest}, whose change is unknown so far.")
             logs.log(logs.WARN, _describe_unlisted(digest, holder))
     are_listed = all(digest in holder.status.offers for digest, holder in holders.items())
     task = "deploy" if are_listed else "check"
-    print(f"The watcher has yet to {task} that. To see the result, run {wording.command('status')}")
+    print(
+        f"The watcher has yet to {task} that. To see the result, run {wording.format_command('status')}"
+    )
     return 0
 
 
-def _in_project(
+def _suggest_local_approval(
     options: argparse.Namespace, environment: Mapping[str, str], digests: str
 ) -> list[str]:
     """Return the line that says how to approve without a watcher, if this folder is a project."""
     if options.watcher or environment.get(wording.WATCHER_VARIABLE):
         return []
-    renderer = wording.current()
-    if not stacks(Path.cwd()):
-        if not foreign.project(Path.cwd()):
+    renderer = wording.get_renderer()
+    if not list_stacks(Path.cwd()):
+        if not foreign.read_project(Path.cwd()):
             return []
         renderer = ComponentRenderer()
-    return [f"If you deploy this project yourself, {renderer.step(Approve(visible(digests)))}"]
+    return [
+        f"If you deploy this project yourself, {renderer.advise(Approve(make_visible(digests)))}"
+    ]
 
 
-def _holder(digest: str, found: Sequence[FoundStatus]) -> FoundStatus:
+def _choose_watcher(digest: str, found: Sequence[FoundStatus]) -> FoundStatus:
     """Return the watcher that a digest is meant for.
 
     A busy watcher publishes late, so its status only helps to choose among several watchers. The
@@ -88,21 +92,21 @@ def _holder(digest: str, found: Sequence[FoundStatus]) -> FoundStatus:
     if not DIGEST.fullmatch(digest):
         raise SettingsError(
             [
-                f"{visible(digest)!r} is not a digest, which has 12 or 16 hexadecimal digits. To"
-                f" see what is held, run {wording.command('status')}"
+                f"{make_visible(digest)!r} is not a digest, which has 12 or 16 hexadecimal digits. To"
+                f" see what is held, run {wording.format_command('status')}"
             ]
         )
     offering = [watcher for watcher in found if digest in watcher.status.offers]
     meant = offering or found
     running = [watcher for watcher in meant if not watcher.has_stopped]
     if not running:
-        meant[0].end_if_stale()
+        meant[0].raise_if_stale()
     if offering or len(running) == 1:
         return running[0]
     for watcher in running:
         if watcher.status.shown.unread:
             return watcher  # It cannot list the changes of a target that it has not read.
-    names = visible(", ".join(watcher.status.stack for watcher in running))
+    names = make_visible(", ".join(watcher.status.stack for watcher in running))
     raise SettingsError(
         [f"no watcher has published the digest {digest}. Name its stack with --stack: {names}"]
     )
@@ -114,15 +118,15 @@ def _describe_unlisted(digest: str, holder: FoundStatus) -> str:
     if holder.status.shown.unread:
         cause = "The change may be in a target that it cannot read"
     return (
-        f"the watcher of stack {visible(holder.status.stack)} has not published the digest"
+        f"the watcher of stack {make_visible(holder.status.stack)} has not published the digest"
         f" {digest}. {cause}. If the digest matches no held change, the watcher logs a warning,"
         " and drops the approval"
     )
 
 
-def _approve(digest: str, holder: FoundStatus) -> None:
+def _store_approval(digest: str, holder: FoundStatus) -> None:
     try:
-        holder.mailbox.approve(digest)
+        holder.mailbox.create_approval(digest)
     except StatusError as error:
         raise ClusterError(
             f"cannot store the approval: {error}. Only those who may create ConfigMaps in"

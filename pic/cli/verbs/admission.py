@@ -7,15 +7,15 @@ import yaml
 
 from pic.cli import common
 from pic.core import wording
-from pic.report.policies.admission import ValidationAction, policies
+from pic.report.policies.admission import ValidationAction, build_policies
 
 WIDTH = 100
 
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "admission",
         "Print a ValidatingAdmissionPolicy and its binding. With them, kubectl apply rejects an"
@@ -49,7 +49,7 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the policies."""
-    stack, config = common.load(options, environment)
-    made = policies(config.settings, stack, options.action)
+    stack, config = common.load_stack(options, environment)
+    made = build_policies(config.settings, stack, options.action)
     print(yaml.safe_dump_all(made, sort_keys=False, width=WIDTH), end="")
     return 0

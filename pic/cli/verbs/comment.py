@@ -11,13 +11,13 @@ from pic.forge import gitea, reviews
 from pic.forge.http import DeniedError
 from pic.forge.interface import LONGEST_REPORT
 from pic.run import stack_config
-from pic.settings.stack_file import short_name
+from pic.settings.stack_file import shorten_stack_name
 
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "comment",
         f"Post the report of {pic} diff on its pull request, or edit the earlier comment of this"
@@ -41,15 +41,15 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Post the reports."""
-    stack = short_name(options.stack or stack_config.only_stack(Path.cwd()))
+    stack = shorten_stack_name(options.stack or stack_config.find_only_stack(Path.cwd()))
     if options.report:
         _post_file(options.report, stack, environment)
         return 0
-    if gitea.runs(environment):
+    if gitea.is_gitea_job(environment):
         print(gitea.LIMITS)
     line = ""
     # Each line at once: a later pull request may fail.
-    for line in reviews.post(reviews.forge_of(environment), stack):
+    for line in reviews.post_reports(reviews.detect_forge(environment), stack):
         print(line)
     if not line:
         print("No open pull request has a report for its last commit.")
@@ -65,7 +65,7 @@ def _post_file(path: Path, stack: str, environment: Mapping[str, str]) -> None:
     except OSError as error:
         raise SettingsError([f"{path} cannot be read: {error.strerror}"]) from error
     try:
-        print(reviews.post_own(reviews.forge_of(environment), stack, content))
+        print(reviews.post_own_report(reviews.detect_forge(environment), stack, content))
     except DeniedError:
         # GitHub shows this line next to the check. Gitea has no summary, so the log has the report.
         print(

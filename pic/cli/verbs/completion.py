@@ -6,7 +6,7 @@ from collections.abc import Mapping
 import shtab
 
 from pic.cli import common, naming
-from pic.cli.verbs.help import topics
+from pic.cli.verbs.help import list_topics
 
 # The shell lists the stacks itself, because starting pic at each Tab would be slow. A shell expands
 # what it offers, so only plain names pass.
@@ -38,8 +38,8 @@ _FILES = {
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    name = naming.invoked()
-    verb = common.add_plain(
+    name = naming.get_program_name()
+    verb = common.add_plain_verb(
         verbs,
         "completion",
         "Print a script that lets your shell complete verbs, flags, stacks, pages of the manual and"
@@ -57,16 +57,16 @@ def run(options: argparse.Namespace, _environment: Mapping[str, str]) -> int:
     """Print the script."""
     for verb in options.verbs.values():
         for action in verb._actions:  # noqa: SLF001 - argparse has no public list of them
-            _describe_values(action)
+            _set_value_completion(action)
     print(shtab.complete(options.parser, options.shell, preamble=_FUNCTIONS[options.shell]))
     return 0
 
 
-def _describe_values(action: argparse.Action) -> None:
+def _set_value_completion(action: argparse.Action) -> None:
     """Tell shtab what to offer as the value of an argument."""
     if action.dest == "stack":
         vars(action)["complete"] = _STACKS
     elif action.metavar in ("FILE", "PATH"):
         vars(action)["complete"] = _FILES
     elif action.dest == "topic":
-        action.choices = topics()
+        action.choices = list_topics()

@@ -14,7 +14,7 @@ from pic.core.errors import ClusterError, FailedError, RefusedError
 from pic.model.plan import Plan
 from pic.run.run_context import RunContext
 from pic.settings.parse import TargetName
-from pic.watch.inputs.approvals import mailbox_of
+from pic.watch.inputs.approvals import make_mailbox
 from pic.watch.presence import Presence
 
 _NOT_BY_YES = "--yes only skips the question. To approve the deletion, pass its digest."
@@ -22,8 +22,8 @@ _NOT_BY_YES = "--yes only skips the question. To approve the deletion, pass its 
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "destroy",
         "Delete every host and every DNS record of the stack. The Ingresses stay.\n\n"
@@ -62,20 +62,20 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     from pic.cli.deploy import asking, deployment  # noqa: PLC0415
     from pic.engine.drive import driver  # noqa: PLC0415
 
-    with deploying.stoppable():
+    with deploying.handle_stop_signals():
         engine, context = deploying.read_and_plan(options, environment)
         presence = Presence(context.transport, context.config)
-        presence.refuse_destroy()
+        presence.require_no_watcher()
         dialogue = asking.Dialogue(options, environment, engine.stack)
-        context = dialogue.before_destroy(context, driver.full_removal(context))
+        context = dialogue.confirm_destroy(context, driver.plan_full_removal(context))
         if dialogue.has_shown:
             # A watcher may have started while the question was open.
-            presence.refuse_destroy()
-        removal = replace(context, plan=Plan(), changes=driver.full_removal(context))
-        deployment.prepare(engine, removal, options, environment)
+            presence.require_no_watcher()
+        removal = replace(context, plan=Plan(), changes=driver.plan_full_removal(context))
+        deployment.prepare_engine(engine, removal, options, environment)
         conclusion.log_start(removal)
-        tell = deploying.progress_reporter(options)
-        warn = partial(common.say, options)
+        tell = deploying.make_progress_reporter(options)
+        warn = partial(common.print_message, options)
         try:
             result = driver.destroy(engine, context, tell, given_up=options.give_up, warn=warn)
         except RefusedError as error:
@@ -84,10 +84,10 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
             raise RefusedError(f"{error}\n{_NOT_BY_YES}", digest=error.digest) from error
         try:
             output = conclusion.Output(options, environment, dialogue.has_shown)
-            conclusion.conclude(output, removal, result, is_destroy=True)
+            conclusion.report_result(output, removal, result, is_destroy=True)
         except FailedError as error:
             raise FailedError(
-                f"{error}\nCorrect that, and run {wording.command('destroy')} again."
+                f"{error}\nCorrect that, and run {wording.format_command('destroy')} again."
             ) from error
         # A watcher that was killed has left its note.
         presence.withdraw()
@@ -97,7 +97,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
 def _withdraw_status(context: RunContext) -> None:
     """Delete the status that a watcher has published. If that fails, its age gives it away."""
-    mailbox = mailbox_of(context.transport, context.config)
+    mailbox = make_mailbox(context.transport, context.config)
     if mailbox.namespace:
         with suppress(StatusError, ClusterError):
-            mailbox.withdraw()
+            mailbox.delete_status()

@@ -11,8 +11,8 @@ from pic.core.errors import SettingsError
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "diff",
         f"Show what {pic} up would do: first the held changes and the warnings, then each host"
@@ -32,7 +32,7 @@ def add(verbs: common.Verbs) -> None:
         f"  {pic} diff --stack prod --namespace apps --manifests deploy/ --base ../main/deploy/\n"
         f"  {pic} diff --stack prod --snapshot prod.json --manifests deploy/ --out review.txt",
     )
-    reporting.add(verb)
+    reporting.add_review_flags(verb)
     reporting.add_offline(verb)
     verb.add_argument(
         "--settings",
@@ -62,10 +62,12 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.offline:
         from pic.cli.review import offline_diff  # noqa: PLC0415 - no other run needs it
 
-        return reporting.deliver(offline_diff.review(options, environment), options, environment)
+        return reporting.deliver_report(
+            offline_diff.review_branch(options, environment), options, environment
+        )
     if options.settings or options.base_settings or options.complete:
         raise SettingsError(["--settings, --base-settings and --complete need --offline"])
     if options.render_command:
         raise SettingsError(["--render-command needs --offline"])
-    comparison = reporting.compare(options, environment)
-    return reporting.deliver(comparison.review, options, environment)
+    comparison = reporting.compare_branch(options, environment)
+    return reporting.deliver_report(comparison.review, options, environment)

@@ -16,8 +16,8 @@ from pic.core import resolver, wording
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "doctor",
         "Check the Pulumi CLI, the project, the stack, the cluster, Pangolin, Pi-hole and the state"
@@ -55,21 +55,21 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     )
     findings = []
     if not options.log_format:
-        common.progress(options, "running the checks")
+        common.print_progress(options, "running the checks")
     # The self-test cleans up after an interrupt, so SIGTERM has to be one too.
-    with _terminable() if options.self_test else contextlib.nullcontext():
+    with _interrupt_on_sigterm() if options.self_test else contextlib.nullcontext():
         for finding in doctor.examine(context):
             if options.log_format:
-                common.progress(options, f"checked {finding.name}")
+                common.print_progress(options, f"checked {finding.name}")
             findings.append(finding)
     columns = shutil.get_terminal_size().columns if sys.stdout.isatty() else 0
     is_json = options.output == "json"
     print(doctor.as_json(findings) if is_json else doctor.as_text(findings, columns))
-    return doctor.exit_code(findings)
+    return doctor.choose_exit_code(findings)
 
 
 @contextlib.contextmanager
-def _terminable() -> Iterator[None]:
+def _interrupt_on_sigterm() -> Iterator[None]:
     before = signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         yield

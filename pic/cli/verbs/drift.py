@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from pic.cli import common
 from pic.cli.deploy import deploying
 from pic.core import wording
-from pic.core.text import json_text
+from pic.core.text import format_json
 from pic.engine import drift
 from pic.planning.detail_levels import ReadMode, ReadOptions
 
@@ -15,8 +15,8 @@ DIFFERENT = 7
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "drift",
         "Compare the live hosts and DNS records with the last deployment, and show what was"
@@ -40,11 +40,11 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     engine, context = deploying.read_and_plan(
         options, environment, read_options=ReadOptions(ReadMode.COMPARE), deploys=False
     )
-    drifted = drift.find(engine.state(), context)
+    drifted = drift.find(engine.read_state(), context)
     if options.output == "json":
-        print(json_text(drift.as_json(drifted)))
+        print(format_json(drift.as_json(drifted)))
     elif drifted or drifted.unread_targets or not context.partly_unread:
-        print(drift.as_text(drifted, context.settings.capabilities.host_kind))
+        print(drift.format_text(drifted, context.settings.capabilities.host_kind))
     for error in (*context.unread_targets.values(), *context.partly_unread.values()):
         # A job that raises an alarm must not report "nothing differs" without having looked.
         raise error

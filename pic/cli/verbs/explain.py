@@ -9,20 +9,20 @@ from difflib import get_close_matches
 from pic.cli import common
 from pic.cli.review import file_flags, file_summary, reporting
 from pic.cli.review.offline_target import choose_target
-from pic.cli.views.status_view import refusal_of
+from pic.cli.views.status_view import find_guard_refusal
 from pic.cli.watcher import finding
 from pic.core import wording
 from pic.core.errors import RefusedError, SettingsError
-from pic.core.text import json_text, visible
+from pic.core.text import format_json, make_visible
 from pic.model.names import (
     ASKING_KINDS,
     INGRESS,
     SERVICE,
     UnusableHostError,
-    normalise,
+    normalise_host,
 )
 from pic.model.notices import Ref, SourceAccount
-from pic.model.plan import read_failures_json
+from pic.model.plan import serialise_read_failures
 from pic.model.ports import Port
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.report.advice import pages
@@ -39,8 +39,8 @@ LONGEST_SHOWN = 100
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "explain",
         "Show why a host is down, and who can open it. pic follows a request through Pangolin's"
@@ -74,38 +74,46 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the explanation."""
-    about = _named(options.what)
+    about = _parse_source_ref(options.what)
     reporting.check_sources(options)
     has_files = options.manifests or options.snapshot
     if has_files and options.watcher:
         raise SettingsError(["--watcher shows what is deployed, so it takes no files"])
-    if not has_files and (found := finding.find(options, environment)):
-        return _of_watcher(options, about, found)
-    _, config = common.load(options, environment, offline=options.offline)
-    stack_status = explanation_inputs.read(config, reporting.sources(options, environment))
+    if not has_files and (found := finding.find_status(options, environment)):
+        return _print_published_explanations(options, about, found)
+    _, config = common.load_stack(options, environment, offline=options.offline)
+    stack_status = explanation_inputs.read_status(
+        config, reporting.prepare_sources(options, environment)
+    )
     stack_status = replace(stack_status, context=choose_target(options, stack_status.context))
-    explainer = explanation_inputs.explainer(stack_status.context)
+    explainer = explanation_inputs.build_explainer(stack_status.context)
     common.check_snapshot(options, explainer.snapshot.cluster_id)
     if about and config.sources is not None and about not in config.sources:
-        raise _not_given(about, config.sources, options.component.name)
-    file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)
+        raise _make_unlisted_source_error(about, config.sources, options.component.name)
+    file_summary.print_unselected_sources(
+        options, explainer.snapshot, explainer.plan, config.settings
+    )
     whose = "" if config.sources is None else f" of pic.Exposure {options.component.name}"
-    source, explanations = _explained(explainer, about, options.what[0], whose)
+    source, explanations = _build_explanations(explainer, about, options.what[0], whose)
     planned = stack_status.context
-    stack_status = explanation_inputs.with_all_access(stack_status, explanations)
-    explainer = explanation_inputs.explainer(stack_status.context, planned)
+    stack_status = explanation_inputs.read_all_access(stack_status, explanations)
+    explainer = explanation_inputs.build_explainer(stack_status.context, planned)
     explanations = [explainer.explain(it.host) for it in explanations]
     as_json = options.output == "json"
-    refusal = refusal_of(planned) if explainer.is_run_refused else None
-    text = _text(explanations, source, stack_status, explainer, refusal=refusal, as_json=as_json)
+    refusal = find_guard_refusal(planned) if explainer.is_run_refused else None
+    text = _render_report(
+        explanations, source, stack_status, explainer, refusal=refusal, as_json=as_json
+    )
     sys.stdout.write(text)
     if options.verbose and not as_json:
-        sys.stdout.writelines(f"{line}\n" for line in _pages(explanations))
-    reporting.end_if_unread(explainer.plan.unread, is_shown=not as_json)
+        sys.stdout.writelines(f"{line}\n" for line in _list_help_pages(explanations))
+    reporting.raise_if_unread(explainer.plan.unread, is_shown=not as_json)
     return 0
 
 
-def _of_watcher(options: argparse.Namespace, about: Ref | None, found: finding.FoundStatus) -> int:
+def _print_published_explanations(
+    options: argparse.Namespace, about: Ref | None, found: finding.FoundStatus
+) -> int:
     """Print the explanations that a watcher has published."""
     published = found.status
     as_json = options.output == "json"
@@ -113,58 +121,64 @@ def _of_watcher(options: argparse.Namespace, about: Ref | None, found: finding.F
     source = None
     names = list[str]()
     if published.is_cut:
-        raise SettingsError([f"the stack is too large for published explanations. {found.in_pod}"])
+        raise SettingsError(
+            [f"the stack is too large for published explanations. {found.pod_advice}"]
+        )
     try:
         if about:
-            source = _listed(shown.sources, about)
+            source = _require_source_account(shown.sources, about)
             names = list(published.hosts_of.get(source.about.title, ()))
         else:
-            names = [_host(published.explanations, options.what[0], "")]
+            names = [_resolve_host(published.explanations, options.what[0], "")]
     except SettingsError as error:
         if not shown.unread:
             raise SettingsError([str(error), found.heading]) from error
     explained = [published.explanations[name] for name in names]
     if as_json:
-        document = report.document([it.json for it in explained], source)
-        document = {**document, **read_failures_json(shown.unread), **found.as_json}
-        print(json_text(document))
+        document = report.build_document([it.json for it in explained], source)
+        document = {**document, **serialise_read_failures(shown.unread), **found.as_json}
+        print(format_json(document))
     else:
-        parts = [found.heading, text_report.unread(shown.unread)]
+        parts = [found.heading, text_report.render_read_failures(shown.unread)]
         parts += [report.render_source(source, shown.absent)] if source else []
-        parts += [report.visible_lines(it.text.split("\n")) for it in explained]
+        parts += [report.join_visible_lines(it.text.split("\n")) for it in explained]
         print("\n\n".join(filter(None, parts)))
     # First, because no remedy for a target helps while the watcher is gone.
-    found.end_if_stale()
-    reporting.end_if_unread(shown.unread, is_shown=not as_json)
+    found.raise_if_stale()
+    reporting.raise_if_unread(shown.unread, is_shown=not as_json)
     return 0
 
 
-def _did_you_mean(wanted: Ref, known: Iterable[Ref]) -> str:
+def _suggest_similar_sources(wanted: Ref, known: Iterable[Ref]) -> str:
     """Return a hint that names similar objects of the same kind; empty if there are none."""
     names = [str(it) for it in known if it.kind == wanted.kind]
     near = get_close_matches(str(wanted), names, n=MOST_NEAR)
     return f" (did you mean {' or '.join(near)}?)" if near else ""
 
 
-def _not_given(about: Ref, given: frozenset[Ref], component: str) -> SettingsError:
-    hint = _did_you_mean(about, given)
+def _make_unlisted_source_error(about: Ref, given: frozenset[Ref], component: str) -> SettingsError:
+    hint = _suggest_similar_sources(about, given)
     return SettingsError(
         [
-            f"{about.kind} {visible(str(about)[:LONGEST_SHOWN])} is not among the ingresses of"
+            f"{about.kind} {make_visible(str(about)[:LONGEST_SHOWN])} is not among the ingresses of"
             f" pic.Exposure {component}{hint}. To expose it, add it to ingresses=[…] and run"
             " pulumi up"
         ]
     )
 
 
-def _explained(
+def _build_explanations(
     explainer: Explainer, about: Ref | None, argument: str, whose: str
 ) -> tuple[SourceAccount | None, list[Explanation]]:
     """Return the Ingress that a user asks about, if any, and the explanation of each host."""
     try:
-        source = _source(explainer, about) if about else None
+        source = _resolve_source(explainer, about) if about else None
         known = explainer.hosts | explainer.foreign_hosts
-        names = explainer.hosts_of(source) if source else [_host(known, argument, whose)]
+        names = (
+            explainer.list_source_hosts(source)
+            if source
+            else [_resolve_host(known, argument, whose)]
+        )
     except SettingsError:
         if not explainer.snapshot.unread:
             raise
@@ -175,7 +189,7 @@ def _explained(
     return source, [explainer.explain(name) for name in names]
 
 
-def _named(arguments: Sequence[str]) -> Ref | None:
+def _parse_source_ref(arguments: Sequence[str]) -> Ref | None:
     """Return the Ingress or the route that a user asks about; None for a host."""
     if (
         len(arguments) == 1
@@ -188,21 +202,23 @@ def _named(arguments: Sequence[str]) -> Ref | None:
     if kind is None:
         if len(arguments) > 1:
             raise SettingsError(
-                [f"{wording.command('explain')} takes either one host or ingress NAMESPACE/NAME"]
+                [
+                    f"{wording.format_command('explain')} takes either one host or ingress NAMESPACE/NAME"
+                ]
             )
         return None
     namespace, slash, name = arguments[1].partition("/") if len(arguments) == 2 else ("", "", "")
     if not (namespace and slash and name) or "/" in name:
         raise SettingsError(
             [
-                f"name the {kind} as NAMESPACE/NAME: {wording.command('explain')} {kind.lower()}"
+                f"name the {kind} as NAMESPACE/NAME: {wording.format_command('explain')} {kind.lower()}"
                 " apps/web"
             ]
         )
     return Ref(kind, namespace, name)
 
 
-def _host(known: Collection[str], text: str, whose: str) -> str:
+def _resolve_host(known: Collection[str], text: str, whose: str) -> str:
     """Return the host that a user means, perhaps with the URL of a page there.
 
     Raises:
@@ -210,66 +226,64 @@ def _host(known: Collection[str], text: str, whose: str) -> str:
     """
     _, scheme_end, rest = text.partition("://")
     text = rest.partition("/")[0] if scheme_end else text
-    shown = visible(text[:LONGEST_SHOWN])
+    shown = make_visible(text[:LONGEST_SHOWN])
     if "/" in text:
         kind, _, rest = shown.partition("/")
         problem = (
-            f"{shown} is not a host. For an Ingress, run {wording.command('explain')} ingress"
+            f"{shown} is not a host. For an Ingress, run {wording.format_command('explain')} ingress"
             f" {shown}"
         )
         if kind.lower() in KINDS:
             name = rest if "/" in rest else f"NAMESPACE/{rest}"
-            problem = (
-                f"{shown} is not a host. Run {wording.command('explain')} {kind.lower()} {name}"
-            )
+            problem = f"{shown} is not a host. Run {wording.format_command('explain')} {kind.lower()} {name}"
         raise SettingsError([problem])
     if text in known:
         return text
     try:
-        host = port.name if (port := Port.named(text.lower())) else normalise(text)
+        host = port.name if (port := Port.parse(text.lower())) else normalise_host(text)
     except UnusableHostError as error:
         raise SettingsError([f"{shown} is not a host: {error}"]) from error
     if host not in known:
         kind = SERVICE if port else INGRESS
         near = get_close_matches(host, sorted(known), n=MOST_NEAR)
-        hint = f" (did you mean {' or '.join(map(visible, near))}?)" if near else ""
+        hint = f" (did you mean {' or '.join(map(make_visible, near))}?)" if near else ""
         raise SettingsError(
             [
                 f"no {kind}{whose} asks for {shown}, and pic has no record of that host{hint}. Run"
-                f" {wording.current().overview()} to see every {kind} and its hosts"
+                f" {wording.get_renderer().format_overview_command()} to see every {kind} and its hosts"
             ]
         )
     return host
 
 
-def _source(explainer: Explainer, about: Ref) -> SourceAccount:
-    if source := explainer.source(about.key):
+def _resolve_source(explainer: Explainer, about: Ref) -> SourceAccount:
+    if source := explainer.get_source_account(about.key):
         return source
-    if about.kind != SERVICE and not explainer.settings.reads(about.kind):
+    if about.kind != SERVICE and not explainer.settings.reads_kind(about.kind):
         kind = about.kind.lower()
         raise SettingsError(
             [
                 f"this stack does not read any {about.kind}. Add {kind} to"
-                f" {wording.setting('sources')}"
+                f" {wording.name_setting('sources')}"
             ]
         )
-    return _listed(explainer.plan.sources, about)
+    return _require_source_account(explainer.plan.sources, about)
 
 
-def _listed(sources: Sequence[SourceAccount], about: Ref) -> SourceAccount:
+def _require_source_account(sources: Sequence[SourceAccount], about: Ref) -> SourceAccount:
     if source := next((it for it in sources if it.about == about), None):
         return source
-    hint = _did_you_mean(about, (it.about for it in sources))
+    hint = _suggest_similar_sources(about, (it.about for it in sources))
     which = " with tcp-ports or udp-ports" if about.kind == SERVICE else ""
     raise SettingsError(
         [
-            f"there is no {about.kind} {visible(str(about)[:LONGEST_SHOWN])}{which}{hint}. Run"
-            f" {wording.current().overview()} to see every {about.kind}"
+            f"there is no {about.kind} {make_visible(str(about)[:LONGEST_SHOWN])}{which}{hint}. Run"
+            f" {wording.get_renderer().format_overview_command()} to see every {about.kind}"
         ]
     )
 
 
-def _text(  # noqa: PLR0913 - the parts of the report, and its format
+def _render_report(  # noqa: PLR0913 - the parts of the report, and its format
     explanations: Sequence[Explanation],
     source: SourceAccount | None,
     stack_status: StackStatus,
@@ -281,23 +295,23 @@ def _text(  # noqa: PLR0913 - the parts of the report, and its format
     plan = explainer.plan
     if as_json:
         hosts = [
-            report.as_json(it, stack_status.state_json(it), stack_status.chain(it))
+            report.as_json(it, stack_status.serialise_state(it), stack_status.trace_request(it))
             for it in explanations
         ]
-        document = {**report.document(hosts, source), **read_failures_json(plan.unread)}
+        document = {**report.build_document(hosts, source), **serialise_read_failures(plan.unread)}
         if refusal:
             document["nextRunRefused"] = str(refusal)
-        return json_text(document) + "\n"
-    absent = accounts.absent_hosts(plan, explainer.changes)
+        return format_json(document) + "\n"
+    absent = accounts.find_absent_hosts(plan, explainer.changes)
     parts = [report.render_source(source, absent)] if source else []
-    parts += [report.render(it, stack_status.chain(it)) for it in explanations]
+    parts += [report.render(it, stack_status.trace_request(it)) for it in explanations]
     if refusal:
         lines = f"The guard refuses the next run: {refusal}".split("\n")
-        parts.insert(0, report.visible_lines(lines))
-    return "\n\n".join(filter(None, (text_report.unread(plan.unread), *parts))) + "\n"
+        parts.insert(0, report.join_visible_lines(lines))
+    return "\n\n".join(filter(None, (text_report.render_read_failures(plan.unread), *parts))) + "\n"
 
 
-def _pages(explanations: Sequence[Explanation]) -> list[str]:
+def _list_help_pages(explanations: Sequence[Explanation]) -> list[str]:
     """Return the pages that explain what stopped the hosts, what is held, and the notices."""
     reasons = [
         reason
@@ -308,4 +322,4 @@ def _pages(explanations: Sequence[Explanation]) -> list[str]:
             *(notice.reason.value for notice in it.notices),
         )
     ]
-    return pages.lines(filter(None, reasons))
+    return pages.list_reason_pages(filter(None, reasons))

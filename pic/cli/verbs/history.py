@@ -13,7 +13,7 @@ from pic.cli import common, screen
 from pic.cluster import listing
 from pic.core import windows, wording
 from pic.core.errors import ClusterError, SettingsError
-from pic.core.text import json_text, visible
+from pic.core.text import format_json, make_visible
 from pic.model.register import Register
 from pic.planning.explain import past
 from pic.planning.explain.past import HostHistory
@@ -24,8 +24,8 @@ from pic.settings.stack_file import PROJECT
 from pic.snapshot.register import read as read_registers
 
 FORMATS: Mapping[str, Callable[[HostHistory], str]] = {
-    "text": lambda known: f"{report.render(known, screen.width(sys.stdout))}\n",
-    "json": lambda known: json_text(report.as_json(known)) + "\n",
+    "text": lambda known: f"{report.render(known, screen.read_width(sys.stdout))}\n",
+    "json": lambda known: format_json(report.as_json(known)) + "\n",
     "csv": report.as_csv,
 }
 MOST = 1000
@@ -36,8 +36,8 @@ LONGEST_SHOWN = 100
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "history",
         "Show when each host and DNS record was exposed, changed, moved or removed. Each line"
@@ -59,7 +59,7 @@ def add(verbs: common.Verbs) -> None:
     )
     verb.add_argument(
         "--since",
-        type=_day,
+        type=_parse_day,
         default="",
         metavar="DAY",
         help="show only what happened on this day (UTC) or later, such as 2026-01-31",
@@ -70,7 +70,7 @@ def add(verbs: common.Verbs) -> None:
     verb.set_defaults(run=run)
 
 
-def _day(value: str) -> str:
+def _parse_day(value: str) -> str:
     """Read a day.
 
     Raises:
@@ -97,13 +97,13 @@ def count(value: str) -> int:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the history."""
-    stack, config = common.load(options, environment)
-    common.progress(options, "reading the history")
+    stack, config = common.load_stack(options, environment)
+    common.print_progress(options, "reading the history")
     remarks: list[str] = []
-    register = _register(config, environment, remarks)
-    known = past_of(stack, register, environment, options.last, remarks)
+    register = _read_stack_register(config, environment, remarks)
+    known = read_history(stack, register, environment, options.last, remarks)
     if options.host:
-        known = _only(known, options.host)
+        known = _select_host_history(known, options.host)
     recent = tuple(it for it in known.happenings if it.time >= options.since)
     if options.output == "text" and not config.settings.capabilities.host_kind.object_kind:
         recent = tuple(map(report.without_object, recent))
@@ -111,7 +111,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     return 0
 
 
-def past_of(
+def read_history(
     stack: str,
     register: Register,
     environment: Mapping[str, str],
@@ -131,14 +131,18 @@ def past_of(
     # These need Unix, and Windows loads this verb too.
     from pic.engine.outcome import history as backend  # noqa: PLC0415
 
-    url = location.backend_url(Path.cwd(), environment)
+    url = location.find_backend_url(Path.cwd(), environment)
     reading = backend.read(url, PROJECT, stack.rpartition("/")[2], last)
     said = [*reading.remarks, *remarks]
-    known = past.tell(reading.deployments, reading.happenings, register, said, reading.unmade)
+    known = past.build_history(
+        reading.deployments, reading.happenings, register, said, reading.unmade
+    )
     return replace(known, older=reading.older)
 
 
-def _register(config: StackConfig, environment: Mapping[str, str], remarks: list[str]) -> Register:
+def _read_stack_register(
+    config: StackConfig, environment: Mapping[str, str], remarks: list[str]
+) -> Register:
     """Return the register; without a cluster the history of the stack is all there is."""
     try:
         objects = listing.read_register(
@@ -150,18 +154,18 @@ def _register(config: StackConfig, environment: Mapping[str, str], remarks: list
     return read_registers(objects.get(CONFIG_MAP, ())).get(config.label, Register())
 
 
-def _only(known: HostHistory, host: str) -> HostHistory:
+def _select_host_history(known: HostHistory, host: str) -> HostHistory:
     """Return the past of one host.
 
     Raises:
         SettingsError: Nothing is known about it.
     """
     name = host.lower().rstrip(".")
-    found = past.of_host(known, name)
-    if found.happenings or past.never_made(name) in known.remarks:
+    found = past.select_host_history(known, name)
+    if found.happenings or past.describe_uncreated_host(name) in known.remarks:
         return found
-    shown = visible(host[:LONGEST_SHOWN])
+    shown = make_visible(host[:LONGEST_SHOWN])
     near = get_close_matches(host[:LONGEST_SHOWN], sorted(known.hosts), n=MOST_NEAR)
-    hint = f" (did you mean {' or '.join(map(visible, near))}?)" if near else ""
-    unknown = f"the history has no entry for {shown}{hint}. {report.horizon(known)}"
-    raise SettingsError([unknown, *map(visible, known.remarks)])
+    hint = f" (did you mean {' or '.join(map(make_visible, near))}?)" if near else ""
+    unknown = f"the history has no entry for {shown}{hint}. {report.describe_horizon(known)}"
+    raise SettingsError([unknown, *map(make_visible, known.remarks)])

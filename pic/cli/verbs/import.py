@@ -18,7 +18,7 @@ from pic.run import importing, stack_config
 from pic.run.importing import ImportRequest
 from pic.settings.fields import ControllerEntry
 from pic.settings.parse import Settings
-from pic.settings.stack_file import stacks
+from pic.settings.stack_file import list_stacks
 
 # The flags that are short for a setting, as in `pic init`.
 _FLAGS = {
@@ -29,8 +29,8 @@ _FLAGS = {
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "import",
         "List every resource of your organisation in Pangolin: who gets in, and where it leads in"
@@ -59,7 +59,7 @@ def add(verbs: common.Verbs) -> None:
     verb.add_argument(
         "--namespace",
         default="",
-        type=common.namespace,
+        type=common.parse_namespace,
         metavar="NAME",
         help="the namespace for the objects of hosts that lead to no Service, such as a machine in"
         f" the LAN (default: {importing.EXTERNAL_NAMESPACE})",
@@ -77,23 +77,27 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the resources and the proposals."""
     root = Path.cwd()
     stack = options.stack or ""
-    if not stack and stacks(root):
-        stack = stack_config.only_stack(root, environment)
-    stored = stack_config.unparsed_settings(root, stack, ()) or {"targets": "pangolin-api"}
-    given = stack_config.overrides(options.config)
+    if not stack and list_stacks(root):
+        stack = stack_config.find_only_stack(root, environment)
+    stored = stack_config.read_unparsed_settings(root, stack, ()) or {"targets": "pangolin-api"}
+    given = stack_config.parse_overrides(options.config)
     namespace = options.namespace or importing.EXTERNAL_NAMESPACE
     sites = ",".join(options.site)
     request = ImportRequest(stack, stored, given, sites, environment, namespace)
-    settings = request.settings({})
+    settings = request.parse_settings({})
     if not (settings.pangolin_url and settings.pangolin_org):
         raise SettingsError(["name your Pangolin with --pangolin-url URL --pangolin-org ID"])
-    found = importing.run(request, _controllers, partial(common.say, options))
+    found = importing.propose_import(
+        request, _find_controller_entries, partial(common.print_message, options)
+    )
 
     flags = ["--stack", options.stack] if options.stack else []
     flags += [argument for pair in options.config for argument in ("--config", pair)]
     flags += ["--site", sites] if sites else []
     flags += ["--namespace", options.namespace] if options.namespace else []
-    steps = import_report.next_steps(found, flags, options.stack, _new_file(), is_new=not stack)
+    steps = import_report.list_next_steps(
+        found, flags, options.stack, _choose_file_name(), is_new=not stack
+    )
     if options.output == "json":
         print(import_report.render_json(found))
     elif options.output == "yaml":
@@ -101,11 +105,11 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     else:
         # The commands are copied, so they are not wrapped.
         text = import_report.render_text(found, verbose=options.verbose)
-        print(screen.wrapped(text, sys.stdout), "", *steps, sep="\n")
+        print(screen.wrap_text(text, sys.stdout), "", *steps, sep="\n")
     return 0
 
 
-def _new_file() -> str:
+def _choose_file_name() -> str:
     """Return a name for the manifests under which no earlier import has saved its own."""
     name = "import.yaml"
     number = 1
@@ -116,6 +120,6 @@ def _new_file() -> str:
     return name
 
 
-def _controllers(transport: Transport, settings: Settings) -> list[ControllerEntry]:
-    entries = controllers.found(transport, settings)
+def _find_controller_entries(transport: Transport, settings: Settings) -> list[ControllerEntry]:
+    entries = controllers.find_controllers(transport, settings)
     return [ControllerEntry(it["class"], it["service"]) for it in entries]

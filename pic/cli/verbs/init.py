@@ -35,7 +35,7 @@ from pic.engine.drive.engine import Engine
 from pic.run import stack_config
 from pic.settings import other_sources, project_file
 from pic.settings.parse import Tenants
-from pic.settings.stack_file import StackFile, stacks
+from pic.settings.stack_file import StackFile, list_stacks
 from pic.targets.base.setup import Ask
 
 DEFAULT_STACK = "prod"
@@ -59,8 +59,8 @@ SETTINGS = {
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "init",
         "Create a stack for the current cluster, in the file stacks/Pulumi.NAME.yaml. The file"
@@ -187,17 +187,17 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.only == single_workflows.REVIEW:
         return _write_review(root, options, environment)
     _offer_component(root)
-    if above := other_sources.project_above(root):
+    if above := other_sources.advise_parent_project(root):
         raise SettingsError([f"{above}. A second project needs a folder outside of it"])
-    stack = _stack(root, options, environment)
-    with remedies.naming_stack(root, stack):
+    stack = _choose_stack_name(root, options, environment)
+    with remedies.name_stack_in_commands(root, stack):
         file = StackFile(root, stack)
         _refuse_foreign(file, environment)
         if options.ci:
             pipeline_files.refuse_duplicates(root, stack, options.ci, options.only)
         if options.job_kubeconfig:
-            job_kubeconfig.place(options.job_kubeconfig, root)
-        return _set_up(file, options, environment)
+            job_kubeconfig.resolve_safe_path(options.job_kubeconfig, root)
+        return _set_up_stack(file, options, environment)
 
 
 def _check_flags(options: argparse.Namespace) -> None:
@@ -209,18 +209,20 @@ def _check_flags(options: argparse.Namespace) -> None:
         raise SettingsError([f"--yes only answers the question of {job_kubeconfig.FLAG}"])
 
 
-def _stack(root: Path, options: argparse.Namespace, environment: Mapping[str, str]) -> str:
+def _choose_stack_name(
+    root: Path, options: argparse.Namespace, environment: Mapping[str, str]
+) -> str:
     if options.stack:
         return str(options.stack)
-    return stack_config.only_stack(root, environment) if stacks(root) else DEFAULT_STACK
+    return stack_config.find_only_stack(root, environment) if list_stacks(root) else DEFAULT_STACK
 
 
 def _write_review(root: Path, options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     _refuse_flags(options, "--only review writes no stack")
     # This checks the name, which becomes part of a path and of a script.
-    file = StackFile(root, _stack(root, options, environment))
+    file = StackFile(root, _choose_stack_name(root, options, environment))
     pipeline_files.refuse_duplicates(root, file.stack, options.ci, options.only)
-    _print(single_workflows.review(root, file.stack, options.ci))
+    _print_lines(single_workflows.write_review(root, file.stack, options.ci))
     return 0
 
 
@@ -234,25 +236,33 @@ def _write_schedule(
         return
     settings = stack_config.load(file.root, file.stack, (), environment).settings
     print()
-    _print(single_workflows.schedule(file.root, file.stack, options.ci, settings, environment))
+    _print_lines(
+        single_workflows.write_schedule(file.root, file.stack, options.ci, settings, environment)
+    )
     print()
     if not options.job_kubeconfig:
-        _print([job_account.offer(file, options.ci, settings)])
+        _print_lines([job_account.describe_how_to_set_up(file, options.ci, settings)])
     elif result.exit_code:
-        _print([ACCOUNT_WAITS])
+        _print_lines([ACCOUNT_WAITS])
         return
     else:
         consent = partial(_ask_for_account, options)
-        _print(job_account.set_up(file, options.ci, options.job_kubeconfig, environment, consent))
+        _print_lines(
+            job_account.set_up(file, options.ci, options.job_kubeconfig, environment, consent)
+        )
     # Last, because without its account the job has no kubeconfig to store.
-    _print(single_workflows.what_to_store(file.root, file.stack, options.ci, settings, environment))
+    _print_lines(
+        single_workflows.describe_needed_secrets(
+            file.root, file.stack, options.ci, settings, environment
+        )
+    )
 
 
-def _warn_of_misfits(file: StackFile, environment: Mapping[str, str]) -> None:
+def _warn_of_outdated_schedules(file: StackFile, environment: Mapping[str, str]) -> None:
     if not file.path.exists():
         return
     settings = stack_config.load(file.root, file.stack, (), environment).settings
-    _print_apart(single_workflows.misfits(file.root, file.stack, settings, environment))
+    _print_paragraph(single_workflows.check_schedules(file.root, file.stack, settings, environment))
 
 
 def _ask_for_account(options: argparse.Namespace) -> None:
@@ -266,11 +276,13 @@ def _ask_for_account(options: argparse.Namespace) -> None:
         raise InterruptedRunError(f"{unchanged}. To set up the account, repeat this command")
 
 
-def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[str, str]) -> int:
+def _set_up_stack(
+    file: StackFile, options: argparse.Namespace, environment: Mapping[str, str]
+) -> int:
     root = file.root
     stack = file.stack
     ask = questions.Interview(options)
-    overrides = _overrides(options, file, ask)
+    overrides = _collect_overrides(options, file, ask)
     is_schedule = options.only == single_workflows.SCHEDULE
     is_full_pipeline = bool(options.ci and not options.only)
     # The job of a schedule has a place for its state, so nobody is asked for one.
@@ -281,7 +293,7 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
     is_clone = _is_clone_without_command(root, environment)
     has_backend = bool(url) or backend.is_configured(root, environment)
     deploys_here = has_backend and not is_schedule
-    common.progress(options, "checking the cluster")
+    common.print_progress(options, "checking the cluster")
     try:
         result = bind.bind_stack(
             root,
@@ -296,25 +308,27 @@ def _set_up(file: StackFile, options: argparse.Namespace, environment: Mapping[s
         )
     except ClusterError as error:
         raise ClusterError(f"{error}\n{NO_CLUSTER}") from error
-    _print(result.warning)
-    _print(scaffold.write(root, for_job=is_schedule))
+    _print_lines(result.warning)
+    _print_lines(scaffold.write(root, for_job=is_schedule))
     if url:
-        _print(backend.record(root, url, has_schedule=is_schedule))
+        _print_lines(backend.record_url(root, url, has_schedule=is_schedule))
     if is_full_pipeline and file.path.exists():
-        _print(pipeline_files.write(root, stack, options.ci))
+        _print_lines(pipeline_files.write(root, stack, options.ci))
     try:
         # The job of a schedule installs Pulumi itself.
         if options.install_pulumi or not is_schedule:
-            _print(tools.provide(environment, ask, agreed=options.install_pulumi))
+            _print_lines(tools.install_missing(environment, ask, agreed=options.install_pulumi))
     finally:
-        _print([result.text])
-    _print_apart(backend.advice(root, environment, has_pipeline=is_full_pipeline))
-    _warn_of_misfits(file, environment)
+        _print_lines([result.text])
+    _print_paragraph(backend.list_advice(root, environment, has_pipeline=is_full_pipeline))
+    _warn_of_outdated_schedules(file, environment)
     if is_schedule:
         _write_schedule(file, options, environment, result)
     if is_clone:
-        _print(_clone_advice(stack, environment, deploys_next=result.is_ready and deploys_here))
-    _warn_script(stack, result)
+        _print_lines(
+            _list_clone_advice(stack, environment, deploys_next=result.is_ready and deploys_here)
+        )
+    _warn_if_not_ready(stack, result)
     return result.exit_code
 
 
@@ -324,11 +338,11 @@ def _is_clone_without_command(root: Path, environment: Mapping[str, str]) -> boo
     return (root / "pic/__main__.py").exists() and not is_installed
 
 
-def _clone_advice(
+def _list_clone_advice(
     stack: str, environment: Mapping[str, str], *, deploys_next: bool
 ) -> Iterable[str]:
     yield "In this clone, type .venv/bin/python -m pic in place of pic."
-    if deploys_next and not wording.current().is_scheduled:
+    if deploys_next and not wording.get_renderer().is_scheduled:
         yield from (
             "",
             "Next:",
@@ -338,13 +352,13 @@ def _clone_advice(
         )
 
 
-def _warn_script(stack: str, result: bind.BindResult) -> None:
+def _warn_if_not_ready(stack: str, result: bind.BindResult) -> None:
     """Warn on standard error if a script that discards the output would see only a success."""
     if not (result.is_ready or result.exit_code or screen.is_terminal(sys.stdout)):
         sys.stdout.flush()
         logs.log(
             logs.WARN,
-            f"stack {stack} is not ready. The output of {wording.command('init')} says what to do",
+            f"stack {stack} is not ready. The output of {wording.format_command('init')} says what to do",
         )
 
 
@@ -378,34 +392,34 @@ def _offer_component(root: Path) -> None:
     Raises:
         RefusedError: It is such a project. A script must not go on as if it had one of pic.
     """
-    project = foreign.project(root)
+    project = foreign.read_project(root)
     if project and project.is_python:
         print(foreign.LINES, flush=True)
         raise RefusedError(
             f"This folder has your own Pulumi project, {project.name}, so pic changed nothing. To"
             " use pic here, install it in the project's environment, and add the lines above to"
             " your program. Replace shop with your Ingress and cluster with your Kubernetes"
-            f" provider. Then run pulumi up ({wording.command('help')} component). Or"
-            f" {project_file.own_folder()}."
+            f" provider. Then run pulumi up ({wording.format_command('help')} component). Or"
+            f" {project_file.advise_own_folder()}."
         )
 
 
-def _print(lines: Iterable[str]) -> None:
+def _print_lines(lines: Iterable[str]) -> None:
     for line in lines:
-        print(screen.wrapped(line, sys.stdout), flush=True)
+        print(screen.wrap_text(line, sys.stdout), flush=True)
 
 
-def _print_apart(lines: Iterable[str]) -> None:
+def _print_paragraph(lines: Iterable[str]) -> None:
     """Print a paragraph after an empty line, unless it has no lines."""
     if paragraph := list(lines):
-        _print(["", *paragraph])
+        _print_lines(["", *paragraph])
 
 
-def _overrides(options: argparse.Namespace, file: StackFile, ask: Ask) -> dict[str, object]:
+def _collect_overrides(options: argparse.Namespace, file: StackFile, ask: Ask) -> dict[str, object]:
     """Return the settings that the flags give, and who uses the cluster."""
-    stored = file.settings() if file.path.exists() else {}
+    stored = file.read_settings() if file.path.exists() else {}
     # `pic import` prints a long value in several lines, which would be hard to edit in the file.
-    overrides = stack_config.overrides([re.sub(r",\n\s*", ", ", it) for it in options.config])
+    overrides = stack_config.parse_overrides([re.sub(r",\n\s*", ", ", it) for it in options.config])
     overrides.update({key: it for flag, key in SETTINGS.items() if (it := getattr(options, flag))})
     if options.tenants:
         overrides["tenants"] = options.tenants
@@ -421,8 +435,8 @@ def _refuse_foreign(file: StackFile, environment: Mapping[str, str]) -> None:
     """
     root = file.root
     project_file.refuse_foreign(root)
-    if (root / scaffold.PROJECT_FILE).exists() and location.backend_url(root, environment):
+    if (root / scaffold.PROJECT_FILE).exists() and location.find_backend_url(root, environment):
         # This verb needs neither CLI nor backend. The verbs that run the engine check again.
         with contextlib.suppress(EngineError):
             engine = Engine(root, file.stack, environment, command=Command(environment))
-            engine.state().obstacles.refuse(file.stack)
+            engine.read_state().obstacles.require_none(file.stack)

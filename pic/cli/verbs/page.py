@@ -29,8 +29,8 @@ USUAL = 20
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "page",
         "Write an HTML page that lists every host, with who can open it, its backends, its Ingress"
@@ -51,7 +51,7 @@ def add(verbs: common.Verbs) -> None:
     file_flags.add_manifests(verb)
     reporting.add_offline(verb)
     reporting.add_snapshot(verb)
-    reporting.add_out(verb)
+    reporting.add_out_flag(verb)
     verb.add_argument(
         "--all",
         action="store_true",
@@ -82,45 +82,55 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.out == reporting.STDOUT and sys.stdout.isatty():
         raise SettingsError(["The page is for a browser. Write it to a file with --out page.html"])
     reporting.check_sources(options)
-    stack, config = common.load(options, environment, offline=options.offline)
-    stack_status = explanation_inputs.read(config, reporting.sources(options, environment))
+    stack, config = common.load_stack(options, environment, offline=options.offline)
+    stack_status = explanation_inputs.read_status(
+        config, reporting.prepare_sources(options, environment)
+    )
     stack_status = replace(stack_status, context=choose_target(options, stack_status.context))
-    explainer = explanation_inputs.explainer(stack_status.context)
+    explainer = explanation_inputs.build_explainer(stack_status.context)
     if explainer.snapshot.schema.partial_list and not options.quick:
         planned = stack_status.context
-        stack_status = explanation_inputs.with_all_access(
+        stack_status = explanation_inputs.read_all_access(
             stack_status, map(explainer.explain, explainer.hosts)
         )
-        explainer = explanation_inputs.explainer(stack_status.context, planned)
-    file_summary.say_unselected(options, explainer.snapshot, explainer.plan, config.settings)
-    rows = exposure.rows(explainer, lambda it: _says(it, stack_status), everything=options.all)
+        explainer = explanation_inputs.build_explainer(stack_status.context, planned)
+    file_summary.print_unselected_sources(
+        options, explainer.snapshot, explainer.plan, config.settings
+    )
+    rows = exposure.build_rows(
+        explainer, lambda it: _find_readiness_and_chain(it, stack_status), everything=options.all
+    )
     notices = [*explainer.plan.notices, *config.remarks]
-    known = _past(stack, stack_status, options, environment)
-    absent = {} if options.offline else accounts.absent_hosts(explainer.plan, explainer.changes)
+    known = _read_host_history(stack, stack_status, options, environment)
+    absent = (
+        {} if options.offline else accounts.find_absent_hosts(explainer.plan, explainer.changes)
+    )
     shown = ExposureReport(
         "What these files would expose" if options.offline else f"What stack {stack} exposes",
-        rows if options.offline else exposure.live_first(rows),
-        exposure.unplaced(notices, rows),
+        rows if options.offline else exposure.with_live_access(rows),
+        exposure.select_unplaced_notices(notices, rows),
         explainer.plan.sources,
         known,
         stack_status.context.snapshot.now,
-        _footer(stack, stack_status),
+        _format_footer(stack, stack_status),
         known is not None and known.deployments >= options.last,
         explainer.plan.unread,
         absent,
         stack,
     )
-    reporting.write(page.render(shown), options.out)
+    reporting.write_report(page.render(shown), options.out)
     require_read(explainer.plan.unread)
     return 0
 
 
-def _says(explained: Explanation, stack_status: StackStatus) -> tuple[str, Sequence[LinkResult]]:
-    row = stack_status.row(explained)
-    return row.readiness.value if row else "", stack_status.chain(explained)
+def _find_readiness_and_chain(
+    explained: Explanation, stack_status: StackStatus
+) -> tuple[str, Sequence[LinkResult]]:
+    row = stack_status.get_row(explained)
+    return row.readiness.value if row else "", stack_status.trace_request(explained)
 
 
-def _past(
+def _read_host_history(
     stack: str,
     stack_status: StackStatus,
     options: argparse.Namespace,
@@ -130,12 +140,14 @@ def _past(
     if options.offline:
         return None
     if options.snapshot:
-        return past.tell([], [], stack_status.context.memory.register)
-    common.progress(options, "reading the history")
-    return history.past_of(stack, stack_status.context.memory.register, environment, options.last)
+        return past.build_history([], [], stack_status.context.memory.register)
+    common.print_progress(options, "reading the history")
+    return history.read_history(
+        stack, stack_status.context.memory.register, environment, options.last
+    )
 
 
-def _footer(stack: str, stack_status: StackStatus) -> str:
+def _format_footer(stack: str, stack_status: StackStatus) -> str:
     snapshot = stack_status.context.snapshot
     parts = [
         f"stack {stack}" if stack else "",

@@ -13,9 +13,9 @@ from pic.cli.review import file_flags, file_summary, reporting
 from pic.cli.review.offline_target import choose_target
 from pic.core import wording
 from pic.core.errors import SettingsError
-from pic.core.text import json_text
+from pic.core.text import format_json
 from pic.model import serialise
-from pic.model.plan import Plan, read_failures_json, require_read
+from pic.model.plan import Plan, require_read, serialise_read_failures
 from pic.planning import read_failures
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.sources.foreign.foreign_annotations import ORIGINS
@@ -24,20 +24,20 @@ from pic.report.plans import text as text_report
 from pic.report.plans.text import View
 from pic.run import stack_config
 from pic.run.readers import Reading
-from pic.run.run_context import gather
+from pic.run.run_context import gather_context
 from pic.settings.parse import Settings
 
 FORMATS: Mapping[str, Callable[[Plan, View], str]] = {
     "text": lambda plan, view: f"{text_report.render_plan(plan, view)}\n",
-    "json": lambda plan, view: json_text(_json(plan, view)) + "\n",
+    "json": lambda plan, view: format_json(_serialise_plan(plan, view)) + "\n",
     "markdown": lambda plan, view: markdown.render_plan(plan, everything=view.sources),
 }
 
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "plan",
         "Print the desired state: each host with its backends and its access, the DNS records, and"
@@ -55,7 +55,7 @@ def add(verbs: common.Verbs) -> None:
     verb.add_argument(
         "--output", choices=tuple(FORMATS), default="text", help="output format (default: text)"
     )
-    reporting.add_all(verb)
+    reporting.add_all_flag(verb)
     names = tuple(controller.name for controller in ORIGINS)
     verb.add_argument(
         "--from",
@@ -72,45 +72,45 @@ def add(verbs: common.Verbs) -> None:
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Print the plan."""
     reporting.check_sources(options)
-    _, config = common.load(options, environment, offline=options.offline)
+    _, config = common.load_stack(options, environment, offline=options.offline)
     if options.origin:
         _print_moves(options, environment, config.settings)
         return 0
-    read = _read(options, environment, config.settings)
+    read = _read_sources(options, environment, config.settings)
     snapshot = read.snapshot
-    context = choose_target(options, gather(config, read, FullDecisionLog))
+    context = choose_target(options, gather_context(config, read, FullDecisionLog))
     plan = context.plan
-    file_summary.say_unselected(options, snapshot, plan, config.settings)
+    file_summary.print_unselected_sources(options, snapshot, plan, config.settings)
     plan = stack_config.with_remarks(plan, config.remarks)
-    view = replace(reporting.view(options), kind=context.settings.capabilities.host_kind)
+    view = replace(reporting.make_view(options), kind=context.settings.capabilities.host_kind)
     text = FORMATS[options.output](plan, view)
     is_text = options.output == "text"
-    sys.stdout.write(screen.fitted(text, sys.stdout, environment) if is_text else text)
-    reporting.end_if_unread(plan.unread, is_shown=is_text)
+    sys.stdout.write(screen.format_for_terminal(text, sys.stdout, environment) if is_text else text)
+    reporting.raise_if_unread(plan.unread, is_shown=is_text)
     return 0
 
 
-def _json(plan: Plan, view: View) -> serialise.Json:
+def _serialise_plan(plan: Plan, view: View) -> serialise.Json:
     sources = accounts.as_json(plan.sources, rows=view.sources)
-    document = {**serialise.plan(plan), **read_failures_json(plan.unread)}
+    document = {**serialise.dump_plan(plan), **serialise_read_failures(plan.unread)}
     return {**document, **({"sources": sources} if plan.sources else {})}
 
 
-def _say_live(count: int, options: argparse.Namespace) -> None:
+def _print_live_count(count: int, options: argparse.Namespace) -> None:
     """Say that objects of the files count as live, since a file can have any labels."""
     if count:
         what = "PangolinResources in the files that count as live, by stack label and uid"
-        common.say(options, f"{what}: {count}")
+        common.print_message(options, f"{what}: {count}")
 
 
-def _read(
+def _read_sources(
     options: argparse.Namespace, environment: Mapping[str, str], settings: Settings
 ) -> Reading:
-    read = reporting.sources(options, environment).read(settings)
+    read = reporting.prepare_sources(options, environment).read(settings)
     common.check_snapshot(options, read.snapshot.cluster_id)
     if options.offline:
-        _say_live(len(read.snapshot.live), options)
-    file_summary.say(options, read.snapshot.files)
+        _print_live_count(len(read.snapshot.live), options)
+    file_summary.print_skipped_files(options, read.snapshot.files)
     return read
 
 
@@ -122,8 +122,8 @@ def _print_moves(
     from pic.planning.explain import moving  # noqa: PLC0415
     from pic.report.explain import move_report  # noqa: PLC0415
 
-    origin = moving.controller_named(options.origin)
-    settings = moving.settings_for(origin, of_stack)
+    origin = moving.find_controller(options.origin)
+    settings = moving.with_controller_sources(origin, of_stack)
     if options.snapshot and settings is not of_stack:
         raise SettingsError(
             [
@@ -131,12 +131,12 @@ def _print_moves(
                 f" with --config sources={','.join(settings.sources)}"
             ]
         )
-    snapshot = _read(options, environment, settings).snapshot
-    moves = moving.moves(snapshot, origin, settings)
+    snapshot = _read_sources(options, environment, settings).snapshot
+    moves = moving.plan_migrations(snapshot, origin, settings)
     if options.output == "json":
-        print(json_text(moving.as_json(moves)))
+        print(format_json(moving.as_json(moves)))
     elif options.output == "markdown":
         sys.stdout.write(move_report.render_markdown(moves))
     else:
         print(move_report.render_text(moves))
-    require_read(read_failures.of(snapshot))
+    require_read(read_failures.list_read_failures(snapshot))

@@ -7,7 +7,7 @@ from dataclasses import replace
 from pic.backend.state import StackState
 from pic.cli import common
 from pic.cli.deploy import conclusion, counting, deploying
-from pic.cli.deploy.progress import Progress, listed
+from pic.cli.deploy.progress import Progress, format_names
 from pic.cli.review import reporting
 from pic.cluster import listing
 from pic.core import logs, wording
@@ -15,17 +15,17 @@ from pic.core.errors import FailedError, RefusedError, SettingsError
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.outcome import agreement
 from pic.engine.outcome.agreement import Preview
-from pic.engine.outcome.events import counts_as_text
+from pic.engine.outcome.events import describe_counts
 from pic.engine.prepare import repair
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
-from pic.model.plan import record_id
+from pic.model.plan import make_record_id
 from pic.run.run_context import RunContext
 
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "preview",
         f"Print the report of {pic} diff, and run a preview of Pulumi to confirm that Pulumi would"
@@ -34,7 +34,7 @@ def add(verbs: common.Verbs) -> None:
         f"  {pic} preview --stack prod --namespace apps --manifests deploy/ --base base/deploy/"
         " --out comment.md",
     )
-    reporting.add(verb)
+    reporting.add_review_flags(verb)
     verb.set_defaults(run=run)
 
 
@@ -43,56 +43,63 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.snapshot:
         raise SettingsError(
             [
-                f"--snapshot does not work with {wording.command('preview')}, because the engine"
-                f" reads the cluster itself: use {wording.command('diff')}"
+                f"--snapshot does not work with {wording.format_command('preview')}, because the engine"
+                f" reads the cluster itself: use {wording.format_command('diff')}"
             ]
         )
     # These need Unix, and Windows loads this verb too.
     from pic.engine.drive import migration  # noqa: PLC0415
-    from pic.engine.drive.engine import engine_for  # noqa: PLC0415
-    from pic.engine.drive.preview import preview  # noqa: PLC0415
+    from pic.engine.drive.engine import make_engine  # noqa: PLC0415
+    from pic.engine.drive.preview import run_preview  # noqa: PLC0415
 
-    stack, config = common.deployable(options, environment)
+    stack, config = common.load_deployable_stack(options, environment)
     migration.refuse(config.settings)
-    comparison = reporting.compare(options, environment)
+    comparison = reporting.compare_branch(options, environment)
     if comparison.context.changes.unread:
         # The engine could confirm nothing about what pic has not read.
-        return reporting.deliver(comparison.review, options, environment)
-    access = listing.resolve(config.settings, environment)
-    context = replace(comparison.context, config=config, transport=listing.connect_to(access))
+        return reporting.deliver_report(comparison.review, options, environment)
+    access = listing.resolve_access(config.settings, environment)
+    context = replace(
+        comparison.context, config=config, transport=listing.connect_to_cluster(access)
+    )
     progress = Progress(options, ended="previewed")
-    progress.expect(context.changes)
-    engine = engine_for(stack, environment, access.pinned)
-    engine.on_progress = progress.step
+    progress.set_total(context.changes)
+    engine = make_engine(stack, environment, access.pinned)
+    engine.on_progress = progress.print_update
     engine.hosts = context.size
-    deploying.progress_reporter(options)("asking Pulumi for a preview")
+    deploying.make_progress_reporter(options)("asking Pulumi for a preview")
     state = engine.find_state()
     if state is None:
         # The engine previews only a stack that exists, and a preview must not create one.
-        code = reporting.deliver(comparison.review, options, environment)
-        why = f"the backend has no stack {stack} yet. {wording.deployer()} creates it"
-        if wording.current().is_scheduled:
-            why = f"{wording.deployer()} keeps its own state in the cluster"
-        common.say(options, f"the engine was not asked: {why}")
+        code = reporting.deliver_report(comparison.review, options, environment)
+        why = f"the backend has no stack {stack} yet. {wording.name_deployer()} creates it"
+        if wording.get_renderer().is_scheduled:
+            why = f"{wording.name_deployer()} keeps its own state in the cluster"
+        common.print_message(options, f"the engine was not asked: {why}")
         return code
-    state.obstacles.refuse(stack)
+    state.obstacles.require_none(stack)
     # The engine is asked about what the report shows, even if the guard refuses that.
-    whole = EnginePass.previewing(FinalPlan(context, state, RunMode.PIC))
-    result = preview(engine, whole, repair.stale_before_deployment(whole.context, state))
-    code = reporting.deliver(comparison.replanned(whole.context).review, options, environment)
-    _say_if_agreed(options, whole.context, state, result)
+    whole = EnginePass.for_preview(FinalPlan(context, state, RunMode.PIC))
+    result = run_preview(engine, whole, repair.find_urns_to_refresh_first(whole.context, state))
+    code = reporting.deliver_report(
+        comparison.with_context(whole.context).review, options, environment
+    )
+    _report_engine_agreement(options, whole.context, state, result)
     failures = result.outcome.failures
     if failures and code != RefusedError.exit_code:
-        lines = ["a deployment would fail for these resources:", *conclusion.causes(failures)]
+        lines = [
+            "a deployment would fail for these resources:",
+            *conclusion.describe_causes(failures),
+        ]
         raise FailedError("\n".join(lines))
     return code
 
 
-def _say_if_agreed(
+def _report_engine_agreement(
     options: argparse.Namespace, context: RunContext, state: StackState, result: Preview
 ) -> None:
-    found = agreement.compare(context, result, _in_a_second_pass(context, state))
-    removals = repair.unplanned_removals(context.snapshot, context.plan, result.outcome)
+    found = agreement.compare_with_plan(context, result, _find_second_pass_names(context, state))
+    removals = repair.find_unplanned_removals(context.snapshot, context.plan, result.outcome)
     replaced = {live.host for live in removals}
     differences = {
         "the engine would replace these, so they are away for a moment": replaced,
@@ -102,17 +109,19 @@ def _say_if_agreed(
     }
     for text, names in differences.items():
         if names:
-            logs.log(logs.WARN, f"{text}: {listed(sorted(names))}")
+            logs.log(logs.WARN, f"{text}: {format_names(sorted(names))}")
     if not any(differences.values()) and not result.outcome.failures:
-        changed, _ = counting.split(result.outcome, context.changes.names)
-        common.say(options, f"the engine agrees: {counts_as_text(changed) or 'nothing to do'}")
+        changed, _ = counting.count_outcome_steps(result.outcome, context.changes.names)
+        common.print_message(
+            options, f"the engine agrees: {describe_counts(changed) or 'nothing to do'}"
+        )
 
 
-def _in_a_second_pass(context: RunContext, state: StackState) -> set[str]:
+def _find_second_pass_names(context: RunContext, state: StackState) -> set[str]:
     """Return what a deployment changes only after it has imported it, or changed its provider."""
-    untracked = repair.Untracked.of(context.changes, state, context.settings)
+    untracked = repair.Untracked.from_changes(context.changes, state, context.settings)
     names = {live.host for live in untracked.resources}
-    names.update(map(record_id, untracked.records))
-    if repair.pihole_moved(context, state.outputs):
+    names.update(map(make_record_id, untracked.records))
+    if repair.has_pihole_moved(context, state.outputs):
         names.update(state.records)
     return names

@@ -17,7 +17,7 @@ from pic.model.names import is_label_name
 from pic.planning.guard import refusals as guard
 from pic.run import stack_config
 from pic.settings.parse import Settings
-from pic.settings.stack_file import stacks
+from pic.settings.stack_file import list_stacks
 from pic.targets.pangolin_api import provisioning
 
 # The name is also part of the names of a Secret, a Deployment and its pods.
@@ -26,8 +26,8 @@ LONGEST_NAME = 40
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "site",
         "Create a site in Pangolin for the current cluster, and print the Deployment of newt, the"
@@ -48,7 +48,7 @@ def add(verbs: common.Verbs) -> None:
     )
     verb.add_argument(
         "--namespace",
-        type=common.namespace,
+        type=common.parse_namespace,
         default="pic",
         metavar="NAME",
         help="the existing namespace for the Secret and for newt (default: pic)",
@@ -60,38 +60,44 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Create what is missing, and print the manifest."""
-    settings = _settings(options, environment)
-    if problems := _problems(options, settings):
+    settings = _load_settings(options, environment)
+    if problems := _find_flag_problems(options, settings):
         raise SettingsError(problems)
     transport = listing.connect(settings, environment)
     guard.check_cluster(listing.read_cluster_id(transport, settings), settings)
     provisioning.check_endpoint(options.endpoint, settings.pangolin_ca, "--endpoint")
-    reader = provisioning.connect(settings, environment)
+    reader = provisioning.connect_to_pangolin(settings, environment)
     name = options.name
-    secret = newt_secrets.NewtSecret(transport, options.namespace, newt_secrets.name_for(name))
-    is_new = provisioning.provide(reader, name, secret)
+    secret = newt_secrets.NewtSecret(
+        transport, options.namespace, newt_secrets.format_secret_name(name)
+    )
+    is_new = provisioning.ensure_site(reader, name, secret)
     done = f"created the site {name}" if is_new else f"the site {name} exists already"
-    common.say(options, f"{done}. Back up the {secret}, which has the credentials of its newt")
+    common.print_message(
+        options, f"{done}. Back up the {secret}, which has the credentials of its newt"
+    )
     if settings.default_tunnel != name:
-        common.say(
+        common.print_message(
             options,
-            f"to expose hosts through the site, run {wording.command('init')} --site {name}",
+            f"to expose hosts through the site, run {wording.format_command('init')} --site {name}",
         )
-    manifest = newt.deployment(name, options.namespace, options.endpoint.rstrip("/"))
+    manifest = newt.build_deployment(name, options.namespace, options.endpoint.rstrip("/"))
     yaml.safe_dump(manifest, sys.stdout, sort_keys=False)
     return 0
 
 
-def _settings(options: argparse.Namespace, environment: Mapping[str, str]) -> Settings:
+def _load_settings(options: argparse.Namespace, environment: Mapping[str, str]) -> Settings:
     """Return the settings of the stack, if there is one, with those of the flags."""
     root = Path.cwd()
-    stack = options.stack or (stack_config.only_stack(root, environment) if stacks(root) else None)
+    stack = options.stack or (
+        stack_config.find_only_stack(root, environment) if list_stacks(root) else None
+    )
     flags = {"pangolinUrl": options.pangolin_url, "pangolinOrg": options.pangolin_org}
     pairs = [*options.config, *(f"{key}={it}" for key, it in flags.items() if it)]
     return stack_config.load(root, stack, pairs, environment).settings
 
 
-def _problems(options: argparse.Namespace, settings: Settings) -> list[str]:
+def _find_flag_problems(options: argparse.Namespace, settings: Settings) -> list[str]:
     endpoint = urlsplit(options.endpoint)
     checks = (
         (

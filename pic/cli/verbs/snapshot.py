@@ -20,8 +20,8 @@ STDOUT = "-"
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "snapshot",
         f"Write everything that pic reads from the cluster to a file. {pic} plan and {pic} diff"
@@ -44,19 +44,21 @@ def add(verbs: common.Verbs) -> None:
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Write the snapshot."""
-    _, config = common.load(options, environment)
-    common.progress(options, "reading the cluster")
+    _, config = common.load_stack(options, environment)
+    common.print_progress(options, "reading the cluster")
     transport = listing.connect(config.settings, environment)
-    raw = readers.read(transport, config.settings, environment)
-    raw = readers.with_classes(raw, transport)
-    snapshot = readers.assembled(raw)
-    secrets = readers.Reading(snapshot, transport).with_secrets(snapshot, config.settings).secrets
+    raw = readers.read_raw_snapshot(transport, config.settings, environment)
+    raw = readers.read_ingress_classes(raw, transport)
+    snapshot = readers.assemble_snapshot(raw)
+    secrets = readers.Reading(snapshot, transport).read_secrets(snapshot, config.settings).secrets
     warned = {key: it for key, it in secrets.items() if it.warnings}
-    raw = replace(raw, servers=servers.of(transport, environment), secrets=warned)
+    raw = replace(raw, servers=servers.find_server_names(transport, environment), secrets=warned)
     text = snapshot_file.render(raw, config.settings)
     if options.out == STDOUT:
         sys.stdout.write(text)
     else:
         snapshot_file.write(text, Path(options.out))
-    require_read(read_failures.of(api_host.explained(snapshot, config.settings)))
+    require_read(
+        read_failures.list_read_failures(api_host.explain_api_failure(snapshot, config.settings))
+    )
     return 0

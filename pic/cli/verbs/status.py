@@ -7,7 +7,7 @@ from functools import partial
 
 from pic.cli import common
 from pic.cli.review import reporting
-from pic.cli.views.status_view import Shown, print_status, refusal_of
+from pic.cli.views.status_view import Shown, find_guard_refusal, print_status
 from pic.cli.watcher import finding
 from pic.cluster import listing, wait
 from pic.cluster.status import StatusReport
@@ -18,17 +18,17 @@ from pic.model.policy import AccessLevel
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
-from pic.report.explain.explanation import visible_lines
+from pic.report.explain.explanation import join_visible_lines
 from pic.run import https_probe, published_status, readers
 from pic.run.readers import DetailReader, Reading
-from pic.run.run_context import RunContext, as_pic_up_plans, gather
+from pic.run.run_context import RunContext, gather_context, replan_as_pic_up
 from pic.settings.kinds import RESOURCE
 
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "status",
         "Show each live host of the stack, whether it is ready, and who can open it. Hosts with"
@@ -55,10 +55,10 @@ def add(verbs: common.Verbs) -> None:
         f"  {pic} status --stack prod --output json",
     )
     common.add_output(verb)
-    reporting.add_all(verb)
+    reporting.add_all_flag(verb)
     verb.add_argument(
         "--namespace",
-        type=common.namespace,
+        type=common.parse_namespace,
         default="",
         metavar="NAME",
         help="show only this namespace",
@@ -91,14 +91,14 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.publish:
         from pic.cli.watcher import publishing  # noqa: PLC0415 - only a watcher needs it
 
-        return publishing.publish(options, environment)
-    if found := finding.find(options, environment):
-        return _of_watcher(options, found)
-    stack, config = common.load(options, environment)
-    wording.choose(wording.current().for_stack(stack))
-    common.progress(options, "reading the cluster")
-    access = listing.resolve(config.settings, environment)
-    transport = listing.connect_to(access)
+        return publishing.publish_status(options, environment)
+    if found := finding.find_status(options, environment):
+        return _print_published_status(options, found)
+    stack, config = common.load_stack(options, environment)
+    wording.set_renderer(wording.get_renderer().with_stack(stack))
+    common.print_progress(options, "reading the cluster")
+    access = listing.resolve_access(config.settings, environment)
+    transport = listing.connect_to_cluster(access)
     cluster_id = listing.read_cluster_id(transport, config.settings)
     guard.check_cluster(cluster_id, config.settings, access.pinned.place)
     context: RunContext
@@ -107,57 +107,65 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     def read_rows() -> StatusReport:
         # A wait plans each time, so that it notices a Service or a Secret that has come since.
         nonlocal context, detail_reader
-        raw = readers.read(transport, config.settings, environment)
-        whole = gather(
-            config, Reading(readers.assembled(raw), transport, detail_reader), FullDecisionLog
+        raw = readers.read_raw_snapshot(transport, config.settings, environment)
+        whole = gather_context(
+            config,
+            Reading(readers.assemble_snapshot(raw), transport, detail_reader),
+            FullDecisionLog,
         )
-        context = as_pic_up_plans(whole)
-        rows = published_status.report(whole, raw.objects.get(RESOURCE, ()))
+        context = replan_as_pic_up(whole)
+        rows = published_status.build_report(whole, raw.objects.get(RESOURCE, ()))
         detail_reader = replace(
-            detail_reader, recent=published_status.reusable_readings(whole, rows)
+            detail_reader, recent=published_status.select_reusable_readings(whole, rows)
         )
         return rows
 
     report = _read_and_wait(options, read_rows)
-    return _show(options, context, report)
+    return _print_live_status(options, context, report)
 
 
 def _read_and_wait(options: argparse.Namespace, read: https_probe.Read) -> StatusReport:
     """Return the state of the hosts, after the probes and the wait that the flags ask for."""
     if options.probe:
-        read = partial(https_probe.read_and_probe, read, https_probe.prober(), options.namespace)
+        read = partial(
+            https_probe.read_and_probe, read, https_probe.make_prober(), options.namespace
+        )
     report = read()
     if options.wait and not report.is_ready:
         keys = [row.key for row in report.rows]
-        report = wait.wait_for(read, keys, options.wait, Clock(partial(common.say, options)))
+        report = wait.wait_until_ready(
+            read, keys, options.wait, Clock(partial(common.print_message, options))
+        )
     return report
 
 
-def _show(options: argparse.Namespace, context: RunContext, report: StatusReport) -> int:
-    shown = Shown.of(context, report).only(options.namespace, options.access)
-    refusal = refusal_of(context)
+def _print_live_status(
+    options: argparse.Namespace, context: RunContext, report: StatusReport
+) -> int:
+    shown = Shown.of(context, report).select_hosts(options.namespace, options.access)
+    refusal = find_guard_refusal(context)
     if refusal and options.output != "json":
-        print(visible_lines(f"The guard refuses the next run: {refusal}\n".split("\n")))
+        print(join_visible_lines(f"The guard refuses the next run: {refusal}\n".split("\n")))
     print_status(options, shown, {"nextRunRefused": str(refusal)} if refusal else None)
-    reporting.end_if_unread(shown.unread, is_shown=options.output != "json")
+    reporting.raise_if_unread(shown.unread, is_shown=options.output != "json")
     return 0 if shown.is_well else FailedError.exit_code
 
 
-def _of_watcher(options: argparse.Namespace, found: finding.FoundStatus) -> int:
+def _print_published_status(options: argparse.Namespace, found: finding.FoundStatus) -> int:
     """Print the status that a watcher has published."""
 
-    def read() -> StatusReport:
+    def read_report() -> StatusReport:
         nonlocal found
-        found = found.again() if options.wait else found
+        found = found.fetch_again() if options.wait else found
         return found.status.shown.report
 
-    report = _read_and_wait(options, read)
-    shown = replace(found.status.shown, report=report).later(found.age)
-    shown = shown.only(options.namespace, options.access)
+    report = _read_and_wait(options, read_report)
+    shown = replace(found.status.shown, report=report).with_added_age(found.age)
+    shown = shown.select_hosts(options.namespace, options.access)
     if options.output != "json":
         print(f"{found.heading}\n")
     print_status(options, shown, found.as_json)
     # First, because no remedy for a target helps while the watcher is gone.
-    found.end_if_stale()
-    reporting.end_if_unread(shown.unread, is_shown=options.output != "json")
+    found.raise_if_stale()
+    reporting.raise_if_unread(shown.unread, is_shown=options.output != "json")
     return 0 if shown.is_well and not found.status.trouble else FailedError.exit_code

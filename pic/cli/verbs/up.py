@@ -17,13 +17,13 @@ from pic.model.resource_id import ResourceId
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.run import watched_run
 from pic.run.run_context import RunContext
-from pic.settings.stack_file import stacks
+from pic.settings.stack_file import list_stacks
 
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "up",
         "Deploy what the Ingresses ask for. pic reads the cluster, and lets Pulumi create, change"
@@ -88,33 +88,33 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         return 0
     mode = ReadMode.COMPARE if options.full else ReadMode.PLAN
     read_options = ReadOptions(mode, dict.fromkeys(doubted, DetailLevel.SETTINGS))
-    if options.acknowledge and not Path("Pulumi.yaml").is_file() and not stacks(Path.cwd()):
+    if options.acknowledge and not Path("Pulumi.yaml").is_file() and not list_stacks(Path.cwd()):
         # A watcher of an earlier release names this command, also to users who have no project.
         raise SettingsError(
             [
-                f"{wording.command('up')} needs the folder of a project. If a watcher in the"
-                f" cluster holds the change, run {wording.command('acknowledge')}"
+                f"{wording.format_command('up')} needs the folder of a project. If a watcher in the"
+                f" cluster holds the change, run {wording.format_command('acknowledge')}"
                 f" {options.acknowledge}"
             ]
         )
-    deploying.check_report(options.report)
+    deploying.create_report_file(options.report)
     if options.probe and not options.wait:
         raise SettingsError(
             ["--probe needs --wait SECONDS: a proxy knows a new host after seconds"]
         )
-    if wording.current().is_scheduled and not environment.get(wording.SCHEDULE_VARIABLE):
+    if wording.get_renderer().is_scheduled and not environment.get(wording.SCHEDULE_VARIABLE):
         logs.log(
             logs.WARN,
             "a scheduled job deploys this stack. This run shares neither the job's state nor its"
             " lock. It may set each password again, which signs visitors out. Deploy through the"
-            f" scheduled job instead ({wording.command('help')} run-on-a-schedule)",
+            f" scheduled job instead ({wording.format_command('help')} run-on-a-schedule)",
         )
     record = RunOutcome()
     code = 0
     error: PicError | None = None
     try:
-        with deploying.stoppable():
-            code = up(options, environment, record, read_options)
+        with deploying.handle_stop_signals():
+            code = plan_and_deploy(options, environment, record, read_options)
     except PicError as raised:
         error = raised
         raise
@@ -132,11 +132,11 @@ def _read_from_watcher() -> tuple[ResourceId, ...] | None:
     from pic.cli.deploy import deployment  # noqa: PLC0415 - as in `up`
 
     # A watcher starts a run only if there is work, so the engine's modules will be needed.
-    deployment.import_ahead()
-    return watched_run.read(sys.stdin)
+    deployment.start_module_imports()
+    return watched_run.read_start_line(sys.stdin)
 
 
-def up(
+def plan_and_deploy(
     options: argparse.Namespace,
     environment: Mapping[str, str],
     record: RunOutcome,
@@ -146,17 +146,17 @@ def up(
     from pic.engine.drive import idle_run  # noqa: PLC0415 - it needs Unix, and Windows loads this verb too
 
     engine, context = deploying.read_and_plan(options, environment, read_options=read_options)
-    engine.obstacles().refuse(engine.stack)
+    engine.read_obstacles().require_none(engine.stack)
 
     # Most scheduled runs end here: they have nothing to deploy and nothing to report.
     is_routine = not (options.full or options.wait or _needs_attention(context))
-    warn = partial(common.say, options)
-    if is_routine and (result := idle_run.result_if_idle(engine, context, warn)):
+    warn = partial(common.print_message, options)
+    if is_routine and (result := idle_run.finish_if_idle(engine, context, warn)):
         record.context = context
         record.result = result
         logs.end_progress()
         warnings = sum(it.level is Level.WARNING for it in context.plan.notices)
-        line = deploying.idle_line(warnings, refused=context.refused_count)
+        line = deploying.describe_idle_run(warnings, refused=context.refused_count)
         if options.log_only:
             logs.log(logs.INFO, line)
         else:
@@ -175,7 +175,7 @@ def _needs_attention(context: RunContext) -> bool:
     settings = context.settings
     if changes.held or changes.waiting or context.unread_targets or context.partly_unread:
         return True
-    if deploying.idle_warnings(context):
+    if deploying.select_idle_warnings(context):
         return True
     # Notices explain why a stack has no host, or why it does not take one that it should take.
     if not plan.resources or settings.take_over or settings.adopt_from:

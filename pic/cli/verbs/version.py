@@ -10,8 +10,8 @@ from pic.core.version import installed_version
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add_plain(
+    pic = wording.get_renderer().program
+    verb = common.add_plain_verb(
         verbs,
         "version",
         "Print the release of pic. The part after the plus sign is a hash of pic's source code.",

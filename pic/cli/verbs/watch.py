@@ -21,10 +21,10 @@ from pic.core import logs, wording
 from pic.core.errors import RefusedError, SettingsError
 from pic.core.version import installed_version
 from pic.run.stack_config import StackConfig
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import choose_register_namespace
 from pic.settings.stack_file import StackFile
 from pic.watch import watcher
-from pic.watch.leader import TIMEOUTS, Leader, lease_name
+from pic.watch.leader import TIMEOUTS, Leader, format_lease_name
 from pic.watch.loop import StopReason
 from pic.watch.runner.runs import RunLimits
 from pic.watch.schedule import Intervals
@@ -43,8 +43,8 @@ NAMESPACE_FILE = Path("/var/run/secrets/kubernetes.io/serviceaccount/namespace")
 
 def add(verbs: common.Verbs) -> None:
     """Add the verb."""
-    pic = wording.current().program
-    verb = common.add(
+    pic = wording.get_renderer().program
+    verb = common.add_verb(
         verbs,
         "watch",
         f"Watch the cluster, and run {pic} up whenever there is something to deploy. pic checks"
@@ -63,7 +63,7 @@ def add(verbs: common.Verbs) -> None:
     )
     verb.add_argument(
         "--listen",
-        type=_address,
+        type=_parse_address,
         default=("", 8080),
         metavar="ADDR",
         help="serve /healthz, /readyz and /metrics at HOST:PORT, or nothing if empty"
@@ -76,7 +76,7 @@ def add(verbs: common.Verbs) -> None:
     )
     verb.add_argument(
         "--page-listen",
-        type=_address,
+        type=_parse_address,
         metavar="ADDR",
         help="with --page, serve the page at this HOST:PORT instead, apart from health and metrics",
     )
@@ -88,13 +88,13 @@ def add(verbs: common.Verbs) -> None:
             f" deploy what {pic} acknowledge approves there (default: only in a pod)"
         ),
     )
-    _add_times(verb)
-    _add_election(verb)
+    _add_time_flags(verb)
+    _add_election_flags(verb)
     # Its log is read later, so each line needs its time and level.
     verb.set_defaults(run=run, log_format=logs.LogFormat.TEXT.value)
 
 
-def _add_times(verb: argparse.ArgumentParser) -> None:
+def _add_time_flags(verb: argparse.ArgumentParser) -> None:
     verb.add_argument(
         "--grace",
         type=common.seconds,
@@ -112,7 +112,7 @@ def _add_times(verb: argparse.ArgumentParser) -> None:
     )
 
 
-def _add_election(verb: argparse.ArgumentParser) -> None:
+def _add_election_flags(verb: argparse.ArgumentParser) -> None:
     verb.add_argument(
         "--leader-elect",
         action=argparse.BooleanOptionalAction,
@@ -125,7 +125,7 @@ def _add_election(verb: argparse.ArgumentParser) -> None:
     )
 
 
-def _address(value: str) -> tuple[str, int] | None:
+def _parse_address(value: str) -> tuple[str, int] | None:
     """Read HOST:PORT; an empty value is None.
 
     Raises:
@@ -144,53 +144,53 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     # pic turns the garbage collector off, because other verbs end before it would matter.
     gc.enable()
     # The runs inherit this, and so they advise the same way to approve.
-    publishes = "true" if _publishes(options, environment) else ""
+    publishes = "true" if _should_publish(options, environment) else ""
     environment = {**environment, wording.WATCHER_VARIABLE: publishes}
-    with stop_on_signals() as wakeup, _project(options, environment) as environment:
-        while _watch(options, environment, wakeup) is StopReason.SETTINGS:
+    with stop_on_signals() as wakeup, _enter_project(options, environment) as environment:
+        while _run_watcher(options, environment, wakeup) is StopReason.SETTINGS:
             logs.log(logs.INFO, "the settings have changed: restarting with the new settings")
     logs.log(logs.INFO, "stopped")
     return 0
 
 
-def _project(
+def _enter_project(
     options: argparse.Namespace, environment: Mapping[str, str]
 ) -> AbstractContextManager[Mapping[str, str]]:
     """Enter the folder that has the stack, and yield the environment for it."""
-    if options.stack or not variables.are_the_stack(Path.cwd(), environment):
+    if options.stack or not variables.is_stack_from_variables(Path.cwd(), environment):
         return nullcontext(environment)
     options.stack = variables.STACK
-    namespace = _namespace(options) if _is_elected(options, environment) else ""
-    return variables.project(Path.cwd(), namespace, options.config, environment)
+    namespace = _find_lease_namespace(options) if _needs_lease(options, environment) else ""
+    return variables.enter_temporary_project(Path.cwd(), namespace, options.config, environment)
 
 
-def _watch(
+def _run_watcher(
     options: argparse.Namespace, environment: Mapping[str, str], wakeup: Wakeup
 ) -> StopReason:
-    stack, config = common.deployable(options, environment)
+    stack, config = common.load_deployable_stack(options, environment)
     # The runs name the stack, and must word their warnings as this process does.
-    wording.choose(wording.current().for_stack(stack))
+    wording.set_renderer(wording.get_renderer().with_stack(stack))
     watch_config = watcher.WatchConfig(
         config,
-        _arguments(options, stack, environment),
+        _build_run_arguments(options, stack, environment),
         environment,
         RunLimits(options.run_timeout, options.grace),
         Intervals.of(config.settings),
-        shlex.join(["--stack", stack, *_settings(options)]),
-        _publish_command(options, stack, config, environment),
+        shlex.join(["--stack", stack, *_build_config_flags(options)]),
+        _build_publish_command(options, stack, config, environment),
     )
     # Another process reads the credentials, so this one does not load the Kubernetes client.
-    access = listing.resolve(config.settings, environment, in_subprocess=True)
-    transport = listing.connect_to(access, watcher.TIMEOUTS)
-    with _health(options, stack, watch_config) as health:
-        leader = _leader(options, environment, stack, access)
+    access = listing.resolve_access(config.settings, environment, in_subprocess=True)
+    transport = listing.connect_to_cluster(access, watcher.TIMEOUTS)
+    with _serve_health(options, stack, watch_config) as health:
+        leader = _make_leader(options, environment, stack, access)
         logs.log(logs.INFO, f"watching for stack {stack}")
         changed = _SettingsCheck(options, environment, (stack, config))
         dependencies = watcher.Dependencies(transport, health, leader, changed)
-        return watcher.watch(watch_config, dependencies, wakeup)
+        return watcher.watch_cluster(watch_config, dependencies, wakeup)
 
 
-def _arguments(
+def _build_run_arguments(
     options: argparse.Namespace, stack: str, environment: Mapping[str, str]
 ) -> list[str]:
     """Return the arguments of each run, which has the same settings as this process.
@@ -198,21 +198,30 @@ def _arguments(
     While this watcher holds the Lease, no other one has a run. A lock of another pod is left over.
     """
     quiet = ["--quiet"] if options.quiet else []
-    steal = ["--steal-locks"] if _is_elected(options, environment) else []
+    steal = ["--steal-locks"] if _needs_lease(options, environment) else []
     # The watcher itself reports what is held, once for each digest.
-    return ["up", "--stack", stack, "--allow-held", "--log-only", *_shared(options), *quiet, *steal]
+    return [
+        "up",
+        "--stack",
+        stack,
+        "--allow-held",
+        "--log-only",
+        *_build_child_flags(options),
+        *quiet,
+        *steal,
+    ]
 
 
-def _shared(options: argparse.Namespace) -> list[str]:
+def _build_child_flags(options: argparse.Namespace) -> list[str]:
     """Return the arguments that give a child the settings of this process."""
-    return [*_settings(options), "--log-format", options.log_format]
+    return [*_build_config_flags(options), "--log-format", options.log_format]
 
 
-def _settings(options: argparse.Namespace) -> list[str]:
+def _build_config_flags(options: argparse.Namespace) -> list[str]:
     return [argument for pair in options.config for argument in ("--config", pair)]
 
 
-def _page_command(options: argparse.Namespace, stack: str, file: Path) -> list[str]:
+def _build_page_command(options: argparse.Namespace, stack: str, file: Path) -> list[str]:
     """Return the command that writes the exposure page to a file."""
     arguments = [
         "page",
@@ -224,27 +233,27 @@ def _page_command(options: argparse.Namespace, stack: str, file: Path) -> list[s
         str(file),
         "--quiet",
     ]
-    return [sys.executable, "-m", "pic", *arguments, "--quick", *_shared(options)]
+    return [sys.executable, "-m", "pic", *arguments, "--quick", *_build_child_flags(options)]
 
 
-def _publish_command(
+def _build_publish_command(
     options: argparse.Namespace, stack: str, config: StackConfig, environment: Mapping[str, str]
 ) -> list[str]:
     """Return the command that publishes the status; empty if this watcher publishes none."""
-    if not (_publishes(options, environment) and register_namespace(config.settings)):
+    if not (_should_publish(options, environment) and choose_register_namespace(config.settings)):
         return []
     arguments = ["status", "--stack", stack, "--publish", "--quiet"]
-    return [sys.executable, "-m", "pic", *arguments, *_shared(options)]
+    return [sys.executable, "-m", "pic", *arguments, *_build_child_flags(options)]
 
 
-def _publishes(options: argparse.Namespace, environment: Mapping[str, str]) -> bool:
+def _should_publish(options: argparse.Namespace, environment: Mapping[str, str]) -> bool:
     """Say whether this watcher is to publish its status, and to take approvals."""
     if options.publish is None:
         return bool(environment.get("KUBERNETES_SERVICE_HOST"))
     return bool(options.publish)
 
 
-def _is_elected(options: argparse.Namespace, environment: Mapping[str, str]) -> bool:
+def _needs_lease(options: argparse.Namespace, environment: Mapping[str, str]) -> bool:
     """Say whether runs start only while this watcher holds a Lease."""
     if options.leader_elect is None:
         return bool(environment.get("KUBERNETES_SERVICE_HOST"))
@@ -252,12 +261,14 @@ def _is_elected(options: argparse.Namespace, environment: Mapping[str, str]) -> 
 
 
 @contextmanager
-def _health(options: argparse.Namespace, stack: str, watch_config: WatchConfig) -> Iterator[Health]:
+def _serve_health(
+    options: argparse.Namespace, stack: str, watch_config: WatchConfig
+) -> Iterator[Health]:
     settings = watch_config.config.settings
     limits = watch_config.limits
     max_ages = MaxAges.for_resync(settings.resync_period, limits.run + limits.grace)
     health = Health(max_ages, settings.targets, installed_version())
-    with _pages(options, stack, watch_config) as pages:
+    with _provide_pages(options, stack, watch_config) as pages:
         if options.listen is None:
             yield health
             return
@@ -268,14 +279,16 @@ def _health(options: argparse.Namespace, stack: str, watch_config: WatchConfig) 
 
 
 @contextmanager
-def _pages(options: argparse.Namespace, stack: str, watch_config: WatchConfig) -> Iterator[Pages]:
+def _provide_pages(
+    options: argparse.Namespace, stack: str, watch_config: WatchConfig
+) -> Iterator[Pages]:
     """Yield the pages beside those of the health; serve one that has an address of its own."""
     if not (options.page and (options.listen or options.page_listen)):
         yield {}
         return
-    command = partial(_page_command, options, stack)
-    with page.making(command, watch_config.environment) as maker:
-        pages: Pages = {"/": maker.answer}
+    command = partial(_build_page_command, options, stack)
+    with page.open_page_maker(command, watch_config.environment) as maker:
+        pages: Pages = {"/": maker.serve_page}
         if options.page_listen is None:
             yield pages
             return
@@ -284,20 +297,20 @@ def _pages(options: argparse.Namespace, stack: str, watch_config: WatchConfig) -
             yield {}
 
 
-def _leader(
+def _make_leader(
     options: argparse.Namespace,
     environment: Mapping[str, str],
     stack: str,
     access: ClusterAccess,
 ) -> Leader | None:
-    if not _is_elected(options, environment):
+    if not _needs_lease(options, environment):
         return None
-    transport = listing.connect_to(access, TIMEOUTS)
+    transport = listing.connect_to_cluster(access, TIMEOUTS)
     identity = f"{socket.gethostname()}-{os.getpid()}-{secrets.token_hex(4)}"
-    return Leader(transport, _namespace(options), lease_name(stack), identity)
+    return Leader(transport, _find_lease_namespace(options), format_lease_name(stack), identity)
 
 
-def _namespace(options: argparse.Namespace, file: Path = NAMESPACE_FILE) -> str:
+def _find_lease_namespace(options: argparse.Namespace, file: Path = NAMESPACE_FILE) -> str:
     """Return the namespace of the Lease.
 
     Args:
@@ -336,8 +349,8 @@ class _SettingsCheck:
         try:
             # The engine writes the file too, so another stamp need not mean other settings.
             # Reading them chooses a renderer, but that of the running watcher must stay.
-            with wording.using(wording.current()):
-                return common.deployable(self.options, self.environment) != self.current
+            with wording.use_renderer(wording.get_renderer()):
+                return common.load_deployable_stack(self.options, self.environment) != self.current
         except (SettingsError, RefusedError) as error:
             logs.log(logs.ERROR, f"keeping the current settings: {error}")
             return False

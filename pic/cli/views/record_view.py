@@ -3,33 +3,33 @@
 from collections import Counter
 from collections.abc import Iterable, Sequence
 
-from pic.cluster.status import one_line
-from pic.core.text import table
+from pic.cluster.status import format_one_line
+from pic.core.text import render_table
 from pic.model.problems import ReadyState
 from pic.model.serialise import Json
 from pic.run.status_checks.records import UNKNOWN, RecordRow
 
 
-def as_text(rows: Sequence[RecordRow], width: int) -> str:
+def format_records(rows: Sequence[RecordRow], width: int) -> str:
     """Return the records as a table; empty without records."""
     if not rows:
         return ""
     cells = [
         {
             "STATE": it.state,
-            "HOST": one_line(it.host),
+            "HOST": format_one_line(it.host),
             "TYPE": it.family,
             "OBSERVED": "?" if it.state == UNKNOWN else ", ".join(it.observed) or "-",
             "PLANNED": it.planned or "-",
             "NAMESPACE": ", ".join(it.namespaces) or "-",
-            "MESSAGE": one_line(it.message),
+            "MESSAGE": format_one_line(it.message),
         }
         for it in rows
     ]
-    return f"DNS records in Pi-hole:\n{table(cells, width)}"
+    return f"DNS records in Pi-hole:\n{render_table(cells, width)}"
 
 
-def counts_line(rows: Sequence[RecordRow]) -> str:
+def format_counts(rows: Sequence[RecordRow]) -> str:
     """Return the counts as one line."""
     counts = Counter(it.state for it in rows)
     if counts[UNKNOWN]:

@@ -11,18 +11,18 @@ from pic.cluster.status import StatusReport
 from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.core.remedies import Deploy
-from pic.core.text import table, visible
+from pic.core.text import make_visible, render_table
 from pic.model.notices import Ending, Held, Level, Notice, Reason, SourceAccount
-from pic.model.plan import Plan, ReadFailure, hosts_unread, read_failures_json
+from pic.model.plan import Plan, ReadFailure, are_hosts_unread, serialise_read_failures
 from pic.model.policy import AccessLevel
 from pic.model.problems import ReadyState
 from pic.model.register import RegisterStatus
-from pic.model.serialise import Json, held_json
+from pic.model.serialise import Json, dump_held
 from pic.planning.classification import WITHOUT_LOGIN
 from pic.planning.guard import refusals as guard
 from pic.report.layout import wrapping
 from pic.report.plans import accounts, text
-from pic.report.plans.offers import Offer, offers_of
+from pic.report.plans.offers import Offer, list_offers
 from pic.report.plans.text import View
 from pic.run.run_context import RunContext
 from pic.run.status_checks import records
@@ -68,21 +68,21 @@ class Shown:
             report,
             plan.held,
             plan.sources,
-            _unexposed(context),
-            accounts.absent_hosts(plan, changes),
+            _list_unexposed_hosts(context),
+            accounts.find_absent_hosts(plan, changes),
             plan.unread,
             context.settings.capabilities.direct,
-            [_warning(it) for it in plan.notices if _concerns_the_status(it, plan)],
-            offers_of(plan.notices),
-            records.rows(context),
-            _dns_only(context),
-            _doubts(context),
+            [_serialise_warning(it) for it in plan.notices if _concerns_the_status(it, plan)],
+            list_offers(plan.notices),
+            records.build_rows(context),
+            _list_dns_only_hosts(context),
+            _list_register_warnings(context),
         )
 
     @property
     def none_exposed(self) -> str:
         """The line that says that hosts are asked for in vain; empty if that is not so."""
-        return "" if self.report.rows else accounts.none_exposed(self.sources, self.absent)
+        return "" if self.report.rows else accounts.describe_none_exposed(self.sources, self.absent)
 
     @property
     def kept_down(self) -> list[str]:
@@ -100,12 +100,12 @@ class Shown:
             return False
         return self.report.is_ready
 
-    def later(self, seconds: int) -> "Shown":
+    def with_added_age(self, seconds: int) -> "Shown":
         """Return the same for a later reader, to whom each earlier reading is older still."""
         rows = (replace(it, age=it.age + seconds) if it.age else it for it in self.report.rows)
         return replace(self, report=StatusReport(tuple(rows)))
 
-    def only(self, namespace: str, access: str) -> "Shown":
+    def select_hosts(self, namespace: str, access: str) -> "Shown":
         """Return what a user wants to see; an empty text wants all.
 
         Args:
@@ -115,7 +115,9 @@ class Shown:
         """
         kinds = WITHOUT_LOGIN if access == AccessLevel.PUBLIC else (access,)
         rows = tuple(
-            row for row in self.report.rows if row.is_in(namespace) and row.access.startswith(kinds)
+            row
+            for row in self.report.rows
+            if row.is_in_namespace(namespace) and row.access.startswith(kinds)
         )
         if access:
             return Shown(
@@ -137,7 +139,7 @@ class Shown:
             self.doubts,
         )
 
-    def as_text(self, none: str, view: View) -> str:
+    def format_text(self, none: str, view: View) -> str:
         """Return all of it as text.
 
         Args:
@@ -155,30 +157,34 @@ class Shown:
         ]
         down = ", ".join(self.kept_down)
         counts = (
-            status.counts_line(self.report) if self.report.rows else "",
-            record_view.counts_line(self.records) if self.records else "",
-            accounts.left_out(self.sources, self.absent),
+            status.format_counts(self.report) if self.report.rows else "",
+            record_view.format_counts(self.records) if self.records else "",
+            accounts.describe_left_out(self.sources, self.absent),
         )
         parts = (
-            text.unread(self.unread),
-            *(wrapping.of_message(f"Warning: {visible(it)}", view.width) for it in self.doubts),
-            status.as_text(
+            text.render_read_failures(self.unread),
+            *(
+                wrapping.wrap_message(f"Warning: {make_visible(it)}", view.width)
+                for it in self.doubts
+            ),
+            status.format_report(
                 self.report,
                 view.width,
                 none="" if self.unread or self.records else none,
                 whole=self.is_direct,
                 waiting=accounts.find_waiting(outcomes, self.held),
             ),
-            record_view.as_text(self.records, view.width),
-            _asked(asked, kept, view.width),
-            _offers(self.offers),
+            record_view.format_records(self.records, view.width),
+            _format_unexposed_hosts(asked, kept, view.width),
+            _format_offers(self.offers),
             *(
-                wrapping.of_message(
-                    f"Warning about {_source(it)}: {visible(str(it['message']))}", view.width
+                wrapping.wrap_message(
+                    f"Warning about {_format_source(it)}: {make_visible(str(it['message']))}",
+                    view.width,
                 )
                 for it in self.warnings
             ),
-            text.sources(self.sources, view),
+            text.render_sources(self.sources, view),
             text.render_held(self.held),
             down and f"A hold takes or keeps these hosts down: {down}",
             self.none_exposed and f"{self.none_exposed}.",
@@ -195,13 +201,13 @@ def print_status(
     """Print a status in the format of the flags; `more` has further keys for JSON."""
     if options.output == "json":
         sources = accounts.as_json(shown.sources, rows=options.all)
-        if hosts_unread(shown.unread):
+        if are_hosts_unread(shown.unread):
             # Without the hosts of Pangolin, pic cannot say what became of an Ingress.
             sources = {**sources, "counts": dict.fromkeys(map(str, Ending))}
         extra: dict[str, object] = {
             "asked": shown.asked,
             "sources": sources,
-            **read_failures_json(shown.unread),
+            **serialise_read_failures(shown.unread),
             **(more or {}),
         }
         if shown.records:
@@ -212,25 +218,25 @@ def print_status(
             extra["warnings"] = shown.warnings
         if shown.unread and not shown.report.rows:
             extra["counts"] = dict.fromkeys(state.value for state in shown.report.counts)
-        print(status.as_json(shown.report, [held_json(change) for change in shown.held], extra))
+        print(status.as_json(shown.report, [dump_held(change) for change in shown.held], extra))
     else:
         is_part = options.namespace or options.access
         none = "No live host of this stack matches the filter." if is_part else status.NONE_LIVE
-        print(shown.as_text(none, reporting.view(options)))
+        print(shown.format_text(none, reporting.make_view(options)))
 
 
-def refusal_of(context: RunContext) -> RefusedError | None:
+def find_guard_refusal(context: RunContext) -> RefusedError | None:
     """Return why the guard refuses the next run; None if it does not."""
     if context.lacks_hosts:
         return None
     try:
-        guard.check(context.changes, context.settings)
+        guard.check_run(context.changes, context.settings)
     except RefusedError as error:
         return error
     return None
 
 
-def _unexposed(context: RunContext) -> list[Json]:
+def _list_unexposed_hosts(context: RunContext) -> list[Json]:
     """Return the hosts that are not exposed as asked.
 
     A host is marked as `lost` if its resource has gone, and as `down` if a hold keeps it down.
@@ -238,8 +244,10 @@ def _unexposed(context: RunContext) -> list[Json]:
     entries = context.memory.stored.hosts.values()
     deployed = {it.host for it in entries if not it.gone and not it.withheld}
     lost = deployed & {it.host for it in context.changes.created}
-    message = f"the register has it, but its resource is missing. {wording.sentence(Deploy())}"
-    hosts = list(accounts.unexposed(context.plan, context.changes))
+    message = (
+        f"the register has it, but its resource is missing. {wording.format_sentence(Deploy())}"
+    )
+    hosts = list(accounts.serialise_unexposed_hosts(context.plan, context.changes))
     # A host that lacks its protection is blocked without any hold, and its own row says so.
     unprotected = {
         notice.host for notice in context.plan.notices if notice.reason is Reason.PROTECTION_MISSING
@@ -253,13 +261,13 @@ def _unexposed(context: RunContext) -> list[Json]:
     return hosts
 
 
-def _dns_only(context: RunContext) -> list[str]:
+def _list_dns_only_hosts(context: RunContext) -> list[str]:
     if context.lacks_hosts:
         return []
-    return sorted(accounts.dns_only(context.plan))
+    return sorted(accounts.find_dns_only_hosts(context.plan))
 
 
-def _doubts(context: RunContext) -> list[str]:
+def _list_register_warnings(context: RunContext) -> list[str]:
     if context.memory.stored.status is RegisterStatus.UNSET:
         return []
     reasons = (Reason.REGISTER_MISSING, Reason.REGISTER_STALE)
@@ -280,7 +288,7 @@ def _concerns_the_status(notice: Notice, plan: Plan) -> bool:
     )
 
 
-def _warning(notice: Notice) -> Json:
+def _serialise_warning(notice: Notice) -> Json:
     return {
         "namespace": notice.about.namespace,
         "ingress": notice.about.key[1],
@@ -289,36 +297,36 @@ def _warning(notice: Notice) -> Json:
     }
 
 
-def _offers(offers: Sequence[Offer]) -> str:
+def _format_offers(offers: Sequence[Offer]) -> str:
     """Return the commands that take the offers, each in one line: a table may wrap them."""
     return "\n".join(
-        visible(f"To approve {it.what}: {wording.approval(it.digest)}") for it in offers
+        make_visible(f"To approve {it.what}: {wording.advise_approval(it.digest)}") for it in offers
     )
 
 
-def _asked(hosts: Sequence[Json], kept: Collection[str], width: int) -> str:
+def _format_unexposed_hosts(hosts: Sequence[Json], kept: Collection[str], width: int) -> str:
     """Return the hosts that Ingresses ask for and that are not exposed as asked, as a table."""
     rows = [
         {
             "STATE": accounts.KEPT
             if host["state"] == Ending.HELD and host["host"] in kept
             else str(host["state"]),
-            "HOST": status.short_line(str(host["host"] or "-")),
-            "SOURCE": _source(host),
+            "HOST": status.format_short_line(str(host["host"] or "-")),
+            "SOURCE": _format_source(host),
             "REASON": str(host["reason"] or "-"),
-            "MESSAGE": status.one_line(str(host["message"])),
+            "MESSAGE": status.format_one_line(str(host["message"])),
         }
         for host in hosts
     ]
     if not rows:
         return ""
-    lines = ["Hosts that are not exposed as their Ingress asks:", table(rows, width)]
+    lines = ["Hosts that are not exposed as their Ingress asks:", render_table(rows, width)]
     if any(row["STATE"] == accounts.KEPT for row in rows):
         lines.append("A kept host changes only to gain protection until you fix its source.")
     return "\n".join(lines)
 
 
-def _source(host: Json) -> str:
+def _format_source(host: Json) -> str:
     """Return what asks for a host, such as `Service apps/game`. Only an Ingress has no kind."""
     kind, _, name = str(host["ingress"]).rpartition("/")
     place = f"{host['namespace']}/{name}".removeprefix("/")

@@ -13,9 +13,9 @@ from pic.cluster import mailbox
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core.dataclass_json import restore
 from pic.core.errors import FailureClass, TargetError
-from pic.core.json_values import MalformedError, mapping, maps, text
+from pic.core.json_values import MalformedError, as_map, as_maps, as_str
 from pic.model.knowledge import Basis, Knowledge
-from pic.model.notices import acknowledging
+from pic.model.notices import format_approval_digests
 from pic.model.plan import ReadFailure
 from pic.model.serialise import Json
 from pic.report.plans.offers import Offer
@@ -69,7 +69,9 @@ def dump(status: Status, largest: int = mailbox.LARGEST) -> bytes:
         }
         for it in status.shown.unread
     ]
-    plain = asdict(replace(status, shown=replace(status.shown, unread=())), dict_factory=_stored)
+    plain = asdict(
+        replace(status, shown=replace(status.shown, unread=())), dict_factory=_select_stored_fields
+    )
     # Earlier releases show no age for a row. With this key, they print a general caveat.
     plain["is_quick"] = any(it.age or it.is_remembered for it in status.shown.report.rows)
     document = {"version": VERSION, "status": plain, "unread": read_failures}
@@ -80,7 +82,7 @@ def dump(status: Status, largest: int = mailbox.LARGEST) -> bytes:
     return content
 
 
-def _stored(fields: list[tuple[str, object]]) -> Json:
+def _select_stored_fields(fields: list[tuple[str, object]]) -> Json:
     """Return the fields of a dataclass without those that no reader needs."""
     return {name: value for name, value in fields if name not in ("repeats", "member_lists")}
 
@@ -93,35 +95,37 @@ def load(content: bytes) -> Status:
     """
     try:
         raw = lzma.LZMADecompressor().decompress(content, _LARGEST_JSON)
-        document = mapping(json.loads(raw), "the status")
-        read_failures = tuple(map(_read_failure, maps(document.get("unread"), "unread")))
+        document = as_map(json.loads(raw), "the status")
+        read_failures = tuple(map(_parse_read_failure, as_maps(document.get("unread"), "unread")))
     except (lzma.LZMAError, ValueError) as error:
         raise MalformedError(str(error)) from error
     if document.get("version") != VERSION:
         raise MalformedError(f"it has the format {document.get('version')!r}")
     status = restore(Status, document.get("status"))
-    stored = mapping(document["status"], "status")
+    stored = as_map(document["status"], "status")
     shown = replace(status.shown, unread=read_failures)
     if stored.get("is_quick"):
-        shown = replace(shown, report=StatusReport(tuple(map(_dated, shown.report.rows))))
-    if "offers" not in mapping(stored["shown"], "shown"):
-        shown = replace(shown, offers=_earlier_offers(status))
+        shown = replace(
+            shown, report=StatusReport(tuple(map(_upgrade_legacy_row, shown.report.rows)))
+        )
+    if "offers" not in as_map(stored["shown"], "shown"):
+        shown = replace(shown, offers=_derive_legacy_offers(status))
     return replace(status, shown=shown)
 
 
-def _earlier_offers(status: Status) -> list[Offer]:
+def _derive_legacy_offers(status: Status) -> list[Offer]:
     """Return the offers of a release whose messages name only `pic up` as the way to approve."""
-    held = {acknowledging(status.shown.held), *(it.digest for it in status.shown.held)}
+    held = {format_approval_digests(status.shown.held), *(it.digest for it in status.shown.held)}
     return [Offer(digest, what) for digest, what in status.offers.items() if digest not in held]
 
 
-def _dated(row: StatusRow) -> StatusRow:
+def _upgrade_legacy_row(row: StatusRow) -> StatusRow:
     """Mark the row of an earlier release, which has said only once that it read no single host."""
     if row.knowledge:
         return row
     return replace(row, knowledge=dict.fromkeys(("access", "paths"), Knowledge(Basis.REMEMBERED)))
 
 
-def _read_failure(raw: Mapping[str, object]) -> ReadFailure:
-    error = TargetError(text(raw.get("error")), kind=FailureClass(raw.get("kind")))
-    return ReadFailure(text(raw.get("target")), error, bool(raw.get("partly")))
+def _parse_read_failure(raw: Mapping[str, object]) -> ReadFailure:
+    error = TargetError(as_str(raw.get("error")), kind=FailureClass(raw.get("kind")))
+    return ReadFailure(as_str(raw.get("target")), error, bool(raw.get("partly")))

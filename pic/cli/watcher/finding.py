@@ -20,12 +20,12 @@ from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.json_values import MalformedError
 from pic.core.pod_wording import USUAL_NAMESPACE, Pod
-from pic.core.text import duration, visible
-from pic.model.register import expired, moment
-from pic.report.explain.explanation import visible_lines
+from pic.core.text import format_duration, make_visible
+from pic.model.register import has_expired, parse_time
+from pic.report.explain.explanation import join_visible_lines
 from pic.run import stack_config
 from pic.settings.parse import parse
-from pic.settings.stack_file import short_name, stacks
+from pic.settings.stack_file import list_stacks, shorten_stack_name
 from pic.watch import presence
 
 
@@ -46,17 +46,17 @@ class FoundStatus:
     @property
     def age(self) -> int:
         """The age of the status in seconds."""
-        return max(0, int((moment(self.now) - moment(self.status.at)).total_seconds()))
+        return max(0, int((parse_time(self.now) - parse_time(self.status.at)).total_seconds()))
 
     @property
     def has_stopped(self) -> bool:
         """Whether the watcher no longer runs."""
-        return not self.last_seen or expired(self.last_seen, self.now, presence.VALID)
+        return not self.last_seen or has_expired(self.last_seen, self.now, presence.VALID)
 
     @property
     def is_stale(self) -> bool:
         """Whether no newer status will come, or one should have come by now."""
-        return self.has_stopped or moment(self.now) > moment(self.status.until)
+        return self.has_stopped or parse_time(self.now) > parse_time(self.status.until)
 
     @property
     def heading(self) -> str:
@@ -64,9 +64,9 @@ class FoundStatus:
         status = self.status
         where = self.mailbox.namespace
         first = f"The watcher in namespace {where} published this for stack {status.stack}"
-        lines = [f"{first} {duration(self.age)} ago."]
+        lines = [f"{first} {format_duration(self.age)} ago."]
         lines += ["", *status.trouble.split("\n")] if status.trouble else []
-        return visible_lines(lines)
+        return join_visible_lines(lines)
 
     @property
     def as_json(self) -> Mapping[str, object]:
@@ -83,17 +83,17 @@ class FoundStatus:
         return {"watcher": watcher}
 
     @property
-    def in_pod(self) -> str:
+    def pod_advice(self) -> str:
         """The advice to ask the watcher's pod itself."""
         where = self.mailbox.namespace
         return f"Run the command in the watcher's pod, with kubectl -n {where} exec"
 
-    def again(self) -> "FoundStatus":
+    def fetch_again(self) -> "FoundStatus":
         """Return the status that the same watcher has published by now."""
-        found = read_all(self.mailbox.transport, self.mailbox.namespace)
+        found = read_statuses(self.mailbox.transport, self.mailbox.namespace)
         return next((it for it in found if it.mailbox.stack == self.mailbox.stack), self)
 
-    def end_if_stale(self) -> None:
+    def raise_if_stale(self) -> None:
         """End a verb that has shown a status which is out of date.
 
         Raises:
@@ -101,11 +101,11 @@ class FoundStatus:
         """
         if self.is_stale:
             where = self.mailbox.namespace
-            silent = f"has published nothing for {duration(self.age)}"
+            silent = f"has published nothing for {format_duration(self.age)}"
             problem = "is not running" if self.has_stopped else silent
             raise ClusterError(
                 f"the watcher in namespace {where} {problem}, so its status may be wrong. To see"
-                f" why, run {_events(where)}"
+                f" why, run {_format_events_command(where)}"
             )
 
 
@@ -113,7 +113,7 @@ def add_flag(flags: "argparse._ActionsContainer") -> None:
     """Add the flag that names the namespace of a watcher."""
     flags.add_argument(
         "--watcher",
-        type=common.namespace,
+        type=common.parse_namespace,
         default="",
         metavar="NAMESPACE",
         help="use the status that the watcher has published in this namespace (default: outside a"
@@ -121,7 +121,7 @@ def add_flag(flags: "argparse._ActionsContainer") -> None:
     )
 
 
-def find(options: argparse.Namespace, environment: Mapping[str, str]) -> FoundStatus | None:
+def find_status(options: argparse.Namespace, environment: Mapping[str, str]) -> FoundStatus | None:
     """Return the status that a verb is about; None if the verb is about a project.
 
     Raises:
@@ -130,45 +130,51 @@ def find(options: argparse.Namespace, environment: Mapping[str, str]) -> FoundSt
     """
     root = Path.cwd()
     if options.watcher:
-        return _only(candidates(options, environment))
-    if options.exposure or stacks(root) or foreign.project(root):
+        return _require_single_status(fetch_matching_statuses(options, environment))
+    if options.exposure or list_stacks(root) or foreign.read_project(root):
         return None
     try:
-        found = candidates(options, environment)
+        found = fetch_matching_statuses(options, environment)
     except (ClusterError, SettingsError) as error:
-        raise SettingsError([str(error), *_no_project(options, environment)]) from error
-    return _only(found)
+        raise SettingsError(
+            [str(error), *_explain_missing_project(options, environment)]
+        ) from error
+    return _require_single_status(found)
 
 
-def candidates(
+def fetch_matching_statuses(
     options: argparse.Namespace, environment: Mapping[str, str], *, with_unpublished: bool = False
 ) -> list[FoundStatus]:
     """Return the status of each stack that the flags may mean; raises as `find` does.
 
     Once there is one, the advice of this process is for the user of that watcher.
-    `with_unpublished` is as for `read_all`.
+    `with_unpublished` is as for `read_statuses`.
     """
     namespace = options.watcher or USUAL_NAMESPACE
-    given = stack_config.overrides(options.config)
+    given = stack_config.parse_overrides(options.config)
     if others := sorted(given.keys() - {"context", "kubeconfig"}):
-        raise SettingsError([f"--config cannot change {wording.setting(others[0])} of a watcher"])
+        raise SettingsError(
+            [f"--config cannot change {wording.name_setting(others[0])} of a watcher"]
+        )
     transport = listing.connect(parse(given, {})[0], environment)
-    found = read_all(transport, namespace, with_unpublished=with_unpublished)
-    wanted = short_name(options.stack or "")
-    if chosen := [it for it in found if wanted in ("", short_name(it.status.stack))]:
-        wording.choose(Pod(program=wording.current().program, watcher=namespace))
+    found = read_statuses(transport, namespace, with_unpublished=with_unpublished)
+    wanted = shorten_stack_name(options.stack or "")
+    if chosen := [it for it in found if wanted in ("", shorten_stack_name(it.status.stack))]:
+        wording.set_renderer(Pod(program=wording.get_renderer().program, watcher=namespace))
         return chosen
     if found:
-        raise SettingsError([f"namespace {namespace} has no stack {wanted}, only {_names(found)}"])
+        raise SettingsError(
+            [f"namespace {namespace} has no stack {wanted}, only {_format_stack_names(found)}"]
+        )
     raise SettingsError(
         [
             f"no watcher has published a status in namespace {namespace}. If it runs elsewhere,"
-            f" name its namespace with --watcher. If it does not start, run {_events(namespace)}"
+            f" name its namespace with --watcher. If it does not start, run {_format_events_command(namespace)}"
         ]
     )
 
 
-def read_all(
+def read_statuses(
     transport: Transport, namespace: str, *, with_unpublished: bool = False
 ) -> list[FoundStatus]:
     """Return what the watchers have published in a namespace.
@@ -180,7 +186,7 @@ def read_all(
     """
     try:
         found = []
-        contents = mailbox.published(transport, namespace)
+        contents = mailbox.read_published_statuses(transport, namespace)
         statuses = {stack: document.load(content) for stack, content in contents.items()}
         if with_unpublished:
             now = transport.now()
@@ -188,7 +194,7 @@ def read_all(
                 statuses.setdefault(stack, Status(stack, now, now, Shown(StatusReport())))
         for stack, status in sorted(statuses.items()):
             box = Mailbox(transport, namespace, stack)
-            found.append(FoundStatus(status, box, transport.now(), box.last_seen()))
+            found.append(FoundStatus(status, box, transport.now(), box.read_last_heartbeat()))
     except StatusError as error:
         raise ClusterError(
             f"cannot read the watcher's status: {error}. That needs the permission to list"
@@ -196,30 +202,32 @@ def read_all(
         ) from error
     except MalformedError as error:
         raise ClusterError(
-            f"cannot understand the status in namespace {namespace}: {visible(str(error))}."
+            f"cannot understand the status in namespace {namespace}: {make_visible(str(error))}."
             " Install the version of pic that the watcher runs"
         ) from error
     return found
 
 
-def _only(found: list[FoundStatus]) -> FoundStatus:
+def _require_single_status(found: list[FoundStatus]) -> FoundStatus:
     if len(found) > 1:
-        raise SettingsError([f"name the stack with --stack: {_names(found)}"])
+        raise SettingsError([f"name the stack with --stack: {_format_stack_names(found)}"])
     return found[0]
 
 
-def _names(found: list[FoundStatus]) -> str:
-    return visible(", ".join(it.status.stack for it in found))
+def _format_stack_names(found: list[FoundStatus]) -> str:
+    return make_visible(", ".join(it.status.stack for it in found))
 
 
-def _no_project(options: argparse.Namespace, environment: Mapping[str, str]) -> tuple[str, ...]:
+def _explain_missing_project(
+    options: argparse.Namespace, environment: Mapping[str, str]
+) -> tuple[str, ...]:
     """Return why this folder has no stack, for a user who has expected one."""
     try:
-        common.load(options, environment)
+        common.load_stack(options, environment)
     except SettingsError as error:
         return tuple(f"If you meant a project in this folder, {it}" for it in error.problems)
     return ()
 
 
-def _events(namespace: str) -> str:
+def _format_events_command(namespace: str) -> str:
     return f"kubectl -n {namespace} events --types=Warning"

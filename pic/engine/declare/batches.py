@@ -44,14 +44,14 @@ class Batch:
     silent: frozenset[str] = frozenset()
     place: ResourcePlace = STACK
 
-    def binding(self, declaration: Declaration) -> pulumi.ResourceHookBinding:
+    def get_hook_binding(self, declaration: Declaration) -> pulumi.ResourceHookBinding:
         """Return the hooks of a resource. Resources with the same hooks have the same object."""
         bindings = self.hooks[declaration.name not in self.silent]
         if declaration.adopting:
             return bindings.adopting
         return bindings.replacing if declaration.creates_first else bindings.usual
 
-    def only(self, has: Callable[[str], bool]) -> "Batch":
+    def select_by_name(self, has: Callable[[str], bool]) -> "Batch":
         """Return a batch of the resources with a name that fulfils a condition."""
         selected = [it for it in self.declarations.resources if has(it.name)]
         return replace(self, declarations=replace(self.declarations, resources=selected))

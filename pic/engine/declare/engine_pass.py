@@ -34,12 +34,12 @@ class EnginePass:
     scope: Scope | None = None
 
     @classmethod
-    def deploying(cls, final: FinalPlan) -> "EnginePass":
+    def for_deployment(cls, final: FinalPlan) -> "EnginePass":
         """Return the pass that declares a whole final plan."""
         return cls(final.context, final.state, final)
 
     @classmethod
-    def previewing(cls, final: FinalPlan) -> "EnginePass":
+    def for_preview(cls, final: FinalPlan) -> "EnginePass":
         """Return the pass that previews what the sources ask for, even if the guard refuses it."""
         return cls(final.requested, final.state)
 

@@ -40,9 +40,14 @@ async def register(batch: Batch) -> frozenset[str]:
         Exception: The engine refuses a registration or ends.
     """
     declarations = batch.declarations.resources
-    bindings = {id(hooks): hooks for hooks in map(batch.binding, declarations)}
+    bindings = {id(hooks): hooks for hooks in map(batch.get_hook_binding, declarations)}
     calls = {
-        key: partial(_call, get_monitor(), await _shared_request(batch, hooks), batch.place.prefix)
+        key: partial(
+            _register_resource,
+            get_monitor(),
+            await _build_shared_request(batch, hooks),
+            batch.place.prefix,
+        )
         for key, hooks in bindings.items()
     }
     # Each call waits in a thread for the engine.
@@ -53,7 +58,10 @@ async def register(batch: Batch) -> frozenset[str]:
             *(
                 # The SDK keeps the state of the run in the context of the calling task.
                 loop.run_in_executor(
-                    threads, copy_context().run, calls[id(batch.binding(declaration))], declaration
+                    threads,
+                    copy_context().run,
+                    calls[id(batch.get_hook_binding(declaration))],
+                    declaration,
                 )
                 for declaration in declarations
             )
@@ -65,7 +73,7 @@ async def register(batch: Batch) -> frozenset[str]:
     return frozenset(declaration.name for declaration, succeeded in results if not succeeded)
 
 
-async def _shared_request(batch: Batch, hooks: pulumi.ResourceHookBinding) -> Request:
+async def _build_shared_request(batch: Batch, hooks: pulumi.ResourceHookBinding) -> Request:
     """Return the part of a request that is the same for all resources of a target."""
     root = batch.place.parent or get_root_resource()
     declarations = batch.declarations
@@ -87,7 +95,9 @@ async def _shared_request(batch: Batch, hooks: pulumi.ResourceHookBinding) -> Re
     )
 
 
-def _call(monitor: Any, shared: Request, prefix: str, declaration: Declaration) -> bool:
+def _register_resource(
+    monitor: Any, shared: Request, prefix: str, declaration: Declaration
+) -> bool:
     """Register a resource, and return whether it succeeded. The engine reports the reason."""
     request = Request()
     request.CopyFrom(shared)
@@ -99,7 +109,7 @@ def _call(monitor: Any, shared: Request, prefix: str, declaration: Declaration) 
         request.replacement_trigger.string_value = declaration.trigger
     request.object.update(declaration.inputs)
     try:
-        response = stalls.call(monitor.RegisterResource, request, declaration.patience)
+        response = stalls.send_registration(monitor.RegisterResource, request, declaration.patience)
     except grpc.RpcError as error:
         handle_grpc_error(error)
     return bool(response.result == resource_pb2.SUCCESS)

@@ -9,7 +9,7 @@ from collections import deque
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 
-from pic.cluster.deletions import current
+from pic.cluster.deletions import fetch_current_object
 from pic.cluster.listing import StatusError, Transport
 from pic.core import envelope
 from pic.core.errors import ClusterError
@@ -22,30 +22,30 @@ PAUSE_SECONDS = 3.0
 OBJECTS_A_POLL = 20
 
 
-def report(
+def start_polling_deletions(
     transport: Transport, leaving: Iterable[LiveResource], tell: Callable[[str], None]
 ) -> None:
     """Begin to look at the objects that the run deletes, and tell once about each that stays."""
     queue = deque(live for live in leaving if live.kind.object_kind)
     loop = asyncio.get_running_loop()
 
-    def schedule() -> None:
+    def schedule_poll() -> None:
         if queue:
-            loop.call_later(PAUSE_SECONDS, begin)
+            loop.call_later(PAUSE_SECONDS, start_poll)
 
-    def begin() -> None:
-        loop.run_in_executor(None, look, transport, queue).add_done_callback(end)
+    def start_poll() -> None:
+        loop.run_in_executor(None, poll_deletions, transport, queue).add_done_callback(finish_poll)
 
-    def end(polled: "asyncio.Future[list[str]]") -> None:
+    def finish_poll(polled: "asyncio.Future[list[str]]") -> None:
         if not polled.cancelled():
             for message in polled.result():
                 tell(message)
-            schedule()
+            schedule_poll()
 
-    schedule()
+    schedule_poll()
 
 
-def look(transport: Transport, queue: deque[LiveResource]) -> list[str]:
+def poll_deletions(transport: Transport, queue: deque[LiveResource]) -> list[str]:
     """Read the next objects, and return a message for each that was going at the last look too."""
     messages = []
     polled = [queue.popleft() for _ in range(min(len(queue), OBJECTS_A_POLL))]
@@ -53,13 +53,13 @@ def look(transport: Transport, queue: deque[LiveResource]) -> list[str]:
         now: LiveResource | None = before
         # The engine reports a cluster that does not answer.
         with suppress(StatusError, ClusterError):
-            now = current(transport, before)
+            now = fetch_current_object(transport, before)
         if now is None:
             continue
         if not now.going:
             queue.append(now)
         elif before.going:
-            message = deletions.waiting(now, now.going)
+            message = deletions.describe_wait(now, now.going)
             messages.append(envelope.pack(message, {envelope.WAITS_FOR: now.host}))
         else:
             queue.appendleft(now)

@@ -23,7 +23,7 @@ from pulumi import (
 from pic.cluster import events
 from pic.cluster.events import EVENTS_A_RUN
 from pic.model.notices import Level
-from pic.model.plan import LiveRecord, Record, record_id
+from pic.model.plan import LiveRecord, Record, make_record_id
 from pic.planning.changes import Changes, RecordChanges
 from pic.report.event_texts import EventText
 from pic.report.layout import shares
@@ -79,10 +79,10 @@ class Hooks:
         self.callbacks: dict[str, Callback] = {}
         for target, entry in targets.ENTRIES.items():
             if entry.hook_prefix:
-                self._register(str(target), entry)
+                self._register_target_hooks(str(target), entry)
 
-    def _register(self, target: str, entry: TargetEntry) -> None:
-        def add(moment: str, call: Callback, *, is_event: bool = False) -> None:
+    def _register_target_hooks(self, target: str, entry: TargetEntry) -> None:
+        def add_hook(moment: str, call: Callback, *, is_event: bool = False) -> None:
             # The SDK wants a function with a name.
             async def callback(args: ResourceHookArgs) -> None:
                 await call(args)
@@ -93,12 +93,12 @@ class Hooks:
             self._registered[name] = ResourceHook(name, callback, options)
 
         for moment in (AFTER_CREATE, AFTER_UPDATE, AFTER_DELETE):
-            add(moment, partial(self._post, target, moment), is_event=True)
+            add_hook(moment, partial(self._post_step_events, target, moment), is_event=True)
         of_writes = (BEFORE_ADOPT, BEFORE_REPLACE) if entry.checks_writes else ()
         for moment in (BEFORE_DELETE, *of_writes):
-            add(moment, partial(self._check, target, moment))
+            add_hook(moment, partial(self._check_step, target, moment))
 
-    def binding(self, token: str, *, events: bool, deletions: bool = True) -> Bindings:
+    def build_bindings(self, token: str, *, events: bool, deletions: bool = True) -> Bindings:
         """Return the hooks of the resources of a type; the register has none.
 
         Every call of a hook costs time, so without Events only the checks are bound. Without
@@ -109,7 +109,7 @@ class Hooks:
         if entry is None or not entry.hook_prefix:
             return Bindings(usual, usual, usual)
 
-        hook = partial(self._hook, entry)
+        hook = partial(self._get_hook, entry)
         for binding in (usual, adopting, replacing):
             if deletions:
                 binding.before_delete = [hook(BEFORE_DELETE)]
@@ -121,41 +121,41 @@ class Hooks:
         if entry.checks_writes:
             adopting.before_update = [hook(BEFORE_ADOPT)]
             replacing.before_create = [hook(BEFORE_REPLACE)]
-        if self._unread_reason(targets.target_of(token)):
+        if self._get_unread_reason(targets.find_target_name(token)):
             # The engine writes even what is declared unchanged, if its refresh finds a difference.
             # The check before a deletion refuses any step in such a target.
             usual.before_update = usual.before_create = [hook(BEFORE_DELETE)]
         return Bindings(usual, adopting, replacing)
 
-    def _hook(self, entry: TargetEntry, moment: str) -> ResourceHook:
+    def _get_hook(self, entry: TargetEntry, moment: str) -> ResourceHook:
         return self._registered[entry.hook_prefix + moment]
 
-    def bind(self, context: HookContext) -> None:
+    def set_context(self, context: HookContext) -> None:
         """Set the context of the run, before the first resource is declared."""
         self._context = context
 
-    async def warn(self, warnings: Sequence[EventText], since: str) -> int:
+    async def post_warnings(self, warnings: Sequence[EventText], since: str) -> int:
         """Post warnings as `events.warn` does, and return how many could not be posted in time."""
         context = self._context
         if context is None:
             return len(warnings)
         jobs = (
-            self._run_in_thread(partial(events.warn, context.transport, warning, since))
+            self._run_in_thread(partial(events.post_warning, context.transport, warning, since))
             for warning in warnings
         )
         results = await asyncio.gather(*jobs, return_exceptions=True)
         return sum(isinstance(result, Exception) for result in results)
 
-    def _unread_reason(self, target: str) -> str:
+    def _get_unread_reason(self, target: str) -> str:
         return self._context.unread_reasons.get(target, "") if self._context else ""
 
-    async def _check(self, target: str, moment: str, args: ResourceHookArgs) -> None:
+    async def _check_step(self, target: str, moment: str, args: ResourceHookArgs) -> None:
         context = self._context
         is_deletion = moment == BEFORE_DELETE
-        if reason := self._unread_reason(target):
+        if reason := self._get_unread_reason(target):
             done = "written" if args.new_inputs else "deleted"
             raise RuntimeError(f"not {done}, because this run could not read {target}: {reason}")
-        hooks = _hooks_of(target)
+        hooks = _load_target_hooks(target)
         check, what = {
             BEFORE_DELETE: (hooks.before_delete, "deleted"),
             BEFORE_ADOPT: (hooks.before_adopt, "taken over"),
@@ -164,19 +164,22 @@ class Hooks:
         if context is None:
             raise RuntimeError(f"pic does not know its {hooks.system} yet, so nothing is {what}")
         if check:
-            await check(_step(context, target, args, is_deletion=is_deletion), self._run_in_thread)
+            await check(
+                _build_engine_step(context, target, args, is_deletion=is_deletion),
+                self._run_in_thread,
+            )
 
-    async def _post(self, target: str, moment: str, args: ResourceHookArgs) -> None:
+    async def _post_step_events(self, target: str, moment: str, args: ResourceHookArgs) -> None:
         context = self._context
         if context is None or not context.events:
             return
-        hooks = _hooks_of(target)
+        hooks = _load_target_hooks(target)
         describe, reason = {
             AFTER_CREATE: (hooks.after_create, "Created"),
             AFTER_UPDATE: (hooks.after_update, "Updated"),
             AFTER_DELETE: (hooks.after_delete, "Deleted"),
         }[moment]
-        step = _step(context, target, args, is_deletion=moment == AFTER_DELETE)
+        step = _build_engine_step(context, target, args, is_deletion=moment == AFTER_DELETE)
         for owner, message in describe(step):
             # The changes that the plan knows fit. The engine may find more.
             if owner.namespace not in context.quiet and self._posted < EVENTS_A_RUN:
@@ -190,14 +193,14 @@ class Hooks:
         return await asyncio.wait_for(loop.run_in_executor(self._workers, job), self._deadline)
 
 
-def _hooks_of(target: str) -> TargetHooks:
-    hooks = targets.load(target).hooks()
+def _load_target_hooks(target: str) -> TargetHooks:
+    hooks = targets.load_target(target).load_hooks()
     if hooks is None:
         raise LookupError(f"the registry names hooks of {target}, but that target has none")
     return hooks
 
 
-def _step(
+def _build_engine_step(
     context: HookContext, target: str, args: ResourceHookArgs, *, is_deletion: bool
 ) -> EngineStep:
     inputs = args.old_inputs if is_deletion else args.new_inputs
@@ -233,7 +236,9 @@ class EventShares:
         )
 
 
-def event_shares(changes: Changes, owners: Owners, unrecorded: frozenset[str]) -> EventShares:
+def compute_event_shares(
+    changes: Changes, owners: Owners, unrecorded: frozenset[str]
+) -> EventShares:
     """Share out the Events of a run among the namespaces.
 
     If the hosts of a namespace need more than its share, pic posts none for them: a plan shows many
@@ -244,9 +249,9 @@ def event_shares(changes: Changes, owners: Owners, unrecorded: frozenset[str]) -
         owners: The Ingresses of DNS records, by host.
         unrecorded: The planned resources that the state does not have, by Pulumi name.
     """
-    expected = [*_of_hosts(changes), *_of_records(changes.records, owners)]
-    counts = _by_namespace(expected)
-    given = _by_namespace(shares.shared_out(expected, EVENTS_A_RUN, itemgetter(0)))
+    expected = [*_list_host_events(changes), *_list_record_events(changes.records, owners)]
+    counts = _count_by_namespace(expected)
+    given = _count_by_namespace(shares.select_fair_share(expected, EVENTS_A_RUN, itemgetter(0)))
     quiet = frozenset(name for name, count in counts.items() if given[name] < count)
     silent = {name for namespace, name in expected if namespace in quiet}
     # What is unrecorded and does not change is only imported.
@@ -256,11 +261,11 @@ def event_shares(changes: Changes, owners: Owners, unrecorded: frozenset[str]) -
     return EventShares(quiet, frozenset(silent), sum(counts[name] for name in quiet))
 
 
-def _by_namespace(expected: Sequence[tuple[str, str]]) -> Counter[str]:
+def _count_by_namespace(expected: Sequence[tuple[str, str]]) -> Counter[str]:
     return Counter(namespace for namespace, _ in expected)
 
 
-def _of_hosts(changes: Changes) -> Iterator[tuple[str, str]]:
+def _list_host_events(changes: Changes) -> Iterator[tuple[str, str]]:
     """Yield the namespace and the Pulumi name of each Event of a PangolinResource."""
     for resource in changes.created:
         yield resource.namespace, resource.host
@@ -272,9 +277,9 @@ def _of_hosts(changes: Changes) -> Iterator[tuple[str, str]]:
         yield move.live.namespace, move.live.host
 
 
-def _of_records(changes: RecordChanges, owners: Owners) -> Iterator[tuple[str, str]]:
+def _list_record_events(changes: RecordChanges, owners: Owners) -> Iterator[tuple[str, str]]:
     """Yield the namespace and the Pulumi name of each Event of a DNS record."""
     records: list[Record | LiveRecord] = [*changes.written, *changes.removed]
     for record in records:
         for owner in owners.get(record.host, ()):
-            yield owner.namespace, record_id(record)
+            yield owner.namespace, make_record_id(record)

@@ -4,11 +4,11 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
 from pic.core import wording
-from pic.core.text import visible
+from pic.core.text import make_visible
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.engine.prepare.repair import Untracked
 from pic.model.notices import Level, Notice, Reason
-from pic.model.plan import record_id
+from pic.model.plan import make_record_id
 from pic.planning.changes import Changes
 from pic.planning.doubts import drop_doubts
 from pic.report.layout import groups, shares
@@ -35,28 +35,30 @@ class PlanView:
     details: bool = True
 
 
-def messages(context: RunContext, final: FinalPlan | None, view: PlanView | None) -> list[Message]:
+def build_messages(
+    context: RunContext, final: FinalPlan | None, view: PlanView | None
+) -> list[Message]:
     """Return what a pass logs, in its order: only the notices without a final plan or a view."""
     notices = [*context.config.remarks, *drop_doubts(context.plan.notices)]
     held = context.changes.held
     if final is None or view is None:
-        found = list(_of_notices(notices))
+        found = list(_describe_notices(notices))
     else:
         found = [
-            *_of_notices(groups.besides(held, notices)),
+            *_describe_notices(groups.omit_hold_notices(held, notices)),
             *_list_notices(context.doubts, Level.NORMAL),
-            _of_changes(context, final, view),
+            _describe_changes(context, final, view),
             (Level.WARNING, text_report.render_held(held)),
         ]
-    return [(level, _literal(text)) for level, text in found if text]
+    return [(level, _escape_colour_codes(text)) for level, text in found if text]
 
 
-def _literal(text: str) -> str:
+def _escape_colour_codes(text: str) -> str:
     """Escape the start of Pulumi's colour codes. A path with one would hide all that follows."""
     return text.replace("<{%", r"\u003c{%")
 
 
-def _of_notices(notices: Iterable[Notice]) -> Iterator[Message]:
+def _describe_notices(notices: Iterable[Notice]) -> Iterator[Message]:
     """Yield notices, with one line for all objects that may be meant for other stacks."""
     ignored = []
     others = []
@@ -67,29 +69,31 @@ def _of_notices(notices: Iterable[Notice]) -> Iterator[Message]:
             others.append(notice)
     yield from _list_notices(others, Level.WARNING)
     if len(ignored) == 1:
-        yield Level.NORMAL, text_report.notice_text(ignored[0])
+        yield Level.NORMAL, text_report.format_notice_text(ignored[0])
     elif ignored:
         objects = groups.Group(Level.NORMAL, Reason.OBJECT_IGNORED, tuple(ignored)).objects
-        line = f"this stack ignores {objects}. For the reasons, see {wording.command('plan')}"
-        yield Level.NORMAL, visible(f"{Reason.OBJECT_IGNORED}: {line}")
+        line = (
+            f"this stack ignores {objects}. For the reasons, see {wording.format_command('plan')}"
+        )
+        yield Level.NORMAL, make_visible(f"{Reason.OBJECT_IGNORED}: {line}")
 
 
 def _list_notices(notices: Iterable[Notice], level_of_rest: Level) -> Iterator[Message]:
     """Yield notices, warnings first. If there are many, namespaces share the log."""
     ordered = sorted(notices, key=lambda notice: (notice.level is not Level.WARNING, notice.order))
     most = text_report.SHOWN_NOTICES
-    for notice in shares.shared_out(ordered, most, lambda notice: notice.about.namespace):
-        yield notice.level, text_report.notice_text(notice)
+    for notice in shares.select_fair_share(ordered, most, lambda notice: notice.about.namespace):
+        yield notice.level, text_report.format_notice_text(notice)
     if len(ordered) > most:
-        yield level_of_rest, text_report.more_notices(len(ordered) - most)
+        yield level_of_rest, text_report.describe_omitted_notices(len(ordered) - most)
 
 
-def _of_changes(context: RunContext, final: FinalPlan, view: PlanView) -> Message:
+def _describe_changes(context: RunContext, final: FinalPlan, view: PlanView) -> Message:
     plan = stack_config.with_remarks(context.plan, context.config.remarks)
     changes = _without_untracked(final, _without_waiting(context))
     review = reviews.build(reviews.StackRef(PROJECT, changes.stack), plan, changes)
     text = engine_plan.render(
-        reviews.of_stack(review, context.settings),
+        reviews.with_host_kind(review, context.settings),
         engine_plan.PLANNED if final.may_deploy else engine_plan.REFUSED,
         may_skip=view.may_skip,
         details=view.details,
@@ -107,10 +111,12 @@ def _without_untracked(final: FinalPlan, changes: Changes) -> Changes:
     """Leave out what the engine cannot delete because the state lacks it. A warning names it."""
     if not final.has_state:
         return changes
-    untracked = Untracked.of(changes, final.state, final.context.settings)
+    untracked = Untracked.from_changes(changes, final.state, final.context.settings)
     hosts = {it.identity for it in untracked.resources}
-    records = set(map(record_id, untracked.records))
-    removed_records = tuple(it for it in changes.records.removed if record_id(it) not in records)
+    records = set(map(make_record_id, untracked.records))
+    removed_records = tuple(
+        it for it in changes.records.removed if make_record_id(it) not in records
+    )
     return replace(
         changes,
         removed=tuple(it for it in changes.removed if it.identity not in hosts),

@@ -21,12 +21,12 @@ async def register(batch: Batch) -> frozenset[str]:
     """
     turns = asyncio.Semaphore(batch.declarations.at_once)
 
-    async def in_turn(declaration: Declaration) -> bool:
+    async def register_in_turn(declaration: Declaration) -> bool:
         async with turns:
-            return await _succeeds(batch, declaration)
+            return await _register_resource(batch, declaration)
 
     declarations = batch.declarations.resources
-    tasks = [asyncio.ensure_future(in_turn(it)) for it in declarations]
+    tasks = [asyncio.ensure_future(register_in_turn(it)) for it in declarations]
     try:
         results = zip(declarations, await asyncio.gather(*tasks), strict=True)
     finally:
@@ -36,18 +36,18 @@ async def register(batch: Batch) -> frozenset[str]:
     return frozenset(declaration.name for declaration, succeeded in results if not succeeded)
 
 
-async def _succeeds(batch: Batch, declaration: Declaration) -> bool:
+async def _register_resource(batch: Batch, declaration: Declaration) -> bool:
     name = batch.place.prefix + declaration.name
     inputs = declaration.inputs
-    options = _options(batch, declaration)
+    options = _build_resource_options(batch, declaration)
     resource = pulumi.CustomResource(batch.declarations.token, name, inputs, options)
-    await stalls.watch(resource.urn.future(), name, declaration.patience)
+    await stalls.wait_for_registration(resource.urn.future(), name, declaration.patience)
     # The SDK has no other sign of a failure than that all outputs of the resource are unknown.
     known = [await getattr(resource, key).is_known() for key in inputs.keys() - {"id"}]
     return any(known) or not known
 
 
-def _options(batch: Batch, declaration: Declaration) -> pulumi.ResourceOptions:
+def _build_resource_options(batch: Batch, declaration: Declaration) -> pulumi.ResourceOptions:
     declarations = batch.declarations
     parent = batch.place.parent
     return pulumi.ResourceOptions(
@@ -56,7 +56,7 @@ def _options(batch: Batch, declaration: Declaration) -> pulumi.ResourceOptions:
         protect=False if parent else None,
         provider=batch.provider,
         version=declarations.version,
-        hooks=batch.binding(declaration),
+        hooks=batch.get_hook_binding(declaration),
         custom_timeouts=pulumi.CustomTimeouts(delete=declarations.delete_timeout),
         # Else the engine would create what exists already, and then delete it as the old resource.
         delete_before_replace=not declaration.creates_first,

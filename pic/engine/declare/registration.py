@@ -50,14 +50,14 @@ async def register_in_order(order: Order) -> frozenset[str]:
         Exception: The engine refuses a registration or ends.
     """
     results = await asyncio.gather(
-        _one_after_another(order),
+        _register_in_sequence(order),
         register_all(order.meanwhile),
         return_exceptions=True,
     )
-    return _failed(results)
+    return _merge_failed_names(results)
 
 
-async def _one_after_another(order: Order) -> frozenset[str]:
+async def _register_in_sequence(order: Order) -> frozenset[str]:
     failed = await register_all(order.first)
     if failed and order.stop:
         # The engine deletes what a program leaves out, unless the program fails.
@@ -74,10 +74,12 @@ async def register_all(batches: Sequence[Batch]) -> frozenset[str]:
     Raises:
         Exception: The engine refuses a registration or ends.
     """
-    return _failed(await asyncio.gather(*map(register, batches), return_exceptions=True))
+    return _merge_failed_names(
+        await asyncio.gather(*map(register, batches), return_exceptions=True)
+    )
 
 
-def _failed(results: Sequence[frozenset[str] | BaseException]) -> frozenset[str]:
+def _merge_failed_names(results: Sequence[frozenset[str] | BaseException]) -> frozenset[str]:
     """Return the names in all results, or raise the first error, once nothing is pending."""
     failed: set[str] = set()
     for result in results:
@@ -99,22 +101,22 @@ async def register(batch: Batch) -> frozenset[str]:
     if any(it.ignored for it in batch.declarations.resources):
         # Only the public way has that option, and no large batch needs it.
         return await public_registration.register(batch)
-    return await chosen(os.environ.get(SWITCH) or "true")(batch)
+    return await choose_register_function(os.environ.get(SWITCH) or "true")(batch)
 
 
 @cache
-def chosen(switch: str) -> Callable[[Batch], Awaitable[frozenset[str]]]:
+def choose_register_function(switch: str) -> Callable[[Batch], Awaitable[frozenset[str]]]:
     """Return the fast way to register, unless it is switched off or does not fit the SDK.
 
     Raises:
         pulumi.RunError: The switch is not a boolean.
     """
     try:
-        if not readers.boolean(switch):
+        if not readers.parse_boolean(switch):
             return public_registration.register
     except readers.InvalidValueError:
         raise pulumi.RunError(f"{SWITCH} must be true or false") from None
-    if differing := sdk_internals.differing():
+    if differing := sdk_internals.find_changed_internals():
         pulumi.log.warn(
             f"this run is slower than usual, because this version of the Python package pulumi has"
             f" changed {differing[0]}. The result is the same. A newer version of pic may be fast"
@@ -126,7 +128,7 @@ def chosen(switch: str) -> Callable[[Batch], Awaitable[frozenset[str]]]:
     return fast_registration.register
 
 
-def provider_resource(provider: Provider, place: ResourcePlace = STACK) -> pulumi.ProviderResource:
+def declare_provider(provider: Provider, place: ResourcePlace = STACK) -> pulumi.ProviderResource:
     """Declare a provider.
 
     The class of the Kubernetes SDK encodes nested settings as JSON and adds the version of the

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from pic.model.plan import Spec
 from pic.model.policy import MEMBERS, Part
-from pic.model.widening import widenings
+from pic.model.widening import find_widenings
 from pic.run import plan_steps
 from pic.run.run_context import RunContext
 
@@ -19,7 +19,7 @@ _LEFT = {
 }
 
 
-def undone(context: RunContext) -> str:
+def describe_hosts_left_open(context: RunContext) -> str:
     """Return the error about these hosts; empty if there is none."""
     snapshot = context.snapshot
     published = context.snapshot.published
@@ -30,11 +30,11 @@ def undone(context: RunContext) -> str:
         return ""
     # Without members, planning takes each name for granted, as it does for files.
     whole = replace(snapshot, published=replace(published, members=None, private_unread=""))
-    asked = {it.host: it.spec for it in plan_steps.plan_for(context.config, whole).resources}
+    asked = {it.host: it.spec for it in plan_steps.build_plan(context.config, whole).resources}
     lines = [
         f"{it.host} still {what}"
         for it in context.plan.resources
-        if (what := next(_kept_open(it.spec, asked.get(it.host)), ""))
+        if (what := next(_describe_remaining_access(it.spec, asked.get(it.host)), ""))
     ]
     if not lines:
         return ""
@@ -42,14 +42,14 @@ def undone(context: RunContext) -> str:
     return "\n".join([*(f"{line}." for line in lines), f"{cause}. Fix that, and run pic again."])
 
 
-def _kept_open(kept: Spec, asked: Spec | None) -> Iterator[str]:
+def _describe_remaining_access(kept: Spec, asked: Spec | None) -> Iterator[str]:
     if asked is None:
         yield "exists, although no Ingress asks for it"
         return
     # What is kept is more open than what is asked if going back from there would open the host.
     wanted = asked.policy
     policy = kept.policy
-    parts = {it.part for it in widenings(wanted, policy)}
+    parts = {it.part for it in find_widenings(wanted, policy)}
     yield from (description for part, description in _LEFT.items() if part in parts)
     for part in sorted(parts.intersection((*MEMBERS, Part.EMAILS))):
         dropped = sorted({*getattr(policy, part)} - {*(getattr(wanted, part) or ())})

@@ -12,17 +12,17 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pic.backend.state import STACK_TYPE, StackState
-from pic.core.json_values import text
-from pic.engine.outcome.events import UNCHANGED, Outcome, host_of
+from pic.core.json_values import as_str
+from pic.engine.outcome.events import UNCHANGED, Outcome, parse_resource_name
 from pic.engine.prepare.last_run import SINCE
-from pic.model.plan import RECORD_TYPE, REPAIRS, Plan, is_host, record_id
+from pic.model.plan import RECORD_TYPE, REPAIRS, Plan, is_host, make_record_id
 from pic.run import fingerprint
 from pic.run.run_context import RunContext
 from pic.targets import registry as targets
 from pic.targets.base import register
 from pic.targets.base.interface import Declaration, Declarations
 
-# The output of a stack with the result of `means`.
+# The output of a stack with the result of `compute_shared_digest`.
 MEANS = "means"
 # Up to this size, a full pass is about as quick: it need not ask the CLI for its version.
 SMALL = 40
@@ -47,7 +47,7 @@ class Scope(NamedTuple):
     since: str
 
 
-def declarations(context: RunContext) -> list[Declarations]:
+def build_declarations(context: RunContext) -> list[Declarations]:
     """Return all that a run declares: the register, and what each target plans or keeps."""
     plan = context.plan
     snapshot = context.snapshot
@@ -55,21 +55,23 @@ def declarations(context: RunContext) -> list[Declarations]:
     label = context.config.label
     declared = []
     if plan.register or context.kept_register:
-        buckets = register.declarations(plan, snapshot, settings, label)
+        buckets = register.build_declarations(plan, snapshot, settings, label)
         declared.append(replace(buckets, resources=[*buckets.resources, *context.kept_register]))
     moved = context.changes.replaced
-    for target in targets.active(settings):
+    for target in targets.load_active_targets(settings):
         planned = target.declare(plan, snapshot, settings)
         kept = context.kept.get(str(target.name), ())
         resources = (
-            _counted(replace(it, creates_first=True) if it.name in moved else it, context.repairs)
+            _with_repair_count(
+                replace(it, creates_first=True) if it.name in moved else it, context.repairs
+            )
             for it in planned.resources
         )
         declared.append(replace(planned, resources=[*resources, *kept]))
     return declared
 
 
-def _counted(declaration: Declaration, repairs: Mapping[str, str]) -> Declaration:
+def _with_repair_count(declaration: Declaration, repairs: Mapping[str, str]) -> Declaration:
     count = repairs.get(declaration.name)
     return (
         replace(declaration, inputs={**declaration.inputs, REPAIRS: count})
@@ -78,10 +80,13 @@ def _counted(declaration: Declaration, repairs: Mapping[str, str]) -> Declaratio
     )
 
 
-def means(context: RunContext) -> str:
+def compute_shared_digest(context: RunContext) -> str:
     """Return a digest of what all resources share: the inputs of the providers, and the hooks."""
     settings = context.settings
-    empty = (it.declare(Plan(), context.snapshot, settings) for it in targets.active(settings))
+    empty = (
+        it.declare(Plan(), context.snapshot, settings)
+        for it in targets.load_active_targets(settings)
+    )
     shared = [settings.events, settings.context, *(it.provider.inputs for it in empty)]
     return hashlib.sha256(json.dumps(shared, sort_keys=True).encode()).hexdigest()[:16]
 
@@ -91,7 +96,9 @@ def is_large(context: RunContext) -> bool:
     return len(context.plan.resources) + len(context.plan.records) > SMALL
 
 
-def of(context: RunContext, state: StackState, refreshed: Collection[str]) -> Scope | None:
+def compute_scope(
+    context: RunContext, state: StackState, refreshed: Collection[str]
+) -> Scope | None:
     """Return what differs from the state; None if only a full pass will do.
 
     Args:
@@ -101,10 +108,13 @@ def of(context: RunContext, state: StackState, refreshed: Collection[str]) -> Sc
     """
     stack = next((urn for urn in state.inputs if f"::{STACK_TYPE}::" in urn), "")
     before = state.outputs.get("deployed"), state.outputs.get(MEANS)
-    if not state.is_settled or before != (fingerprint.conditions(context), means(context)):
+    if not state.is_settled or before != (
+        fingerprint.collect_conditions(context),
+        compute_shared_digest(context),
+    ):
         return None
     head = stack.partition(STACK_TYPE)[0]
-    every = declarations(context)
+    every = build_declarations(context)
     inputs = {
         f"{head}{group.token}::{it.name}": it.inputs for group in every for it in group.resources
     }
@@ -113,11 +123,13 @@ def of(context: RunContext, state: StackState, refreshed: Collection[str]) -> Sc
     }
     # A provider may see a change that the inputs do not show, such as the marker of a record.
     named = {
-        *map(host_of, refreshed),
-        *(record_id(it.record) for it in context.changes.records.updated),
+        *map(parse_resource_name, refreshed),
+        *(make_record_id(it.record) for it in context.changes.records.updated),
     }
     differing = {
-        urn for urn, it in inputs.items() if it != state.inputs.get(urn) or host_of(urn) in named
+        urn
+        for urn, it in inputs.items()
+        if it != state.inputs.get(urn) or parse_resource_name(urn) in named
     }
     differing |= state.unfinished & inputs.keys()
     # The engine takes a target for one that may go, with all that depends on it. So neither the
@@ -126,7 +138,9 @@ def of(context: RunContext, state: StackState, refreshed: Collection[str]) -> Sc
     if providers != {urn for urn in state.inputs if "::pulumi:providers:" in urn}:
         return None
     # With a `*`, a target is a pattern, and the engine would delete all else that it matches.
-    if sum(map(_counts, urns)) > min(max(FEW, SHARE * len(inputs)), MOST) or "*" in "".join(urns):
+    if sum(map(_is_host_or_record, urns)) > min(
+        max(FEW, SHARE * len(inputs)), MOST
+    ) or "*" in "".join(urns):
         return None
     declared = [
         replace(
@@ -135,14 +149,14 @@ def of(context: RunContext, state: StackState, refreshed: Collection[str]) -> Sc
         )
         for group in every
     ]
-    return Scope(urns, declared, text(state.outputs.get(SINCE)) or context.snapshot.now)
+    return Scope(urns, declared, as_str(state.outputs.get(SINCE)) or context.snapshot.now)
 
 
-def unexpected(expected: Scope, outcome: Outcome) -> tuple[str, ...]:
+def find_unexpected_changes(expected: Scope, outcome: Outcome) -> tuple[str, ...]:
     """Return what a full pass has changed, and a targeted pass would have missed."""
     changed = {urn for op, urns in outcome.steps.items() if op not in UNCHANGED for urn in urns}
-    return tuple(sorted(map(host_of, changed - expected.urns)))
+    return tuple(sorted(map(parse_resource_name, changed - expected.urns)))
 
 
-def _counts(urn: str) -> bool:
+def _is_host_or_record(urn: str) -> bool:
     return is_host(urn) or RECORD_TYPE in urn

@@ -25,14 +25,14 @@ MESSAGES = {
 }
 
 
-def differing() -> list[str]:
+def find_changed_internals() -> list[str]:
     """Return the names of those that are missing, or that have another form than pic expects."""
-    names = [name for name, it in FUNCTIONS.items() if not _takes(name, it)]
-    names += [name for name, it in MESSAGES.items() if not _has(name, it)]
+    names = [name for name, it in FUNCTIONS.items() if not _has_signature(name, it)]
+    names += [name for name, it in MESSAGES.items() if not _has_fields(name, it)]
     return [f"{_RUNTIME}.{name.replace(':', '.')}" for name in names]
 
 
-def _takes(name: str, arguments: Sequence[str]) -> bool:
+def _has_signature(name: str, arguments: Sequence[str]) -> bool:
     try:
         function = resolve_name(f"{_RUNTIME}.{name}")
         bound = inspect.signature(function).bind(*arguments).arguments
@@ -42,7 +42,7 @@ def _takes(name: str, arguments: Sequence[str]) -> bool:
     return [*bound] == [*arguments] and is_awaited == (name in _AWAITED)
 
 
-def _has(name: str, fields: Sequence[str]) -> bool:
+def _has_fields(name: str, fields: Sequence[str]) -> bool:
     try:
         return {*fields} <= {*resolve_name(f"{_RUNTIME}.{name}").DESCRIPTOR.fields_by_name}
     except (ImportError, AttributeError):

@@ -25,26 +25,26 @@ _COUNT = "resources"
 BOOKKEEPING = obstacles.OUTPUTS - {_COUNT}
 
 
-def of(context: RunContext) -> dict[str, object]:
+def build_outputs(context: RunContext) -> dict[str, object]:
     """Return the outputs of a run."""
     plan = context.plan
     outputs: dict[str, object] = {
         _COUNT: None if context.lacks_hosts else len(plan.resources),
-        **fingerprint.deployment(context),
+        **fingerprint.build_outputs(context),
     }
     if scope.is_large(context):
-        outputs[scope.MEANS] = scope.means(context)
-    if read := fingerprint.deep_read(plan):
+        outputs[scope.MEANS] = scope.compute_shared_digest(context)
+    if read := fingerprint.get_deep_read_time(plan):
         outputs[fingerprint.DEEP_READ] = read
     if plan.register:
         buckets = plan.register.buckets.items()
         outputs[last_run.SERIALS] = {digit: bucket.serial for digit, bucket in buckets}
     elif context.kept_register:
-        outputs[last_run.SERIALS] = unread_register.due_serials(context.kept_register)
+        outputs[last_run.SERIALS] = unread_register.compute_due_serials(context.kept_register)
     return outputs
 
 
-def hosts(context: RunContext, failed: Collection[str] | None) -> Mapping[str, object]:
+def build_hosts_output(context: RunContext, failed: Collection[str] | None) -> Mapping[str, object]:
     """Return the output `hosts`, in which a change counts only once the engine has made it.
 
     Args:
@@ -55,29 +55,33 @@ def hosts(context: RunContext, failed: Collection[str] | None) -> Mapping[str, o
         last = context.last_outputs.get(hosts_output.NAME)
         return {} if last is None else {hosts_output.NAME: last}
     changes = context.changes
-    entries = hosts_output.of(context.plan.resources)
+    entries = hosts_output.serialise_hosts(context.plan.resources)
     lives = [it.live for it in changes.rewritten]
-    before = hosts_output.of(it for it in lives if not it.is_bare)
+    before = hosts_output.serialise_hosts(it for it in lives if not it.is_bare)
     is_as_before = failed is not None and not context.settings.capabilities.partial_writes
-    for host in written(changes) if failed is None else written(changes).intersection(failed):
+    for host in (
+        collect_written_hosts(changes)
+        if failed is None
+        else collect_written_hosts(changes).intersection(failed)
+    ):
         planned = entries.pop(host, None)
         live = before.get(host)
         if planned and live:
             is_known = is_as_before or planned["access"] == live["access"]
             entries[host] = live if is_known else {**live, "access": hosts_output.UNKNOWN}
     if failed is None:
-        entries = hosts_output.of(it for it in changes.removed if it.host) | entries
+        entries = hosts_output.serialise_hosts(it for it in changes.removed if it.host) | entries
     return {hosts_output.NAME: entries}
 
 
-def exporter() -> Export:
+def make_exporter() -> Export:
     """Return a function that sets outputs. The engine gets their last values at the program's end.
 
     All that only pic reads goes into one output, which Pulumi does not display.
     """
     internal: dict[str, object] = {}
 
-    def export(outputs: Mapping[str, object]) -> None:
+    def export_outputs(outputs: Mapping[str, object]) -> None:
         for name, value in outputs.items():
             if name in (hosts_output.NAME, fingerprint.HELD, _COUNT):
                 pulumi.export(name, value)
@@ -85,15 +89,17 @@ def exporter() -> Export:
                 internal[name] = value
         pulumi.export(obstacles.INTERNAL, internal)
 
-    return export
+    return export_outputs
 
 
-def written(changes: Changes) -> frozenset[str]:
+def collect_written_hosts(changes: Changes) -> frozenset[str]:
     """Return the hosts that a run writes."""
     return frozenset(resource.host for resource in changes.written)
 
 
-async def vouching(registering: Awaitable[frozenset[str]], export: Export) -> frozenset[str]:
+async def clear_digest_on_failure(
+    registering: Awaitable[frozenset[str]], export: Export
+) -> frozenset[str]:
     """Return the names that fail to register, and withdraw the digest unless all succeed.
 
     Only the digest tells the next run of a failure that leaves everything looking as planned: an

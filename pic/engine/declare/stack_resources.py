@@ -23,8 +23,8 @@ from pic.core.errors import (
 from pic.engine.declare import finalizers, registration, revocations, scope, stack_outputs, taints
 from pic.engine.declare.batches import STACK, Batch, ResourcePlace
 from pic.engine.declare.engine_pass import EnginePass
-from pic.engine.declare.hooks import EventShares, Hooks, event_shares
-from pic.engine.declare.plan_messages import PlanView, messages
+from pic.engine.declare.hooks import EventShares, Hooks, compute_event_shares
+from pic.engine.declare.plan_messages import PlanView, build_messages
 from pic.engine.declare.registration import Order
 from pic.engine.outcome.events import UNREGISTERED
 from pic.engine.prepare import last_run, unread
@@ -35,7 +35,7 @@ from pic.model.plan import RECORD_TYPE
 from pic.planning.guard import refusals as guard
 from pic.report import event_texts
 from pic.run import fingerprint, write_record
-from pic.run.run_context import RunContext, list_published
+from pic.run.run_context import RunContext, fetch_published_resources
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Unpublish
 from pic.targets import registry as targets
@@ -45,7 +45,7 @@ from pic.targets.base.interface import Declarations
 ALL_READ: Mapping[str, TargetError] = {}
 
 
-def _fail(message: str) -> None:
+def _raise_run_error(message: str) -> None:
     raise pulumi.RunError(message)
 
 
@@ -75,45 +75,47 @@ class Checks:
     place: ResourcePlace = STACK
     warn: Callable[[str], None] = lambda message: pulumi.log.warn(message)  # noqa: PLW0108
     info: Callable[[str], None] = lambda message: pulumi.log.info(message)  # noqa: PLW0108
-    fail: Callable[[str], None] = field(default=_fail)
+    fail: Callable[[str], None] = field(default=_raise_run_error)
 
 
 NO_CHECKS = Checks()
 
 
-def bind(engine_pass: EnginePass, hooks: Hooks) -> None:
+def bind_hook_context(engine_pass: EnginePass, hooks: Hooks) -> None:
     """Give the hooks what they have to know of a pass."""
     context = engine_pass.context
     settings = context.settings
-    owners = _owners(context)
+    owners = _collect_owners(context)
     hook_context = HookContext(
         context.transport,
         context.config.ownership,
         settings.events,
-        unread.reasons(settings, context.unread_targets),
+        unread.describe_reasons(settings, context.unread_targets),
         owners,
-        _event_shares(engine_pass, owners).quiet | context.going_namespaces,
+        _compute_pass_event_shares(engine_pass, owners).quiet | context.going_namespaces,
         unpublish=settings.unpublish is Unpublish.BLOCK,
         replaced={move.resource.key: move.live for move in context.changes.moved},
     )
-    hooks.bind(hook_context)
+    hooks.set_context(hook_context)
 
 
-def _owners(context: RunContext) -> dict[str, Owners]:
+def _collect_owners(context: RunContext) -> dict[str, Owners]:
     """Return the Ingresses by target and host, also of what is removed."""
     return {
         str(target.name): hooks.owners(context.snapshot, context.plan)
-        for target in targets.active(context.settings)
-        if (hooks := target.hooks()) and hooks.owners
+        for target in targets.load_active_targets(context.settings)
+        if (hooks := target.load_hooks()) and hooks.owners
     }
 
 
-def _event_shares(engine_pass: EnginePass, owners: Mapping[str, Owners]) -> EventShares:
-    of_records = owners.get(targets.target_of(RECORD_TYPE), {})
-    return event_shares(engine_pass.context.changes, of_records, engine_pass.unrecorded)
+def _compute_pass_event_shares(
+    engine_pass: EnginePass, owners: Mapping[str, Owners]
+) -> EventShares:
+    of_records = owners.get(targets.find_target_name(RECORD_TYPE), {})
+    return compute_event_shares(engine_pass.context.changes, of_records, engine_pass.unrecorded)
 
 
-def release(
+def prepare_full_deletion(
     config: StackConfig,
     transport: Transport,
     hooks: Hooks,
@@ -131,30 +133,30 @@ def release(
         RefusedError: This is another cluster.
     """
     settings = config.settings
-    reasons = unread.reasons(settings, unread_targets)
+    reasons = unread.describe_reasons(settings, unread_targets)
     unpublish = settings.unpublish is Unpublish.BLOCK
     hook_context = HookContext(
         transport, config.ownership, settings.events, reasons, unpublish=unpublish
     )
-    hooks.bind(hook_context)
+    hooks.set_context(hook_context)
     guard.check_cluster(listing.read_cluster_id(transport, settings), settings)
 
 
-def keep(declarations: Declarations, hooks: Hooks) -> None:
+def declare_kept_resources(declarations: Declarations, hooks: Hooks) -> None:
     """Declare what has to stay while the engine deletes everything else."""
-    batch = _batch(declarations, hooks, registration.provider_resource(declarations.provider))
-    pulumi.run(partial(_register_alone, batch))
+    batch = _build_batch(declarations, hooks, registration.declare_provider(declarations.provider))
+    pulumi.run(partial(_register_batch, batch))
 
 
-async def _register_alone(batch: Batch) -> None:
+async def _register_batch(batch: Batch) -> None:
     await registration.register(batch)
 
 
-def begun(final: FinalPlan, warn: write_record.Warn) -> EnginePass:
+def record_pending_writes(final: FinalPlan, warn: write_record.Warn) -> EnginePass:
     """Record which hosts a program is about to write, and return the pass that writes them."""
     context = final.context
     if final.may_deploy:
-        context = write_record.begin(context, warn)
+        context = write_record.record_unconfirmed_hosts(context, warn)
     return EnginePass(context, final.state, final)
 
 
@@ -177,50 +179,51 @@ def declare(
     """
     context = engine_pass.context
     only = engine_pass.scope
-    batches = guarded(
-        engine_pass, only.declared if only else scope.declarations(context), hooks, checks
+    batches = check_plan_and_declare_providers(
+        engine_pass, only.declared if only else scope.build_declarations(context), hooks, checks
     )
-    checks = replace(checks, export=stack_outputs.exporter())
+    checks = replace(checks, export=stack_outputs.make_exporter())
     # The SDK awaits this coroutine before it waits for the remaining outputs.
     pulumi.run(partial(register, engine_pass, batches, hooks, checks))
-    hosts = stack_outputs.hosts(context, () if pulumi.runtime.is_dry_run() else None)
+    hosts = stack_outputs.build_hosts_output(context, () if pulumi.runtime.is_dry_run() else None)
     held = {fingerprint.HELD: fingerprint.list_held(context, context.changes.names)}
-    checks.export({**stack_outputs.of(context), **hosts, **held, **shown})
+    checks.export({**stack_outputs.build_outputs(context), **hosts, **held, **shown})
     if only:
         checks.export({last_run.SINCE: only.since})
 
 
-def guarded(
+def check_plan_and_declare_providers(
     engine_pass: EnginePass, declared: Sequence[Declarations], hooks: Hooks, checks: Checks
 ) -> list[Batch]:
     """Show the plan and any refusal, and declare the providers; raises as `declare` does."""
     context = engine_pass.context
     settings = context.settings
-    for level, message in messages(context, engine_pass.final, checks.plan_view):
+    for level, message in build_messages(context, engine_pass.final, checks.plan_view):
         log = checks.warn if level is Level.WARNING else checks.info
         log(message)
     _stop_if_refused(engine_pass, checks)
     if not checks.is_refresh:
         taints.refuse(declared, engine_pass.state)
-    shares = _event_shares(engine_pass, _owners(context))
+    shares = _compute_pass_event_shares(engine_pass, _collect_owners(context))
     if settings.events and shares.message:
         checks.info(shares.message)
-    batches = batched(declared, hooks, checks.place, events=settings.events)
+    batches = declare_providers(declared, hooks, checks.place, events=settings.events)
     return [replace(batch, silent=shares.silent) for batch in batches]
 
 
-def batched(
+def declare_providers(
     declared: Sequence[Declarations], hooks: Hooks, place: ResourcePlace, *, events: bool
 ) -> list[Batch]:
     """Declare one provider for each package, and return the resources with theirs."""
     wanted = {it.provider.package: it.provider for it in declared}
-    providers = {name: registration.provider_resource(it, place) for name, it in wanted.items()}
+    providers = {name: registration.declare_provider(it, place) for name, it in wanted.items()}
     return [
-        _batch(it, hooks, providers[it.provider.package], place, events=events) for it in declared
+        _build_batch(it, hooks, providers[it.provider.package], place, events=events)
+        for it in declared
     ]
 
 
-def _batch(
+def _build_batch(
     declarations: Declarations,
     hooks: Hooks,
     provider: pulumi.ProviderResource,
@@ -229,7 +232,7 @@ def _batch(
     events: bool = False,
 ) -> Batch:
     # A program that has dropped a component cannot register the hooks of its deletion.
-    bind_hooks = partial(hooks.binding, declarations.token, deletions=place.parent is None)
+    bind_hooks = partial(hooks.build_bindings, declarations.token, deletions=place.parent is None)
     bindings = {True: bind_hooks(events=events), False: bind_hooks(events=False)}
     # The state says which hooks a deletion calls, and no pass may declare the resource until then.
     for silent in (bindings[False].usual, bindings[False].replacing):
@@ -242,12 +245,12 @@ async def register(
 ) -> None:
     """Register what `guarded` has returned, and report on it."""
     context = engine_pass.context
-    order = _order(batches, context)
+    order = _order_batches(batches, context)
     if checks.is_refresh:
         await registration.register_in_order(order)
         return
     if pulumi.runtime.is_dry_run():
-        await _preview(order, checks)
+        await _register_for_preview(order, checks)
         return
     if checks.may_skip or engine_pass.is_refused:
         # The next run must not take the plan, or the serials of its register, for deployed.
@@ -255,28 +258,30 @@ async def register(
     checks.check_cluster()
     changes = context.changes
     leaving = [*(move.live for move in changes.moved), *changes.removed]
-    finalizers.report(context.transport, leaving, checks.info)
+    finalizers.start_polling_deletions(context.transport, leaving, checks.info)
     await _post_doubts(context, hooks, checks)
-    warning = asyncio.ensure_future(_warn(context, hooks, checks))
+    warning = asyncio.ensure_future(_post_warnings(context, hooks, checks))
     try:
-        failed = await stack_outputs.vouching(registration.register_in_order(order), checks.export)
+        failed = await stack_outputs.clear_digest_on_failure(
+            registration.register_in_order(order), checks.export
+        )
     finally:
         await warning
     checks.export({fingerprint.HELD: fingerprint.list_held(context, failed)})
     if not checks.may_skip:
-        checks.export(stack_outputs.hosts(context, failed))
+        checks.export(stack_outputs.build_hosts_output(context, failed))
     # By now the plugin has read its kubeconfig. The engine deletes only after the program's end.
     checks.check_cluster()
     if checks.notes_failures:
-        await asyncio.to_thread(_end, context, failed, checks)
-    await _conclude(engine_pass, failed, checks)
+        await asyncio.to_thread(_record_write_outcomes, context, failed, checks)
+    await _finish_pass(engine_pass, failed, checks)
 
 
-async def _conclude(engine_pass: EnginePass, failed: Collection[str], checks: Checks) -> None:
+async def _finish_pass(engine_pass: EnginePass, failed: Collection[str], checks: Checks) -> None:
     """Write back to the Ingresses, and fail a program that has not done all that they ask for."""
     context = engine_pass.context
     final = engine_pass.final
-    if not engine_pass.is_refused and (stale := _write_backs(context, failed, checks)):
+    if not engine_pass.is_refused and (stale := _find_write_backs(context, failed, checks)):
         await asyncio.to_thread(write_backs.write, context.transport, stale, checks.warn)
     if final is None or not checks.notes_failures:
         # `pic up` reports both after the engine has ended.
@@ -286,7 +291,7 @@ async def _conclude(engine_pass: EnginePass, failed: Collection[str], checks: Ch
     except RefusedError as error:
         doubt = (
             "Pulumi may have skipped steps of this run. Check the protection with"
-            f" {wording.command('diff')}"
+            f" {wording.format_command('diff')}"
         )
         checks.fail(f"{error}\n{doubt}" if checks.may_skip else str(error))
     if unfinished := await asyncio.to_thread(_find_unfinished_renames, context):
@@ -311,20 +316,22 @@ def _find_unfinished_renames(context: RunContext) -> list[str]:
         return []
     old_markers = {(row.id, row.nice_id) for row in snapshot.published.resources}
     with suppress(TargetError):
-        for row in list_published(context):
+        for row in fetch_published_resources(context):
             if (row.id, row.nice_id) not in old_markers:
                 hosts.pop(row.id, None)
     return sorted(context.plan.hosts.intersection(hosts.values()))
 
 
-def _write_backs(
+def _find_write_backs(
     context: RunContext, failed: Collection[str], checks: Checks
 ) -> Sequence[write_backs.WriteBack]:
     changes = context.changes
     unsure = {*failed, *context.deferred}
     if checks.may_skip:
-        unsure |= stack_outputs.written(changes).union(live.host for live in changes.removed)
-    return write_backs.stale(
+        unsure |= stack_outputs.collect_written_hosts(changes).union(
+            live.host for live in changes.removed
+        )
+    return write_backs.find_stale_fields(
         context.snapshot, context.plan, context.settings, changes.removed, unsure
     )
 
@@ -332,7 +339,7 @@ def _write_backs(
 def _fail_if_incomplete(context: RunContext, checks: Checks) -> None:
     """Fail a run that has not read a target, or leaves a host open for lack of a list."""
     errors = [f"{read_failure}." for read_failure in context.plan.unread if not read_failure.partly]
-    errors += filter(None, [revocations.undone(context)])
+    errors += filter(None, [revocations.describe_hosts_left_open(context)])
     error = "\n".join(errors)
     changes = context.changes
     if error and (changes.removed or changes.records.removed):
@@ -342,17 +349,17 @@ def _fail_if_incomplete(context: RunContext, checks: Checks) -> None:
         checks.fail(error)
 
 
-def _end(context: RunContext, failed: Collection[str], checks: Checks) -> None:
+def _record_write_outcomes(context: RunContext, failed: Collection[str], checks: Checks) -> None:
     """Confirm the hosts that the engine has written. It tells a program no reason of a failure."""
-    reasons = dict.fromkeys(failed, write_record.unexplained())
+    reasons = dict.fromkeys(failed, write_record.describe_unexplained_failure())
     # What it may have skipped stays unconfirmed, until a later run has read it.
     declared = () if checks.may_skip else context.plan.hosts
-    done = stack_outputs.written(context.changes).intersection(declared)
-    write_record.end(context, reasons, done, checks.warn, is_whole=not checks.may_skip)
-    write_record.post_events(context, reasons, checks.warn)
+    done = stack_outputs.collect_written_hosts(context.changes).intersection(declared)
+    write_record.record_outcome(context, reasons, done, checks.warn, is_whole=not checks.may_skip)
+    write_record.post_failure_events(context, reasons, checks.warn)
 
 
-async def _preview(order: Order, checks: Checks) -> None:
+async def _register_for_preview(order: Order, checks: Checks) -> None:
     failed = None
     try:
         # A preview writes nothing, so it can show the register after what the reader looks for.
@@ -362,10 +369,10 @@ async def _preview(order: Order, checks: Checks) -> None:
         failed = await registration.register_in_order(reordered)
     finally:
         if failed != frozenset() and checks.notes_failures:
-            checks.warn(preview_stops())
+            checks.warn(describe_stopped_preview())
 
 
-def _order(batches: Sequence[Batch], context: RunContext) -> Order:
+def _order_batches(batches: Sequence[Batch], context: RunContext) -> Order:
     """Return what the engine gets first, after that, and meanwhile.
 
     The register comes before what changes: a run that is killed must not have forgotten what it
@@ -375,7 +382,7 @@ def _order(batches: Sequence[Batch], context: RunContext) -> Order:
     changes = context.changes
     # Only the register can say of a host in the state that its owner is unknown.
     unowned = (it.host for it in context.plan.resources if not it.owners)
-    changing = stack_outputs.written(changes).union(unowned)
+    changing = stack_outputs.collect_written_hosts(changes).union(unowned)
     moving = changes.replaced
     first = list[Batch]()
     then = list[Batch]()
@@ -387,24 +394,24 @@ def _order(batches: Sequence[Batch], context: RunContext) -> Order:
         elif batch.declarations.token == RECORD_TYPE:
             then.append(batch)
         else:
-            then.append(batch.only(lambda name: name in changing and name not in moving))
-            last.append(batch.only(lambda name: name in moving))
-            meanwhile.append(batch.only(lambda name: name not in changing))
+            then.append(batch.select_by_name(lambda name: name in changing and name not in moving))
+            last.append(batch.select_by_name(lambda name: name in moving))
+            meanwhile.append(batch.select_by_name(lambda name: name not in changing))
     return Order(first, then, meanwhile, UNREGISTERED, last)
 
 
-async def _warn(context: RunContext, hooks: Hooks, checks: Checks) -> None:
+async def _post_warnings(context: RunContext, hooks: Hooks, checks: Checks) -> None:
     """Post new warnings as Events. A failure does not fail the run."""
-    unreported = event_texts.unreported(context.warnings, context.reported_warnings)
-    if unposted := await hooks.warn(unreported, context.snapshot.now):
+    unreported = event_texts.select_unreported(context.warnings, context.reported_warnings)
+    if unposted := await hooks.post_warnings(unreported, context.snapshot.now):
         checks.info(f"{unposted} warnings could not be posted as Events at their Ingresses")
 
 
 async def _post_doubts(context: RunContext, hooks: Hooks, checks: Checks) -> None:
     """Post doubts as Events before the writes, since no run shows them once a host is written."""
-    texts = event_texts.word_doubts(context.doubts, context.event_sources)
+    texts = event_texts.build_doubt_texts(context.doubts, context.event_sources)
     # Without a time in its name, the Event of a repeated attempt is a conflict and no copy.
-    if unposted := await hooks.warn(texts, since=""):
+    if unposted := await hooks.post_warnings(texts, since=""):
         checks.info(f"{unposted} remarks could not be posted as Events at their Ingresses")
 
 
@@ -414,7 +421,7 @@ def _stop_if_refused(engine_pass: EnginePass, checks: Checks) -> None:
     final = engine_pass.final
     if final is None:
         if not pulumi.runtime.is_dry_run():
-            guard.check(context.changes, context.settings)
+            guard.check_run(context.changes, context.settings)
         return
     try:
         final.raise_refusal()
@@ -426,12 +433,12 @@ def _stop_if_refused(engine_pass: EnginePass, checks: Checks) -> None:
             raise
 
 
-def preview_stops() -> str:
+def describe_stopped_preview() -> str:
     """Return the warning that one rejected change stops Pulumi's preview, and the way around."""
     commands = "pulumi up --skip-preview --continue-on-error"
     if not wording.is_component():
         commands = (
-            f"{wording.command('up')}, or pulumi up --run-program --skip-preview"
+            f"{wording.format_command('up')}, or pulumi up --run-program --skip-preview"
             " --continue-on-error"
         )
     return (

@@ -17,7 +17,7 @@ import pulumi
 _last_response_time = 0.0
 
 
-def call(register: Callable[[Any], Any], request: Any, patience: float) -> Any:
+def send_registration(register: Callable[[Any], Any], request: Any, patience: float) -> Any:
     """Return the engine's answer to a registration.
 
     Raises:
@@ -37,10 +37,12 @@ def call(register: Callable[[Any], Any], request: Any, patience: float) -> Any:
         _last_response_time = time.monotonic()
         return response
     pending.cancel()
-    raise pulumi.RunError(_stalled(request.name, patience))
+    raise pulumi.RunError(_describe_stall(request.name, patience))
 
 
-async def watch(registration: Awaitable[object], name: str, patience: float) -> None:
+async def wait_for_registration(
+    registration: Awaitable[object], name: str, patience: float
+) -> None:
     """Wait for a registration of the SDK, and report it if it stalls. The SDK cannot cancel one."""
     global _last_response_time  # noqa: PLW0603 - as in `call`
     pending = asyncio.ensure_future(registration)
@@ -51,12 +53,14 @@ async def watch(registration: Awaitable[object], name: str, patience: float) -> 
     ):
         await asyncio.wait([pending], timeout=left)
     if not pending.done():
-        pulumi.log.warn(f"{_stalled(name, patience)}. This run will not end until you interrupt it")
+        pulumi.log.warn(
+            f"{_describe_stall(name, patience)}. This run will not end until you interrupt it"
+        )
     await pending
     _last_response_time = time.monotonic()
 
 
-def _stalled(name: str, patience: float) -> str:
+def _describe_stall(name: str, patience: float) -> str:
     return (
         f"the engine has not finished {name}, nor any other step, for {patience:g} s. With"
         " --continue-on-error, Pulumi hangs if it cannot delete a resource that it replaces. Fix"

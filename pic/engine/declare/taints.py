@@ -10,28 +10,28 @@ from collections.abc import Iterable
 from pic.backend.state import StackState
 from pic.core.errors import EngineError
 from pic.engine.declare import scope
-from pic.engine.outcome.events import host_of
+from pic.engine.outcome.events import parse_resource_name
 from pic.run.run_context import RunContext
 from pic.targets.base.interface import Declarations
 
 _TO_RECREATE = "To recreate a resource, delete it in the cluster, Pangolin or Pi-hole, and deploy"
 
 
-def of(context: RunContext, state: StackState) -> list[str]:
+def find_tainted_urns(context: RunContext, state: StackState) -> list[str]:
     """Return the tainted URNs that would end a deployment of this plan."""
     if not state.tainted:
         return []
-    return _among(scope.declarations(context), state)
+    return _select_tainted_urns(scope.build_declarations(context), state)
 
 
-def _among(declared: Iterable[Declarations], state: StackState) -> list[str]:
+def _select_tainted_urns(declared: Iterable[Declarations], state: StackState) -> list[str]:
     live = {it.name for group in declared for it in group.resources if it.import_id}
-    return sorted(urn for urn in state.tainted if host_of(urn) in live)
+    return sorted(urn for urn in state.tainted if parse_resource_name(urn) in live)
 
 
-def removed(urns: Iterable[str]) -> str:
+def describe_removal(urns: Iterable[str]) -> str:
     """Return the warning of a run that has removed taints."""
-    names = ", ".join(map(host_of, urns))
+    names = ", ".join(map(parse_resource_name, urns))
     return f"pic replaces no live resource, so it removed the taint of {names}. {_TO_RECREATE}"
 
 
@@ -41,9 +41,9 @@ def refuse(declared: Iterable[Declarations], state: StackState) -> None:
     Raises:
         EngineError: A live resource is tainted.
     """
-    if urns := _among(declared, state):
+    if urns := _select_tainted_urns(declared, state):
         raise EngineError(
             f"pic replaces no live resource, but the state has a taint on"
-            f" {', '.join(map(host_of, urns))}. No host was changed. Remove the taint with pulumi"
+            f" {', '.join(map(parse_resource_name, urns))}. No host was changed. Remove the taint with pulumi"
             f" state untaint, and run again. {_TO_RECREATE}"
         )

@@ -66,13 +66,13 @@ class Automation:
         """
         logging.getLogger("grpc._server").addFilter(_is_real_failure)
         # The program runs in this process, and gRPC reads the environment for each channel.
-        os.environ.update(loopback.exemption(os.environ))
+        os.environ.update(loopback.build_proxy_exemption(os.environ))
         try:
-            getattr(_Stack(self.stack, self._workspace(operation)), operation)(**arguments)
+            getattr(_Stack(self.stack, self._make_workspace(operation)), operation)(**arguments)
         except automation.InvalidVersionError as error:
             raise EngineError(str(error)) from error
 
-    def _workspace(self, operation: str) -> LocalWorkspace:
+    def _make_workspace(self, operation: str) -> LocalWorkspace:
         return LocalWorkspace(
             work_dir=str(self.root),
             # It has the methods of a PulumiCommand that the API calls.

@@ -11,11 +11,11 @@ from contextlib import suppress
 from dataclasses import replace
 
 from pic.backend.state import StackState
-from pic.cluster.deletions import path_of
+from pic.cluster.deletions import build_object_path
 from pic.cluster.events import EVENTS_A_RUN
 from pic.cluster.listing import Listing, StatusError, Transport, list_objects
 from pic.core.errors import ClusterError, EngineError
-from pic.core.json_values import Raw, mapping, text
+from pic.core.json_values import Raw, as_map, as_str
 from pic.engine.drive.engine import Engine
 from pic.engine.outcome.events import Outcome
 from pic.model.plan import KIND, LiveResource
@@ -31,27 +31,31 @@ FINALIZERS = (
 )
 
 
-def suits(context: RunContext, removal: Changes) -> bool:
+def is_suitable(context: RunContext, removal: Changes) -> bool:
     """Say whether the objects are too many for Events, and need no other hook."""
     settings = context.settings
     is_plain = settings.capabilities.objects and settings.unpublish is Unpublish.OFF
     return is_plain and len(removal.removed) > EVENTS_A_RUN
 
 
-def delete(
+def delete_objects(
     engine: Engine, transport: Transport, removal: Changes, state: StackState
 ) -> tuple[Outcome, Changes]:
     """Delete the objects that the state has; return that, and what is left for the engine."""
     urns = {it.key: it.urn for it in state.resources.values()}
-    listed = dict(_metadata(transport, {live.namespace for live in removal.removed}))
-    objects = [it for it in removal.removed if it.key in urns and _is(it, listed.get(it.uid, {}))]
+    listed = dict(_fetch_metadata(transport, {live.namespace for live in removal.removed}))
+    objects = [
+        it
+        for it in removal.removed
+        if it.key in urns and _is_same_object(it, listed.get(it.uid, {}))
+    ]
     try:
-        engine.forget({urns[live.key] for live in objects})
+        engine.forget_resources({urns[live.key] for live in objects})
     except EngineError:
         # A pass of the engine knows what to do about a lock.
         return Outcome(), removal
     with ThreadPoolExecutor(WORKERS) as pool:
-        results = pool.map(lambda it: _delete(transport, it, listed[it.uid]), objects)
+        results = pool.map(lambda it: _delete_object(transport, it, listed[it.uid]), objects)
         gone = {it.key: urns[it.key] for it, done in zip(objects, results, strict=True) if done}
     left = tuple(live for live in removal.removed if live.key not in gone)
     waits = any(listed[live.uid].get("finalizers") for live in objects)
@@ -59,32 +63,32 @@ def delete(
     return outcome, replace(removal, removed=left)
 
 
-def _metadata(transport: Transport, namespaces: Iterable[str]) -> Iterator[tuple[str, Raw]]:
+def _fetch_metadata(transport: Transport, namespaces: Iterable[str]) -> Iterator[tuple[str, Raw]]:
     for namespace in namespaces:
         for body in list_objects(transport, Listing(BY_NAME[KIND], namespace)):
-            metadata = mapping(body.get("metadata"), "metadata")
-            yield text(metadata.get("uid")), metadata
+            metadata = as_map(body.get("metadata"), "metadata")
+            yield as_str(metadata.get("uid")), metadata
 
 
-def _is(live: LiveResource, metadata: Raw) -> bool:
+def _is_same_object(live: LiveResource, metadata: Raw) -> bool:
     """Say whether an object is still the same, and no other stack has adopted it."""
-    labels = mapping(metadata.get("labels"), "labels")
+    labels = as_map(metadata.get("labels"), "labels")
     return metadata.get("uid") == live.uid and live.labels.items() <= labels.items()
 
 
-def _delete(transport: Transport, live: LiveResource, metadata: Raw) -> bool:
+def _delete_object(transport: Transport, live: LiveResource, metadata: Raw) -> bool:
     """Say whether an object is gone, or no longer ours."""
     # A deletion by label would also take the objects of tenants who have copied our labels.
     same = {"uid": live.uid, "resourceVersion": metadata.get("resourceVersion")}
-    path = path_of(live)
+    path = build_object_path(live)
     with suppress(StatusError, ClusterError):
         transport.request(
             "DELETE", path, {"preconditions": same, "propagationPolicy": "Background"}
         )
         return True
     try:
-        return not _is(
-            live, mapping(mapping(transport.get(path), KIND).get("metadata"), "metadata")
+        return not _is_same_object(
+            live, as_map(as_map(transport.get(path), KIND).get("metadata"), "metadata")
         )
     except StatusError as error:
         return error.status == 404

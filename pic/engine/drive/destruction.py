@@ -12,21 +12,26 @@ from pic.core.errors import PangolinError
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive import bulk_deletion
 from pic.engine.drive.engine import Engine
-from pic.engine.drive.passes import Tell, counted, declaring, releasing
+from pic.engine.drive.passes import (
+    Tell,
+    describe_resource_count,
+    make_deletion_program,
+    make_deployment_program,
+)
 from pic.engine.outcome.events import Outcome
 from pic.engine.prepare import kept_resources, repair, unread
-from pic.model.plan import Plan, Record, record_id
+from pic.model.plan import Plan, Record, make_record_id
 from pic.model.register import Register, RegisterStatus
 from pic.planning import changes as comparing
 from pic.planning.changes import Changes
 from pic.planning.ownership import markers
 from pic.planning.ownership.memory import Memory
-from pic.run.run_context import RunContext, read_settings, with_own_records
-from pic.settings.targets import capabilities
+from pic.run.run_context import RunContext, read_host_settings, with_own_records
+from pic.settings.targets import merge_capabilities
 from pic.targets.base import register
 
 
-def full_removal(context: RunContext) -> Changes:
+def plan_full_removal(context: RunContext) -> Changes:
     """Return the changes that remove everything of ours.
 
     Only the engine knows which of the records with the earlier marker it deletes. A stack without a
@@ -36,12 +41,12 @@ def full_removal(context: RunContext) -> Changes:
     snapshot = context.snapshot
     memory = context.memory
     if memory.stored.status is RegisterStatus.READ and snapshot.records:
-        inferred = _inferred_records(memory)
-        known = (it for it in snapshot.records if record_id(it) not in inferred)
+        inferred = _select_inferred_records(memory)
+        known = (it for it in snapshot.records if make_record_id(it) not in inferred)
         proven = tuple(it for it in known if it.doubt != markers.UNPROVEN)
         snapshot = replace(snapshot, records=proven)
-    changes = comparing.between(snapshot, Plan(), config.label, memory)
-    unclear = tuple(filter(markers.is_unclear, snapshot.records or ()))
+    changes = comparing.compute_changes(snapshot, Plan(), config.label, memory)
+    unclear = tuple(filter(markers.has_unclear_maker, snapshot.records or ()))
     records = replace(
         changes.records,
         live_count=changes.records.live_count + len(unclear),
@@ -56,12 +61,12 @@ def full_removal(context: RunContext) -> Changes:
     )
 
 
-def _inferred_records(memory: Memory) -> set[str]:
+def _select_inferred_records(memory: Memory) -> set[str]:
     """Return the records that the register has only for their marker. Others may own them."""
     return set(filter(memory.is_inferred, memory.register.records))
 
 
-def until_failure(passes: Iterable[Outcome]) -> Iterator[Outcome]:
+def run_until_failure(passes: Iterable[Outcome]) -> Iterator[Outcome]:
     """Run passes up to the first with a failure: the register has to outlast every host."""
     for outcome in passes:
         yield outcome
@@ -82,65 +87,81 @@ class Destruction:
     tell: Tell
     given_up: Collection[str] = ()
 
-    def passes(self, removal: Changes, state: StackState) -> Iterator[Outcome]:
+    def run_passes(self, removal: Changes, state: StackState) -> Iterator[Outcome]:
         """Yield the outcome of each pass. The caller asks for no more after a failure."""
         engine = self.engine
         context = self.context
-        unread.refuse_private(context)
+        unread.check_private_hosts_read(context)
         if old_names := kept_resources.find_old_names(context, state):
             # Their resources are imported and deleted under the new names.
-            engine.forget([state.resources[name].urn for name in old_names])
-            state = engine.state()
-        if forgotten := dict(self._to_forget(state)):
-            engine.forget([urn for urns in forgotten.values() for urn in urns])
+            engine.forget_resources([state.resources[name].urn for name in old_names])
+            state = engine.read_state()
+        if forgotten := dict(self._find_urns_to_forget(state)):
+            engine.forget_resources([urn for urns in forgotten.values() for urn in urns])
             yield Outcome(warnings=[*forgotten])
-            state = engine.state()
-        if bulk_deletion.suits(context, removal):
-            self.tell(f"deleting {counted(len(removal.removed))}")
-            deleted, removal = bulk_deletion.delete(engine, context.transport, removal, state)
+            state = engine.read_state()
+        if bulk_deletion.is_suitable(context, removal):
+            self.tell(f"deleting {describe_resource_count(len(removal.removed))}")
+            deleted, removal = bulk_deletion.delete_objects(
+                engine, context.transport, removal, state
+            )
             yield deleted
-            state = engine.state()
-        kept = self._register(state)
+            state = engine.read_state()
+        kept = self._find_stored_register(state)
         yield (imported := self._import_unknown(removal, state, kept))
         self.tell("deleting")
         # The engine deletes only what the state has, so this pass imports a register that it lacks.
         is_unknown = kept and not state.buckets.keys() >= {*kept.parts, *kept.unreadable}
         if state.resources or state.records or imported.steps or is_unknown:
-            declared = register.declarations(
+            declared = register.build_declarations(
                 Plan(register=kept), context.snapshot, context.settings, context.config.label
             )
-            yield releasing(replace(context, changes=removal), declared).run(engine.up)
-        yield releasing(context).run(engine.destroy)
+            yield make_deletion_program(replace(context, changes=removal), declared).run(engine.up)
+        yield make_deletion_program(context).run(engine.destroy)
 
-    def _to_forget(self, state: StackState) -> Iterator[tuple[str, list[str]]]:
+    def _find_urns_to_forget(self, state: StackState) -> Iterator[tuple[str, list[str]]]:
         """Yield the URNs that leave the state without a deletion, with a warning that says why."""
         for name in self.given_up:
-            if urns := unread.urns(state, [name]):
+            if urns := unread.list_target_urns(state, [name]):
                 warning = (
-                    f"pic removed {counted(len(urns))} of {name} from the state, and deleted"
+                    f"pic removed {describe_resource_count(len(urns))} of {name} from the state, and deleted"
                     f" nothing there. If {name} comes back, it still has everything that pic"
                     " created"
                 )
                 yield warning, urns
-        if urns := kept_resources.untaken(self.context, state):
-            yield f"pic did not delete {counted(len(urns))} that it does not manage", urns
-        if urns := kept_resources.adopted(self.context, state):
-            yield f"pic did not delete {counted(len(urns))} that another stack has taken over", urns
-        if shared := kept_resources.shared_records(self.context, state):
+        if urns := kept_resources.find_unmanaged_urns(self.context, state):
+            yield (
+                f"pic did not delete {describe_resource_count(len(urns))} that it does not manage",
+                urns,
+            )
+        if urns := kept_resources.find_urns_taken_by_others(self.context, state):
+            yield (
+                f"pic did not delete {describe_resource_count(len(urns))} that another stack has taken over",
+                urns,
+            )
+        if shared := kept_resources.find_shared_records(self.context, state):
             warning = f"pic did not delete the records that {shared[min(shared)].doubt}"
-            yield f"{warning}: {markers.listed(shared)}", [state.records[it].urn for it in shared]
-        if names := (_inferred_records(self.context.memory) & state.records.keys()) - {*shared}:
+            yield (
+                f"{warning}: {markers.format_name_list(shared)}",
+                [state.records[it].urn for it in shared],
+            )
+        if names := (_select_inferred_records(self.context.memory) & state.records.keys()) - {
+            *shared
+        }:
             warning = "pic did not delete the records that only have the marker of this stack"
-            yield f"{warning}: {markers.listed(names)}", [state.records[it].urn for it in names]
+            yield (
+                f"{warning}: {markers.format_name_list(names)}",
+                [state.records[it].urn for it in names],
+            )
 
-    def _register(self, state: StackState) -> Register | None:
+    def _find_stored_register(self, state: StackState) -> Register | None:
         """Return the register as it is, unless this run has to leave it alone."""
         context = self.context
         stored = (context.snapshot.registers or {}).get(context.config.label)
         if stored is None or state.buckets:
             return stored
         # Without a state, a destroy for some targets alone leaves the others, and what they need.
-        destroyed = capabilities((*context.settings.targets, *self.given_up))
+        destroyed = merge_capabilities((*context.settings.targets, *self.given_up))
         left = [
             *(() if destroyed.hosts else stored.hosts.values()),
             *(() if destroyed.records else stored.records.values()),
@@ -151,23 +172,25 @@ class Destruction:
         self, removal: Changes, state: StackState, kept: Register | None
     ) -> Outcome:
         """Import what the state does not have, so that the engine can delete it."""
-        untracked = repair.Untracked.of(removal, state, self.context.settings)
+        untracked = repair.Untracked.from_changes(removal, state, self.context.settings)
         if not untracked:
             return Outcome()
-        self.tell(f"importing {counted(len(untracked))} that the state does not have")
+        self.tell(
+            f"importing {describe_resource_count(len(untracked))} that the state does not have"
+        )
         # The digest has fixed whose hosts go, so the state must not make more of them ours.
-        context = kept_resources.withhold(with_own_records(self.context, state), state)
+        context = kept_resources.with_kept_resources(with_own_records(self.context, state), state)
         # Nothing is made here, so no host waits.
         context = replace(context, deferred={})
-        context = read_settings(context, removal.removed)
-        unread.refuse(context.unread_targets, self.given_up)
+        context = read_host_settings(context, removal.removed)
+        unread.check_targets_read(context.unread_targets, self.given_up)
         # What is deleted already must not come back.
         left = {live.key for live in removal.removed}
-        detailed = tuple(live for live in full_removal(context).removed if live.key in left)
+        detailed = tuple(live for live in plan_full_removal(context).removed if live.key in left)
         lacking = {live.key for live in untracked.resources}
         if blind := [it for it in detailed if it.key in lacking and it.routing.why]:
             raise PangolinError(f"host {blind[0].host} cannot be imported: {blind[0].access.why}")
-        plan = repair.as_live(replace(removal, removed=detailed), state)
+        plan = repair.plan_removals_as_live(replace(removal, removed=detailed), state)
         # What the state has stays declared, or this pass would already delete it.
         recorded = (Record(entry.host, entry.ip, ()) for entry in state.records.values())
         plan = replace(plan, records=(*recorded, *untracked.records), register=kept)
@@ -179,4 +202,4 @@ class Destruction:
             plan=plan,
             changes=Changes(removal.stack, removal.cluster_id),
         )
-        return declaring(EnginePass(importing, state)).run(self.engine.up)
+        return make_deployment_program(EnginePass(importing, state)).run(self.engine.up)

@@ -12,13 +12,13 @@ from pic.core.errors import EngineError
 from pic.engine.declare import scope, taints
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive import idle_run, migration
-from pic.engine.drive.destruction import Destruction, full_removal, until_failure
+from pic.engine.drive.destruction import Destruction, plan_full_removal, run_until_failure
 from pic.engine.drive.engine import Engine
 from pic.engine.drive.passes import (
     Passes,
     Tell,
-    import_ahead,
-    result_of,
+    run_and_collect_result,
+    start_module_imports,
 )
 from pic.engine.outcome.events import DeployResult
 from pic.engine.prepare import last_run, unread, unread_register
@@ -28,12 +28,12 @@ from pic.planning.guard import refusals as guard
 from pic.run import write_record
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
-from pic.settings.stack_file import PROJECT, short_name
+from pic.settings.stack_file import PROJECT, shorten_stack_name
 
-__all__ = ["destroy", "full_removal", "up"]
+__all__ = ["deploy", "destroy", "plan_full_removal"]
 
 
-def up(
+def deploy(
     engine: Engine,
     final: FinalPlan,
     tell: Tell,
@@ -46,7 +46,7 @@ def up(
     If the plan only closes hosts, the caller reports the result and then raises the refusal.
 
     Args:
-        engine: The engine of the stack. The caller holds `Engine.exclusive`.
+        engine: The engine of the stack. The caller holds `Engine.hold_local_lock`.
         final: The plan, made with the state as it is now.
         tell: Gets the progress.
         full: Whether the engine gets all resources, however few differ.
@@ -60,24 +60,26 @@ def up(
     state = final.state
     outputs = state.outputs
     settings = context.settings
-    state.obstacles.refuse(engine.stack)
+    state.obstacles.require_none(engine.stack)
     if not final.may_deploy:
         final.raise_refusal()
-    full = full or last_run.is_due(context, outputs)
-    if not full and last_run.unchanged(context, outputs):
-        return idle_run.end_idle(context, outputs, warn)
+    full = full or last_run.is_full_pass_due(context, outputs)
+    if not full and last_run.is_unchanged(context, outputs):
+        return idle_run.finish_idle_run(context, outputs, warn)
     if outputs and scope.is_large(context):
         _ = engine.version
-    import_ahead()
+    start_module_imports()
     if not final.has_state:
         engine.create()
-    if tainted := taints.of(context, state):
+    if tainted := taints.find_tainted_urns(context, state):
         engine.untaint(tainted)
-        warn(taints.removed(tainted))
+        warn(taints.describe_removal(tainted))
         state = replace(state, tainted=frozenset())
-    migrated_state = migration.released(engine, context, state, tell)
+    migrated_state = migration.forget_operator_resources(engine, context, state, tell)
     try:
-        context = write_record.begin(context, write_record.LOG, keeps_reasons=True)
+        context = write_record.record_unconfirmed_hosts(
+            context, write_record.LOG, keeps_reasons=True
+        )
         whole = EnginePass(context, state, final)
         result = Passes(engine, whole, tell, full or not settings.full_hours).run(
             migrated_state, outputs
@@ -87,19 +89,21 @@ def up(
             result.outcome.done - result.unfinished if result.outcome and not result.error else ()
         )
         is_whole = result.is_whole
-        write_record.end(context, result.reasons, done, write_record.LOG, is_whole=is_whole)
+        write_record.record_outcome(
+            context, result.reasons, done, write_record.LOG, is_whole=is_whole
+        )
     finally:
-        _prune(engine, settings, warn)
+        _prune_history(engine, settings, warn)
     if migrated_state.pending and is_whole:
-        _drop_pending(engine, warn)
+        _drop_pending_creations(engine, warn)
     return result
 
 
-def _drop_pending(engine: Engine, warn: Tell) -> None:
+def _drop_pending_creations(engine: Engine, warn: Tell) -> None:
     """Drop the creations that a killed run had begun, once a run has adopted or repeated them."""
     try:
         # An import of a state leaves out its pending operations.
-        engine.forget(())
+        engine.forget_resources(())
     except EngineError as error:
         warn(
             "pic could not clear the pending creations of a killed run from the state, and tries"
@@ -131,37 +135,37 @@ def destroy(
     settings = context.settings
     warn = warn or tell
     migration.refuse(settings)
-    engine.obstacles().refuse(engine.stack)
+    engine.read_obstacles().require_none(engine.stack)
     unread.check_given_up(settings, context.unread_targets, given_up)
-    unread.refuse(context.unread_targets, given_up)
-    removal = full_removal(context)
-    guard.check(removal, settings, partial(unread.destroy_command, given_up))
-    with engine.exclusive():
-        if engine.outputs() is None:
+    unread.check_targets_read(context.unread_targets, given_up)
+    removal = plan_full_removal(context)
+    guard.check_run(removal, settings, partial(unread.format_destroy_command, given_up))
+    with engine.hold_local_lock():
+        if engine.read_outputs() is None:
             engine.create()
-        state = engine.state()
-        state.obstacles.refuse(engine.stack)
-        unread.refuse(unread.unlisted(settings, state), given_up)
+        state = engine.read_state()
+        state.obstacles.require_none(engine.stack)
+        unread.check_targets_read(unread.find_unlisted_targets(settings, state), given_up)
         if state.buckets and unread_register.is_unread(context):
-            raise unread_register.refusal(settings)
+            raise unread_register.make_refusal_error(settings)
         try:
-            passes = Destruction(engine, context, tell, given_up).passes(removal, state)
-            result = result_of(removal, context, until_failure(passes))
+            passes = Destruction(engine, context, tell, given_up).run_passes(removal, state)
+            result = run_and_collect_result(removal, context, run_until_failure(passes))
         finally:
-            _prune(engine, settings, warn)
+            _prune_history(engine, settings, warn)
         is_whole = result.is_whole
-        write_record.end_destroy(
+        write_record.record_destroy_outcome(
             replace(context, changes=removal), result.reasons, is_whole=is_whole
         )
         if is_whole:
             # A target that was given up has no hosts any more.
             snapshot = replace(context.snapshot, unread={})
             destroyed = replace(context, snapshot=snapshot, plan=Plan(), changes=removal)
-            idle_run.write_back(destroyed, warn)
+            idle_run.write_back_to_ingresses(destroyed, warn)
         return replace(result, unread_targets={})
 
 
-def _prune(engine: Engine, settings: Settings, warn: Tell) -> None:
+def _prune_history(engine: Engine, settings: Settings, warn: Tell) -> None:
     """Keep the history short: each run adds a copy of the whole state to it."""
-    backend = location.backend_url(engine.root, engine.environment)
-    history.prune(backend, PROJECT, short_name(engine.stack), settings.keep_history, warn)
+    backend = location.find_backend_url(engine.root, engine.environment)
+    history.prune(backend, PROJECT, shorten_stack_name(engine.stack), settings.keep_history, warn)

@@ -25,38 +25,44 @@ class Engine(Stack):
         Raises:
             PicError: The program refused, the stack is locked, or the engine could not start.
         """
-        return self._run("up", program=program, message=self.message)
+        return self._run_operation("up", program=program, message=self.message)
 
     def up_targeted(self, program: Program, urns: Collection[str]) -> Outcome:
         """Deploy only these resources, and keep all others in the state; raises as `up` does."""
         # Without any target, the engine would delete all that the program leaves out.
         targeted_urns = sorted(urns) or [NO_RESOURCE]
-        return self._run("up", program=program, target=targeted_urns, message=self.message)
+        return self._run_operation(
+            "up", program=program, target=targeted_urns, message=self.message
+        )
 
     def preview(self, program: Program) -> Outcome:
         """Run the program and return what `up` would do; raises as `up` does."""
-        return self._run("preview", program=program)
+        return self._run_operation("preview", program=program)
 
     def preview_refreshed(self, program: Program, urns: Collection[str]) -> Outcome:
         """Return what `up_targeted` would do after a refresh of its targets; raises as `up`."""
-        return self._run("preview", program=program, target=sorted(urns), refresh=True)
+        return self._run_operation("preview", program=program, target=sorted(urns), refresh=True)
 
     def refresh(self, urns: Sequence[str]) -> Outcome:
         """Refresh some resources from the cluster; raises as `up` does."""
         # Without a program, the CLI starts the project's Python host, which first builds a .venv.
-        return self._run("refresh", program=lambda: None, target=list(urns), run_program=False)
+        return self._run_operation(
+            "refresh", program=lambda: None, target=list(urns), run_program=False
+        )
 
     def destroy(self, program: Program) -> Outcome:
         """Delete everything in the state; raises as `up` does. The program registers the hooks."""
-        return self._run("destroy", program=program, run_program=True, message=self.message)
+        return self._run_operation(
+            "destroy", program=program, run_program=True, message=self.message
+        )
 
-    def _run(self, operation: str, **arguments: object) -> Outcome:
+    def _run_operation(self, operation: str, **arguments: object) -> Outcome:
         from pic.engine.drive.operation import Runner  # noqa: PLC0415 - a fifth of a second, for Pulumi
 
         return Runner(self).run(operation, **arguments)
 
 
-def engine_for(
+def make_engine(
     stack: str,
     environment: Mapping[str, str],
     kubeconfig: Pinned,
@@ -74,7 +80,7 @@ def engine_for(
     Raises:
         SettingsError: The environment would make the engine skip steps.
     """
-    selection.refuse(environment)
+    selection.refuse_skipping_variables(environment)
     private_kubeconfig.remove_abandoned()
     command = Command(environment)
     return Engine(

@@ -17,33 +17,35 @@ from pic.run.run_context import RunContext
 Tell = Callable[[str], None]
 
 
-def result_if_idle(stack: Stack, context: RunContext, tell: Tell) -> DeployResult | None:
+def finish_if_idle(stack: Stack, context: RunContext, tell: Tell) -> DeployResult | None:
     """End a run for which the outputs show that it has nothing to deploy; None for any other.
 
     Raises:
         PicError: The stack is locked, or the backend cannot be read.
     """
-    if context.changes.needs_run or guard.refusals_of(context.changes, context.settings):
+    if context.changes.needs_run or guard.list_refusals(context.changes, context.settings):
         return None
-    outputs = stack.prefetched_outputs()
-    if outputs is None or last_run.register_is_incomplete(context, outputs):
+    outputs = stack.peek_outputs()
+    if outputs is None or last_run.is_register_incomplete(context, outputs):
         return None
-    if last_run.is_due(context, outputs) or not last_run.unchanged(context, outputs):
+    if last_run.is_full_pass_due(context, outputs) or not last_run.is_unchanged(context, outputs):
         return None
-    with stack.exclusive():
-        return end_idle(context, outputs, tell)
+    with stack.hold_local_lock():
+        return finish_idle_run(context, outputs, tell)
 
 
-def end_idle(context: RunContext, outputs: Raw, tell: Tell) -> DeployResult:
+def finish_idle_run(context: RunContext, outputs: Raw, tell: Tell) -> DeployResult:
     """Do the bookkeeping of a run that has nothing to deploy."""
-    write_back(context, tell)
-    write_record.end(context, {}, (), write_record.LOG, is_whole=True)
-    due = last_run.full_at(outputs.get(last_run.SINCE), context.settings)
+    write_back_to_ingresses(context, tell)
+    write_record.record_outcome(context, {}, (), write_record.LOG, is_whole=True)
+    due = last_run.compute_full_pass_time(outputs.get(last_run.SINCE), context.settings)
     return DeployResult(context.changes, None, context.unread_targets, full_at=due)
 
 
-def write_back(context: RunContext, tell: Tell) -> None:
+def write_back_to_ingresses(context: RunContext, tell: Tell) -> None:
     """Repair what pic writes to Ingresses; in a deployment the program does that."""
     removed = context.changes.removed
-    if stale := write_backs.stale(context.snapshot, context.plan, context.settings, removed):
+    if stale := write_backs.find_stale_fields(
+        context.snapshot, context.plan, context.settings, removed
+    ):
         write_backs.write(context.transport, stale, tell)

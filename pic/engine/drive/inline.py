@@ -9,7 +9,12 @@ from pic.core.errors import EngineError, PicError
 from pic.engine.declare import finalizers
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.hooks import Hooks
-from pic.engine.declare.stack_resources import bind, declare, keep, release
+from pic.engine.declare.stack_resources import (
+    bind_hook_context,
+    declare,
+    declare_kept_resources,
+    prepare_full_deletion,
+)
 from pic.engine.drive.automation import PARALLEL
 from pic.engine.outcome.events import Outcome
 from pic.run.run_context import RunContext
@@ -57,30 +62,34 @@ class InlineProgram:
             raise
 
 
-def declaring(engine_pass: EnginePass) -> InlineProgram:
+def make_deployment_program(engine_pass: EnginePass) -> InlineProgram:
     """Return the program that declares the plan of a pass."""
 
-    def body(hooks: Hooks) -> None:
-        bind(engine_pass, hooks)
+    def declare_plan(hooks: Hooks) -> None:
+        bind_hook_context(engine_pass, hooks)
         declare(engine_pass, hooks)
 
-    return InlineProgram(body, _parallel(engine_pass.context))
+    return InlineProgram(declare_plan, _count_parallel_steps(engine_pass.context))
 
 
-def releasing(context: RunContext, kept: Declarations | None = None) -> InlineProgram:
+def make_deletion_program(context: RunContext, kept: Declarations | None = None) -> InlineProgram:
     """Return the program that registers the hooks, which the engine needs to delete, and `kept`."""
 
-    def body(hooks: Hooks) -> None:
-        release(context.config, context.transport, hooks, context.unread_targets)
-        finalizers.report(context.transport, context.changes.removed, pulumi.log.info)
+    def prepare_deletion(hooks: Hooks) -> None:
+        prepare_full_deletion(context.config, context.transport, hooks, context.unread_targets)
+        finalizers.start_polling_deletions(
+            context.transport, context.changes.removed, pulumi.log.info
+        )
         if kept and kept.resources:
-            keep(kept, hooks)
+            declare_kept_resources(kept, hooks)
 
-    return InlineProgram(body, _parallel(context))
+    return InlineProgram(prepare_deletion, _count_parallel_steps(context))
 
 
-def _parallel(context: RunContext) -> int:
+def _count_parallel_steps(context: RunContext) -> int:
     """Return how many steps at once suit a run: the usual ones, and what each target adds."""
-    active = targets.active(context.settings)
-    wanted = (target.at_once(context.plan, context.changes, PARALLEL) for target in active)
+    active = targets.load_active_targets(context.settings)
+    wanted = (
+        target.choose_parallelism(context.plan, context.changes, PARALLEL) for target in active
+    )
     return PARALLEL + sum(count - PARALLEL for count in wanted)

@@ -12,20 +12,20 @@ _OWN = "no_grpc_proxy"
 _GENERAL = "no_proxy"
 
 
-def exemption(environment: Mapping[str, str]) -> dict[str, str]:
+def build_proxy_exemption(environment: Mapping[str, str]) -> dict[str, str]:
     """Return the variable that exempts the engine, and that nothing but gRPC reads."""
-    if not proxy(environment):
+    if not find_proxy_variable(environment):
         return {}
-    return {_OWN: ",".join([*_exempt(environment), ADDRESS])}
+    return {_OWN: ",".join([*_list_exempt_hosts(environment), ADDRESS])}
 
 
-def proxy(environment: Mapping[str, str]) -> str:
+def find_proxy_variable(environment: Mapping[str, str]) -> str:
     """Return the variable whose proxy would get the calls to the engine; empty if none would."""
-    if not {ADDRESS, "127.0.0.0/8"}.isdisjoint(_exempt(environment)):
+    if not {ADDRESS, "127.0.0.0/8"}.isdisjoint(_list_exempt_hosts(environment)):
         return ""
     return next(filter(environment.get, _PROXIES), "")
 
 
-def _exempt(environment: Mapping[str, str]) -> list[str]:
+def _list_exempt_hosts(environment: Mapping[str, str]) -> list[str]:
     listed = environment.get(_OWN, environment.get(_GENERAL, ""))
     return [it.strip() for it in listed.split(",") if it.strip()]

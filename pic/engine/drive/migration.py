@@ -31,19 +31,19 @@ def refuse(settings: Settings) -> None:
     """
     if not settings.migrates:
         return
-    both = f"{wording.setting('targets')} has both pangolin and pangolin-api"
+    both = f"{wording.name_setting('targets')} has both pangolin and pangolin-api"
     if wording.is_component():
         raise RefusedError(
             f"{both}, and a component cannot move hosts between them: keep one of the two"
         )
     raise RefusedError(
-        f"{both}, and only {wording.deployer()} moves the hosts: see the changes with"
-        f" {wording.command('diff')}, and remove pangolin from {wording.setting('targets')} after"
-        f" {wording.command('up')}"
+        f"{both}, and only {wording.name_deployer()} moves the hosts: see the changes with"
+        f" {wording.format_command('diff')}, and remove pangolin from {wording.name_setting('targets')} after"
+        f" {wording.format_command('up')}"
     )
 
 
-def released(
+def forget_operator_resources(
     engine: Engine, context: RunContext, state: StackState, tell: Callable[[str], None]
 ) -> StackState:
     """Let the engine forget the objects of the operator, and return the state after that.
@@ -55,22 +55,22 @@ def released(
     """
     if not context.settings.migrates:
         return state
-    if error := context.unread_targets.get(targets.of_hosts(context.settings).name):
+    if error := context.unread_targets.get(targets.load_host_target(context.settings).name):
         raise error
-    _check_operator(context.transport)
+    _require_stopped_operator(context.transport)
     urns = [it.urn for it in state.objects.values()]
     if not urns:
         return state
     tell(f"forgetting {len(urns)} objects of the operator, which stay in the cluster")
-    engine.forget(urns)
-    return engine.state()
+    engine.forget_resources(urns)
+    return engine.read_state()
 
 
-def _check_operator(transport: Transport) -> None:
-    bodies = operator.deployments(transport)
+def _require_stopped_operator(transport: Transport) -> None:
+    bodies = operator.fetch_deployments(transport)
     if bodies is None:
         raise RefusedError(_FORBIDDEN)
-    active = [it for it in map(operator.parse, bodies) if it.wanted or it.running]
+    active = [it for it in map(operator.parse_deployment, bodies) if it.wanted or it.running]
     if not active:
         return
     names = ", ".join(f"{it.namespace}/{it.name}" for it in active)

@@ -11,7 +11,7 @@ from pic.backend import (
     run_records,
     stores,
 )
-from pic.backend.command import checked
+from pic.backend.command import require_success
 from pic.backend.run_records import Recording
 from pic.core import logs, wording
 from pic.core.errors import EngineError, LockedError
@@ -39,30 +39,30 @@ class Runner:
 
     def _run_past_dead_locks(self, operation: str, **arguments: object) -> Outcome:
         try:
-            return self._attempt(operation, **arguments)
+            return self._run_once(operation, **arguments)
         except _DeadLocksError as error:
             self._remove_dead_locks(error.owners)
-            return self._attempt(operation, **arguments)
+            return self._run_once(operation, **arguments)
 
-    def _attempt(self, operation: str, **arguments: object) -> Outcome:
+    def _run_once(self, operation: str, **arguments: object) -> Outcome:
         outcome = Outcome()
         errors = list[str]()
         record = self._begin_record(operation)
         turn = threading.Lock()
 
-        def add(line: str) -> None:
+        def add_output_line(line: str) -> None:
             record.confirm()
             with turn:
                 outcome.add_line(line)
                 self.engine.on_progress(outcome)
 
-        def tick() -> None:
+        def report_progress() -> None:
             # An engine that waits prints nothing, so the time has to trigger the progress too.
             with turn:
                 if outcome.running:
                     self.engine.on_progress(outcome)
 
-        with self._pinned_environment() as environment, _each_second(tick):
+        with self._pin_kubeconfig() as environment, _call_each_second(report_progress):
             program = arguments.get("program")
             parallel = getattr(program, "parallel", automation.PARALLEL)
             given = environment, self.engine.command, record.path, parallel
@@ -70,7 +70,7 @@ class Runner:
                 self.engine.root, self.engine.stack, *given, self.engine.hosts
             )
             try:
-                api.run(operation, on_output=add, on_error=errors.append, **arguments)
+                api.run(operation, on_output=add_output_line, on_error=errors.append, **arguments)
             except RuntimeError as error:
                 # A preview raises this when the engine did not finish; _check says why.
                 if self.engine.command.code == 0:
@@ -79,7 +79,7 @@ class Runner:
             record.discard()
         elif operation == "preview":
             outcome.note_preview_failures()
-        self._check(operation, outcome, "\n".join(errors).strip())
+        self._check_outcome(operation, outcome, "\n".join(errors).strip())
         return outcome
 
     def _begin_record(self, operation: str) -> Recording:
@@ -88,38 +88,40 @@ class Runner:
         return run_records.begin(self.engine.runtime_folder, self.engine.key)
 
     @contextlib.contextmanager
-    def _pinned_environment(self) -> Iterator[Mapping[str, str]]:
+    def _pin_kubeconfig(self) -> Iterator[Mapping[str, str]]:
         """Return the environment in which the engine finds the cluster of this run and no other."""
         if self.engine.kubeconfig is None:
             yield self.engine.environment
             return
         # A provider in the state may name a context that has another name here, or that leads
         # elsewhere by now. All of them are names of the pinned context.
-        with private_kubeconfig.written(
-            self.engine.kubeconfig.as_text(self.engine.contexts)
+        with private_kubeconfig.write_temporary_file(
+            self.engine.kubeconfig.format_kubeconfig(self.engine.contexts)
         ) as path:
             yield {**self.engine.environment, "KUBECONFIG": str(path)}
 
-    def _check(self, operation: str, outcome: Outcome, stderr: str) -> None:
+    def _check_outcome(self, operation: str, outcome: Outcome, stderr: str) -> None:
         self.engine.check_interrupted()
         if self.engine.command.code == 0 and not outcome.is_understood:
             raise EngineError(
                 "pic could not read the events of the engine, which may have changed hosts. Run"
-                f" {wording.command('status')} to see what is live, and"
-                f" {wording.command('doctor')} to check the Pulumi CLI"
+                f" {wording.format_command('status')} to see what is live, and"
+                f" {wording.format_command('doctor')} to check the Pulumi CLI"
             )
         if self.engine.command.code == 0 or outcome.failures or outcome.pardoned:
             return
-        self.engine.check_whole(stderr)
-        if conflict := locks.conflict(self.engine.stack, stderr):
+        self.engine.check_passphrase_and_damage(stderr)
+        if conflict := locks.describe_conflict(self.engine.stack, stderr):
             raise LockedError(conflict)
         if self.engine.remove_unreadable_locks(stderr):
             raise _RemovedLocksError(f"stack {self.engine.stack} had a lock that cannot be read")
-        owners = locks.parse(stderr)
+        owners = locks.parse_message(stderr)
         if owners is not None:
-            raise self._locked(owners)
+            raise self._make_locked_error(owners)
         errors = (
-            "\n".join(outcome.other_errors()) or stderr or "the engine failed and gave no reason"
+            "\n".join(outcome.list_other_errors())
+            or stderr
+            or "the engine failed and gave no reason"
         )
         if missing := _MISSING_PLUGIN.search(errors):
             errors = (
@@ -132,9 +134,9 @@ class Runner:
             raise AbortedError(errors, outcome)
         raise EngineError(errors)
 
-    def _locked(self, owners: Sequence[locks.Lock]) -> LockedError:
-        message = _lock_message(self.engine.stack, owners, self.engine.judge())
-        if any(map(self.engine.judge().is_dead, owners)):
+    def _make_locked_error(self, owners: Sequence[locks.Lock]) -> LockedError:
+        message = _describe_locks(self.engine.stack, owners, self.engine.make_lock_judge())
+        if any(map(self.engine.make_lock_judge().is_dead, owners)):
             return _DeadLocksError(message, owners)
         return LockedError(message)
 
@@ -147,16 +149,16 @@ class Runner:
         Raises:
             PicError: pic does not reach the backend, and a lock is not dead, or the CLI fails.
         """
-        judge = self.engine.judge()
+        judge = self.engine.make_lock_judge()
         try:
             with stores.open_store(self.engine.backend, self.engine.environment) as store:
                 removed = locks.remove_dead(store, self.engine.stack, judge)
         except EngineError:
             # The CLI can only remove all locks of a stack at once.
             if not all(map(judge.is_dead, owners)):
-                raise LockedError(_lock_message(self.engine.stack, owners, judge)) from None
+                raise LockedError(_describe_locks(self.engine.stack, owners, judge)) from None
             removed = tuple(owners)
-            checked(self.engine.run_cli("cancel", "--yes"))
+            require_success(self.engine.run_cli("cancel", "--yes"))
         if abandoned := ", ".join(str(lock) for lock in removed if judge.is_abandoned(lock)):
             logs.log(logs.WARN, f"removing the lock that was left by {abandoned}")
 
@@ -178,14 +180,14 @@ class _DeadLocksError(LockedError):
 
 
 @contextlib.contextmanager
-def _each_second(action: Callable[[], None]) -> Iterator[None]:
+def _call_each_second(action: Callable[[], None]) -> Iterator[None]:
     ended = threading.Event()
 
-    def repeat() -> None:
+    def repeat_action() -> None:
         while not ended.wait(1):
             action()
 
-    thread = threading.Thread(target=repeat)
+    thread = threading.Thread(target=repeat_action)
     thread.start()
     try:
         yield
@@ -194,12 +196,12 @@ def _each_second(action: Callable[[], None]) -> Iterator[None]:
         thread.join()
 
 
-def _lock_message(stack: str, owners: Sequence[locks.Lock], judge: locks.Judge) -> str:
+def _describe_locks(stack: str, owners: Sequence[locks.Lock], judge: locks.Judge) -> str:
     names = ", ".join(map(str, owners)) or "an unknown owner"
-    if owners and all(judge.owner(lock) is locks.LockOwner.RUNNING for lock in owners):
+    if owners and all(judge.classify_owner(lock) is locks.LockOwner.RUNNING for lock in owners):
         return f"stack {stack} is locked by a live run of {names}. Wait for that run to finish"
     return (
         f"stack {stack} is locked by {names}. pic cannot see from here whether that run is still"
-        f" active. If it has ended, run {wording.command('up', '--steal-locks')} once the lock is"
-        f" older than {wording.setting('lockTimeout')}, or pulumi cancel --stack {stack}"
+        f" active. If it has ended, run {wording.format_command('up', '--steal-locks')} once the lock is"
+        f" older than {wording.name_setting('lockTimeout')}, or pulumi cancel --stack {stack}"
     )

@@ -18,15 +18,15 @@ from typing import TYPE_CHECKING
 
 from pic.backend.state import StackState
 from pic.core.errors import PicError, RefusedError
-from pic.core.json_values import Raw, mapping
+from pic.core.json_values import Raw, as_map
 from pic.engine.declare import scope
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.scope import Scope
 from pic.engine.drive.engine import Engine
-from pic.engine.drive.preview import preview
+from pic.engine.drive.preview import run_preview
 from pic.engine.outcome.events import AbortedError, DeployResult, Outcome
 from pic.engine.prepare import kept_resources, last_run, repair
-from pic.model.plan import record_id
+from pic.model.plan import make_record_id
 from pic.planning.changes import Changes
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint
@@ -57,65 +57,73 @@ class Passes:
     _unexpected: tuple[str, ...] = ()
 
     def run(self, state: StackState, outputs: Raw) -> DeployResult:
-        """Run the passes; raises as `result_of` does."""
+        """Run the passes; raises as `run_and_collect_result` does."""
         context = self.whole.context
-        result = result_of(context.changes, context, self._passes(context, state, outputs))
-        full_at = last_run.full_at(self._since, context.settings)
+        result = run_and_collect_result(
+            context.changes, context, self._run_in_turn(context, state, outputs)
+        )
+        full_at = last_run.compute_full_pass_time(self._since, context.settings)
         return replace(result, full_at=full_at, unexpected=self._unexpected)
 
-    def _passes(self, context: RunContext, state: StackState, outputs: Raw) -> Iterator[Outcome]:
-        if untaken := kept_resources.untaken(context, state):
-            self.engine.forget(untaken)
-            state = self.engine.state()
-        yield (refreshed := self._refresh(repair.stale_before_deployment(context, state)))
+    def _run_in_turn(
+        self, context: RunContext, state: StackState, outputs: Raw
+    ) -> Iterator[Outcome]:
+        if untaken := kept_resources.find_unmanaged_urns(context, state):
+            self.engine.forget_resources(untaken)
+            state = self.engine.read_state()
+        yield (refreshed := self._refresh_stale(repair.find_urns_to_refresh_first(context, state)))
         # The register comes before every host, so its failure ends the run.
         if refreshed.is_unregistered:
             return
-        self._preview_first(outputs)
-        yield (adopted := self._adopt(context, state))
+        self._preview_if_conditions_changed(outputs)
+        yield (adopted := self._import_untracked(context, state))
         if adopted.is_unregistered:
             return
         context = _without_unadopted(context, state, adopted)
         self.tell("deploying")
-        differing = None if adopted.steps else self._scope(context, state)
-        yield (deployed := self._deploy(context, state, differing))
-        if repair.pihole_moved(context, outputs) and not deployed.is_unregistered:
+        differing = None if adopted.steps else self._choose_scope(context, state)
+        yield (deployed := self._deploy_plan(context, state, differing))
+        if repair.has_pihole_moved(context, outputs) and not deployed.is_unregistered:
             # The new Pi-hole lacks the records. The state had them, so the engine only replaced the
             # provider. After a refresh it sees that they are missing, and creates them.
-            yield self._refresh(repair.stale_in(context, state))
-            yield self._declare(context, state)
+            yield self._refresh_stale(repair.find_stale_urns_for_run(context, state))
+            yield self._run_pass(context, state)
 
-    def _scope(self, context: RunContext, state: StackState) -> Scope | None:
+    def _choose_scope(self, context: RunContext, state: StackState) -> Scope | None:
         if not scope.is_large(context):
             return None
-        differing = scope.of(context, state, self._refreshed)
+        differing = scope.compute_scope(context, state, self._refreshed)
         return differing if differing and state.engine == self.engine.version.result() else None
 
-    def _deploy(self, context: RunContext, state: StackState, differing: Scope | None) -> Outcome:
+    def _deploy_plan(
+        self, context: RunContext, state: StackState, differing: Scope | None
+    ) -> Outcome:
         if differing and not self.full:
             self._since = differing.since
-            return self._declare(context, state, differing)
-        outcome = self._declare(context, state)
-        self._unexpected = scope.unexpected(differing, outcome) if differing else ()
+            return self._run_pass(context, state, differing)
+        outcome = self._run_pass(context, state)
+        self._unexpected = scope.find_unexpected_changes(differing, outcome) if differing else ()
         return outcome
 
-    def _preview_first(self, outputs: Raw) -> None:
+    def _preview_if_conditions_changed(self, outputs: Raw) -> None:
         """Preview first if the conditions differ from those of the last deployment.
 
         Raises:
             RefusedError: The guard refuses what the engine would do beyond the plan.
         """
         context = self.whole.context
-        deployed = mapping(outputs.get("deployed") or {}, "deployed")
-        reason = ", ".join(repair.changed_conditions(deployed, fingerprint.conditions(context)))
+        deployed = as_map(outputs.get("deployed") or {}, "deployed")
+        reason = ", ".join(
+            repair.describe_changed_conditions(deployed, fingerprint.collect_conditions(context))
+        )
         if not reason:
             return
         self.tell(f"asking the engine for a preview first, since {reason}")
-        previewed = preview(self.engine, self.whole).outcome
-        if removed := repair.unplanned_removals(context.snapshot, context.plan, previewed):
+        previewed = run_preview(self.engine, self.whole).outcome
+        if removed := repair.find_unplanned_removals(context.snapshot, context.plan, previewed):
             changes = replace(context.changes, removed=(*context.changes.removed, *removed))
             try:
-                guard.check_unplanned(changes, removed, context.settings)
+                guard.check_unplanned_removals(changes, removed, context.settings)
             except RefusedError as error:
                 raise RefusedError(
                     f"The engine would do more than the plan says, since {reason}.\n{error}",
@@ -123,44 +131,52 @@ class Passes:
                     remedy=error.remedy,
                 ) from error
 
-    def _adopt(self, context: RunContext, state: StackState) -> Outcome:
+    def _import_untracked(self, context: RunContext, state: StackState) -> Outcome:
         """Import what the state does not have, so that the engine can delete it."""
-        untracked = repair.Untracked.of(context.changes, state, context.settings)
+        untracked = repair.Untracked.from_changes(context.changes, state, context.settings)
         if not untracked:
             return Outcome()
-        self.tell(f"importing {counted(len(untracked))} that the state does not have")
-        return self._declare(
-            replace(context, plan=untracked.imported_by(context.plan, state)), state
+        self.tell(
+            f"importing {describe_resource_count(len(untracked))} that the state does not have"
+        )
+        return self._run_pass(
+            replace(context, plan=untracked.plan_imports(context.plan, state)), state
         )
 
-    def _refresh(self, stale: tuple[str, ...]) -> Outcome:
+    def _refresh_stale(self, stale: tuple[str, ...]) -> Outcome:
         if not stale:
             return Outcome()
-        self.tell(f"refreshing {counted(len(stale))} that others changed or deleted")
+        self.tell(
+            f"refreshing {describe_resource_count(len(stale))} that others changed or deleted"
+        )
         self._refreshed = stale
         return self.engine.refresh(stale)
 
-    def _declare(
+    def _run_pass(
         self, context: RunContext, state: StackState, only: Scope | None = None
     ) -> Outcome:
         """Run one pass that declares the plan of a context, or only a scope of it."""
         names = context.plan.hosts - state.resources.keys()
-        names |= set(map(record_id, context.plan.records)) - state.records.keys()
+        names |= set(map(make_record_id, context.plan.records)) - state.records.keys()
         engine_pass = replace(self.whole, context=context, unrecorded=frozenset(names), scope=only)
         if only:
-            return declaring(engine_pass).run(partial(self.engine.up_targeted, urns=only.urns))
-        return declaring(engine_pass).run(self.engine.up)
+            return make_deployment_program(engine_pass).run(
+                partial(self.engine.up_targeted, urns=only.urns)
+            )
+        return make_deployment_program(engine_pass).run(self.engine.up)
 
 
 def _without_unadopted(context: RunContext, state: StackState, adopted: Outcome) -> RunContext:
     """Leave out each host whose old resource was not imported, so that it gets no second one."""
-    untracked = {live.host for live in repair.untracked_hosts(context.changes, state)}
+    untracked = {live.host for live in repair.find_untracked_hosts(context.changes, state)}
     waiting = untracked.intersection(it.host for it in adopted.failures) - state.resources.keys()
     others = tuple(it for it in context.plan.resources if it.host not in waiting)
     return replace(context, plan=replace(context.plan, resources=others))
 
 
-def result_of(changes: Changes, context: RunContext, passes: Iterable[Outcome]) -> DeployResult:
+def run_and_collect_result(
+    changes: Changes, context: RunContext, passes: Iterable[Outcome]
+) -> DeployResult:
     """Run passes, and return what all of them did.
 
     Raises:
@@ -170,45 +186,45 @@ def result_of(changes: Changes, context: RunContext, passes: Iterable[Outcome]) 
     error: PicError | None = None
     try:
         for outcome in passes:
-            done = outcome.including(done)
+            done = outcome.merge_earlier(done)
     except AbortedError as aborted:
-        done = aborted.outcome.including(done)
+        done = aborted.outcome.merge_earlier(done)
         error = aborted
     except PicError as raised:
         if not done.changed:
             raise
         error = raised
-    deferred = kept_resources.failures(context.deferred)
+    deferred = kept_resources.make_deferral_failures(context.deferred)
     return DeployResult(changes, done, context.unread_targets, error, deferred)
 
 
-def counted(count: int) -> str:
+def describe_resource_count(count: int) -> str:
     """Return a number of resources in words."""
     return "1 resource" if count == 1 else f"{count} resources"
 
 
-def declaring(engine_pass: EnginePass) -> "InlineProgram":
+def make_deployment_program(engine_pass: EnginePass) -> "InlineProgram":
     """Return the program that declares the plan of a pass."""
     from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
 
-    return inline.declaring(engine_pass)
+    return inline.make_deployment_program(engine_pass)
 
 
-def releasing(context: RunContext, kept: Declarations | None = None) -> "InlineProgram":
+def make_deletion_program(context: RunContext, kept: Declarations | None = None) -> "InlineProgram":
     """Return the program that lets the engine delete everything but `kept`."""
     from pic.engine.drive import inline  # noqa: PLC0415 - as above
 
-    return inline.releasing(context, kept)
+    return inline.make_deletion_program(context, kept)
 
 
-def import_ahead() -> None:
+def start_module_imports() -> None:
     """Start to import what a pass of the engine needs, while pic reads the backend."""
     # One thread imports both: two threads could deadlock in modules that import each other.
     threading.Thread(
-        target=_import, args=("pic.engine.drive.inline", "pic.engine.drive.operation")
+        target=_import_modules, args=("pic.engine.drive.inline", "pic.engine.drive.operation")
     ).start()
 
 
-def _import(*names: str) -> None:
+def _import_modules(*names: str) -> None:
     for name in names:
         importlib.import_module(name)

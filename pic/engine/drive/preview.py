@@ -14,14 +14,14 @@ from pic.engine.declare import scope, taints
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive.engine import Engine
 from pic.engine.outcome.agreement import Preview
-from pic.engine.outcome.events import Outcome, host_of
+from pic.engine.outcome.events import Outcome, parse_resource_name
 
 # Each attempt starts the engine, and hundreds of new hosts may fail. After so many attempts, the
 # preview leaves out the hosts that the state does not have. The engine cannot remove those.
 ATTEMPTS_WITH_NEW_HOSTS = 3
 
 
-def preview(engine: Engine, whole: EnginePass, stale: Collection[str] = ()) -> Preview:
+def run_preview(engine: Engine, whole: EnginePass, stale: Collection[str] = ()) -> Preview:
     """Return what a deployment would do. This refuses nothing and changes nothing.
 
     Args:
@@ -33,9 +33,9 @@ def preview(engine: Engine, whole: EnginePass, stale: Collection[str] = ()) -> P
         PicError: The engine cannot do its work, for a reason other than single resources.
     """
     # A deployment removes these taints first, which a preview must not do.
-    tainted = taints.of(whole.context, whole.state)
+    tainted = taints.find_tainted_urns(whole.context, whole.state)
     attempts = _Attempts(engine, whole)
-    attempts.skip(set(map(_key, tainted)))
+    attempts.skip_resources(set(map(_parse_type_and_name, tainted)))
     attempts.preview_stale(set(stale).difference(tainted))
     return attempts.preview_rest()
 
@@ -56,7 +56,7 @@ class _Attempts:
     left_out: set[tuple[str, str]] = field(default_factory=set)
     skipped: set[str] = field(default_factory=set)
 
-    def skip(self, keys: set[tuple[str, str]]) -> None:
+    def skip_resources(self, keys: set[tuple[str, str]]) -> None:
         """Do not ask about some resources."""
         self.left_out |= keys
         self.skipped.update(name for _, name in keys)
@@ -64,11 +64,11 @@ class _Attempts:
     def preview_stale(self, stale: set[str]) -> None:
         """Preview some resources after a refresh, which a preview does not store."""
         while stale:
-            outcome = self._attempt(stale)
+            outcome = self._run_engine(stale)
             if not outcome.failed_urns:
-                self._settle(outcome, stale)
+                self._record_outcome(outcome, stale)
                 return
-            self._settle(outcome, outcome.failed_urns)
+            self._record_outcome(outcome, outcome.failed_urns)
             if stale.isdisjoint(outcome.failed_urns):
                 return
             stale = stale.difference(outcome.failed_urns)
@@ -77,41 +77,45 @@ class _Attempts:
         """Preview all other resources, and return the whole answer."""
         attempts = 0
         while True:
-            outcome = self._attempt()
+            outcome = self._run_engine()
             attempts += 1
             # Only the deletion of a protected resource can fail in a preview, and that goes on.
             failed = set(outcome.failed_urns).difference(outcome.steps.get("delete", ()))
             if not failed:
                 break
-            if self.left_out.issuperset(map(_key, failed)):
+            if self.left_out.issuperset(map(_parse_type_and_name, failed)):
                 # A provider, for example, is declared in any case.
                 raise EngineError("\n".join(it.message for it in outcome.failures))
-            self._settle(outcome, failed)
+            self._record_outcome(outcome, failed)
             if attempts == ATTEMPTS_WITH_NEW_HOSTS:
-                self.skip(self._new_hosts())
+                self.skip_resources(self._find_new_hosts())
         # The engine would delete what the program has left out. A deployment declares it.
-        declared = {urn for urn in outcome.urns() if _key(urn) not in self.left_out}
-        return Preview(outcome.only(declared).including(self.known), frozenset(self.skipped))
+        declared = {
+            urn for urn in outcome.collect_urns() if _parse_type_and_name(urn) not in self.left_out
+        }
+        return Preview(
+            outcome.select_resources(declared).merge_earlier(self.known), frozenset(self.skipped)
+        )
 
-    def _settle(self, outcome: Outcome, urns: Collection[str]) -> None:
-        self.known = outcome.only(set(urns)).including(self.known)
-        self.left_out.update(map(_key, urns))
+    def _record_outcome(self, outcome: Outcome, urns: Collection[str]) -> None:
+        self.known = outcome.select_resources(set(urns)).merge_earlier(self.known)
+        self.left_out.update(map(_parse_type_and_name, urns))
 
-    def _new_hosts(self) -> set[tuple[str, str]]:
+    def _find_new_hosts(self) -> set[tuple[str, str]]:
         context = self.whole.context
         new = context.plan.hosts - self.whole.state.resources.keys()
-        groups = scope.declarations(context)
+        groups = scope.build_declarations(context)
         return {
             (group.token, it.name) for group in groups for it in group.resources if it.name in new
         }
 
-    def _attempt(self, stale: Collection[str] = ()) -> Outcome:
+    def _run_engine(self, stale: Collection[str] = ()) -> Outcome:
         """Run the engine once: for the stale resources alone, if there are any."""
         from pic.engine.drive import inline  # noqa: PLC0415 - a fifth of a second, for Pulumi
 
-        stale_keys = set(map(_key, stale))
+        stale_keys = set(map(_parse_type_and_name, stale))
         groups = []
-        for group in scope.declarations(self.whole.context):
+        for group in scope.build_declarations(self.whole.context):
             if stale_keys:
                 chosen = [it for it in group.resources if (group.token, it.name) in stale_keys]
             else:
@@ -120,12 +124,12 @@ class _Attempts:
                 ]
             groups.append(replace(group, resources=chosen))
         only = scope.Scope(frozenset(stale), groups, since="")
-        program = inline.declaring(replace(self.whole, scope=only))
+        program = inline.make_deployment_program(replace(self.whole, scope=only))
         if stale:
             return program.run(partial(self.engine.preview_refreshed, urns=stale))
         return program.run(self.engine.preview)
 
 
-def _key(urn: str) -> tuple[str, str]:
+def _parse_type_and_name(urn: str) -> tuple[str, str]:
     """Return the type and the name of a resource, as its declaration has them."""
-    return urn.split("::")[-2].rpartition("$")[2], host_of(urn)
+    return urn.split("::")[-2].rpartition("$")[2], parse_resource_name(urn)

@@ -25,14 +25,14 @@ def is_content(kubeconfig: str) -> bool:
 
 
 @contextlib.contextmanager
-def written(text: str, parent: Path | None = None) -> Iterator[Path]:
+def write_temporary_file(text: str, parent: Path | None = None) -> Iterator[Path]:
     """Write a kubeconfig for the time of a block.
 
     Args:
         text: The content of the file.
         parent: The folder for temporary files; None takes that of this machine.
     """
-    folder, lock = _locked_folder(_parent(parent))
+    folder, lock = _create_locked_folder(_choose_parent_folder(parent))
     try:
         path = folder / "config"
         with os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w") as file:
@@ -45,40 +45,42 @@ def written(text: str, parent: Path | None = None) -> Iterator[Path]:
 
 def remove_abandoned(parent: Path | None = None) -> None:
     """Remove what killed runs of this user have left."""
-    for folder in _parent(parent).glob(f"{_name()}*"):
+    for folder in _choose_parent_folder(parent).glob(f"{_format_folder_prefix()}*"):
         # What is no folder, belongs to others or has just gone stays as it is.
-        with contextlib.suppress(OSError), _opened(folder) as lock:
+        with contextlib.suppress(OSError), _keep_folder_open(folder) as lock:
             if os.fstat(lock).st_uid == os.getuid() and try_lock(lock):
                 shutil.rmtree(folder, ignore_errors=True)
 
 
-def _locked_folder(parent: Path) -> tuple[Path, int]:
+def _create_locked_folder(parent: Path) -> tuple[Path, int]:
     while True:
-        folder = Path(tempfile.mkdtemp(prefix=_name(), dir=parent))  # with mode 0700
+        folder = Path(
+            tempfile.mkdtemp(prefix=_format_folder_prefix(), dir=parent)
+        )  # with mode 0700
         # Another run may take the folder for an abandoned one before it is locked.
         with contextlib.suppress(FileNotFoundError):
-            lock = _open(folder)
+            lock = _open_folder(folder)
             if try_lock(lock) and folder.exists():
                 return folder, lock
             os.close(lock)
 
 
-def _open(folder: Path) -> int:
+def _open_folder(folder: Path) -> int:
     return os.open(folder, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC)
 
 
 @contextlib.contextmanager
-def _opened(folder: Path) -> Iterator[int]:
-    number = _open(folder)
+def _keep_folder_open(folder: Path) -> Iterator[int]:
+    number = _open_folder(folder)
     try:
         yield number
     finally:
         os.close(number)
 
 
-def _parent(parent: Path | None) -> Path:
+def _choose_parent_folder(parent: Path | None) -> Path:
     return parent or Path(tempfile.gettempdir())
 
 
-def _name() -> str:
+def _format_folder_prefix() -> str:
     return f"{_PREFIX}-{os.getuid()}-"

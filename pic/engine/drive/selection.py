@@ -24,7 +24,7 @@ _OPERATIONS = {
 _WITH_VALUE = ("-C", "--cwd", "-s", "--stack", "-m", "--message")
 
 
-def variables(environment: Mapping[str, str]) -> list[str]:
+def find_skipping_variables(environment: Mapping[str, str]) -> list[str]:
     """Return the variables that make the engine skip steps."""
     values = {name: environment.get(f"PULUMI_OPTION_{name}", "") for name in (*_LISTS, *_SWITCHES)}
     return [
@@ -34,9 +34,9 @@ def variables(environment: Mapping[str, str]) -> list[str]:
     ]
 
 
-def objection(environment: Mapping[str, str]) -> tuple[str, str] | None:
+def describe_skipping_variables(environment: Mapping[str, str]) -> tuple[str, str] | None:
     """Return why pic does not drive the engine in an environment, and the remedy."""
-    named = " and ".join(variables(environment))
+    named = " and ".join(find_skipping_variables(environment))
     if not named:
         return None
     return (
@@ -45,17 +45,17 @@ def objection(environment: Mapping[str, str]) -> tuple[str, str] | None:
     )
 
 
-def refuse(environment: Mapping[str, str]) -> None:
+def refuse_skipping_variables(environment: Mapping[str, str]) -> None:
     """Refuse such a variable: to drop it would deploy what someone has excluded.
 
     Raises:
         SettingsError: One is set.
     """
-    if found := objection(environment):
+    if found := describe_skipping_variables(environment):
         raise SettingsError([": ".join(found)])
 
 
-def operation(argv: Sequence[str] | None) -> str:
+def parse_operation(argv: Sequence[str] | None) -> str:
     """Return the operation on a command line of the CLI, without aliases; empty if it has none."""
     for before, argument in pairwise(("", *(argv or ()))):
         if argument in _OPERATIONS and before not in _WITH_VALUE:
@@ -63,7 +63,7 @@ def operation(argv: Sequence[str] | None) -> str:
     return ""
 
 
-def stack_flags(argv: Sequence[str] | None) -> str:
+def find_stack_flag(argv: Sequence[str] | None) -> str:
     """Return the flag with which a command line of the CLI names its stack; empty without one."""
     for before, argument in pairwise(("", *(argv or ()))):
         if before in ("-s", "--stack") or argument.startswith("--stack="):
@@ -79,13 +79,13 @@ def may_skip(argv: Sequence[str] | None, environment: Mapping[str, str]) -> bool
         environment: Its environment.
     """
     # Words without an operation are those of some other process, such as a wrapper.
-    if not argv or not operation(argv):
+    if not argv or not parse_operation(argv):
         return True
-    return any(map(_FLAG.match, argv)) or bool(variables(environment))
+    return any(map(_FLAG.match, argv)) or bool(find_skipping_variables(environment))
 
 
 def may_refresh(argv: Sequence[str] | None, environment: Mapping[str, str]) -> bool:
     """Say whether a command line or a variable may ask for a refresh, as `may_skip` does."""
-    if not argv or not operation(argv):
+    if not argv or not parse_operation(argv):
         return True
     return any(map(_REFRESH.match, argv)) or bool(environment.get("PULUMI_OPTION_REFRESH"))

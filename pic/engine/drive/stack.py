@@ -19,14 +19,14 @@ from pic.backend import (
     state,
     stores,
 )
-from pic.backend.command import Command, CommandResult, checked
+from pic.backend.command import Command, CommandResult, require_success
 from pic.backend.obstacles import Obstacles
 from pic.backend.state import StackState
 from pic.cluster.pinned import Pinned
 from pic.core import private_folder
 from pic.core.errors import EngineError, InterruptedRunError, LockedError
 from pic.core.file_lock import try_lock
-from pic.core.json_values import MalformedError, Raw, mapping
+from pic.core.json_values import MalformedError, Raw, as_map
 from pic.engine.drive import private_kubeconfig
 from pic.engine.outcome.events import Outcome
 
@@ -63,7 +63,7 @@ class Stack:
     on_progress: Callable[[Outcome], None] = lambda _: None
     command: Command = field(default_factory=Command)
     steal_after: timedelta | None = None
-    runtime_folder: Path = field(default_factory=private_folder.path)
+    runtime_folder: Path = field(default_factory=private_folder.locate)
     kubeconfig: Pinned | None = None
     message: str = ""
     hosts: int = 0
@@ -72,9 +72,9 @@ class Stack:
 
     def prefetch_outputs(self) -> None:
         """Start to read the stack's outputs in the background."""
-        self._prefetched = ThreadPoolExecutor(1).submit(self._summary)
+        self._prefetched = ThreadPoolExecutor(1).submit(self._read_summary)
 
-    def outputs(self) -> Raw | None:
+    def read_outputs(self) -> Raw | None:
         """Return the stack's outputs; None when the backend has no such stack.
 
         Raises:
@@ -82,13 +82,13 @@ class Stack:
         """
         prefetched = self._prefetched
         self._prefetched = None
-        return (prefetched.result() if prefetched else self._summary())[0]
+        return (prefetched.result() if prefetched else self._read_summary())[0]
 
-    def prefetched_outputs(self) -> Raw | None:
+    def peek_outputs(self) -> Raw | None:
         """Return the outputs as `outputs` does, and keep them for its next call."""
-        return self._prefetched.result()[0] if self._prefetched else self.outputs()
+        return self._prefetched.result()[0] if self._prefetched else self.read_outputs()
 
-    def obstacles(self) -> Obstacles:
+    def read_obstacles(self) -> Obstacles:
         """Return what keeps pic from running the engine, as far as names show it.
 
         This takes no time after `prefetch_outputs`. The whole state shows all obstacles.
@@ -96,19 +96,19 @@ class Stack:
         Raises:
             EngineError: The backend cannot be read.
         """
-        return (self._prefetched.result() if self._prefetched else self._summary())[1]
+        return (self._prefetched.result() if self._prefetched else self._read_summary())[1]
 
-    def _summary(self) -> _Summary:
+    def _read_summary(self) -> _Summary:
         if checkpoint.is_absent(self.backend, self.stack):
             return None, Obstacles()
-        content = self._checkpoint()
-        outputs = checkpoint.outputs(content)
+        content = self._read_checkpoint()
+        outputs = checkpoint.parse_outputs(content)
         if outputs is not None and obstacles.is_plain(content, outputs):
             return outputs, Obstacles()
-        found = self._state_in(content)
+        found = self._load_state(content)
         return (found.outputs, found.obstacles) if found else (None, Obstacles())
 
-    def state(self) -> StackState:
+    def read_state(self) -> StackState:
         """Return the state of the stack; an empty one if the backend has no such stack.
 
         Raises:
@@ -118,36 +118,36 @@ class Stack:
 
     def find_state(self) -> StackState | None:
         """Return the state of the stack; None if the backend has no such stack."""
-        return self._state_in(self._checkpoint())
+        return self._load_state(self._read_checkpoint())
 
-    def exported(self) -> Raw | None:
+    def export_state(self) -> Raw | None:
         """Return the whole state as JSON; None if the backend has no such stack.
 
         Raises:
             EngineError: The backend cannot be read.
         """
-        return self._exported(self._checkpoint())
+        return self._load_export(self._read_checkpoint())
 
-    def _exported(self, content: bytes) -> Raw | None:
-        if (exported := checkpoint.export(content)) is not None:
+    def _load_export(self, content: bytes) -> Raw | None:
+        if (exported := checkpoint.parse_export(content)) is not None:
             return exported
         if checkpoint.is_absent(self.backend, self.stack):
             return None
         result = self.run_cli("stack", "export")
-        return None if result.code == NO_STACK else _json(checked(result).stdout)
+        return None if result.code == NO_STACK else _parse_cli_json(require_success(result).stdout)
 
-    def _state_in(self, content: bytes) -> StackState | None:
-        exported = self._exported(content)
+    def _load_state(self, content: bytes) -> StackState | None:
+        exported = self._load_export(content)
         if exported is None:
             return None
         try:
-            found = state.read(exported)
+            found = state.parse(exported)
         except MalformedError as error:
             raise EngineError(f"the state of stack {self.stack} cannot be read: {error}") from error
         self.contexts = found.contexts
         return found
 
-    def _checkpoint(self) -> bytes:
+    def _read_checkpoint(self) -> bytes:
         return checkpoint.read(self.backend, self.stack, self.environment) or b""
 
     @cached_property
@@ -155,16 +155,18 @@ class Stack:
         """The version of the CLI, which is asked in the background from the first use on."""
         return ThreadPoolExecutor(1).submit(lambda: str(self.command.version))
 
-    def forget(self, urns: Collection[str]) -> None:
+    def forget_resources(self, urns: Collection[str]) -> None:
         """Remove resources from the state; what they stand for stays as it is.
 
         Raises:
             EngineError: The backend refuses.
         """
-        exported = _json(checked(self.run_cli("stack", "export")).stdout)
+        exported = _parse_cli_json(require_success(self.run_cli("stack", "export")).stdout)
         # The file has what the state has, so only this user may read it.
-        with private_kubeconfig.written(json.dumps(state.without(exported, urns))) as path:
-            checked(self.run_cli("stack", "import", "--file", str(path)))
+        with private_kubeconfig.write_temporary_file(
+            json.dumps(state.without_resources(exported, urns))
+        ) as path:
+            require_success(self.run_cli("stack", "import", "--file", str(path)))
 
     def untaint(self, urns: Collection[str]) -> None:
         """Remove the marks of `pulumi state taint`.
@@ -172,7 +174,7 @@ class Stack:
         Raises:
             EngineError: The backend refuses.
         """
-        checked(self.run_cli("state", "untaint", "--yes", *urns))
+        require_success(self.run_cli("state", "untaint", "--yes", *urns))
 
     def create(self) -> None:
         """Create the stack in the backend.
@@ -180,10 +182,10 @@ class Stack:
         Raises:
             EngineError: The backend refuses.
         """
-        checked(self.run_cli("stack", "init", "--no-select"))
+        require_success(self.run_cli("stack", "init", "--no-select"))
 
     @contextlib.contextmanager
-    def exclusive(self) -> Iterator[None]:
+    def hold_local_lock(self) -> Iterator[None]:
         """Keep other runs of pic of this user away from this stack, whatever their checkout.
 
         Raises:
@@ -206,29 +208,29 @@ class Stack:
     @cached_property
     def backend(self) -> str:
         """The URL of the backend."""
-        return location.backend_url(self.root, self.environment)
+        return location.find_backend_url(self.root, self.environment)
 
     @property
     def key(self) -> str:
         """What identifies the stack on this machine, whatever its checkout."""
-        return stores.stack_key(self.backend, self.stack)
+        return stores.make_stack_key(self.backend, self.stack)
 
     def run_cli(self, *arguments: str) -> CommandResult:
         """Run a command of the CLI for this stack, and once more after an unreadable lock."""
-        result = self._run_cli(arguments)
+        result = self._run_cli_once(arguments)
         if result.code != 0 and self.remove_unreadable_locks(result.stderr):
-            return self._run_cli(arguments)
+            return self._run_cli_once(arguments)
         return result
 
-    def _run_cli(self, arguments: tuple[str, ...]) -> CommandResult:
+    def _run_cli_once(self, arguments: tuple[str, ...]) -> CommandResult:
         command = [*arguments, "--stack", self.stack]
         result = self.command.run(command, str(self.root), {"PULUMI_SKIP_UPDATE_CHECK": "true"})
         self.check_interrupted()
         if result.code != 0:
-            self.check_whole(result.stderr)
+            self.check_passphrase_and_damage(result.stderr)
         return result
 
-    def judge(self) -> "Judge":
+    def make_lock_judge(self) -> "Judge":
         """Return what decides now which locks of the stack are dead."""
         from pic.backend import locks, run_records  # noqa: PLC0415 - an idle run needs neither
 
@@ -245,22 +247,22 @@ class Stack:
         from pic.backend import locks, unreadable_locks  # noqa: PLC0415 - as in `judge`
 
         is_undecoded = unreadable_locks.may_explain(complaint)
-        if not is_undecoded and locks.parse(complaint) is None:
+        if not is_undecoded and locks.parse_message(complaint) is None:
             return False
         try:
             with stores.open_store(self.backend, self.environment) as store:
-                return unreadable_locks.remove(store, self.stack, self.judge())
+                return unreadable_locks.remove(store, self.stack, self.make_lock_judge())
         except EngineError as error:
             if not is_undecoded:
                 return False
             quoted = complaint.strip().removeprefix("error: ")
-            raise EngineError(unreadable_locks.guess(self.stack, quoted)) from error
+            raise EngineError(unreadable_locks.describe_likely_cause(self.stack, quoted)) from error
 
-    def check_whole(self, complaint: str) -> None:
+    def check_passphrase_and_damage(self, complaint: str) -> None:
         """Raise a clearer error if the CLI complains about the passphrase or a damaged state."""
         if passphrase.is_missing(complaint, self.environment):
             raise EngineError(f"stack {self.stack} has a passphrase: the {passphrase.MISSING}")
-        if diagnosis := obstacles.diagnosis(self.stack, complaint):
+        if diagnosis := obstacles.diagnose_complaint(self.stack, complaint):
             raise EngineError(": ".join(diagnosis))
 
     def check_interrupted(self) -> None:
@@ -271,8 +273,8 @@ class Stack:
             )
 
 
-def _json(output: str) -> Raw:
+def _parse_cli_json(output: str) -> Raw:
     try:
-        return mapping(json.loads(output or "{}"), "the answer of pulumi")
+        return as_map(json.loads(output or "{}"), "the answer of pulumi")
     except (ValueError, MalformedError) as error:
         raise EngineError(f"pulumi did not answer with JSON: {error}") from error

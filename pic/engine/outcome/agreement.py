@@ -4,8 +4,8 @@ from collections.abc import Collection
 from dataclasses import dataclass
 
 from pic.backend.obstacles import is_bookkeeping
-from pic.engine.outcome.events import Outcome, host_of
-from pic.model.plan import record_id
+from pic.engine.outcome.events import Outcome, parse_resource_name
+from pic.model.plan import make_record_id
 from pic.run.run_context import RunContext
 
 _WRITING = ("create", "create-replacement", "import-replacement", "update")
@@ -39,7 +39,7 @@ class Agreement:
     unchecked: tuple[str, ...] = ()
 
 
-def compare(context: RunContext, preview: Preview, later: Collection[str]) -> Agreement:
+def compare_with_plan(context: RunContext, preview: Preview, later: Collection[str]) -> Agreement:
     """Compare a preview with a plan. A resource that would fail is not in the result.
 
     Args:
@@ -49,22 +49,22 @@ def compare(context: RunContext, preview: Preview, later: Collection[str]) -> Ag
     """
     changes = context.changes
     outcome = preview.outcome
-    failed = set(map(host_of, outcome.failed_urns))
+    failed = set(map(parse_resource_name, outcome.failed_urns))
     planned = changes.names - failed
     unchecked = planned & {*preview.skipped, *later, *context.deferred}
 
     wanted = context.plan.hosts
-    wanted.update(map(record_id, context.plan.records))
-    deleted = _names(outcome, "delete")
-    missed = (planned & wanted) - _names(outcome, *_WRITING)
+    wanted.update(map(make_record_id, context.plan.records))
+    deleted = _collect_step_names(outcome, "delete")
+    missed = (planned & wanted) - _collect_step_names(outcome, *_WRITING)
     missed |= planned - wanted - deleted
 
     # Other steps only bring the state up to date: an import, an update of a host that is as
     # planned already, and the deletion of something that is gone.
     live = {it.host for it in context.snapshot.live}
-    live.update(map(record_id, context.snapshot.records or ()))
-    unplanned = (_names(outcome, "create") - live) | (deleted & live)
-    unplanned |= _names(outcome, "create-replacement")
+    live.update(map(make_record_id, context.snapshot.records or ()))
+    unplanned = (_collect_step_names(outcome, "create") - live) | (deleted & live)
+    unplanned |= _collect_step_names(outcome, "create-replacement")
     return Agreement(
         tuple(sorted(missed - unchecked)),
         tuple(sorted(unplanned - changes.names - failed)),
@@ -72,6 +72,6 @@ def compare(context: RunContext, preview: Preview, later: Collection[str]) -> Ag
     )
 
 
-def _names(outcome: Outcome, *operations: str) -> set[str]:
+def _collect_step_names(outcome: Outcome, *operations: str) -> set[str]:
     urns = (urn for operation in operations for urn in outcome.steps.get(operation, ()))
-    return {host_of(urn) for urn in urns if not is_bookkeeping(urn)}
+    return {parse_resource_name(urn) for urn in urns if not is_bookkeeping(urn)}

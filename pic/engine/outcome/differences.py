@@ -3,10 +3,10 @@
 from dataclasses import dataclass, replace
 
 from pic.backend.state import StackState
-from pic.core.json_values import mapping
+from pic.core.json_values import as_map
 from pic.model import field_paths
 from pic.model.plan import FieldChange, Spec
-from pic.planning.changes import paired, spec_changes, unequal
+from pic.planning.changes import align_backends, find_spec_changes, find_unequal_fields
 from pic.snapshot import register
 
 # A state knows roles and users only by their ids, which a spec has behind this sign.
@@ -22,43 +22,49 @@ class Side:
     state: StackState
 
 
-def between(old: Side, new: Side) -> tuple[FieldChange, ...]:
+def compare_host(old: Side, new: Side) -> tuple[FieldChange, ...]:
     """Return the fields that were added, changed or removed."""
-    before, after = _readable(old), _readable(new)
+    before, after = _make_readable_spec(old), _make_readable_spec(new)
     # Both comparisons must give a backend the same number.
-    before = replace(before, targets=paired(after.targets, before.targets))
+    before = replace(before, targets=align_backends(after.targets, before.targets))
     # A comparison covers only the fields of its first side, so what was removed needs a second.
-    found = {it.path: it for it in spec_changes(after, before)}
-    for it in spec_changes(before, after):
+    found = {it.path: it for it in find_spec_changes(after, before)}
+    for it in find_spec_changes(before, after):
         found.setdefault(it.path, FieldChange(it.path, it.new, it.old))
-    return tuple(found.values()) or _of_backends(old, new)
+    return tuple(found.values()) or _compare_backends(old, new)
 
 
-def _of_backends(old: Side, new: Side) -> tuple[FieldChange, ...]:
+def _compare_backends(old: Side, new: Side) -> tuple[FieldChange, ...]:
     """Return what a spec of the history leaves out of a backend, such as its site."""
     before, after = (it.state.resources[it.host].inputs.get("targets") for it in (old, new))
-    found = {path: (was, now) for path, (was, now) in unequal(before, after, field_paths.BACKENDS)}
-    found |= {path: (was, now) for path, (now, was) in unequal(after, before, field_paths.BACKENDS)}
+    found = {
+        path: (was, now)
+        for path, (was, now) in find_unequal_fields(before, after, field_paths.BACKENDS)
+    }
+    found |= {
+        path: (was, now)
+        for path, (now, was) in find_unequal_fields(after, before, field_paths.BACKENDS)
+    }
     return tuple(FieldChange(path, *values) for path, values in found.items())
 
 
-def _readable(side: Side) -> Spec:
+def _make_readable_spec(side: Side) -> Spec:
     """Return a spec with the names of its roles. An empty list only ends a part, so it is none."""
     access = side.spec.access.in_force
     if access.roles:
-        names = _role_names(side)
-        roles = (names.get(it) or _by_id(it) for it in access.roles)
+        names = _find_role_names(side)
+        roles = (names.get(it) or _format_member_id(it) for it in access.roles)
         access = replace(access, roles=tuple(sorted(roles)))
     if access.users:
-        access = replace(access, users=tuple(map(_by_id, access.users)))
+        access = replace(access, users=tuple(map(_format_member_id, access.users)))
     return replace(side.spec, access=access)
 
 
-def _by_id(member: str) -> str:
+def _format_member_id(member: str) -> str:
     return f"id {member.removeprefix(_BY_ID)}" if member.startswith(_BY_ID) else member
 
 
-def _role_names(side: Side) -> dict[str, str]:
+def _find_role_names(side: Side) -> dict[str, str]:
     """Return the names that the roles of a host had then, by the register in the same state."""
     # To decode the entries of all hosts would take long for a large stack.
     own = (
@@ -71,7 +77,7 @@ def _role_names(side: Side) -> dict[str, str]:
             },
         }
         for it in side.state.config_maps
-        if (data := mapping(it.get("data"), "data"))
+        if (data := as_map(it.get("data"), "data"))
     )
     entries = (it.hosts.get(side.host) for it in register.read(own).values())
     return {

@@ -10,9 +10,9 @@ from dataclasses import dataclass, field
 from pic.backend.obstacles import STACK_TYPE, is_bookkeeping
 from pic.core import envelope
 from pic.core.errors import EngineError, FailureClass, PicError, TargetError
-from pic.core.json_values import MalformedError, Raw, mapping, text
+from pic.core.json_values import MalformedError, Raw, as_map, as_str
 from pic.model.names import BUCKET_TYPE
-from pic.model.plan import KIND, RECORD_TYPE, is_host, record_id
+from pic.model.plan import KIND, RECORD_TYPE, is_host, make_record_id
 from pic.planning.changes import Changes
 from pic.targets import registry as targets
 from pic.targets.base.interface import Target
@@ -82,19 +82,19 @@ class Failure:
             kind = FailureClass(fields.get(envelope.CLASS))
             seconds = int(fields.get(envelope.RETRY_AFTER, 0))
         except ValueError:
-            kind = _guessed_class(message)
+            kind = _guess_failure_class(message)
             seconds = 0
-        return cls(host, message, target, kind, _pause(kind, seconds))
+        return cls(host, message, target, kind, _choose_retry_delay(kind, seconds))
 
 
-def _guessed_class(message: str) -> FailureClass:
+def _guess_failure_class(message: str) -> FailureClass:
     for name, pattern in _CLASSES:
         if re.search(pattern, message, re.IGNORECASE):
             return FailureClass(name)
     return FailureClass.TEMPORARY
 
 
-def _pause(kind: FailureClass, seconds: int | None) -> int | None:
+def _choose_retry_delay(kind: FailureClass, seconds: int | None) -> int | None:
     return seconds or (RATE_LIMITED_SECONDS if kind is FailureClass.RATE_LIMITED else None)
 
 
@@ -131,9 +131,9 @@ class Outcome:
         """Add one line of the engine's output."""
         # The last line of a killed engine may be incomplete. `is_understood` notices other gaps.
         with contextlib.suppress(ValueError, MalformedError):
-            for kind, event in mapping(json.loads(line), "event").items():
+            for kind, event in as_map(json.loads(line), "event").items():
                 if kind.endswith("Event"):
-                    self._add_event(kind, mapping(event, kind))
+                    self._add_event(kind, as_map(event, kind))
 
     def note_preview_failures(self) -> None:
         """Count each step with an error and without an end as failed. A preview has no event."""
@@ -158,12 +158,12 @@ class Outcome:
     @property
     def failures(self) -> tuple[Failure, ...]:
         """The resources that failed, by host, without those in `pardoned`."""
-        return tuple(it for urn, it in self._failures_by_urn() if not _is_pardoned(urn, it))
+        return tuple(it for urn, it in self._list_failures_with_urns() if not _is_pardoned(urn, it))
 
     @property
     def pardoned(self) -> tuple[Failure, ...]:
         """The resources that failed because Kubernetes is deleting their namespace, by host."""
-        return tuple(it for urn, it in self._failures_by_urn() if _is_pardoned(urn, it))
+        return tuple(it for urn, it in self._list_failures_with_urns() if _is_pardoned(urn, it))
 
     @property
     def is_unregistered(self) -> bool:
@@ -172,20 +172,20 @@ class Outcome:
         failed = any(f"{BUCKET_TYPE}::" in urn for urn in self.failed_urns)
         return failed and "delete" not in self.steps
 
-    def _failures_by_urn(self) -> Iterator[tuple[str, Failure]]:
+    def _list_failures_with_urns(self) -> Iterator[tuple[str, Failure]]:
         messages: dict[str, list[str]] = {}
         for urn, errors in self.errors.items():
-            messages.setdefault(host_of(urn), []).extend(errors)
+            messages.setdefault(parse_resource_name(urn), []).extend(errors)
         # A resource can fail in several steps, so each name counts once.
-        urns = {host_of(urn): urn for urn in self.failed_urns}
+        urns = {parse_resource_name(urn): urn for urn in self.failed_urns}
         for name, urn in sorted(urns.items()):
             errors = messages.get(name, [])
             wait = self.waits.get(name)
             # The Kubernetes plugin names neither the object nor its finalizers when it gives up.
             if wait and any(_TIMED_OUT in it for it in errors):
-                yield urn, Failure(name, _GAVE_UP.format(wait), target_of(urn))
+                yield urn, Failure(name, _GAVE_UP.format(wait), find_target_name(urn))
             else:
-                yield urn, Failure.from_engine(name, errors, target_of(urn))
+                yield urn, Failure.from_engine(name, errors, find_target_name(urn))
 
     @property
     def changed(self) -> dict[str, int]:
@@ -193,16 +193,16 @@ class Outcome:
 
         Everything counts here that does not in `bookkeeping`, whether pic declares it or not.
         """
-        return self._counts(bookkeeping=False)
+        return self._count_changes(bookkeeping=False)
 
     @property
     def bookkeeping(self) -> dict[str, int]:
         """The same for the register, the providers of pic, and the stack itself."""
-        return self._counts(bookkeeping=True)
+        return self._count_changes(bookkeeping=True)
 
-    def _counts(self, *, bookkeeping: bool) -> dict[str, int]:
+    def _count_changes(self, *, bookkeeping: bool) -> dict[str, int]:
         counts = {
-            op: sum(is_bookkeeping(urn) == bookkeeping for urn in self.succeeded(op))
+            op: sum(is_bookkeeping(urn) == bookkeeping for urn in self.find_succeeded_urns(op))
             for op in sorted(self.steps)
             if op not in UNCHANGED
         }
@@ -215,26 +215,27 @@ class Outcome:
 
     def find_succeeded_names(self, *operations: str) -> frozenset[str]:
         """Return the hosts and the ids of the records for which one of the operations succeeded."""
-        urns = (urn for op in operations for urn in self.succeeded(op))
+        urns = (urn for op in operations for urn in self.find_succeeded_urns(op))
         # The name of an untracked host has its object after the host.
         return frozenset(
-            host_of(it).partition("/")[0] if is_host(it) else host_of(it) for it in urns
+            parse_resource_name(it).partition("/")[0] if is_host(it) else parse_resource_name(it)
+            for it in urns
         )
 
-    def succeeded(self, operation: str) -> set[str]:
+    def find_succeeded_urns(self, operation: str) -> set[str]:
         """Return the URNs for which a step of an operation has ended, and no step has failed."""
         begun = set(self.steps.get(operation, ())).difference(self.failed_urns)
         return {urn for urn in begun if self.running.get(urn) != operation}
 
-    def hosts(self, *operations: str) -> tuple[str, ...]:
+    def list_hosts(self, *operations: str) -> tuple[str, ...]:
         """Return the hosts of the PangolinResources that went through some operations."""
         urns = (urn for op in operations for urn in self.steps.get(op, ()) if is_host(urn))
-        return tuple(sorted({host_of(urn) for urn in urns}))
+        return tuple(sorted({parse_resource_name(urn) for urn in urns}))
 
     def _add_event(self, kind: str, event: Raw) -> None:
-        step = mapping(event.get("metadata"), "metadata")
-        operation = text(step.get("op"))
-        urn = text(step.get("urn"))
+        step = as_map(event.get("metadata"), "metadata")
+        operation = as_str(step.get("op"))
+        urn = as_str(step.get("urn"))
         if kind == "resourcePreEvent" and operation and urn:
             self.steps.setdefault(operation, []).append(urn)
             if operation != "same":
@@ -247,7 +248,7 @@ class Outcome:
         elif kind == "diagnosticEvent":
             self._add_message(event)
         elif kind == "summaryEvent":
-            self.summary = mapping(event.get("resourceChanges"), "resourceChanges")
+            self.summary = as_map(event.get("resourceChanges"), "resourceChanges")
 
     def _end_step(self, operation: str, urn: str) -> None:
         begun = self.running.pop(urn, "same")
@@ -255,13 +256,13 @@ class Outcome:
             return  # A preview repeats this event when the program has exported its outputs.
         self.ended[operation] += 1
         if begun not in UNCHANGED and (is_host(urn) or RECORD_TYPE in urn):
-            self.done.add(host_of(urn))
+            self.done.add(parse_resource_name(urn))
 
     def _add_message(self, event: Mapping[str, object]) -> None:
         severity = event.get("severity")
-        message = without_colours(text(event.get("message")))
+        message = without_colours(as_str(event.get("message")))
         if severity == "error":
-            self.errors.setdefault(text(event.get("urn")), []).append(_PREAMBLE.sub("", message))
+            self.errors.setdefault(as_str(event.get("urn")), []).append(_PREAMBLE.sub("", message))
         elif severity == "warning":
             self.warnings.append(message)
         else:
@@ -269,11 +270,11 @@ class Outcome:
             if host := fields.get(envelope.WAITS_FOR):
                 self.waits.setdefault(host, message)
 
-    def urns(self) -> set[str]:
+    def collect_urns(self) -> set[str]:
         """Return every resource for which a step has begun."""
         return {urn for urns in self.steps.values() for urn in urns}
 
-    def only(self, urns: Container[str]) -> "Outcome":
+    def select_resources(self, urns: Container[str]) -> "Outcome":
         """Return the steps and failures of some resources."""
         return Outcome(
             steps={op: [it for it in begun if it in urns] for op, begun in self.steps.items()},
@@ -281,34 +282,36 @@ class Outcome:
             errors={urn: it for urn, it in self.errors.items() if urn in urns},
         )
 
-    def including(self, earlier: "Outcome") -> "Outcome":
+    def merge_earlier(self, earlier: "Outcome") -> "Outcome":
         """Return this outcome together with that of an earlier pass of the same run.
 
         What both passes say counts once: an operation on a resource, a failure, and a message.
         A resource that this pass has written no longer counts as failed.
         """
-        still_failed = (urn for urn in earlier.failed_urns if host_of(urn) not in self.done)
+        still_failed = (
+            urn for urn in earlier.failed_urns if parse_resource_name(urn) not in self.done
+        )
         return Outcome(
-            _joined(earlier.steps, self.steps),
+            _merge_lists_by_key(earlier.steps, self.steps),
             earlier.done | self.done,
-            _distinct(earlier.warnings, self.warnings),
-            _distinct(still_failed, self.failed_urns),
-            _joined(earlier.errors, self.errors),
+            _merge_distinct(earlier.warnings, self.warnings),
+            _merge_distinct(still_failed, self.failed_urns),
+            _merge_lists_by_key(earlier.errors, self.errors),
             {**earlier.running, **self.running},
             {**self.waits, **earlier.waits},
         )
 
-    def other_errors(self) -> Iterator[str]:
+    def list_other_errors(self) -> Iterator[str]:
         """Yield the errors that belong to no failed resource."""
-        failed = {host_of(urn) for urn in self.failed_urns}
+        failed = {parse_resource_name(urn) for urn in self.failed_urns}
         for urn, messages in self.errors.items():
-            if not urn or host_of(urn) not in failed:
+            if not urn or parse_resource_name(urn) not in failed:
                 yield from (envelope.unpack(it)[0] for it in messages)
 
     @property
     def abort_reasons(self) -> list[str]:
         """The errors of the engine that are not explained by a failed step."""
-        return [message for message in self.other_errors() if message != _CLOSING_LINE]
+        return [message for message in self.list_other_errors() if message != _CLOSING_LINE]
 
 
 class AbortedError(EngineError):
@@ -328,32 +331,32 @@ def _is_pardoned(urn: str, failure: Failure) -> bool:
     return KIND in urn and bool(_NAMESPACE_GONE.search(failure.message))
 
 
-def _joined(
+def _merge_lists_by_key(
     first: Mapping[str, list[str]], second: Mapping[str, list[str]]
 ) -> dict[str, list[str]]:
     return {
-        key: _distinct(first.get(key, ()), second.get(key, ()))
+        key: _merge_distinct(first.get(key, ()), second.get(key, ()))
         for key in dict.fromkeys([*first, *second])
     }
 
 
-def _distinct(first: Iterable[str], second: Iterable[str]) -> list[str]:
+def _merge_distinct(first: Iterable[str], second: Iterable[str]) -> list[str]:
     return list(dict.fromkeys([*first, *second]))
 
 
-def host_of(urn: str) -> str:
+def parse_resource_name(urn: str) -> str:
     """Return the last part of a URN: of a PangolinResource, its host."""
     return urn.rpartition("::")[2]
 
 
-def target_of(urn: str) -> str:
+def find_target_name(urn: str) -> str:
     """Return the target that a resource, or a provider, belongs to."""
-    return targets.target_of(urn.split("::")[-2] if "::" in urn else "")
+    return targets.find_target_name(urn.split("::")[-2] if "::" in urn else "")
 
 
-def owner_of(urn: str) -> Target:
+def load_urn_target(urn: str) -> Target:
     """Return that target itself."""
-    return targets.load(target_of(urn))
+    return targets.load_target(find_target_name(urn))
 
 
 def without_colours(message: str) -> str:
@@ -361,7 +364,7 @@ def without_colours(message: str) -> str:
     return re.sub(r"<\{%[^%]*%\}>", "", message).strip()
 
 
-def counts_as_text(counts: Mapping[str, int]) -> str:
+def describe_counts(counts: Mapping[str, int]) -> str:
     """Return the number of changes of each operation as text, such as `3 created, 1 deleted`."""
     by_label: Counter[str] = Counter()
     for op, count in counts.items():
@@ -413,7 +416,7 @@ class DeployResult:
             # After an abort, an update may still have been due after these.
             last_steps += ["import", "import-replacement", "same"]
         removals = {live.host for live in self.changes.removed}
-        removals.update(map(record_id, self.changes.records.removed))
+        removals.update(map(make_record_id, self.changes.records.removed))
         written = outcome.find_succeeded_names(*last_steps) - removals
         deleted = outcome.find_succeeded_names("delete", "delete-replaced") & removals
         failed = {failure.host for failure in (*self.failures, *outcome.pardoned)}
@@ -433,7 +436,9 @@ class DeployResult:
     def all_failures(self) -> tuple[Failure, ...]:
         """The resources that failed, and the targets that did not answer."""
         unread = (
-            Failure("", str(error), name, error.kind, _pause(error.kind, error.retry_after))
+            Failure(
+                "", str(error), name, error.kind, _choose_retry_delay(error.kind, error.retry_after)
+            )
             for name, error in self.unread_targets.items()
         )
         return (*self.failures, *unread)

@@ -15,13 +15,20 @@ from pic.backend import layout, state, stores
 from pic.backend.state import StackState, StateResource
 from pic.backend.stores import Store
 from pic.core.errors import EngineError
-from pic.core.json_values import Raw, mapping, text
+from pic.core.json_values import Raw, as_map, as_str
 from pic.engine.outcome import differences
-from pic.engine.outcome.events import host_of, owner_of
+from pic.engine.outcome.events import load_urn_target, parse_resource_name
 from pic.model.plan import WAS_PRIVATE, FieldChange, Spec
 from pic.model.register import HostEntry
 from pic.planning import changes
-from pic.planning.explain.past import ADOPTED, AFTER_GAP, Deployment, Happening, What, explained
+from pic.planning.explain.past import (
+    ADOPTED,
+    AFTER_GAP,
+    Deployment,
+    Happening,
+    What,
+    with_removal_cause,
+)
 from pic.run import provenance
 from pic.snapshot import register
 
@@ -68,10 +75,10 @@ def read(backend_url: str, project: str, stack: str, most: int) -> ReadHistory:
                     f" --stack {stack}"
                 )
                 return reading
-            folder = f"history/{layout.place(store, project, stack)}"
-            entries = list(_entries(store.names(folder), stack).items())
+            folder = f"history/{layout.find_stack_path(store, project, stack)}"
+            entries = list(_group_file_names(store.list_files(folder), stack).items())
             reading.older = len(entries[:-most])
-            _read(store, folder, dict(entries[-most:]), reading)
+            _add_deployments(store, folder, dict(entries[-most:]), reading)
     except EngineError as error:
         reading.remarks.append(
             f"the history of the stack cannot be read: {error}. To list its deployments, run"
@@ -80,7 +87,7 @@ def read(backend_url: str, project: str, stack: str, most: int) -> ReadHistory:
     return reading
 
 
-def _entries(names: list[str], stack: str) -> dict[int, dict[str, str]]:
+def _group_file_names(names: list[str], stack: str) -> dict[int, dict[str, str]]:
     """Return the names of the entries by their number and their kind, in their order."""
     pattern = re.compile(_NAME.format(re.escape(stack)))
     entries = dict[int, dict[str, str]]()
@@ -90,7 +97,7 @@ def _entries(names: list[str], stack: str) -> dict[int, dict[str, str]]:
     return {number: entries[number] for number in sorted(entries)}
 
 
-def _read(
+def _add_deployments(
     store: Store, folder: str, entries: Mapping[int, Mapping[str, str]], reading: ReadHistory
 ) -> None:
     before: StackState | None = None
@@ -98,18 +105,22 @@ def _read(
     is_after_gap = False
     for number, names in entries.items():
         try:
-            info = _document(store, folder, names.get("history", ""))
-            after = _state(_document(store, folder, names.get("checkpoint", "")))
-            deployment = _deployment(number, info)
+            info = _read_document(store, folder, names.get("history", ""))
+            after = _parse_state(_read_document(store, folder, names.get("checkpoint", "")))
+            deployment = _parse_deployment(number, info)
             known = StackState() if before is None and _is_first(info) else before
-            did = list(_between(known, after, deployment) if known else _earlier(after))
-            absent = _absent(after)
+            did = list(
+                _compare_states(known, after, deployment)
+                if known
+                else _list_earlier_exposures(after)
+            )
+            absent = _find_absent_hosts(after)
         except (ValueError, zlib.error):
             unread.append(names)
             reading.older += before is None
             is_after_gap = before is not None
             continue
-        did = [_explained(it, absent.get(it.host), is_after_gap=is_after_gap) for it in did]
+        did = [_with_explanation(it, absent.get(it.host), is_after_gap=is_after_gap) for it in did]
         reading.unmade |= {host for host, entry in absent.items() if not entry.gone}
         reading.deployments.append(deployment)
         reading.happenings += did
@@ -117,10 +128,12 @@ def _read(
         is_after_gap = False
     reading.unmade -= {it.host for it in reading.happenings if not it.is_record}
     if unread:
-        reading.remarks.append(_unread(unread, is_newest=unread[-1] is entries[max(entries)]))
+        reading.remarks.append(
+            _describe_unread_deployments(unread, is_newest=unread[-1] is entries[max(entries)])
+        )
 
 
-def _unread(entries: list[Mapping[str, str]], *, is_newest: bool) -> str:
+def _describe_unread_deployments(entries: list[Mapping[str, str]], *, is_newest: bool) -> str:
     noun = "deployment" if len(entries) == 1 else "deployments"
     effect = (
         "the newest is among them, so the latest changes are missing"
@@ -136,13 +149,13 @@ def _unread(entries: list[Mapping[str, str]], *, is_newest: bool) -> str:
     return remark
 
 
-def _absent(after: StackState) -> dict[str, HostEntry]:
+def _find_absent_hosts(after: StackState) -> dict[str, HostEntry]:
     """Return what the register of a state says of the hosts that the state does not have."""
     # To decode all entries would double the time for a large stack.
     rests = (
         {**it, "data": {key: data[key] for key in data.keys() - after.resources.keys()}}
         for it in after.config_maps
-        if (data := mapping(it.get("data"), "data"))
+        if (data := as_map(it.get("data"), "data"))
     )
     return {
         host: it
@@ -151,16 +164,18 @@ def _absent(after: StackState) -> dict[str, HostEntry]:
     }
 
 
-def _explained(happening: Happening, entry: HostEntry | None, *, is_after_gap: bool) -> Happening:
+def _with_explanation(
+    happening: Happening, entry: HostEntry | None, *, is_after_gap: bool
+) -> Happening:
     """Add why a host went, and the doubt which deployment did something."""
     if is_after_gap and happening.deployment:
         return replace(happening, remark=AFTER_GAP, is_after_gap=True)
     if entry and happening.what is What.REMOVED and not happening.is_record:
-        return explained(happening, entry)
+        return with_removal_cause(happening, entry)
     return happening
 
 
-def _document(store: Store, folder: str, name: str) -> Raw:
+def _read_document(store: Store, folder: str, name: str) -> Raw:
     """Return a file of the history.
 
     Raises:
@@ -174,32 +189,34 @@ def _document(store: Store, folder: str, name: str) -> Raw:
         content = expander.decompress(content, LARGEST)
         if not expander.eof:
             raise ValueError(f"{name} is too large")
-    return mapping(json.loads(content), name)
+    return as_map(json.loads(content), name)
 
 
-def _state(document: Raw) -> StackState:
-    checkpoint = mapping(document.get("checkpoint"), "checkpoint")
+def _parse_state(document: Raw) -> StackState:
+    checkpoint = as_map(document.get("checkpoint"), "checkpoint")
     # A stack without resources has no deployment.
-    return state.read({"deployment": checkpoint.get("latest")})
+    return state.parse({"deployment": checkpoint.get("latest")})
 
 
 def _is_first(info: Raw) -> bool:
     """Say whether a deployment found nothing that an earlier one had made."""
-    counts = mapping(info.get("resourceChanges"), "resourceChanges")
+    counts = as_map(info.get("resourceChanges"), "resourceChanges")
     return bool(counts) and set(counts) <= {"create", "import", "read"}
 
 
-def _deployment(number: int, info: Raw) -> Deployment:
-    metadata = mapping(info.get("environment"), "environment")
-    message = text(info.get("message"))
-    told = provenance.read(message, {key: text(value) for key, value in metadata.items()})
-    time = _time(info.get("startTime"))
-    result = text(info.get("result"))[: provenance.LONGEST]
-    inferred = told.actor != provenance.read(message, {}).actor
+def _parse_deployment(number: int, info: Raw) -> Deployment:
+    metadata = as_map(info.get("environment"), "environment")
+    message = as_str(info.get("message"))
+    told = provenance.parse_message(
+        message, {key: as_str(value) for key, value in metadata.items()}
+    )
+    time = _format_time(info.get("startTime"))
+    result = as_str(info.get("result"))[: provenance.LONGEST]
+    inferred = told.actor != provenance.parse_message(message, {}).actor
     return Deployment(number, time, result, *told, inferred)
 
 
-def _time(seconds: object) -> str:
+def _format_time(seconds: object) -> str:
     """Return a time in RFC 3339; empty for one that no clock shows."""
     if not isinstance(seconds, int) or seconds <= 0:
         return ""
@@ -209,10 +226,10 @@ def _time(seconds: object) -> str:
         return ""
 
 
-def _earlier(after: StackState) -> Iterator[Happening]:
+def _list_earlier_exposures(after: StackState) -> Iterator[Happening]:
     """Yield what is older than every deployment that the backend has."""
     for host, resource in sorted(after.resources.items()):
-        level = _spec(resource).policy.level
+        level = _parse_spec(resource).policy.level
         yield Happening(
             "", host, What.EXPOSED, "/".join(resource.key), level, namespaces=resource.key[:1]
         )
@@ -220,10 +237,12 @@ def _earlier(after: StackState) -> Iterator[Happening]:
         yield Happening("", record.host, What.EXPOSED, record.ip, is_record=True)
 
 
-def _between(before: StackState, after: StackState, deployment: Deployment) -> Iterator[Happening]:
+def _compare_states(
+    before: StackState, after: StackState, deployment: Deployment
+) -> Iterator[Happening]:
     """Yield what a deployment did, sorted by host."""
     for host in sorted(before.resources.keys() | after.resources.keys()):
-        happening = _of_host(host, before, after, deployment)
+        happening = _find_host_change(host, before, after, deployment)
         if happening and happening.what is What.EXPOSED and after.resources[host].imported:
             # Another run exposed it: one with another backend, or one that was killed.
             yield Happening(
@@ -246,7 +265,7 @@ def _between(before: StackState, after: StackState, deployment: Deployment) -> I
             )
 
 
-def _of_host(
+def _find_host_change(
     host: str, before: StackState, after: StackState, deployment: Deployment
 ) -> Happening | None:
     """Return what a deployment did to a host; None for nothing."""
@@ -261,11 +280,15 @@ def _of_host(
             deployment=deployment,
             namespaces=key[:1],
         )
-    if old and old.key == new.key and _content(old) == _content(new):
+    if (
+        old
+        and old.key == new.key
+        and _select_declared_content(old) == _select_declared_content(new)
+    ):
         return None
-    spec = _spec(new)
+    spec = _parse_spec(new)
     place = "/".join(new.key)
-    fields = tuple(changes.spec_changes(spec, _spec(old))) if old else ()
+    fields = tuple(changes.find_spec_changes(spec, _parse_spec(old))) if old else ()
     what = What.CHANGED if old else What.EXPOSED
     namespaces = [new.key[0]]
     if old and old.key[0] != new.key[0]:
@@ -274,8 +297,11 @@ def _of_host(
         place = f"{'/'.join(old.key)} → {place}"
     shown = None
     if old:
-        sides = differences.Side(host, _spec(old), before), differences.Side(host, spec, after)
-        shown = differences.between(*sides)
+        sides = (
+            differences.Side(host, _parse_spec(old), before),
+            differences.Side(host, spec, after),
+        )
+        shown = differences.compare_host(*sides)
     return Happening(
         *(deployment.time, host, what, place, spec.policy.level, fields),
         deployment=deployment,
@@ -284,16 +310,18 @@ def _of_host(
     )
 
 
-def _content(resource: StateResource) -> object:
+def _select_declared_content(resource: StateResource) -> object:
     """Return what a deployment declared, without what belongs to Kubernetes only."""
     inputs = resource.inputs
     return inputs.get("spec", {name: it for name, it in inputs.items() if name != WAS_PRIVATE})
 
 
-def _spec(resource: StateResource) -> Spec:
+def _parse_spec(resource: StateResource) -> Spec:
     """Parse what a deployment declared for a host.
 
     Raises:
         MalformedError: It is neither a PangolinResource nor a resource in Pangolin itself.
     """
-    return owner_of(resource.urn).decode(host_of(resource.urn), resource, None).spec
+    return (
+        load_urn_target(resource.urn).decode(parse_resource_name(resource.urn), resource, None).spec
+    )

@@ -22,7 +22,12 @@ from pic.engine.prepare import (
 from pic.model.plan import LiveResource
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import next_register
-from pic.run.run_context import RunContext, only_protection, read_settings, with_own_records
+from pic.run.run_context import (
+    RunContext,
+    read_host_settings,
+    replan_protection_only,
+    with_own_records,
+)
 
 
 class RunMode(Enum):
@@ -75,17 +80,17 @@ class FinalPlan:
                 nor the state was read.
         """
         context = _with_memory(context, state, mode)
-        requested = _fitted(context, state, mode)
+        requested = _fit_to_state(context, state, mode)
         protecting = None
         if guard.may_add_protection(requested.changes, requested.settings):
-            protecting = _protecting_run(context, state, mode)
+            protecting = _plan_protection_only(context, state, mode)
         # A frozen dataclass rejects assignments, also in its constructor.
         vars(self).update(
             context=protecting or requested,
             requested=requested,
             state=state or StackState(),
             has_state=state is not None,
-            is_refused=bool(guard.refusals_of(requested.changes, requested.settings)),
+            is_refused=bool(guard.list_refusals(requested.changes, requested.settings)),
             protects_only=protecting is not None,
         )
 
@@ -110,7 +115,7 @@ class FinalPlan:
             return
         closed = sorted(self.context.changes.names.intersection(done))
         try:
-            guard.check(self.requested.changes, self.requested.settings, closed=closed)
+            guard.check_run(self.requested.changes, self.requested.settings, closed=closed)
         except RefusedError as error:
             if not self.context.kept_register:
                 raise
@@ -118,11 +123,11 @@ class FinalPlan:
             raise RefusedError(message, digest=error.digest, remedy=error.remedy) from error
 
 
-def _protecting_run(
+def _plan_protection_only(
     context: RunContext, state: StackState | None, mode: RunMode
 ) -> RunContext | None:
     """Return the context with only the new blocks and first logins; None if there are none."""
-    protecting = _fitted(only_protection(context), state, mode)
+    protecting = _fit_to_state(replan_protection_only(context), state, mode)
     if state and mode is RunMode.PIC:
         # In the other modes the program fails, after which the engine deletes nothing.
         protecting = kept_resources.with_unplanned(protecting, state)
@@ -134,16 +139,16 @@ def _with_memory(context: RunContext, state: StackState | None, mode: RunMode) -
     is_unread = unread_register.is_unread(context)
     if state is None:
         if is_unread and mode is RunMode.PULUMI:
-            raise unread_register.refusal(context.settings)
+            raise unread_register.make_refusal_error(context.settings)
         return context
     if is_unread:
-        context = unread_register.kept(context, state)
-    if last_run.register_is_incomplete(context, state.outputs):
-        return state_memory.with_state(context, state, state.outputs)
+        context = unread_register.with_kept_register(context, state)
+    if last_run.is_register_incomplete(context, state.outputs):
+        return state_memory.replan_with_state(context, state, state.outputs)
     return context
 
 
-def _fitted(context: RunContext, state: StackState | None, mode: RunMode) -> RunContext:
+def _fit_to_state(context: RunContext, state: StackState | None, mode: RunMode) -> RunContext:
     """Fit a plan to the engine, which compares it with the state and not with what is live."""
     if state is None and mode is RunMode.PULUMI:
         # A stack that runs a program exists. Its state is unread, which is not empty.
@@ -156,21 +161,23 @@ def _fitted(context: RunContext, state: StackState | None, mode: RunMode) -> Run
         others = {name: it for name, it in state.resources.items() if name not in objects}
         state = replace(state, resources=others)
     # This plans again, so it has to come before the steps that edit the plan.
-    untracked = repair.untracked_hosts(context.changes, state)
-    context = read_settings(context, (*untracked, *_may_lose_block(context, state)))
+    untracked = repair.find_untracked_hosts(context.changes, state)
+    context = read_host_settings(
+        context, (*untracked, *_find_hosts_that_may_lose_block(context, state))
+    )
     # This compares again, and would count a host as removed that an edit has left out.
     context = forced_updates.with_credentials(context, state)
     if unread_register.is_unread(context):
         context = unread_register.without_inferred(context, state)
-    context = kept_resources.withhold(context, state, refreshes=mode is RunMode.PULUMI)
+    context = kept_resources.with_kept_resources(context, state, refreshes=mode is RunMode.PULUMI)
     context = forced_updates.with_repairs(context, state)
-    context = replace(context, reported_warnings=last_run.reported_warnings(state.outputs))
+    context = replace(context, reported_warnings=last_run.parse_reported_warnings(state.outputs))
     return _with_untracked(context, state, mode)
 
 
 def _with_untracked(context: RunContext, state: StackState, mode: RunMode) -> RunContext:
     """Provide for what has to go, and which the engine cannot delete since the state lacks it."""
-    untracked = repair.Untracked.of(context.changes, state, context.settings)
+    untracked = repair.Untracked.from_changes(context.changes, state, context.settings)
     if not untracked:
         return context
     match mode:
@@ -179,10 +186,10 @@ def _with_untracked(context: RunContext, state: StackState, mode: RunMode) -> Ru
             return context
         case RunMode.COMPONENT:
             # This run imports them, and the next one deletes them.
-            return replace(context, plan=untracked.imported_by(context.plan, state))
+            return replace(context, plan=untracked.plan_imports(context.plan, state))
         case RunMode.PULUMI:
             # They stay until `pic up` runs.
-            remarks = (*context.config.remarks, *untracked.notices())
+            remarks = (*context.config.remarks, *untracked.make_notices())
             stored = context.memory.stored
             plan = next_register.with_records_left(context.plan, stored, untracked.records)
             return replace(context, config=replace(context.config, remarks=remarks), plan=plan)
@@ -190,7 +197,9 @@ def _with_untracked(context: RunContext, state: StackState, mode: RunMode) -> Ru
             assert_never(mode)
 
 
-def _may_lose_block(context: RunContext, state: StackState) -> Iterator[LiveResource]:
+def _find_hosts_that_may_lose_block(
+    context: RunContext, state: StackState
+) -> Iterator[LiveResource]:
     """Yield the hosts in which the engine may find a block that the plan has not read.
 
     An import or a refresh brings a block from outside pic into the state. The engine would then

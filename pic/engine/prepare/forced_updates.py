@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from pic.backend.state import StackState, StateResource
-from pic.core.json_values import integer
+from pic.core.json_values import as_int
 from pic.model.plan import LiveResource, Resource
 from pic.model.writes import NO_WRITES
 from pic.run import plan_steps
@@ -17,7 +17,7 @@ from pic.run.run_context import RunContext
 from pic.targets import registry as targets
 
 
-def _locked(context: RunContext) -> Iterator[tuple[Resource, LiveResource]]:
+def _list_hosts_with_credentials(context: RunContext) -> Iterator[tuple[Resource, LiveResource]]:
     lives = {
         it.key: it for it in context.snapshot.live if it.credential_ids and not it.policy.shared
     }
@@ -34,11 +34,13 @@ def with_credentials(context: RunContext, state: StackState) -> RunContext:
     credential_ids = dict(before.credential_ids)
     unconfirmed = dict(before.unconfirmed)
     memory = context.memory
-    for resource, live in _locked(context):
+    for resource, live in _list_hosts_with_credentials(context):
         entry = state.resources.get(resource.host)
         noted = credential_ids.pop(live.pangolin_id, {})
         vouched = (
-            _vouched(resource, entry) if entry and entry.pangolin_id == live.pangolin_id else {}
+            _find_written_credential_ids(resource, entry)
+            if entry and entry.pangolin_id == live.pangolin_id
+            else {}
         )
         ids = {}
         for credential in resource.spec.access.credentials.keys() & live.credential_ids.keys():
@@ -50,7 +52,7 @@ def with_credentials(context: RunContext, state: StackState) -> RunContext:
             ):
                 ids[credential] = vouched[credential]
             else:
-                unconfirmed.setdefault(resource.host, memory.access_to_clear(resource.host))
+                unconfirmed.setdefault(resource.host, memory.find_access_to_clear(resource.host))
         credential_ids |= {live.pangolin_id: ids} if ids else {}
     writes = replace(before, credential_ids=credential_ids, unconfirmed=unconfirmed)
     if writes == before:
@@ -58,17 +60,17 @@ def with_credentials(context: RunContext, state: StackState) -> RunContext:
     snapshot = replace(
         snapshot, writes={**snapshot.writes, label: replace(writes, is_stored=False)}
     )
-    changes = plan_steps.changes_for(context.config, snapshot, context.plan)
+    changes = plan_steps.compute_changes(context.config, snapshot, context.plan)
     return replace(context, snapshot=snapshot, changes=changes)
 
 
-def _vouched(resource: Resource, entry: StateResource) -> Mapping[str, int]:
+def _find_written_credential_ids(resource: Resource, entry: StateResource) -> Mapping[str, int]:
     """Return the id of each lock that the engine has written from the Secret that is planned."""
     return {
         credential: number
         for credential, stamp in resource.spec.access.credentials.items()
         if entry.stamps.get(credential) == stamp
-        and (number := integer(entry.credential_ids.get(credential)))
+        and (number := as_int(entry.credential_ids.get(credential)))
     }
 
 
@@ -79,17 +81,17 @@ def with_repairs(context: RunContext, state: StackState) -> RunContext:
     updated &= state.resources.keys()
     if not updated:
         return context
-    target = targets.of_hosts(context.settings)
+    target = targets.load_host_target(context.settings)
     plan = context.plan
     only = replace(plan, resources=tuple(it for it in plan.resources if it.host in updated))
     repairs = {
-        it.name: next_count(last.repairs)
+        it.name: increment_count(last.repairs)
         for it in target.declare(only, context.snapshot, context.settings).resources
-        if not target.differs((last := state.resources[it.name]).inputs, it.inputs)
+        if not target.has_changed_inputs((last := state.resources[it.name]).inputs, it.inputs)
     }
     return replace(context, repairs=repairs)
 
 
-def next_count(count: str) -> str:
+def increment_count(count: str) -> str:
     """Return the count of repairs after one more."""
     return str(int(count) + 1) if count.isdecimal() else "1"

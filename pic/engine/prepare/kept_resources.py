@@ -14,21 +14,23 @@ from operator import attrgetter
 
 from pic.backend.state import StackState, StateResource
 from pic.core import wording
-from pic.core.json_values import mapping
-from pic.engine.outcome.events import Failure, host_of, target_of
+from pic.core.json_values import as_map
+from pic.engine.outcome.events import Failure, find_target_name, parse_resource_name
 from pic.engine.prepare import unread
 from pic.model.ingress import Deletion
 from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveRecord, LiveResource, record_id
+from pic.model.plan import LiveRecord, LiveResource, make_record_id
 from pic.planning.ownership.markers import UNPROVEN
 from pic.planning.ownership.memory import OWN_KINDS, OwnerKind
-from pic.planning.sources.deletions import description
+from pic.planning.sources.deletions import describe_deletion
 from pic.run.run_context import RunContext
 from pic.targets.base.interface import Declaration
 
 
-def withhold(context: RunContext, state: StackState, *, refreshes: bool = False) -> RunContext:
+def with_kept_resources(
+    context: RunContext, state: StackState, *, refreshes: bool = False
+) -> RunContext:
     """Return a context without what waits, and with what the state has of what must stay.
 
     Args:
@@ -37,20 +39,22 @@ def withhold(context: RunContext, state: StackState, *, refreshes: bool = False)
         refreshes: Whether the engine refreshes first. To declare an object that someone has taken
             over would then put our labels back, so the hook before a delete has to protect it.
     """
-    context = _with_hosts(without_unread(context, state), state, refreshes=refreshes)
+    context = _with_kept_hosts(without_unread(context, state), state, refreshes=refreshes)
     # With the live address, since the other stack with this id may have changed it.
     shared = {
         name: replace(state.records[name], ip=live.ip)
-        for name, live in shared_records(context, state).items()
+        for name, live in find_shared_records(context, state).items()
     }
     # The engine would report these as deleted, although their lines wait for pic:piholeTakeOver.
     of_old_cluster = (
-        record_id(it)
+        make_record_id(it)
         for it in context.snapshot.records or ()
         if not it.ours and it.stack_id and context.settings.stack_id.startswith(it.stack_id)
     )
-    staying = {*shared, *of_old_cluster}.difference(map(record_id, context.plan.records))
-    return _keeping(context, replace(state, records={**state.records, **shared}), staying)
+    staying = {*shared, *of_old_cluster}.difference(map(make_record_id, context.plan.records))
+    return _with_stored_declarations(
+        context, replace(state, records={**state.records, **shared}), staying
+    )
 
 
 def without_unread(context: RunContext, state: StackState) -> RunContext:
@@ -60,8 +64,8 @@ def without_unread(context: RunContext, state: StackState) -> RunContext:
     if context.snapshot.records_unread:
         # These say only what the sources ask for. The guard has not judged them.
         context = replace(context, plan=replace(plan, records=()))
-    names = map(host_of, unread.urns(state, context.unread_targets))
-    return _keeping(context, state, set(names))
+    names = map(parse_resource_name, unread.list_target_urns(state, context.unread_targets))
+    return _with_stored_declarations(context, state, set(names))
 
 
 def with_unplanned(context: RunContext, state: StackState) -> RunContext:
@@ -70,9 +74,9 @@ def with_unplanned(context: RunContext, state: StackState) -> RunContext:
     With a wrong `pic:namespaces`, the state has hosts that the run has not even listed.
     """
     plan = context.plan
-    planned = plan.hosts | set(map(record_id, plan.records))
+    planned = plan.hosts | set(map(make_record_id, plan.records))
     state = drop_old_names(context, state)
-    return _keeping(context, state, {*state.resources, *state.records} - planned)
+    return _with_stored_declarations(context, state, {*state.resources, *state.records} - planned)
 
 
 def find_old_names(context: RunContext, state: StackState) -> set[str]:
@@ -81,7 +85,7 @@ def find_old_names(context: RunContext, state: StackState) -> set[str]:
     hosts = {
         live.pangolin_id: live.host
         for live in context.snapshot.live
-        if live.pangolin_id and live.host and ownership.of(live) in OWN_KINDS
+        if live.pangolin_id and live.host and ownership.classify_by_labels(live) in OWN_KINDS
     }
     return {
         name
@@ -99,17 +103,17 @@ def drop_old_names(context: RunContext, state: StackState) -> StackState:
     return replace(state, resources=resources)
 
 
-def shared_records(context: RunContext, state: StackState) -> dict[str, LiveRecord]:
+def find_shared_records(context: RunContext, state: StackState) -> dict[str, LiveRecord]:
     """Return the records of the state that a stack with the same id has too, by their id."""
     doubted = (it for it in context.snapshot.records or () if it.doubt not in ("", UNPROVEN))
-    return {record_id(it): it for it in doubted if record_id(it) in state.records}
+    return {make_record_id(it): it for it in doubted if make_record_id(it) in state.records}
 
 
-def _with_hosts(context: RunContext, state: StackState, *, refreshes: bool) -> RunContext:
+def _with_kept_hosts(context: RunContext, state: StackState, *, refreshes: bool) -> RunContext:
     context = _without_private(context, state)
     disowned = {
         name: live
-        for name, live in _disowned(context, state).items()
+        for name, live in _find_disowned_objects(context, state).items()
         if not _is_unmarked(live, state.resources[name])
         and not (refreshes and _was_relabelled(live, state.resources[name]))
     }
@@ -118,9 +122,13 @@ def _with_hosts(context: RunContext, state: StackState, *, refreshes: bool) -> R
         return waiting
     config = waiting.config
     # The plan reports what the stack in pic:adoptFrom has left behind.
-    lost = (it for it in disowned.values() if config.ownership.of(it) is not OwnerKind.EARLIER)
-    config = replace(config, remarks=(*config.remarks, *map(_disowned_notice, lost)))
-    return _keeping(replace(waiting, config=config), state, disowned)
+    lost = (
+        it
+        for it in disowned.values()
+        if config.ownership.classify_by_labels(it) is not OwnerKind.EARLIER
+    )
+    config = replace(config, remarks=(*config.remarks, *map(_make_disowned_notice, lost)))
+    return _with_stored_declarations(replace(waiting, config=config), state, disowned)
 
 
 def _is_unmarked(live: LiveResource, entry: StateResource) -> bool:
@@ -133,7 +141,7 @@ def _is_unmarked(live: LiveResource, entry: StateResource) -> bool:
 
 def _was_relabelled(live: LiveResource, entry: StateResource) -> bool:
     """Say whether declaring an object as the state has it would write other labels to it."""
-    labels = mapping(mapping(entry.inputs.get("metadata"), "metadata").get("labels"), "labels")
+    labels = as_map(as_map(entry.inputs.get("metadata"), "metadata").get("labels"), "labels")
     return any(live.labels.get(key) != value for key, value in labels.items())
 
 
@@ -147,15 +155,15 @@ def _without_private(context: RunContext, state: StackState) -> RunContext:
         it for it in context.plan.resources if it.spec.access.private or it.host not in names
     )
     plan = replace(context.plan, resources=tuple(planned))
-    return _keeping(replace(context, plan=plan), state, names)
+    return _with_stored_declarations(replace(context, plan=plan), state, names)
 
 
-def _disowned(context: RunContext, state: StackState) -> Mapping[str, LiveResource]:
+def _find_disowned_objects(context: RunContext, state: StackState) -> Mapping[str, LiveResource]:
     """Return the live objects that the state has, that nothing asks for, and that are not ours."""
     others = {
         live.identity: live
         for live in context.snapshot.live
-        if not live.going and context.config.ownership.of(live) not in OWN_KINDS
+        if not live.going and context.config.ownership.classify_by_labels(live) not in OWN_KINDS
     }
     planned = context.plan.hosts
     return {
@@ -165,7 +173,7 @@ def _disowned(context: RunContext, state: StackState) -> Mapping[str, LiveResour
     }
 
 
-def untaken(context: RunContext, state: StackState) -> list[str]:
+def find_unmanaged_urns(context: RunContext, state: StackState) -> list[str]:
     """Return the URNs that stand for no resource of this stack in Pangolin.
 
     A take-over has imported one and not finished, or someone has given it another niceId, and
@@ -175,23 +183,23 @@ def untaken(context: RunContext, state: StackState) -> list[str]:
     """
     unmarked = [
         name
-        for name, live in _disowned(context, state).items()
+        for name, live in _find_disowned_objects(context, state).items()
         if _is_unmarked(live, state.resources[name])
     ]
     old_names = sorted(find_old_names(context, state))
     return [state.resources[name].urn for name in (*unmarked, *old_names)]
 
 
-def adopted(context: RunContext, state: StackState) -> list[str]:
+def find_urns_taken_by_others(context: RunContext, state: StackState) -> list[str]:
     """Return the URNs of the resources in Pangolin that another stack has taken from this one."""
     return [
         state.resources[name].urn
-        for name, live in _disowned(context, state).items()
+        for name, live in _find_disowned_objects(context, state).items()
         if live.is_observed and STACK_LABEL in live.labels and not state.resources[name].unclaimed
     ]
 
 
-def _disowned_notice(live: LiveResource) -> Notice:
+def _make_disowned_notice(live: LiveResource) -> Notice:
     message = (
         "someone changed its labels, so pic neither changes nor deletes it. No Ingress asks for"
         " its host, so delete it with kubectl"
@@ -215,31 +223,35 @@ def _without_waiting(context: RunContext, state: StackState) -> RunContext:
     ready = tuple(planned[host] for host in planned if host not in blockers)
     deferred = {host: blockers[host] for host in planned if host in blockers}
     plan = replace(context.plan, resources=ready)
-    return _keeping(replace(context, plan=plan, deferred=deferred), state, blockers)
+    return _with_stored_declarations(
+        replace(context, plan=plan, deferred=deferred), state, blockers
+    )
 
 
-def _keeping(context: RunContext, state: StackState, names: Collection[str]) -> RunContext:
+def _with_stored_declarations(
+    context: RunContext, state: StackState, names: Collection[str]
+) -> RunContext:
     """Declare some hosts and records as the state has them."""
     kept = {target: list(declarations) for target, declarations in context.kept.items()}
     declared = {it.name for declarations in kept.values() for it in declarations}
     for name in set(names) - declared:
         if entry := state.resources.get(name):
-            kept.setdefault(target_of(entry.urn), []).append(Declaration(name, entry.inputs))
+            kept.setdefault(find_target_name(entry.urn), []).append(Declaration(name, entry.inputs))
         elif record := state.records.get(name):
             inputs = {"host": record.host, "ip": record.ip}
-            kept.setdefault(target_of(record.urn), []).append(Declaration(name, inputs))
+            kept.setdefault(find_target_name(record.urn), []).append(Declaration(name, inputs))
     by_name = attrgetter("name")
     return replace(context, kept={it: sorted(kept[it], key=by_name) for it in kept})
 
 
-def failures(deferred: Mapping[str, LiveResource]) -> tuple[Failure, ...]:
+def make_deferral_failures(deferred: Mapping[str, LiveResource]) -> tuple[Failure, ...]:
     """Return the hosts that wait as failures, each with the object that it waits for."""
-    return tuple(Failure(host, _message(live)) for host, live in sorted(deferred.items()))
+    return tuple(Failure(host, _describe_deferral(live)) for host, live in sorted(deferred.items()))
 
 
-def _message(live: LiveResource) -> str:
+def _describe_deferral(live: LiveResource) -> str:
     return (
         f"{Reason.HELD_BY_FINALIZER}: Kubernetes is still deleting PangolinResource"
-        f" {'/'.join(live.key)}{description(live.going or Deletion())}, which has this host. Run"
-        f" {wording.command('up')} again once that object is gone"
+        f" {'/'.join(live.key)}{describe_deletion(live.going or Deletion())}, which has this host. Run"
+        f" {wording.format_command('up')} again once that object is gone"
     )

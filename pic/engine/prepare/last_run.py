@@ -3,12 +3,12 @@
 from collections.abc import Mapping
 from datetime import timedelta
 
-from pic.core.json_values import Raw, integer, mapping, sequence, text
-from pic.model.plan import record_id
+from pic.core.json_values import Raw, as_int, as_list, as_map, as_str
+from pic.model.plan import make_record_id
 from pic.model.register import (
     RegisterStatus,
-    moment,
-    timestamp,
+    format_time,
+    parse_time,
 )
 from pic.planning.ownership.memory import OwnerKind
 from pic.run import fingerprint
@@ -22,7 +22,7 @@ SINCE = "targetedSince"
 _DOUBTFUL = frozenset({OwnerKind.STRANGER, OwnerKind.FOREIGN})
 
 
-def unchanged(context: RunContext, outputs: Raw) -> bool:
+def is_unchanged(context: RunContext, outputs: Raw) -> bool:
     """Say whether everything is as the last deployment declared it, under the same conditions."""
     if context.changes.needs_run:
         return False
@@ -30,23 +30,23 @@ def unchanged(context: RunContext, outputs: Raw) -> bool:
         "digest": outputs.get("digest"),
         "deployed": outputs.get("deployed"),
         # Only the stack outputs say which warnings were reported.
-        "told": sorted(reported_warnings(outputs)),
+        "told": sorted(parse_reported_warnings(outputs)),
     }
-    wanted = fingerprint.deployment(context)
+    wanted = fingerprint.build_outputs(context)
     if context.lacks_hosts:
         # Without an answer of Pangolin, its hosts are in no plan, and stay as they are.
         has_same_holds = outputs.get(fingerprint.HELD) == fingerprint.list_held(context)
         return has_same_holds and deployment["deployed"] == wanted["deployed"]
-    is_repaired = outputs.get(fingerprint.DEEP_READ) == fingerprint.deep_read(context.plan)
+    is_repaired = outputs.get(fingerprint.DEEP_READ) == fingerprint.get_deep_read_time(context.plan)
     return is_repaired and deployment == wanted
 
 
-def register_is_incomplete(context: RunContext, outputs: Raw) -> bool:
+def is_register_incomplete(context: RunContext, outputs: Raw) -> bool:
     """Say whether the register is unread or stale, or lacks something that may be ours."""
     snapshot = context.snapshot
     memory = context.memory
     stored = memory.stored
-    written = serials(outputs)
+    written = parse_serials(outputs)
     if stored.status in (RegisterStatus.ABSENT, RegisterStatus.FORBIDDEN) or stored.unreadable:
         return True
     if any(
@@ -58,33 +58,33 @@ def register_is_incomplete(context: RunContext, outputs: Raw) -> bool:
         return True
     entries = stored.records
     for record in snapshot.records or ():
-        entry = entries.get(record_id(record)) if record.ours else None
+        entry = entries.get(make_record_id(record)) if record.ours else None
         if (record.ours and record.doubt) or (entry and entry.gone):
             return True
     unknown = (
         live for live in snapshot.live if live.has_fields_of_pic and live.key not in memory.hosts
     )
-    return any(memory.kind_of(live) in _DOUBTFUL for live in unknown)
+    return any(memory.classify_owner(live) in _DOUBTFUL for live in unknown)
 
 
-def serials(outputs: Raw) -> Mapping[str, int]:
+def parse_serials(outputs: Raw) -> Mapping[str, int]:
     """Return the serial of each bucket that the last deployment wrote, by its digit."""
-    written = mapping(outputs.get(SERIALS) or {}, SERIALS)
-    return {digit: integer(written[digit]) or 0 for digit in written}
+    written = as_map(outputs.get(SERIALS) or {}, SERIALS)
+    return {digit: as_int(written[digit]) or 0 for digit in written}
 
 
-def full_at(since: object, settings: Settings) -> str:
+def compute_full_pass_time(since: object, settings: Settings) -> str:
     """Return when a full pass is due, in RFC 3339, by the output `SINCE`; empty for never."""
     hours = timedelta(hours=min(settings.full_hours, 24 * 365))
-    return timestamp(moment(text(since)) + hours) if since else ""
+    return format_time(parse_time(as_str(since)) + hours) if since else ""
 
 
-def is_due(context: RunContext, outputs: Raw) -> bool:
+def is_full_pass_due(context: RunContext, outputs: Raw) -> bool:
     """Say whether targeted passes have gone unchecked for `pic:fullHours`."""
-    due = full_at(outputs.get(SINCE), context.settings)
-    return bool(due) and moment(due) <= moment(context.snapshot.now)
+    due = compute_full_pass_time(outputs.get(SINCE), context.settings)
+    return bool(due) and parse_time(due) <= parse_time(context.snapshot.now)
 
 
-def reported_warnings(outputs: Raw) -> tuple[str, ...]:
+def parse_reported_warnings(outputs: Raw) -> tuple[str, ...]:
     """Return the digests of the warnings that the last deployment has posted as Events."""
-    return tuple(map(text, sequence(outputs.get("told") or [], "told")))
+    return tuple(map(as_str, as_list(outputs.get("told") or [], "told")))

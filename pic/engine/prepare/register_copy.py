@@ -11,31 +11,33 @@ from pic.backend.state import StackState
 from pic.cluster import listing
 from pic.core import wording
 from pic.core.errors import RefusedError
-from pic.core.json_values import Raw, mapping, text
+from pic.core.json_values import Raw, as_map, as_str
 from pic.model.access import NO_ACCESS
-from pic.model.register import Register, RegisterStatus, bucket_of
+from pic.model.register import Register, RegisterStatus, choose_bucket
 from pic.model.writes import NO_WRITES
 from pic.run.run_context import RunContext
-from pic.settings.kinds import CONFIG_MAP, register_namespace
+from pic.settings.kinds import CONFIG_MAP, choose_register_namespace
 from pic.snapshot import failures, register
 
 
-def moving(context: RunContext, state: StackState) -> dict[str, str]:
+def find_moving_buckets(context: RunContext, state: StackState) -> dict[str, str]:
     """Return the former namespace of each ConfigMap that another one replaces, by its digit."""
     namespaces = (
-        mapping(it.get("metadata"), "metadata").get("namespace") for it in state.config_maps
+        as_map(it.get("metadata"), "metadata").get("namespace") for it in state.config_maps
     )
-    found = dict(zip(state.buckets, map(text, namespaces), strict=True))
-    now = register_namespace(context.settings)
+    found = dict(zip(state.buckets, map(as_str, namespaces), strict=True))
+    now = choose_register_namespace(context.settings)
     label = context.config.label
     # A ConfigMap is named after its stack.
-    renamed = {it for it, urn in state.buckets.items() if state.label_of(urn) not in ("", label)}
+    renamed = {
+        it for it, urn in state.buckets.items() if state.get_stack_label(urn) not in ("", label)
+    }
     return {
         digit: it for digit, it in found.items() if now and it and (it != now or digit in renamed)
     }
 
 
-def of_old_cluster(context: RunContext, state: StackState) -> frozenset[str]:
+def find_old_cluster_buckets(context: RunContext, state: StackState) -> frozenset[str]:
     """Return the digits of the ConfigMaps in the state, if it was deployed to another cluster."""
     copy = register.read(state.config_maps).get(context.config.label, Register())
     if any(copy.is_from_elsewhere(it, context.snapshot.cluster_id) for it in copy.buckets):
@@ -43,7 +45,7 @@ def of_old_cluster(context: RunContext, state: StackState) -> frozenset[str]:
     return frozenset()
 
 
-def carried(context: RunContext, state: StackState) -> tuple[RunContext, Register]:
+def recover_entries(context: RunContext, state: StackState) -> tuple[RunContext, Register]:
     """Return a context with the record of writes that belongs to those entries, and the entries.
 
     Raises:
@@ -52,14 +54,14 @@ def carried(context: RunContext, state: StackState) -> tuple[RunContext, Registe
     """
     label = context.config.label
     newest = context.memory.stored
-    former = [*_former(context, state)]
+    former = [*_read_former_config_maps(context, state)]
     entries = Register()
     for copy in (register.read(it).get(label) for it in (state.config_maps, former)):
         # A stack with the same name may have its register in the former namespace by now.
         if copy and all(
             it.stack_id in ("", context.settings.stack_id) for it in copy.buckets.values()
         ):
-            entries = _with_newer(entries, copy, newest)
+            entries = _with_newer_buckets(entries, copy, newest)
     before = context.snapshot.writes.get(label, NO_WRITES)
     noted = failures.read_writes(former).get(label, NO_WRITES)
     noted = noted.with_failed(failures.read(former).get(label, ()))
@@ -79,22 +81,24 @@ def carried(context: RunContext, state: StackState) -> tuple[RunContext, Registe
     return replace(context, snapshot=replace(context.snapshot, writes=every)), entries
 
 
-def _former(context: RunContext, state: StackState) -> Iterator[Raw]:
+def _read_former_config_maps(context: RunContext, state: StackState) -> Iterator[Raw]:
     settings = context.settings
-    namespaces = sorted({*moving(context, state).values()} - {register_namespace(settings)})
+    namespaces = sorted(
+        {*find_moving_buckets(context, state).values()} - {choose_register_namespace(settings)}
+    )
     if namespaces and context.memory.stored.status is RegisterStatus.FORBIDDEN:
         raise RefusedError(
             f"The register is in namespace {namespaces[0]}, and cannot move to"
-            f" {register_namespace(settings)}, since pic may not list ConfigMaps there. Nothing"
+            f" {choose_register_namespace(settings)}, since pic may not list ConfigMaps there. Nothing"
             " was changed. Grant that permission (docs/permissions.md), or restore"
-            f" {wording.setting('registerNamespace')}."
+            f" {wording.name_setting('registerNamespace')}."
         )
     for namespace in namespaces:
         there = replace(settings, register_namespace=namespace)
         yield from listing.read_register(context.transport, there).get(CONFIG_MAP, ())
 
 
-def _with_newer(entries: Register, copy: Register, stored: Register) -> Register:
+def _with_newer_buckets(entries: Register, copy: Register, stored: Register) -> Register:
     """Add the buckets of a copy that are newer than any other one."""
     known = {**stored.buckets, **entries.buckets}
     newer = {
@@ -105,11 +109,11 @@ def _with_newer(entries: Register, copy: Register, stored: Register) -> Register
     return Register(
         hosts={
             **entries.hosts,
-            **{key: it for key, it in copy.hosts.items() if bucket_of(it.host) in newer},
+            **{key: it for key, it in copy.hosts.items() if choose_bucket(it.host) in newer},
         },
         records={
             **entries.records,
-            **{key: it for key, it in copy.records.items() if bucket_of(it.host) in newer},
+            **{key: it for key, it in copy.records.items() if choose_bucket(it.host) in newer},
         },
         buckets={**entries.buckets, **newer},
     )

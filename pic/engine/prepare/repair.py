@@ -12,7 +12,7 @@ from typing import Any
 
 from pic.backend.state import StackState, StateResource
 from pic.core import wording
-from pic.core.json_values import Raw, mapping
+from pic.core.json_values import Raw, as_map
 from pic.engine.outcome.events import Outcome
 from pic.model import serialise
 from pic.model.access import CREDENTIALS
@@ -25,15 +25,15 @@ from pic.model.plan import (
     Record,
     Resource,
     Snapshot,
-    record_id,
+    make_record_id,
 )
 from pic.model.published import Published
 from pic.planning.changes import Changes
-from pic.planning.ownership.inventory import live_form
+from pic.planning.ownership.inventory import make_live_form
 from pic.run import fingerprint
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
-from pic.snapshot.pangolin import live_resource
+from pic.snapshot.pangolin import parse_live_resource
 from pic.targets import registry as targets
 
 # The engine's steps after which an object is gone, if only for a moment.
@@ -46,7 +46,7 @@ REMOVING_STEPS = (
 )
 
 
-def declared_in_pangolin(context: RunContext) -> Mapping[str, Raw]:
+def build_pangolin_inputs(context: RunContext) -> Mapping[str, Raw]:
     """Return what a run declares in Pangolin itself, of the hosts that `stale` asks about."""
     settings = context.settings
     if not settings.capabilities.direct:
@@ -58,37 +58,37 @@ def declared_in_pangolin(context: RunContext) -> Mapping[str, Raw]:
         if it.host in changing or it.spec.access.private or it.spec.access.credentials
     )
     plan = replace(context.plan, resources=tuple(asked))
-    declared = targets.of_hosts(settings).declare(plan, context.snapshot, settings)
+    declared = targets.load_host_target(settings).declare(plan, context.snapshot, settings)
     return {declaration.name: declaration.inputs for declaration in declared.resources}
 
 
-def pihole_moved(context: RunContext, outputs: Raw) -> bool:
+def has_pihole_moved(context: RunContext, outputs: Raw) -> bool:
     """Say whether the last deployment declared the records in another Pi-hole."""
-    former = mapping(outputs.get("deployed") or {}, "deployed").get("piholeUrl")
-    return former not in (None, fingerprint.conditions(context).get("piholeUrl"))
+    former = as_map(outputs.get("deployed") or {}, "deployed").get("piholeUrl")
+    return former not in (None, fingerprint.collect_conditions(context).get("piholeUrl"))
 
 
-def stale_before_deployment(context: RunContext, state: StackState) -> tuple[str, ...]:
+def find_urns_to_refresh_first(context: RunContext, state: StackState) -> tuple[str, ...]:
     """Return the URNs that a deployment refreshes first."""
-    if pihole_moved(context, state.outputs):
+    if has_pihole_moved(context, state.outputs):
         # The state still has the provider of the former Pi-hole, which may not exist any more. So a
         # refresh of the records has to wait until the engine has the new provider.
         state = replace(state, records={})
-    return stale_in(context, state)
+    return find_stale_urns_for_run(context, state)
 
 
-def stale_in(context: RunContext, state: StackState) -> tuple[str, ...]:
+def find_stale_urns_for_run(context: RunContext, state: StackState) -> tuple[str, ...]:
     """Return `stale` for the plan and the settings of a run."""
-    return stale(
+    return find_stale_urns(
         context.snapshot,
         context.plan,
         state,
         owner_references=context.settings.owner_references,
-        declared=declared_in_pangolin(context),
+        declared=build_pangolin_inputs(context),
     )
 
 
-def stale(
+def find_stale_urns(
     snapshot: Snapshot,
     plan: Plan,
     state: StackState,
@@ -110,7 +110,7 @@ def stale(
     """
     by_identity = {live.identity: live for live in snapshot.live}
     urns = []
-    by_hand = relocked(state, snapshot.published)
+    by_hand = find_overwritten_credentials(state, snapshot.published)
     for resource in plan.resources:
         last = state.resources.get(resource.host)
         if last is None or (last.pangolin_id.private and resource.host not in declared):
@@ -119,13 +119,19 @@ def stale(
         if live and live.routing.why:
             continue  # its refresh would fail too
         wanted = resource if owner_references else replace(resource, owners=())
-        differs = live and (resource.host in by_hand or any(live.differences(wanted)))
-        if live is None or (differs and _same(wanted, last, declared)):
+        differs = live and (resource.host in by_hand or any(live.find_differences(wanted)))
+        if live is None or (differs and _is_declared_as_before(wanted, last, declared)):
             urns.append(last.urn)
-    return (*urns, *_stale_records(snapshot, plan, state), *_lost_buckets(snapshot, plan, state))
+    return (
+        *urns,
+        *_find_stale_records(snapshot, plan, state),
+        *_find_lost_buckets(snapshot, plan, state),
+    )
 
 
-def relocked(state: StackState, published: Published | None) -> dict[str, list[str]]:
+def find_overwritten_credentials(
+    state: StackState, published: Published | None
+) -> dict[str, list[str]]:
     """Return the locks of pic to which others have given a value, by Pulumi name."""
     live = {row.id: row.credential_ids for row in (published.resources if published else ())}
     found = {
@@ -140,42 +146,45 @@ def relocked(state: StackState, published: Published | None) -> dict[str, list[s
     return {name: credentials for name, credentials in found.items() if credentials}
 
 
-def _lost_buckets(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterator[str]:
+def _find_lost_buckets(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterator[str]:
     """Yield the ConfigMaps of the register that someone deleted."""
     if snapshot.registers is None or plan.register is None:
         return
     for digit in plan.register.parts:
         if urn := state.buckets.get(digit):
-            live = snapshot.registers.get(state.label_of(urn))
+            live = snapshot.registers.get(state.get_stack_label(urn))
             if live is None or digit not in (*live.parts, *live.unreadable):
                 yield urn
 
 
-def _stale_records(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterator[str]:
+def _find_stale_records(snapshot: Snapshot, plan: Plan, state: StackState) -> Iterator[str]:
     if snapshot.records is None:
         return
     lives: dict[str, list[LiveRecord]] = {}
     for live in snapshot.records:
         if live.ours:
-            lives.setdefault(record_id(live), []).append(live)
+            lives.setdefault(make_record_id(live), []).append(live)
     for record in plan.records:
-        last = state.records.get(record_id(record))
-        found = lives.get(record_id(record), ())
+        last = state.records.get(make_record_id(record))
+        found = lives.get(make_record_id(record), ())
         # An interrupted change leaves a second line next to the recorded one.
         is_as_declared = found and not any(it.is_outdated(record.ip) for it in found)
         if last and last.ip == record.ip and not is_as_declared:
             yield last.urn
 
 
-def _same(resource: Resource, last: StateResource, declared: Mapping[str, Raw]) -> bool:
+def _is_declared_as_before(
+    resource: Resource, last: StateResource, declared: Mapping[str, Raw]
+) -> bool:
     """Say whether the last deployment declared a resource like this."""
     if last.pangolin_id:
         return declared.get(resource.host) == last.inputs
-    before = live_resource(last.inputs)
+    before = parse_live_resource(last.inputs)
     return (
-        serialise.spec(resource.spec) == last.inputs.get("spec")
+        serialise.dump_spec(resource.spec) == last.inputs.get("spec")
         and dict(resource.labels) == dict(before.labels)
-        and serialise.owner_references(resource.owners) == serialise.owner_references(before.owners)
+        and serialise.dump_owner_references(resource.owners)
+        == serialise.dump_owner_references(before.owners)
     )
 
 
@@ -191,12 +200,12 @@ class Untracked:
     records: tuple[Record, ...] = ()
 
     @classmethod
-    def of(cls, changes: Changes, state: StackState, settings: Settings) -> "Untracked":
+    def from_changes(cls, changes: Changes, state: StackState, settings: Settings) -> "Untracked":
         """Return the untracked hosts and records among the removals of a run."""
         # With `pic:piholeApi: dns-local` a record has no marker. Only the state says that it is
         # ours, so no record is untracked.
-        records = _unknown_records(changes, state) if is_marked(settings) else ()
-        return cls(untracked_hosts(changes, state), records)
+        records = _find_untracked_records(changes, state) if uses_markers(settings) else ()
+        return cls(find_untracked_hosts(changes, state), records)
 
     def __len__(self) -> int:
         return len(self.resources) + len(self.records)
@@ -206,48 +215,48 @@ class Untracked:
         """Their hosts, sorted."""
         return sorted({*(it.host for it in self.resources), *(it.host for it in self.records)})
 
-    def imported_by(self, plan: Plan, state: StackState) -> Plan:
+    def plan_imports(self, plan: Plan, state: StackState) -> Plan:
         """Return a plan that also imports them, so that the next pass can delete them."""
-        plan = adopting(plan, self.resources, state)
+        plan = with_imported_hosts(plan, self.resources, state)
         return replace(plan, records=(*plan.records, *self.records))
 
-    def notices(self) -> Iterator[Notice]:
+    def make_notices(self) -> Iterator[Notice]:
         """Yield a notice for each of them, for a plain `pulumi up`, which does not import them."""
         for live in self.resources:
-            yield _orphan(Ref(KIND, live.namespace, live.name), live.host)
+            yield _make_orphan_notice(Ref(KIND, live.namespace, live.name), live.host)
         for record in self.records:
-            yield _orphan(Ref("DNS record", "", record_id(record)), record.host)
+            yield _make_orphan_notice(Ref("DNS record", "", make_record_id(record)), record.host)
 
 
-def untracked_hosts(changes: Changes, state: StackState) -> tuple[LiveResource, ...]:
+def find_untracked_hosts(changes: Changes, state: StackState) -> tuple[LiveResource, ...]:
     """Return the live objects among the removals that are not in the state."""
     known = state.identities
     return tuple(live for live in changes.removed if live.identity not in known)
 
 
-def is_marked(settings: Settings) -> bool:
+def uses_markers(settings: Settings) -> bool:
     """Say whether all that pic makes bears a marker, so that it is known without the state."""
-    return all(target.marks(settings) for target in targets.active(settings))
+    return all(target.uses_markers(settings) for target in targets.load_active_targets(settings))
 
 
-def _unknown_records(changes: Changes, state: StackState) -> tuple[Record, ...]:
+def _find_untracked_records(changes: Changes, state: StackState) -> tuple[Record, ...]:
     unknown = {
-        record_id(live): Record(live.host, live.ip, ())
+        make_record_id(live): Record(live.host, live.ip, ())
         for live in changes.records.removed
-        if record_id(live) not in state.records and not live.legacy
+        if make_record_id(live) not in state.records and not live.legacy
     }
     return tuple(record for _, record in sorted(unknown.items()))
 
 
-def _orphan(about: Ref, host: str) -> Notice:
-    outcome = f"this run leaves it: {wording.deployer()} deletes it"
+def _make_orphan_notice(about: Ref, host: str) -> Notice:
+    outcome = f"this run leaves it: {wording.name_deployer()} deletes it"
     if wording.is_component():
         outcome = "pic leaves it: delete it with kubectl"
     message = f"no Ingress asks for it. It is not in the state, so {outcome}"
     return Notice(Reason.UNTRACKED_ORPHAN, about, message, host or None)
 
 
-def adopting(plan: Plan, untracked: Sequence[LiveResource], state: StackState) -> Plan:
+def with_imported_hosts(plan: Plan, untracked: Sequence[LiveResource], state: StackState) -> Plan:
     """Return a plan that imports untracked hosts, so that the engine can delete them afterwards.
 
     Each gets the Pulumi name of its host if that is free. Then the resource that replaces it
@@ -260,7 +269,7 @@ def adopting(plan: Plan, untracked: Sequence[LiveResource], state: StackState) -
         if not name or name in taken:
             name = "/".join([live.host, *live.key])
         taken.add(name)
-        declared[name] = _without_credentials(replace(live_form(live), host=name, leaves=True))
+        declared[name] = _without_credentials(replace(make_live_form(live), host=name, leaves=True))
     return replace(plan, resources=tuple(resource for _, resource in sorted(declared.items())))
 
 
@@ -271,15 +280,15 @@ def _without_credentials(resource: Resource) -> Resource:
     return replace(resource, spec=replace(resource.spec, access=access))
 
 
-def as_live(removal: Changes, state: StackState) -> Plan:
+def plan_removals_as_live(removal: Changes, state: StackState) -> Plan:
     """Return a plan that keeps all that is to be removed, and imports what the state lacks."""
     names = {resource.identity: name for name, resource in state.resources.items()}
     known = (it for it in removal.removed if it.identity in names)
-    plan = Plan(tuple(replace(live_form(it), host=names[it.identity]) for it in known))
-    return adopting(plan, untracked_hosts(removal, state), state)
+    plan = Plan(tuple(replace(make_live_form(it), host=names[it.identity]) for it in known))
+    return with_imported_hosts(plan, find_untracked_hosts(removal, state), state)
 
 
-def changed_conditions(before: Raw, after: Mapping[str, object]) -> Iterator[str]:
+def describe_changed_conditions(before: Raw, after: Mapping[str, object]) -> Iterator[str]:
     """Yield the conditions that differ from those of the last deployment, such as `pic 1 → 2`."""
     for key, value in after.items():
         former = before.get(key)
@@ -287,11 +296,11 @@ def changed_conditions(before: Raw, after: Mapping[str, object]) -> Iterator[str
             yield f"{key} {former} → {value}"
 
 
-def unplanned_removals(
+def find_unplanned_removals(
     snapshot: Snapshot, plan: Plan, outcome: Outcome
 ) -> tuple[LiveResource, ...]:
     """Return the objects that the engine would delete although the plan keeps them."""
-    hosts = set(outcome.hosts(*REMOVING_STEPS))
+    hosts = set(outcome.list_hosts(*REMOVING_STEPS))
     # A change of visibility is a replacement that the plan has.
     planned = {(it.key, bool(it.spec.access.private)) for it in plan.resources}
     return tuple(

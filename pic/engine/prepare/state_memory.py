@@ -10,10 +10,10 @@ from pic.backend import obstacles
 from pic.backend.state import StackState
 from pic.core.errors import RefusedError
 from pic.core.json_values import Raw
-from pic.engine.outcome.events import owner_of
+from pic.engine.outcome.events import load_urn_target
 from pic.engine.prepare import register_copy
-from pic.engine.prepare.last_run import serials
-from pic.model.plan import record_id
+from pic.engine.prepare.last_run import parse_serials
+from pic.model.plan import make_record_id
 from pic.model.published import Published
 from pic.model.register import HostEntry, RecordEntry, StateMemory
 from pic.run import run_context
@@ -24,7 +24,7 @@ from pic.snapshot import register
 DIGEST = "digest"
 
 
-def with_state(context: RunContext, state: StackState, outputs: Raw) -> RunContext:
+def replan_with_state(context: RunContext, state: StackState, outputs: Raw) -> RunContext:
     """Plan again with what the state knows.
 
     Raises:
@@ -32,33 +32,33 @@ def with_state(context: RunContext, state: StackState, outputs: Raw) -> RunConte
             Or its register cannot move.
     """
     ownership = context.config.ownership
-    former = state.former_label(ownership.stack, ownership.earlier)
+    former = state.find_former_label(ownership.stack, ownership.earlier)
     if former and former in (context.snapshot.registers or {}):
-        cause, remedy = obstacles.renamed(ownership.stack.partition(".")[2], former)
+        cause, remedy = obstacles.describe_rename(ownership.stack.partition(".")[2], former)
         raise RefusedError(f"{cause}: {remedy}. Nothing was changed.")
     published = context.snapshot.published or Published()
-    context, carried = register_copy.carried(context, state)
+    context, carried = register_copy.recover_entries(context, state)
     memory = StateMemory(
-        tuple(_hosts(state, published)),
-        tuple(_records(context, state)),
-        _written(outputs, state, context.config.label),
+        tuple(_build_host_entries(state, published)),
+        tuple(_build_record_entries(context, state)),
+        _find_written_serials(outputs, state, context.config.label),
         carried,
-        moving=frozenset(register_copy.moving(context, state)),
-        of_old_cluster=register_copy.of_old_cluster(context, state),
+        moving=frozenset(register_copy.find_moving_buckets(context, state)),
+        of_old_cluster=register_copy.find_old_cluster_buckets(context, state),
     )
     context = run_context.with_state_memory(context, memory)
     # The state has roles and users by their ids, and only now has the run read their names.
     read = context.snapshot.published
     if read and read.members != published.members:
         return run_context.with_state_memory(
-            context, replace(memory, hosts=tuple(_hosts(state, read)))
+            context, replace(memory, hosts=tuple(_build_host_entries(state, read)))
         )
     return context
 
 
-def _written(outputs: Raw, state: StackState, label: str) -> Mapping[str, int]:
+def _find_written_serials(outputs: Raw, state: StackState, label: str) -> Mapping[str, int]:
     """Return the serials without those that a run has only planned, as under `--target`."""
-    planned = serials(outputs)
+    planned = parse_serials(outputs)
     # Otherwise the outputs count, since a refresh copies a restored backup into the state.
     if outputs.get(DIGEST) != "":
         return planned
@@ -67,16 +67,16 @@ def _written(outputs: Raw, state: StackState, label: str) -> Mapping[str, int]:
     return {it: min(planned[it], buckets[it].serial) for it in planned if it in buckets}
 
 
-def _hosts(state: StackState, published: Published) -> Iterator[HostEntry]:
+def _build_host_entries(state: StackState, published: Published) -> Iterator[HostEntry]:
     for name, resource in state.resources.items():
         # A refresh may have read an object whose host someone edited, or removed: the register has
         # a key for each host, and the API server refuses an empty one. The name stays.
         host = name.partition("/")[0]
-        yield owner_of(resource.urn).remember(host, resource, published)
+        yield load_urn_target(resource.urn).build_host_entry(host, resource, published)
 
 
-def _records(context: RunContext, state: StackState) -> Iterator[RecordEntry]:
-    owners = {record_id(record): record.owners for record in context.plan.records}
+def _build_record_entries(context: RunContext, state: StackState) -> Iterator[RecordEntry]:
+    owners = {make_record_id(record): record.owners for record in context.plan.records}
     for name, record in state.records.items():
         namespace = owners[name][0].namespace if owners.get(name) else ""
         yield RecordEntry(name, record.ip, namespace)

@@ -5,7 +5,7 @@ from collections.abc import Collection, Mapping
 from pic.backend.state import StackState
 from pic.core import envelope, wording
 from pic.core.errors import FailureClass, SettingsError, TargetError
-from pic.engine.outcome.events import target_of
+from pic.engine.outcome.events import find_target_name
 from pic.run import readers
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
@@ -14,23 +14,23 @@ from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry as targets
 
 
-def probed(config: StackConfig, environment: Mapping[str, str]) -> dict[str, TargetError]:
+def probe_targets(config: StackConfig, environment: Mapping[str, str]) -> dict[str, TargetError]:
     """Return the active targets that do not answer, without reading the cluster."""
     settings = config.settings
     raw = readers.read_targets(RawSnapshot(cluster_id=settings.cluster_id), settings, environment)
     return {str(name): why.error for name, why in raw.unread.items()}
 
 
-def reasons(settings: Settings, errors: Mapping[str, TargetError]) -> dict[str, str]:
+def describe_reasons(settings: Settings, errors: Mapping[str, TargetError]) -> dict[str, str]:
     """Return why this run does not know what a target holds, by target, as the hooks report it."""
     inactive = {
-        name: envelope.of_error(SettingsError([not_in_targets(name)]))
-        for name in targets.inactive(settings)
+        name: envelope.pack_error(SettingsError([describe_unlisted_target(name)]))
+        for name in targets.list_inactive_names(settings)
     }
-    return {**inactive, **{name: envelope.of_error(error) for name, error in errors.items()}}
+    return {**inactive, **{name: envelope.pack_error(error) for name, error in errors.items()}}
 
 
-def refuse_private(context: RunContext) -> None:
+def check_private_hosts_read(context: RunContext) -> None:
     """Refuse a destroy that would leave private hosts, and delete the register that knows them.
 
     Raises:
@@ -46,22 +46,24 @@ def refuse_private(context: RunContext) -> None:
         )
 
 
-def unlisted(settings: Settings, state: StackState) -> dict[str, TargetError]:
+def find_unlisted_targets(settings: Settings, state: StackState) -> dict[str, TargetError]:
     """Return the targets of which the state has resources, and that `pic:targets` lacks."""
-    message = (
-        f"the state has resources of this target, but {wording.setting('targets')} does not list it"
-    )
+    message = f"the state has resources of this target, but {wording.name_setting('targets')} does not list it"
     error = TargetError(message, kind=FailureClass.INVALID)
-    return {name: error for name in targets.inactive(settings) if urns(state, [name])}
+    return {
+        name: error
+        for name in targets.list_inactive_names(settings)
+        if list_target_urns(state, [name])
+    }
 
 
-def urns(state: StackState, names: Collection[str]) -> list[str]:
+def list_target_urns(state: StackState, names: Collection[str]) -> list[str]:
     """Return the hosts and records that the state has of some targets."""
     every = [it.urn for it in state.resources.values()] + [it.urn for it in state.records.values()]
-    return [urn for urn in every if target_of(urn) in names]
+    return [urn for urn in every if find_target_name(urn) in names]
 
 
-def refuse(errors: Mapping[str, TargetError], given_up: Collection[str] = ()) -> None:
+def check_targets_read(errors: Mapping[str, TargetError], given_up: Collection[str] = ()) -> None:
     """Refuse a destroy that has not read a target, unless the user gives that target up.
 
     Raises:
@@ -71,7 +73,7 @@ def refuse(errors: Mapping[str, TargetError], given_up: Collection[str] = ()) ->
     if not left:
         return
     causes = "".join(f"{name} was not read: {error}\n" for name, error in left.items())
-    command = destroy_command([*given_up, *left])
+    command = format_destroy_command([*given_up, *left])
     first = next(iter(left.values()))
     raise type(first)(
         f"{causes}Nothing was deleted. Correct that, and run again. If {' or '.join(left)} is gone"
@@ -90,7 +92,7 @@ def check_given_up(
     Raises:
         SettingsError: There is such a target.
     """
-    if answering := sorted({*given_up} - {*errors, *targets.inactive(settings)}):
+    if answering := sorted({*given_up} - {*errors, *targets.list_inactive_names(settings)}):
         raise SettingsError(
             [
                 (
@@ -102,17 +104,17 @@ def check_given_up(
         )
 
 
-def destroy_command(given_up: Collection[str], digest: str = "") -> str:
+def format_destroy_command(given_up: Collection[str], digest: str = "") -> str:
     """Return the command that gives these targets up, and approves a digest if there is one."""
     flags = [f"--give-up {name}" for name in sorted(set(given_up))]
     if digest:
         flags.append(f"--acknowledge {digest}")
-    return wording.command("destroy", " ".join(flags))
+    return wording.format_command("destroy", " ".join(flags))
 
 
-def not_in_targets(target: str) -> str:
+def describe_unlisted_target(target: str) -> str:
     """Return the problem of a target that has resources in the state, and is not listed."""
     return (
-        f"{wording.setting('targets')} no longer lists {target}. Add it again. To stop using that"
+        f"{wording.name_setting('targets')} no longer lists {target}. Add it again. To stop using that"
         " target, first deploy once while it is listed and no Ingress asks for it"
     )

@@ -11,9 +11,9 @@ from pic.backend.state import StackState
 from pic.core.errors import RefusedError
 from pic.model import names
 from pic.model.ingress import Owner
-from pic.model.plan import record_id
+from pic.model.plan import make_record_id
 from pic.run.run_context import RunContext
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings
 from pic.snapshot import register
 from pic.targets.base.interface import Declaration
@@ -25,14 +25,14 @@ NO_APPROVAL = (
 
 def is_unread(context: RunContext) -> bool:
     """Say whether the settings name a register that the run was not allowed to list."""
-    return context.snapshot.registers is None and bool(register_namespace(context.settings))
+    return context.snapshot.registers is None and bool(choose_register_namespace(context.settings))
 
 
-def kept(context: RunContext, state: StackState) -> RunContext:
+def with_kept_register(context: RunContext, state: StackState) -> RunContext:
     """Return a context that declares the ConfigMaps of the register as the state has them."""
     declarations = tuple(
         # A refresh may bring newer entries into the state after pic has read it.
-        Declaration(names.bucket_name(digit), inputs, ignored=("data",))
+        Declaration(names.make_bucket_name(digit), inputs, ignored=("data",))
         for digit, inputs in zip(state.buckets, state.config_maps, strict=True)
     )
     if not declarations:
@@ -51,11 +51,11 @@ def without_inferred(context: RunContext, state: StackState) -> RunContext:
     # Such a host may still need a block. Such a record would only get this cluster's marker.
     needed = {*state.resources, *state.records, *(it.host for it in changes.written)}
 
-    def is_left(name: str, owners: Sequence[Owner]) -> bool:
+    def is_left_out(name: str, owners: Sequence[Owner]) -> bool:
         return not owners and name not in needed and memory.is_inferred(name)
 
-    resources = tuple(it for it in plan.resources if not is_left(it.host, it.owners))
-    records = tuple(it for it in plan.records if not is_left(record_id(it), it.owners))
+    resources = tuple(it for it in plan.resources if not is_left_out(it.host, it.owners))
+    records = tuple(it for it in plan.records if not is_left_out(make_record_id(it), it.owners))
     updated = tuple(it for it in changes.records.updated if it.record in records)
     return replace(
         context,
@@ -64,7 +64,7 @@ def without_inferred(context: RunContext, state: StackState) -> RunContext:
     )
 
 
-def due_serials(declarations: Sequence[Declaration]) -> dict[str, int]:
+def compute_due_serials(declarations: Sequence[Declaration]) -> dict[str, int]:
     """Return the serials that kept buckets would have if the run had written them.
 
     With these in the outputs, the first run that may list the register again finds it stale, and
@@ -74,10 +74,10 @@ def due_serials(declarations: Sequence[Declaration]) -> dict[str, int]:
     return {digit: it.serial + 1 for copy in copies for digit, it in copy.buckets.items()}
 
 
-def refusal(settings: Settings) -> RefusedError:
+def make_refusal_error(settings: Settings) -> RefusedError:
     """Return the error for a run that would delete the register."""
     return RefusedError(
-        f"pic may not list ConfigMaps in namespace {register_namespace(settings)}, and does not"
+        f"pic may not list ConfigMaps in namespace {choose_register_namespace(settings)}, and does not"
         " delete a register that it has not read. Nothing was changed. Grant that permission"
         " (docs/permissions.md), and run again."
     )

@@ -5,7 +5,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
 from pic.model.ingress import Gateway, Ingress
-from pic.model.names import INGRESS, normalised
+from pic.model.names import INGRESS, normalise_or_keep
 from pic.model.plan import Snapshot
 from pic.planning.sources import selection
 from pic.settings.fields import GatewayEntry
@@ -43,31 +43,31 @@ class Statuses:
         self._snapshot = snapshot
         self._settings = settings
 
-    def addresses(self, source: Ingress, host: str) -> ProxyAddresses:
+    def find_addresses(self, source: Ingress, host: str) -> ProxyAddresses:
         """Return the addresses at which a proxy serves a host of a source.
 
         Raises:
             NoAddressError: There are none, or they are ambiguous.
         """
         if source.route:
-            return self._of_route(source, host)
-        return self._of_ingress(source)
+            return self._find_route_addresses(source, host)
+        return self._find_ingress_addresses(source)
 
-    def inherited_hosts(self, route: Ingress) -> list[str]:
+    def list_inherited_hosts(self, route: Ingress) -> list[str]:
         """Return the hostnames of the listeners of a route that has no hostname of its own.
 
         Raises:
             NoAddressError: pic cannot tell which listeners those are.
         """
-        return sorted({it.host for it in self._attachments(route)})
+        return sorted({it.host for it in self._find_attachments(route)})
 
-    def _of_ingress(self, ingress: Ingress) -> ProxyAddresses:
+    def _find_ingress_addresses(self, ingress: Ingress) -> ProxyAddresses:
         """Return the addresses that the ingress controller has written into an Ingress's status.
 
         Only addresses that Ingresses of this class report in other namespaces are `trusted`. If no
         other namespace reports any, the Ingress's own are. Raises `NoAddressError` if it has none.
         """
-        class_name = selection.class_of(ingress)
+        class_name = selection.get_class_name(ingress)
         # If pic wrote the status or serves the class, the address is Pangolin's or an outdated one.
         if ingress.has_own_address or selection.is_ours(class_name, self._settings):
             raise NoAddressError("pic knows no ingress controller that serves this Ingress")
@@ -95,19 +95,19 @@ class Statuses:
         for ingress in (*self._snapshot.ingresses, *self._snapshot.unchosen):
             if ingress.kind != INGRESS or ingress.has_own_address:
                 continue
-            of_class = reported.setdefault(selection.class_of(ingress), {})
+            of_class = reported.setdefault(selection.get_class_name(ingress), {})
             for address in ingress.addresses:
                 of_class.setdefault(address, set()).add(ingress.namespace)
         return reported
 
-    def _of_route(self, route: Ingress, host: str) -> ProxyAddresses:
+    def _find_route_addresses(self, route: Ingress, host: str) -> ProxyAddresses:
         """Return the addresses that all Gateways which serve a host of a route have in common.
 
         The addresses are `trusted` only if one of the Gateways belongs to the platform, since a
         tenant's own could claim any address. Without a common address, this raises a
         `NoAddressError`.
         """
-        gateways = self._gateways(route, host)
+        gateways = self._find_gateways(route, host)
         for title, gateway in gateways.items():
             if not gateway.addresses:
                 raise NoAddressError(f"{title} has no address in its status")
@@ -115,20 +115,20 @@ class Statuses:
         common = frozenset.intersection(*(frozenset(it.addresses) for it in gateways.values()))
         if not common:
             raise NoAddressError(f"{titles} serve {host} at different addresses")
-        is_trusted = any(self._is_of_platform(it, route) for it in gateways.values())
+        is_trusted = any(self._belongs_to_platform(it, route) for it in gateways.values())
         trusted = common if is_trusted else frozenset()
         return ProxyAddresses(tuple(sorted(common)), f"the status of {titles}", titles, trusted)
 
-    def _gateways(self, route: Ingress, host: str) -> Mapping[str, Gateway]:
+    def _find_gateways(self, route: Ingress, host: str) -> Mapping[str, Gateway]:
         """Return the Gateways at which the local network reaches a route's host, by their titles.
 
         Raises `NoAddressError` if the host is a hostname of the route, but no listener takes it.
         """
         from pic.planning.hosts.gateway.attachment import covers  # noqa: PLC0415 - for routes
 
-        attachments = self._attachments(route)
+        attachments = self._find_attachments(route)
         serving = [it.listener.gateway for it in attachments if covers(it.host, host)]
-        if not serving and host in map(normalised, route.hosts):
+        if not serving and host in map(normalise_or_keep, route.hosts):
             raise NoAddressError(f"no listener of the route's Gateways takes {host}")
         # A name that only the annotation `pihole.io/hosts` lists gets all Gateways of the route.
         serving = serving or [it.listener.gateway for it in attachments]
@@ -136,7 +136,7 @@ class Statuses:
         local = [it for it in serving if it.addresses or not self._is_named_in_settings(it)]
         return {it.source.about.title: it for it in local or serving}
 
-    def _is_of_platform(self, gateway: Gateway, route: Ingress) -> bool:
+    def _belongs_to_platform(self, gateway: Gateway, route: Ingress) -> bool:
         """Say whether a Gateway belongs to the platform. A tenant's own could claim any address.
 
         It does if the cluster has only one tenant, if `pic:gateways` names it, or if it is outside
@@ -153,7 +153,7 @@ class Statuses:
         """
         return any(it.gateway == str(gateway.source.about) for it in self._settings.gateways)
 
-    def _attachments(self, source: Ingress) -> Sequence["Attachment"]:
+    def _find_attachments(self, source: Ingress) -> Sequence["Attachment"]:
         """Return the listeners to which a route is attached, or raise a `NoAddressError`."""
         route = source.route
         if route is None:
@@ -165,8 +165,8 @@ class Statuses:
                     f" {parent.kind.lower()}s in all namespaces)"
                 )
         # A route without hostnames takes any host, which is written as "".
-        hostnames = [normalised(it) for it in source.hosts] or [""]
-        attachments, exclusions = self._parents.attach(route, source.namespace, hostnames)
+        hostnames = [normalise_or_keep(it) for it in source.hosts] or [""]
+        attachments, exclusions = self._parents.find_attachments(route, source.namespace, hostnames)
         if not attachments:
             why = f" ({exclusions[0].why})" if exclusions else ""
             raise NoAddressError(f"the route is attached to no Gateway{why}")

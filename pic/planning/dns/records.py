@@ -13,7 +13,7 @@ from pic.core.remedies import Deploy
 from pic.model.ingress import Ingress
 from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Notice, Problem, Reason, Ref
-from pic.model.plan import RECORD_ORDER, Family, LiveRecord, Maker, Record, Snapshot, record_id
+from pic.model.plan import RECORD_ORDER, Family, LiveRecord, Maker, Record, Snapshot, make_record_id
 from pic.model.register import RegisterStatus
 from pic.planning.desired import Desired, RefusedClaim
 from pic.planning.dns import stack_conflicts
@@ -21,11 +21,11 @@ from pic.planning.dns.addresses import Statuses
 from pic.planning.dns.requests import (
     DnsRequest,
     DnsRequests,
-    doubt_address,
+    check_default_address,
+    collect_requests,
     hides_hosts,
     lacks_listeners,
-    report_misplaced,
-    requests_of_all,
+    report_misplaced_annotations,
 )
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import conflicts, markers
@@ -64,7 +64,7 @@ def may_take_over(mode: TakeOver, maker: Maker, *, alone: bool) -> bool:
             assert_never(mode)
 
 
-def foreign_problem(  # noqa: PLR0913 - the last two are optional
+def make_foreign_record_problem(  # noqa: PLR0913 - the last two are optional
     record: Record,
     others: Sequence[LiveRecord],
     settings: Settings,
@@ -108,14 +108,12 @@ def foreign_problem(  # noqa: PLR0913 - the last two are optional
     ):
         reason = Reason.RECORD_TAKEN_OVER
     elif mode is TakeOver.NONE and maker is Maker.UNKNOWN:
-        effect = f"Remove the other record, or set {wording.setting('piholeTakeOver')} to all"
+        effect = f"Remove the other record, or set {wording.name_setting('piholeTakeOver')} to all"
     elif mode is TakeOver.NONE:
-        effect = (
-            f"Remove the record in that stack, or set {wording.setting('piholeTakeOver')} to pic"
-        )
+        effect = f"Remove the record in that stack, or set {wording.name_setting('piholeTakeOver')} to pic"
     else:
         effect = (
-            f"The other record stays, because {wording.setting('piholeTakeOver')}"
+            f"The other record stays, because {wording.name_setting('piholeTakeOver')}"
             f" {mode.name.lower()} does not cover it, or its line has more names"
         )
     return Problem(reason, f"{message}. {effect}", record.host)
@@ -124,7 +122,7 @@ def foreign_problem(  # noqa: PLR0913 - the last two are optional
 HostFamily = tuple[str, Family]
 
 
-def plan(
+def plan_records(
     snapshot: Snapshot, settings: Settings, notices: NoticeLog, memory: Memory | None = None
 ) -> Desired:
     """Return one DNS record for each host and address family, and the refused requests.
@@ -137,13 +135,13 @@ def plan(
         message = f"pic could not read the records of Pi-hole, so it changes none of them: {error}"
         notices.put(Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", url), message))
     for gateway in snapshot.gateways:
-        report_misplaced(gateway.source, notices)
-    requests = requests_of_all(snapshot, settings, notices)
+        report_misplaced_annotations(gateway.source, notices)
+    requests = collect_requests(snapshot, settings, notices)
     memory = memory or Memory(Ownership(""), Limits(settings))
-    return _RecordPlanner(snapshot, settings, notices, memory).desired(requests)
+    return _RecordPlanner(snapshot, settings, notices, memory).plan_records(requests)
 
 
-def perhaps_wanted(snapshot: Snapshot, memory: Memory) -> Iterator[LiveRecord]:
+def find_perhaps_wanted_records(snapshot: Snapshot, memory: Memory) -> Iterator[LiveRecord]:
     """Yield the live records that pic must keep, because it cannot read their source's hosts.
 
     If any source could not be parsed, every record is kept. If a source has misspelt the annotation
@@ -163,7 +161,7 @@ def perhaps_wanted(snapshot: Snapshot, memory: Memory) -> Iterator[LiveRecord]:
     if not (namespaces or routes):
         return
     for record in records:
-        entry = memory.record(record_id(record))
+        entry = memory.find_record_entry(make_record_id(record))
         if (
             entry is None
             or entry.namespace in namespaces
@@ -172,9 +170,9 @@ def perhaps_wanted(snapshot: Snapshot, memory: Memory) -> Iterator[LiveRecord]:
             yield record
 
 
-def _owners_first(requests: list[DnsRequest], memory: Memory) -> list[DnsRequest]:
+def _sort_owners_first(requests: list[DnsRequest], memory: Memory) -> list[DnsRequest]:
     """Return the requests for a host: first those of the namespace that owns it, then by age."""
-    entries = (memory.last_record(f"{requests[0].host}/{family}") for family in Family)
+    entries = (memory.find_last_record_entry(f"{requests[0].host}/{family}") for family in Family)
     owners = {entry.namespace for entry in entries if entry}
     # The sort is stable, so within each group the requests stay in the order of their age.
     return sorted(requests, key=lambda request: request.ingress.namespace not in owners)
@@ -207,7 +205,7 @@ class _RecordPlanner:
         self._refused: list[RefusedClaim] = []
         self._hosts_with_foreign_record: set[str] = set()
 
-    def desired(self, requests: DnsRequests) -> Desired:
+    def plan_records(self, requests: DnsRequests) -> Desired:
         """Return the DNS records that should exist, and the requests that are refused.
 
         A live record that nobody requests stays if it may belong to a source whose hosts pic cannot
@@ -218,12 +216,14 @@ class _RecordPlanner:
             by_host.setdefault(request.host, []).append(request)
         records: list[Record] = []
         for host_requests in by_host.values():
-            records += self._records(_owners_first(host_requests, self._memory))
-        perhaps_wanted_ids = set(map(record_id, perhaps_wanted(self._snapshot, self._memory)))
+            records += self._plan_host_records(_sort_owners_first(host_requests, self._memory))
+        perhaps_wanted_ids = set(
+            map(make_record_id, find_perhaps_wanted_records(self._snapshot, self._memory))
+        )
         for host in self._ours.keys() - by_host.keys():
             for live in self._ours[host].values():
                 # `doubt` is set if the record's marker does not prove that it is ours.
-                if record_id(live) in perhaps_wanted_ids and not live.doubt:
+                if make_record_id(live) in perhaps_wanted_ids and not live.doubt:
                     records.append(Record(host, live.ip, (), held=True))
         conflicting_hosts = (
             it.host for it in self._refused if it.problem.reason is Reason.HOST_CONFLICT
@@ -236,7 +236,7 @@ class _RecordPlanner:
             perhaps_wanted=frozenset(perhaps_wanted_ids),
         )
 
-    def _records(self, requests: Sequence[DnsRequest]) -> Iterator[Record]:
+    def _plan_host_records(self, requests: Sequence[DnsRequest]) -> Iterator[Record]:
         """Yield the DNS records of one host, given its requests in order of precedence.
 
         The first request wins, and requests for other addresses are refused. An unreadable request
@@ -254,10 +254,12 @@ class _RecordPlanner:
         if winner is None:
             return
         # A record keeps its address while the proxy has it, so a node that returns changes nothing.
-        winner = winner.preferring(live_addresses or self._remembered_addresses(host))
+        winner = winner.with_preferred_addresses(
+            live_addresses or self._list_remembered_addresses(host)
+        )
         held = winner.addresses is None
         addresses = tuple(live_addresses) if winner.addresses is None else winner.addresses
-        requests = [request.preferring(addresses) for request in requests]
+        requests = [request.with_preferred_addresses(addresses) for request in requests]
         # Several Ingresses own a record together if they request the same addresses.
         agreeing = [it for it in requests if it.addresses in (winner.addresses, addresses)]
         owners = tuple(dict.fromkeys(request.ingress.owner for request in agreeing))
@@ -267,13 +269,17 @@ class _RecordPlanner:
                     f"the DNS record of {host} belongs to {winner.ingress.about.title}, which had"
                     " it first and requests another address"
                 )
-                self._refuse(request.ingress, host, Problem(Reason.HOST_CONFLICT, message, host))
+                self._refuse_request(
+                    request.ingress, host, Problem(Reason.HOST_CONFLICT, message, host)
+                )
         # A shadow is something that Pi-hole prefers to the record, such as a CNAME.
         if shadow := self._snapshot.shadows.get(host):
             message = f"Pi-hole answers {host} with {shadow}, so pic's record has no effect"
             self._notices.add(winner.ingress, Problem(Reason.RECORD_SHADOWED, message, host))
         for address in addresses:
-            record = Record(host, address, owners, held=held, proxy=winner.proxy_at(address))
+            record = Record(
+                host, address, owners, held=held, proxy=winner.get_trusted_proxy(address)
+            )
             if self._may_declare(record, winner.ingress):
                 self._report_doubts(agreeing)
                 yield record
@@ -281,17 +287,17 @@ class _RecordPlanner:
     def _report_doubts(self, requests: Sequence[DnsRequest]) -> None:
         """Tell each source of a record if its address may not serve that source."""
         for request in requests:
-            if doubt := doubt_address(request, self._settings):
+            if doubt := check_default_address(request, self._settings):
                 self._notices.add(request.ingress, doubt)
 
-    def _refuse(self, ingress: Ingress, host: str, problem: Problem) -> None:
+    def _refuse_request(self, ingress: Ingress, host: str, problem: Problem) -> None:
         """Note that a source does not get the DNS record of a host, and warn the source."""
         self._refused.append(RefusedClaim(ingress, host, problem))
         self._notices.add(ingress, problem)
 
-    def _remembered_addresses(self, host: str) -> list[str]:
+    def _list_remembered_addresses(self, host: str) -> list[str]:
         """Return the addresses that the register has for the DNS records of a host."""
-        entries = (self._memory.record(f"{host}/{family}") for family in Family)
+        entries = (self._memory.find_record_entry(f"{host}/{family}") for family in Family)
         return [entry.ip for entry in entries if entry]
 
     def _refuse_sources_being_deleted(self, requests: Iterable[DnsRequest]) -> Iterator[DnsRequest]:
@@ -301,7 +307,7 @@ class _RecordPlanner:
             host = request.host
             if ingress.going:
                 effect = f"pic creates no DNS record for {host}"
-                notice = deletions.source_notice(ingress, ingress.going, host, effect, "")
+                notice = deletions.make_source_notice(ingress, ingress.going, host, effect, "")
                 self._notices.put(notice)
                 self._refused.append(
                     RefusedClaim(ingress, host, Problem(notice.reason, notice.message))
@@ -319,9 +325,9 @@ class _RecordPlanner:
         is_live = record.key in self._ours.get(record.host, {})
         memory = self._memory
         if memory.other_stacks and self._is_read:
-            stack_problem = stack_conflicts.problem(record, others, memory, is_live=is_live)
+            stack_problem = stack_conflicts.find_conflict(record, others, memory, is_live=is_live)
             if stack_problem and stack_problem.reason is Reason.HOST_CONFLICT:
-                self._refuse(ingress, record.host, stack_problem)
+                self._refuse_request(ingress, record.host, stack_problem)
                 return False
             if stack_problem:
                 self._notices.add(ingress, stack_problem)
@@ -329,9 +335,9 @@ class _RecordPlanner:
         if record.held or not others or _are_from_former_id(record, others, memory):
             return True
         shadowed = record.host in self._snapshot.shadows
-        other = conflicts.holder(memory.other_records(record_id(record)))
+        other = conflicts.find_holder(memory.list_other_stack_records(make_record_id(record)))
         stack = other.stack if other else ""
-        problem = foreign_problem(
+        problem = make_foreign_record_problem(
             record, others, self._settings, ours=is_live, shadowed=shadowed, stack=stack
         )
         self._notices.add(ingress, problem)
@@ -351,12 +357,18 @@ def _are_from_former_id(record: Record, others: Sequence[LiveRecord], memory: Me
     """
     mode = memory.limits.settings.pihole_take_over
     # An inferred record is known only by its marker, which is too little proof.
-    if not memory.has_new_id or mode is not TakeOver.PIC or memory.is_inferred(record_id(record)):
+    if (
+        not memory.has_new_id
+        or mode is not TakeOver.PIC
+        or memory.is_inferred(make_record_id(record))
+    ):
         return False
     return all(it.maker is Maker.OTHER_STACK and it.alone for it in others)
 
 
-def report_lost(request: PlanRequest, planned: Iterable[Record], notices: NoticeLog) -> None:
+def report_lost_records(
+    request: PlanRequest, planned: Iterable[Record], notices: NoticeLog
+) -> None:
     """Report the planned records that the register has and Pi-hole does not.
 
     A Pi-hole whose pihole.toml is mounted as a file accepts each write and loses it when it starts
@@ -369,13 +381,13 @@ def report_lost(request: PlanRequest, planned: Iterable[Record], notices: Notice
     snapshot = request.snapshot
     if snapshot.records is None or memory.stored.status is not RegisterStatus.READ:
         return
-    _report_edited(request, snapshot.records, notices)
-    live = {record_id(record) for record in snapshot.records}
+    _report_edited_lines(request, snapshot.records, notices)
+    live = {make_record_id(record) for record in snapshot.records}
     entries = memory.stored.records
     # The register is written first, so it also has the records that Pi-hole then rejected.
     failed = snapshot.failures.get(memory.ownership.stack, {})
     remembered = [
-        name for name in map(record_id, planned) if name in entries and name not in failed
+        name for name in map(make_record_id, planned) if name in entries and name not in failed
     ]
     lost = sorted(name for name in remembered if name not in live and not entries[name].gone)
     if lost:
@@ -385,21 +397,26 @@ def report_lost(request: PlanRequest, planned: Iterable[Record], notices: Notice
         notices.put(Notice(Reason.RECORDS_LOST, about, message))
 
 
-def _report_edited(request: PlanRequest, live: Sequence[LiveRecord], notices: NoticeLog) -> None:
+def _report_edited_lines(
+    request: PlanRequest, live: Sequence[LiveRecord], notices: NoticeLog
+) -> None:
     """Report pic's records whose line in Pi-hole now has a name that a user has added.
 
     A line has one address and its names. After such an edit, pic no longer manages the record.
     """
-    ours = {record_id(it) for it in live if it.ours}
+    ours = {make_record_id(it) for it in live if it.ours}
     registered = {
         (it.record, it.ip) for it in request.memory.stored.records.values() if not it.gone
     }
     shared = (it for it in live if not it.alone and it.maker is Maker.UNKNOWN)
-    if edited := {record_id(it) for it in shared if (record_id(it), it.ip) in registered} - ours:
+    if (
+        edited := {make_record_id(it) for it in shared if (make_record_id(it), it.ip) in registered}
+        - ours
+    ):
         message = (
-            f"the line of {markers.listed(edited)} was edited in Pi-hole, so pic no longer changes"
+            f"the line of {markers.format_name_list(edited)} was edited in Pi-hole, so pic no longer changes"
             " or deletes it. Delete the line, put your own names on another line, and"
-            f" {wording.step(Deploy())}"
+            f" {wording.advise(Deploy())}"
         )
         about = Ref("Pi-hole", "", request.settings.pihole_url)
         notices.put(Notice(Reason.RECORD_LINE_EDITED, about, message))

@@ -14,17 +14,17 @@ from typing import NamedTuple
 
 from pic.core import lists, wording
 from pic.model import names
-from pic.model.ingress import Ingress, Owner, managed_hosts
-from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise
+from pic.model.ingress import Ingress, Owner, parse_managed_hosts
+from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise_host
 from pic.model.notices import Problem, Reason
 from pic.model.plan import Family, LiveRecord, Snapshot
-from pic.model.servers import name_in
+from pic.model.servers import parse_host
 from pic.planning.desired import RefusedClaim
 from pic.planning.dns.addresses import NoAddressError, ProxyAddresses, Statuses
 from pic.planning.notice_log import DnsName, NoticeLog
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import MOST_SHOWN, Key, Switch
-from pic.planning.sources.look_alikes import LookAlikes, simplified
+from pic.planning.sources.look_alikes import LookAlikes, simplify_name
 from pic.settings.fields import FROM_STATUS
 from pic.settings.parse import Settings
 
@@ -46,7 +46,7 @@ _HOST_SYNONYMS = ("host", "domain", "name", "dns")
 
 
 @lru_cache(maxsize=4096)
-def meant(key: str) -> str | None:
+def guess_annotation_name(key: str) -> str | None:
     """Return the name of the DNS annotation that a misspelt key stands for, such as `hosts`.
 
     The result is "" for a key with pic's DNS prefix whose name resembles no known one. It is None
@@ -54,17 +54,17 @@ def meant(key: str) -> str | None:
     """
     prefix, slash, name = key.rpartition("/")
     if key.startswith(PREFIX):
-        return None if name in NAMES else _nearest(name)
-    if name_meant := _LOOK_ALIKES.meant(key):
+        return None if name in NAMES else _find_nearest_name(name)
+    if name_meant := _LOOK_ALIKES.resolve_typo(key):
         return name_meant
     if slash and _LOOK_ALIKES.is_near(prefix):
-        return _nearest(name) or None
+        return _find_nearest_name(name) or None
     return None
 
 
-def label_meant(key: str) -> str | None:
+def guess_annotation_from_label(key: str) -> str | None:
     """Return the DNS annotation that the key of a label stands for; None if there is none."""
-    return _LOOK_ALIKES.labelled(key)
+    return _LOOK_ALIKES.resolve_key(key)
 
 
 def report_look_alikes(ingress: Ingress, notices: NoticeLog, *, registered: bool) -> frozenset[str]:
@@ -79,35 +79,37 @@ def report_look_alikes(ingress: Ingress, notices: NoticeLog, *, registered: bool
         Which of `hosts` and `target-ip` are misspelt; empty unless `registered` is true.
     """
     misspelt: set[str] = set()
-    for key, name in _with_meant_names(ingress.annotations, meant):
+    for key, name in _find_mistaken_keys(ingress.annotations, guess_annotation_name):
         effect = ""
         if registered and name in _HOSTS_AND_TARGET_IP:
             misspelt.add(name)
             effect = f" Until it is corrected, {HELD}"
-        message = f"{key[:MOST_SHOWN]} is not a known annotation; {_hint(name)}{effect}"
-        _report(ingress, notices, message)
-    for key, name in _with_meant_names(ingress.labels, label_meant):
+        message = (
+            f"{key[:MOST_SHOWN]} is not a known annotation; {_format_spelling_hint(name)}{effect}"
+        )
+        _report_unknown_annotation(ingress, notices, message)
+    for key, name in _find_mistaken_keys(ingress.labels, guess_annotation_from_label):
         message = (
             f"label {key[:MOST_SHOWN]} has no effect. Write it as the annotation {PREFIX}{name}"
         )
-        _report(ingress, notices, message)
+        _report_unknown_annotation(ingress, notices, message)
     return frozenset(misspelt)
 
 
-def report_misplaced(parent: Ingress, notices: NoticeLog) -> None:
+def report_misplaced_annotations(parent: Ingress, notices: NoticeLog) -> None:
     """Report DNS annotations on a Gateway or a ListenerSet: its routes do not inherit them."""
     for key in sorted(parent.annotations):
         if key.startswith(PREFIX):
             message = f"{key[:MOST_SHOWN]} has no effect on a {parent.kind}. Put it on each route"
-            _report(parent, notices, message)
+            _report_unknown_annotation(parent, notices, message)
 
 
-def _report(ingress: Ingress, notices: NoticeLog, message: str) -> None:
+def _report_unknown_annotation(ingress: Ingress, notices: NoticeLog, message: str) -> None:
     """Log a notice about an unknown annotation."""
     notices.add(ingress, Problem(Reason.UNKNOWN_ANNOTATION, message))
 
 
-def _with_meant_names(
+def _find_mistaken_keys(
     keys: Iterable[str], guess_name: Callable[[str], str | None]
 ) -> Iterator[tuple[str, str]]:
     """Yield each mistaken key with the annotation that it stands for, sorted by key.
@@ -120,21 +122,21 @@ def _with_meant_names(
             yield key, name
 
 
-def _hint(name: str) -> str:
+def _format_spelling_hint(name: str) -> str:
     """Return the advice for a misspelt key: the annotation `name`, or all known ones."""
     if name:
         return f"did you mean {PREFIX}{name}?"
     return f"after {PREFIX}, pic knows {', '.join(NAMES)}"
 
 
-def _nearest(name: str) -> str:
+def _find_nearest_name(name: str) -> str:
     """Return the DNS annotation that an unknown name reads like, without prefix; else ""."""
-    simple_name = simplified(name)
+    simple_name = simplify_name(name)
     if simple_name in _ADDRESS_SYNONYMS or simple_name.startswith(("target", "ipaddr")):
         return "target-ip"
     if simple_name.startswith(_HOST_SYNONYMS):
         return "hosts"
-    known = {simplified(it): it for it in NAMES}
+    known = {simplify_name(it): it for it in NAMES}
     near = get_close_matches(simple_name, known, n=1)
     return known[near[0]] if near else ""
 
@@ -202,7 +204,7 @@ class DnsRequest:
         """
         return self.status.listed if self.status else self.addresses
 
-    def preferring(self, preferred: Collection[str]) -> "DnsRequest":
+    def with_preferred_addresses(self, preferred: Collection[str]) -> "DnsRequest":
         """Return the request with the `preferred` addresses, as far as its proxy has them.
 
         Each address is replaced by a preferred one of its family (IPv4 or IPv6) that the proxy's
@@ -215,7 +217,7 @@ class DnsRequest:
         addresses = tuple(by_family.get(Family.of(it), it) for it in self.addresses)
         return replace(self, addresses=addresses)
 
-    def proxy_at(self, address: str) -> str:
+    def get_trusted_proxy(self, address: str) -> str:
         """Return the name of the request's proxy if `address` is surely the proxy's; else "".
 
         An address is `trusted` if the source's own namespace cannot have chosen it.
@@ -223,10 +225,10 @@ class DnsRequest:
         return self.status.proxy if self.status and address in self.status.trusted else ""
 
 
-def requested_hosts(snapshot: Snapshot, settings: Settings) -> frozenset[str]:
+def list_requested_hosts(snapshot: Snapshot, settings: Settings) -> frozenset[str]:
     """Return the hosts that Ingresses request records for, including unreadable requests."""
     return frozenset(
-        request.host for request in requests_of_all(snapshot, settings, NoticeLog()).requests
+        request.host for request in collect_requests(snapshot, settings, NoticeLog()).requests
     )
 
 
@@ -248,15 +250,15 @@ class AnnotatedRequests(NamedTuple):
         return bool(requests) and all(it is None or record.ip in it for it in requests)
 
 
-def annotated_requests(snapshot: Snapshot, settings: Settings) -> AnnotatedRequests:
+def find_annotated_requests(snapshot: Snapshot, settings: Settings) -> AnnotatedRequests:
     """Return the addresses that sources request for the hosts that pic has marked as registered.
 
     With `pic:piholeAnnotate`, pic lists those hosts in the annotation `managed-hosts` of each
     Ingress. Without that setting, every requested host counts.
     """
-    annotated = managed_hosts(snapshot.ingresses)
+    annotated = parse_managed_hosts(snapshot.ingresses)
     addresses: dict[str, list[tuple[str, ...] | None]] = {}
-    for request in requests_of_all(snapshot, settings, NoticeLog()).requests:
+    for request in collect_requests(snapshot, settings, NoticeLog()).requests:
         if request.host in annotated or not settings.pihole_annotate:
             addresses.setdefault(request.host, []).append(request.acceptable)
     return AnnotatedRequests(addresses)
@@ -274,24 +276,24 @@ class DnsRequests(NamedTuple):
     refused: Sequence[RefusedClaim]
 
 
-def requests_of_all(snapshot: Snapshot, settings: Settings, notices: NoticeLog) -> DnsRequests:
+def collect_requests(snapshot: Snapshot, settings: Settings, notices: NoticeLog) -> DnsRequests:
     """Return the DNS records that the sources request, whoever gets them in the end."""
     statuses = Statuses(snapshot, settings)
     sources = (ingress for ingress in snapshot.ingresses if ingress.kind in SOURCE_KINDS)
     requests = []
     refused = []
     for ingress in sorted(sources, key=lambda ingress: ingress.age):
-        for found in _requests_of(ingress, statuses, settings, notices):
+        for found in _collect_source_requests(ingress, statuses, settings, notices):
             if isinstance(found, RefusedClaim):
                 notices.add(ingress, found.problem)
                 refused.append(found)
             else:
-                notices.keep(ingress.key, DnsName(found.host))
+                notices.record_decision(ingress.key, DnsName(found.host))
                 requests.append(found)
     return DnsRequests(requests, refused)
 
 
-def _requests_of(
+def _collect_source_requests(
     ingress: Ingress, statuses: Statuses, settings: Settings, notices: NoticeLog
 ) -> Iterator[DnsRequest | RefusedClaim]:
     """Yield a request or a refusal for each host for which a source wants DNS records.
@@ -300,35 +302,37 @@ def _requests_of(
     `target-ip`, or `pic:piholeTargetIp`, or else the status of the source's proxy. If `register` is
     unreadable, or `hosts` or `target-ip` is misspelt, each request has a problem and no addresses.
     """
-    register = annotations.switch(ingress.annotations, REGISTER)
+    register = annotations.parse_switch(ingress.annotations, REGISTER)
     annotation_problem = (
-        _report_unreadable(ingress, notices) if register is Switch.UNREADABLE else _MISSPELT_PROBLEM
+        _report_unreadable_opt_in(ingress, notices)
+        if register is Switch.UNREADABLE
+        else _MISSPELT_PROBLEM
     )
     # Solvers of cert-manager and canaries only repeat the host of another Ingress.
-    if selection.ignored(ingress):
+    if selection.find_reason_to_ignore(ingress):
         return
     misspelt = report_look_alikes(ingress, notices, registered=register is Switch.ON)
     if register not in (Switch.ON, Switch.UNREADABLE):
         return
-    notices.add(ingress, *annotations.yaml_problems(ingress))
-    hosts, refused = _hosts(ingress, statuses, settings)
+    notices.add(ingress, *annotations.find_yaml_problems(ingress))
+    hosts, refused = _parse_hosts(ingress, statuses, settings)
     # Problems with its hosts do not matter while it is unclear which records it requests.
     addresses: tuple[str, ...] | Problem | None = annotation_problem
     if register is Switch.ON and not misspelt:
-        addresses = _addresses(ingress, settings, notices)
+        addresses = _parse_addresses(ingress, settings, notices)
         yield from refused
     for host in hosts:
-        if forbidden := selection.policy_refusal(host, ingress.namespace, settings):
+        if forbidden := selection.check_host_policy(host, ingress.namespace, settings):
             yield RefusedClaim(ingress, host, forbidden)
         elif isinstance(addresses, Problem):
             yield DnsRequest(host, None, ingress, addresses)
         elif addresses:
             yield DnsRequest(host, addresses, ingress)
         else:
-            yield _from_status(host, ingress, statuses, settings, notices)
+            yield _make_request_from_status(host, ingress, statuses, settings, notices)
 
 
-def _report_unreadable(ingress: Ingress, notices: NoticeLog) -> Problem:
+def _report_unreadable_opt_in(ingress: Ingress, notices: NoticeLog) -> Problem:
     """Report and return that the annotation `register` is neither true nor false."""
     shown = str(ingress.annotations[REGISTER])[:80]
     message = f"{REGISTER} is {shown!r}, but must be true or false. Until it is corrected, {HELD}"
@@ -347,29 +351,32 @@ def lacks_listeners(ingress: Ingress, statuses: Statuses) -> bool:
     if not _inherits_hosts(ingress):
         return False
     try:
-        statuses.inherited_hosts(ingress)
+        statuses.list_inherited_hosts(ingress)
     except NoAddressError:
-        return annotations.switch(ingress.annotations, REGISTER) in (Switch.ON, Switch.UNREADABLE)
+        return annotations.parse_switch(ingress.annotations, REGISTER) in (
+            Switch.ON,
+            Switch.UNREADABLE,
+        )
     return False
 
 
-def _names(ingress: Ingress, statuses: Statuses) -> Sequence[str]:
+def _list_requested_names(ingress: Ingress, statuses: Statuses) -> Sequence[str]:
     """Return the names for which a source wants DNS records, as they are written.
 
     Raises:
         NoAddressError: A route has no hostname of its own, and pic cannot find its listeners.
     """
     if (listed := ingress.annotations.get(HOSTS)) is not None:
-        return lists.items(listed)
-    return statuses.inherited_hosts(ingress) if _inherits_hosts(ingress) else ingress.hosts
+        return lists.split_items(listed)
+    return statuses.list_inherited_hosts(ingress) if _inherits_hosts(ingress) else ingress.hosts
 
 
-def _hosts(
+def _parse_hosts(
     ingress: Ingress, statuses: Statuses, settings: Settings
 ) -> tuple[Collection[str], list[RefusedClaim]]:
     """Return the hosts of a source that may have a DNS record, and why the others may not."""
     try:
-        written = _names(ingress, statuses)
+        written = _list_requested_names(ingress, statuses)
     except NoAddressError as error:
         message = (
             f"the route has no hostname of its own, and {error}, so {HELD}. Set spec.hostnames, or"
@@ -383,9 +390,9 @@ def _hosts(
         if name in ("", "_"):
             continue
         try:
-            # Not `names.public`: in a local network, a single label such as `nas` is a usable name.
-            host = normalise(name)
-            problem = host_problem(host, settings)
+            # Not `names.normalise_public_host`: in a local network, a single label such as `nas` is a usable name.
+            host = normalise_host(name)
+            problem = describe_host_problem(host, settings)
         except UnusableHostError as error:
             host = ""
             problem = str(error)
@@ -409,7 +416,7 @@ def _hosts(
     return dict.fromkeys(hosts), refused
 
 
-def _addresses(
+def _parse_addresses(
     ingress: Ingress, settings: Settings, notices: NoticeLog
 ) -> tuple[str, ...] | Problem | None:
     """Return a source's IPv4 address and perhaps an IPv6 address, or why they are unusable.
@@ -420,15 +427,15 @@ def _addresses(
     source = TARGET_IP
     text = ingress.annotations.get(TARGET_IP)
     if text is None:
-        source = wording.setting("piholeTargetIp")
+        source = wording.name_setting("piholeTargetIp")
         text = settings.pihole_target_ip
         if text in ("", FROM_STATUS):
             return None
     try:
-        addresses = [ipaddress.ip_address(part) for part in lists.items(text)]
+        addresses = [ipaddress.ip_address(part) for part in lists.split_items(text)]
     except ValueError:
         addresses = []
-    why = _why_forbidden(addresses, settings)
+    why = _describe_forbidden_address(addresses, settings)
     # A zone, as in fe80::1%eth0, has a meaning only on the host that wrote it.
     if [address.version for address in addresses] not in ([4], [4, 6]) or "%" in text:
         why = "must be an IPv4 address, optionally a comma and an IPv6 address"
@@ -439,7 +446,7 @@ def _addresses(
         return problem
     if len(addresses) > 1 and not settings.pihole_has_ipv6:
         message = (
-            f"{addresses[1]} gets no record: {wording.setting('piholeApi')} dns-local supports"
+            f"{addresses[1]} gets no record: {wording.name_setting('piholeApi')} dns-local supports"
             " IPv4 addresses only"
         )
         notices.add(ingress, Problem(Reason.IPV6_UNSUPPORTED, message, annotation=TARGET_IP))
@@ -448,7 +455,7 @@ def _addresses(
     return tuple(str(address) for address in addresses)
 
 
-def doubt_address(request: DnsRequest, settings: Settings) -> Problem | None:
+def check_default_address(request: DnsRequest, settings: Settings) -> Problem | None:
     """Return a remark if a record takes the default address, but only Pangolin serves its host."""
     ingress = request.ingress
     if request.status or not request.addresses or ingress.annotations.get(TARGET_IP) is not None:
@@ -456,7 +463,7 @@ def doubt_address(request: DnsRequest, settings: Settings) -> Problem | None:
     address = request.addresses[0]
     if ingress.route or address == settings.ingress_status:
         return None  # A Gateway serves the host, or the address is Pangolin's own.
-    class_name = selection.class_of(ingress)
+    class_name = selection.get_class_name(ingress)
     if class_name.partition("-")[0] != selection.OWN_CLASS:
         # pic may expose a class such as nginx whose controller still runs.
         has_controller = ingress.addresses and not ingress.has_own_address
@@ -470,16 +477,16 @@ def doubt_address(request: DnsRequest, settings: Settings) -> Problem | None:
     return Problem(Reason.ADDRESS_GUESS, message, request.host)
 
 
-def _why_forbidden(addresses: Iterable[_Address], settings: Settings) -> str:
+def _describe_forbidden_address(addresses: Iterable[_Address], settings: Settings) -> str:
     """Return why no record may have one of these addresses; empty if all are allowed."""
     for address in addresses:
-        if reason := address_problem(address, settings):
-            allow = wording.setting("piholeAllowAddresses")
+        if reason := describe_address_problem(address, settings):
+            allow = wording.name_setting("piholeAllowAddresses")
             return f"{address} {reason}. If you mean it, add it to {allow}"
     return ""
 
 
-def _from_status(
+def _make_request_from_status(
     host: str, ingress: Ingress, statuses: Statuses, settings: Settings, notices: NoticeLog
 ) -> DnsRequest:
     """Return a request for the proxy's first usable address of each family.
@@ -488,11 +495,11 @@ def _from_status(
     usable IPv4 address, the problem is logged, and the request has it in place of addresses.
     """
     try:
-        status = _with_usable_addresses(statuses.addresses(ingress, host), settings)
+        status = _with_usable_addresses(statuses.find_addresses(ingress, host), settings)
     except NoAddressError as error:
         message = (
             f"{error}, so {HELD}. To name the address yourself, set {TARGET_IP} or"
-            f" {wording.setting('piholeTargetIp')}"
+            f" {wording.name_setting('piholeTargetIp')}"
         )
         problem = Problem(Reason.INVALID_TARGET_IP, message)
         notices.add(ingress, problem)
@@ -515,7 +522,7 @@ def _with_usable_addresses(status: ProxyAddresses, settings: Settings) -> ProxyA
             address = ipaddress.ip_address(text)
         except ValueError:
             continue  # the name of a load balancer
-        if problem := address_problem(address, settings):
+        if problem := describe_address_problem(address, settings):
             why_unusable = f"{address} {problem}"
         elif "%" not in text:  # A zone, as in fe80::1%eth0, means nothing to other machines.
             canonical[text] = str(address)
@@ -527,21 +534,27 @@ def _with_usable_addresses(status: ProxyAddresses, settings: Settings) -> ProxyA
 
 def hides_hosts(ingress: Ingress) -> bool:
     """Say whether a source requests records, but has misspelt the annotation `hosts`."""
-    if annotations.switch(ingress.annotations, REGISTER) is not Switch.ON:
+    if annotations.parse_switch(ingress.annotations, REGISTER) is not Switch.ON:
         return False
-    return ingress.kind in SOURCE_KINDS and "hosts" in map(meant, ingress.annotations)
+    return ingress.kind in SOURCE_KINDS and "hosts" in map(
+        guess_annotation_name, ingress.annotations
+    )
 
 
-def host_problem(host: str, settings: Settings) -> str:
+def describe_host_problem(host: str, settings: Settings) -> str:
     """Return why a host gets no record; empty if it may have one."""
     if is_under(host, "localhost") or host == "localhost.localdomain":
         return "every machine uses this name for itself"
-    if host in ("pi.hole", name_in(settings.pihole_server_name), name_in(settings.pihole_url)):
+    if host in (
+        "pi.hole",
+        parse_host(settings.pihole_server_name),
+        parse_host(settings.pihole_url),
+    ):
         return "it is the name of the Pi-hole itself"
     return ""
 
 
-def address_problem(address: _Address, settings: Settings) -> str:
+def describe_address_problem(address: _Address, settings: Settings) -> str:
     """Return what is wrong with an address; empty if a record may have it."""
     allowed = (ipaddress.ip_network(text) for text in settings.pihole_allow_addresses)
     if any(address in network for network in allowed):

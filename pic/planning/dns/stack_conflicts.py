@@ -3,13 +3,13 @@
 from collections.abc import Sequence
 
 from pic.model.notices import Problem, Reason
-from pic.model.plan import LiveRecord, Record, record_id
+from pic.model.plan import LiveRecord, Record, make_record_id
 from pic.planning.ownership import conflicts
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.other_stacks import lost_conflict
+from pic.planning.ownership.other_stacks import has_lost_conflict
 
 
-def problem(
+def find_conflict(
     record: Record, foreign: Sequence[LiveRecord], memory: Memory, *, is_live: bool
 ) -> Problem | None:
     """Return a record's conflict with another stack, if any. `HOST_CONFLICT` forbids the record.
@@ -23,11 +23,11 @@ def problem(
         memory: Has the registers.
         is_live: Whether this stack has a live record with that id.
     """
-    name = record_id(record)
+    name = make_record_id(record)
     if is_live:
-        return _created_twice(name, foreign, memory)
-    # A live record that is in the way is reported with its address, by `records.foreign_problem`.
-    other = None if foreign else conflicts.holder(memory.other_records(name))
+        return _check_created_twice(name, foreign, memory)
+    # A live record that is in the way is reported with its address, by `records.make_foreign_record_problem`.
+    other = None if foreign else conflicts.find_holder(memory.list_other_stack_records(name))
     if other is None or conflicts.was_first(memory.stored.records.get(name), other, memory):
         return None
     if any(owner.namespace == other.entry.namespace for owner in record.owners):
@@ -39,20 +39,22 @@ def problem(
     return Problem(Reason.HOST_CONFLICT, message, record.host)
 
 
-def _created_twice(name: str, foreign: Sequence[LiveRecord], memory: Memory) -> Problem | None:
+def _check_created_twice(
+    name: str, foreign: Sequence[LiveRecord], memory: Memory
+) -> Problem | None:
     """Return the problem if this stack and another one have both created a DNS record.
 
     `name` is the record's id, and `foreign` are other owners' live records with that id. If this
     stack loses, the reason is `HOST_CONFLICT`, which forbids its record. If it wins, the reason is
     `CREATED_TWICE`, which is still reported for a while after the loser has removed its record.
     """
-    conflict = conflicts.of_record(name, foreign, memory)
+    conflict = conflicts.find_record_conflict(name, foreign, memory)
     own = memory.stored.records.get(name)
     if own and not own.gone and not foreign:
         # Only our record is left. Another stack's entry may also stem from a takeover, so count
         # only the stacks that removed their record because they lost a conflict.
-        losers = (it for it in memory.other_records(name) if lost_conflict(it.entry))
-        conflict = conflicts.recent(own, losers, memory)
+        losers = (it for it in memory.list_other_stack_records(name) if has_lost_conflict(it.entry))
+        conflict = conflicts.find_recent_conflict(own, losers, memory)
     if conflict is None:
         return None
     own = conflict.own

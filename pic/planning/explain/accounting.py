@@ -18,11 +18,11 @@ from pic.model.notices import (
     Ref,
     SourceAccount,
     Stop,
-    best,
+    choose_best_ending,
 )
-from pic.model.plan import Plan, Record, Resource, Unreadable, record_id
+from pic.model.plan import Plan, Record, Resource, Unreadable, make_record_id
 from pic.planning.decision_log import FullDecisionLog
-from pic.planning.desired import Desired, by_source
+from pic.planning.desired import Desired, group_refusals_by_source
 from pic.planning.hosts.claims import Claim
 from pic.planning.notice_log import DnsName, ReachedThrough
 from pic.planning.ownership.memory import PlanRequest
@@ -35,7 +35,9 @@ _NO_HOSTS = Stop(Reason.NO_HOSTS, "it asks for no host")
 _NO_RECORDS = Stop(Ignored.NO_RECORDS, f"it has no annotation {DNS_REGISTER} that is true")
 
 
-def sources(request: PlanRequest, plan: Plan, log: FullDecisionLog) -> tuple[SourceAccount, ...]:
+def build_source_accounts(
+    request: PlanRequest, plan: Plan, log: FullDecisionLog
+) -> tuple[SourceAccount, ...]:
     """Return what became of each source (exposed, held, refused or ignored), sorted by name.
 
     Sources that cannot be parsed get a row too, and so do other objects whose annotations for pic
@@ -46,18 +48,18 @@ def sources(request: PlanRequest, plan: Plan, log: FullDecisionLog) -> tuple[Sou
         return ()  # Pangolin has not answered, so planning has looked at no source.
     accountant = Accountant(plan, log)
     rows = [
-        *map(accountant.row, snapshot.ingresses),
+        *map(accountant.build_account, snapshot.ingresses),
         *(
-            accountant.unreadable(ingress)
+            accountant.build_unreadable_account(ingress)
             for ingress in snapshot.unreadable
             if ingress.kind in ASKING_KINDS
         ),
-        *unused.rows(snapshot, request.settings),
+        *unused.build_source_accounts(snapshot, request.settings),
     ]
     return tuple(sorted(rows, key=lambda row: row.about))
 
 
-def refused_count(plan: Plan, desired: Desired) -> int:
+def count_refused_hosts(plan: Plan, desired: Desired) -> int:
     """Return how many hosts are asked for and get nothing. Unlike `sources`, it needs no log."""
     # A rule without a usable host counts for its source.
     refused = {
@@ -77,15 +79,15 @@ class Accountant:
     def __init__(self, plan: Plan, log: FullDecisionLog) -> None:
         self._log = log
         self._desired = log.desired
-        self._refused_hosts = by_source(log.desired.refused_hosts)
-        self._refused_records = by_source(log.desired.refused_records)
+        self._refused_hosts = group_refusals_by_source(log.desired.refused_hosts)
+        self._refused_records = group_refusals_by_source(log.desired.refused_records)
         self._resources: Mapping[str, Resource] = {it.host: it for it in plan.resources}
         self._held: Mapping[str, Held] = {it.host: it for it in plan.held}
         self._records: dict[str, list[Record]] = defaultdict(list)
         for record in plan.records:
             self._records[record.host].append(record)
 
-    def row(self, ingress: Ingress) -> SourceAccount:
+    def build_account(self, ingress: Ingress) -> SourceAccount:
         """Return the account of an Ingress: which hosts are exposed, held, refused or ignored.
 
         If the Ingress is not selected, its DNS records count in place of hosts. If it asks for none
@@ -93,28 +95,32 @@ class Accountant:
         """
         about = ingress.about
         key = ingress.key
-        if self._log.last(Selected, key):
-            outcomes = tuple(self.fates(key)) or (HostOutcome("", Ending.REFUSED, _NO_HOSTS),)
-            return _account_from_hosts(about, outcomes, ingress.origin)
-        if outcomes := tuple(self._record_fates(key)):
-            return _account_from_hosts(about, outcomes, ingress.origin)
+        if self._log.get_last_decision(Selected, key):
+            outcomes = tuple(self.list_host_outcomes(key)) or (
+                HostOutcome("", Ending.REFUSED, _NO_HOSTS),
+            )
+            return _build_account_from_hosts(about, outcomes, ingress.origin)
+        if outcomes := tuple(self._list_record_outcomes(key)):
+            return _build_account_from_hosts(about, outcomes, ingress.origin)
         stop = self._desired.ignored.get(key)
         # pic ignores the Ingress, but visitors of an exposed host reach its paths anyway.
-        if stop and (reached := self._log.every(ReachedThrough, key)):
+        if stop and (reached := self._log.get_decisions(ReachedThrough, key)):
             stop = Stop(Reason.HOST_SHARED, f"{reached[0].text}, although {stop.message}")
         return SourceAccount(about, Ending.IGNORED, stop or _NO_RECORDS, origin=ingress.origin)
 
-    def unreadable(self, ingress: Unreadable) -> SourceAccount:
+    def build_unreadable_account(self, ingress: Unreadable) -> SourceAccount:
         """Return what became of an Ingress that cannot be parsed. Its live hosts stay unchanged.
 
         Without such hosts, the Ingress counts as refused, with the parser's problem as the reason.
         """
         about = Ref(ingress.kind, ingress.namespace, ingress.name)
         stop = Stop(Reason.INVALID_OBJECT, ingress.problem)
-        outcomes = tuple(self.fates(about.key)) or (HostOutcome("", Ending.REFUSED, stop),)
-        return _account_from_hosts(about, outcomes, "")
+        outcomes = tuple(self.list_host_outcomes(about.key)) or (
+            HostOutcome("", Ending.REFUSED, stop),
+        )
+        return _build_account_from_hosts(about, outcomes, "")
 
-    def fates(self, key: Key) -> Iterator[HostOutcome]:
+    def list_host_outcomes(self, key: Key) -> Iterator[HostOutcome]:
         """Yield the outcome for each host of the Ingress with this key, each host once.
 
         The hosts that it did not get come first. They count as ignored, and not as refused, if the
@@ -124,19 +130,19 @@ class Accountant:
         for host, stop in refused.items():
             ending = Ending.IGNORED if stop.reason in _SOLVER_OR_CANARY else Ending.REFUSED
             yield HostOutcome(host, ending, stop)
-        claimed = {claim.host: claim.ingress for claim in self._log.every(Claim, key)}
+        claimed = {claim.host: claim.ingress for claim in self._log.get_decisions(Claim, key)}
         for host, ingress in claimed.items():
             if host not in refused:
-                yield self._fate(host, ingress)
+                yield self._compute_host_outcome(host, ingress)
 
-    def _record_fates(self, key: Key) -> Iterator[HostOutcome]:
+    def _list_record_outcomes(self, key: Key) -> Iterator[HostOutcome]:
         """Yield what became of each host for which an Ingress requests DNS records.
 
         The host is exposed if the Ingress owns a planned record of it, held if a record stays as it
         is live, and otherwise refused.
         """
         refused = self._refused_records.get(key, {})
-        requested = (request.host for request in self._log.every(DnsName, key))
+        requested = (request.host for request in self._log.get_decisions(DnsName, key))
         for host in dict.fromkeys((*refused, *requested)):
             records = self._records.get(host, ())
             owners = (owner for record in records if not record.held for owner in record.owners)
@@ -146,10 +152,10 @@ class Accountant:
             is_held = any(record.held for record in records)
             stop = refused.get(host, NO_STOP)
             # Kept means that the record stays because of a problem, and waits for no approval.
-            is_kept = is_held and not any(record_id(it) in self._held for it in records)
+            is_kept = is_held and not any(make_record_id(it) in self._held for it in records)
             yield HostOutcome(host, Ending.HELD if is_held else Ending.REFUSED, stop, is_kept)
 
-    def _fate(self, host: str, ingress: Ingress) -> HostOutcome:
+    def _compute_host_outcome(self, host: str, ingress: Ingress) -> HostOutcome:
         """Return whether a host that an Ingress has claimed is exposed, held or refused."""
         obstacle = self._desired.obstacles.get(host, NO_STOP)
         resource = self._resources.get(host)
@@ -167,14 +173,14 @@ class Accountant:
         return HostOutcome(host, Ending.EXPOSED)
 
 
-def _account_from_hosts(
+def _build_account_from_hosts(
     about: Ref, outcomes: tuple[HostOutcome, ...], origin: str
 ) -> SourceAccount:
     """Return the outcome of a source from the outcomes of its hosts.
 
     The source gets the best outcome, and the stop of the first host that is not exposed.
     """
-    ending = best(outcome.ending for outcome in outcomes)
+    ending = choose_best_ending(outcome.ending for outcome in outcomes)
     stop = next(
         (outcome.stop for outcome in outcomes if outcome.ending is not Ending.EXPOSED), NO_STOP
     )

@@ -21,7 +21,7 @@ from pic.model.published import Published
 from pic.planning.explain import readings
 from pic.planning.explain.explanation import CREATED, Explanation
 from pic.planning.explain.services import Services
-from pic.planning.explain.steps import LinkResult, Step, is_shown, suspect
+from pic.planning.explain.steps import LinkResult, Step, is_shown, make_suspect_step
 from pic.settings.parse import Settings
 
 if TYPE_CHECKING:
@@ -63,7 +63,7 @@ class Chains:
 
         return ProxyRoutes(self._snapshot)
 
-    def of(
+    def trace_host(
         self, explained: Explanation, problems: Sequence[HostProblem] | None
     ) -> list[LinkResult]:
         """Return the state of each link to a host, in the order in which a request passes them.
@@ -76,16 +76,16 @@ class Chains:
         """
         steps: Iterable[LinkResult]
         if explained.is_pangolin_unread:
-            steps = self._without_pangolin(explained.host)
+            steps = self._trace_without_pangolin(explained.host)
         elif explained.live is None or explained.change == CREATED:
-            steps = _of_absent(explained)
+            steps = _explain_absent_resource(explained)
         elif problems is None:
-            steps = _unchecked("this stack does not manage the live host yet")
+            steps = _make_unchecked_steps("this stack does not manage the live host yet")
         else:
-            steps = self._of_live(explained, explained.live, problems)
+            steps = self._trace_live_host(explained, explained.live, problems)
         return sorted(dict.fromkeys(steps), key=lambda it: list(Link).index(it.link))
 
-    def _without_pangolin(self, host: str) -> Iterator[Step]:
+    def _trace_without_pangolin(self, host: str) -> Iterator[Step]:
         """Yield the state of each link to a host while Pangolin cannot be read.
 
         The resource and the site stay unchecked. If a proxy in the cluster has routes for the host,
@@ -95,12 +95,12 @@ class Chains:
 
         for link in (Link.RESOURCE, Link.SITE):
             yield Step(link, State.NOT_CHECKED, "pic could not read Pangolin")
-        routes = [it for it in self._routes.at(host) if it.host == host]
-        steps = list(proxy_steps.behind(routes, self._services))
+        routes = [it for it in self._routes.find_routes(host) if it.host == host]
+        steps = list(proxy_steps.check_route_backends(routes, self._services))
         unknown = Step(Link.SERVICE, State.NOT_CHECKED, "pic does not know where the host leads")
         yield from steps or [unknown]
 
-    def _of_live(
+    def _trace_live_host(
         self, explained: Explanation, live: LiveResource, problems: Sequence[HostProblem]
     ) -> list[LinkResult]:
         """Return the state of each link that a request to a live host passes, such as its site.
@@ -111,17 +111,17 @@ class Chains:
         steps: list[LinkResult] = [_with_advice_if_unfinished(it, live) for it in problems]
         failing_links = {it.link for it in problems if it.readiness is not ReadyState.READY}
         if live.policy.private and self._snapshot.private_unread:
-            return [*steps, *_unchecked("pic cannot list the private resources")]
+            return [*steps, *_make_unchecked_steps("pic cannot list the private resources")]
         if Link.RESOURCE not in failing_links:
-            steps += _resource(explained, live)
-        steps += _of_notices(explained, tuple(steps))
-        steps += _block(explained, live)
+            steps += _check_resource(explained, live)
+        steps += _make_steps_from_notices(explained, tuple(steps))
+        steps += _check_block(explained, live)
         # `is_observed`: pic read the host from Pangolin's API. Otherwise it is an operator's host.
         if live.is_observed:
-            steps += self._online_sites(live)
+            steps += self._check_online_sites(live)
         elif all(it.link is not Link.SITE for it in steps):
-            steps.append(self._tunnel(live))
-        backends = self._backends(explained, live)
+            steps.append(self._check_tunnel(live))
+        backends = self._check_backends(explained, live)
         # Skip a step that only repeats a notice which an earlier step shows.
         for step in [it for it in backends if not (it.repeats and is_shown(it.repeats, steps))]:
             if step.state is not State.BROKEN:
@@ -129,10 +129,10 @@ class Chains:
             elif step.link not in failing_links:
                 # `pic status` does not fail for this link, for example because the route belongs to
                 # another namespace. So the step is only a possible cause.
-                steps.append(suspect(step.link, step.message, step.advice))
-        return [*steps, _probe_hint(live)]
+                steps.append(make_suspect_step(step.link, step.message, step.advice))
+        return [*steps, _make_probe_hint(live)]
 
-    def _online_sites(self, live: LiveResource) -> Iterator[Step]:
+    def _check_online_sites(self, live: LiveResource) -> Iterator[Step]:
         """Yield a step for each online site of a host. `pic status` reports the offline sites."""
         for number in sorted(
             {it.site for it in self._backends_by_resource.get(live.pangolin_id, ())}
@@ -148,7 +148,7 @@ class Chains:
                 message = f"site {site.nice_id} is no newt, so pic cannot tell whether it is online"
                 yield Step(Link.SITE, State.NOT_CHECKED, message)
 
-    def _tunnel(self, live: LiveResource) -> Step:
+    def _check_tunnel(self, live: LiveResource) -> Step:
         """Return the step for the link `site` of an operator's host: its PangolinTunnel.
 
         It is called only if no problem was found at that link.
@@ -164,21 +164,23 @@ class Chains:
         # `pic status` would have reported a problem at the site if the tunnel were not ready.
         return Step(Link.SITE, State.OK, f"the operator reports {title} as ready")
 
-    def _backends(self, explained: Explanation, live: LiveResource) -> Iterator[LinkResult]:
+    def _check_backends(self, explained: Explanation, live: LiveResource) -> Iterator[LinkResult]:
         """Yield the state of what follows the site: the proxy if any, Services and endpoints."""
         if explained.virtual_host:
             from pic.planning.explain import proxy_steps  # noqa: PLC0415 - few need it
 
-            yield from proxy_steps.through(explained, live, explained.virtual_host, self._services)
+            yield from proxy_steps.trace_through_proxy(
+                explained, live, explained.virtual_host, self._services
+            )
             return
         if not live.spec.targets:
             yield Step(Link.SERVICE, State.NOT_CHECKED, "pic sees no backend to follow")
         protocol = live.port.protocol.upper() if live.port else "TCP"
         for backend in live.spec.targets:
-            yield from self._services.at(backend, protocol)
+            yield from self._services.check_address(backend, protocol)
 
 
-def _of_absent(explained: Explanation) -> Iterator[Step]:
+def _explain_absent_resource(explained: Explanation) -> Iterator[Step]:
     """Yield why Pangolin has no resource for a host. A request gets no further than that.
 
     Its creation has failed, waits for an approval, was not planned, or is not deployed yet. If pic
@@ -194,7 +196,7 @@ def _of_absent(explained: Explanation) -> Iterator[Step]:
         yield Step(Link.RESOURCE, State.BROKEN, message, reason=Reason.HOST_FAILED)
     elif explained.held:
         held = explained.held[0]
-        advice = explained.approval(held)
+        advice = explained.describe_approval(held)
         yield Step(
             Link.RESOURCE, State.BROKEN, held.reason, advice, held.verdict, repeats=held.stop
         )
@@ -207,18 +209,18 @@ def _of_absent(explained: Explanation) -> Iterator[Step]:
         message = explained.kind.absent
         if explained.entry and not explained.entry.gone:
             message += ", although the register lists it. Someone may have deleted it"
-        advice = wording.sentence(Deploy())
+        advice = wording.format_sentence(Deploy())
         if explained.is_run_refused:
             advice = (
-                f"The guard refuses the whole next run. Resolve that as {wording.command('status')}"
-                f" says, and {wording.step(Deploy())}"
+                f"The guard refuses the whole next run. Resolve that as {wording.format_command('status')}"
+                f" says, and {wording.advise(Deploy())}"
             )
         yield Step(Link.RESOURCE, State.BROKEN, message, advice)
     else:
-        yield from _unchecked("pic has read only files")
+        yield from _make_unchecked_steps("pic has read only files")
 
 
-def _unchecked(why: str) -> list[Step]:
+def _make_unchecked_steps(why: str) -> list[Step]:
     """Return a step "not checked" for the resource, the site, the Service and the endpoints.
 
     All have the message `why`. `repeats` marks them as one statement, so that reports show it once.
@@ -239,7 +241,7 @@ def _with_advice_if_unfinished(problem: HostProblem, live: LiveResource) -> Host
     return replace(problem, may_stop=may_stop, advice=problem.advice or live.kind.unfinished)
 
 
-def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
+def _check_resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     """Yield what `pic explain` says of a live resource for which `pic status` has no problem.
 
     The first step says that it exists, and whether it is as planned. Further steps say if it is
@@ -249,23 +251,23 @@ def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     message = live.kind.exists
     # Say "as planned" only if pic has read the paths (`routing`) and each part of the access. Share
     # links and machine clients do not count, because pic plans neither.
-    by_part = readings.of_access(live)
+    by_part = readings.map_access_knowledge(live)
     knowledge_of_parts = [
         live.routing,
         *(by_part[it] for it in by_part if it not in (Part.LINKS, Part.CLIENTS)),
     ]
     needs_no_change = explained.ending is Ending.EXPOSED and not explained.change.action
     if needs_no_change and all(it.is_read for it in knowledge_of_parts):
-        when = readings.age(knowledge_of_parts, explained.now)
+        when = readings.describe_age(knowledge_of_parts, explained.now)
         message += f", and was as planned {when}" if when else ", as planned"
     yield Step(Link.RESOURCE, State.OK, message)
     routing = live.routing
     if not live.policy.enabled:
-        yield suspect(Link.RESOURCE, "it is disabled", _how_to_reopen(explained))
+        yield make_suspect_step(Link.RESOURCE, "it is disabled", _describe_how_to_reopen(explained))
     if routing.basis is Basis.UNKNOWN:
         yield Step(Link.RESOURCE, State.NOT_CHECKED, f"its paths are unknown ({routing.why})")
     elif routing.basis is Basis.REMEMBERED:
-        when = readings.age([routing], explained.now)
+        when = readings.describe_age([routing], explained.now)
         message = f"its paths were last compared {when}" if when else "pic has not read its paths"
         yield Step(Link.RESOURCE, State.NOT_CHECKED, message)
     elif live.spec.targets and all(it.path for it in live.spec.targets):
@@ -273,7 +275,7 @@ def _resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
         yield Step(Link.RESOURCE, State.REMARK, message)
 
 
-def _of_notices(explained: Explanation, chain: Sequence[LinkResult]) -> Iterator[Step]:
+def _make_steps_from_notices(explained: Explanation, chain: Sequence[LinkResult]) -> Iterator[Step]:
     """Yield a remark for each notice that can say why requests fail, unless the chain has it.
 
     `chain` has what was found so far on the way of a request to the host. Only warnings count, and
@@ -286,16 +288,18 @@ def _of_notices(explained: Explanation, chain: Sequence[LinkResult]) -> Iterator
         if link is Link.PROXY and not explained.virtual_host:
             continue  # no request passes that Gateway
         if notice.level is Level.WARNING or notice.reason is Reason.SCHEME_GUESS:
-            yield replace(suspect(link, notice.message), reason=notice.reason, repeats=notice.stop)
+            yield replace(
+                make_suspect_step(link, notice.message), reason=notice.reason, repeats=notice.stop
+            )
 
 
-def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
+def _check_block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
     """Yield a step if a host is blocked, or if pic has not read whether it is blocked.
 
     The step says who has set the block, if pic knows, and how to lift it.
     """
     reasons = {it.reason for it in explained.notices}
-    if not live.knowledge(Part.BLOCKED).is_read:
+    if not live.get_knowledge(Part.BLOCKED).is_read:
         yield Step(Link.PROTECTION, State.NOT_CHECKED, "pic has not read whether it is blocked")
         return
     has_own_notice = Reason.ALLOW_LIST_BYPASSED in reasons or Reason.PROTECTION_MISSING in reasons
@@ -303,7 +307,7 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
         return
     entry = explained.entry
     message = "the host is blocked"
-    fix = _how_to_reopen(explained)
+    fix = _describe_how_to_reopen(explained)
     if Reason.BLOCK_ACCESS in reasons:
         message += " by the annotation pangolin.ingress.k8s.io/block-access"
         fix = "If that is not intended, remove the annotation"
@@ -317,29 +321,29 @@ def _block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
         )
         if explained.resource and not explained.resource.policy.blocked:
             fix = (
-                f"To lift the block, {wording.step(Deploy('--full'))}. To keep it, set the"
+                f"To lift the block, {wording.advise(Deploy('--full'))}. To keep it, set the"
                 " annotation pangolin.ingress.k8s.io/block-access, or a later run lifts it"
             )
-    yield suspect(Link.PROTECTION, message, fix)
+    yield make_suspect_step(Link.PROTECTION, message, fix)
 
 
-def _how_to_reopen(explained: Explanation) -> str:
+def _describe_how_to_reopen(explained: Explanation) -> str:
     """Return the advice that opens a blocked or disabled host; empty if the plan keeps it so."""
     if explained.held:
-        return explained.approval(explained.held[0])
+        return explained.describe_approval(explained.held[0])
     planned = explained.resource.policy if explained.resource else None
     if planned and planned.enabled and not planned.blocked:
-        return f"To open it, {wording.step(Deploy())}"
+        return f"To open it, {wording.advise(Deploy())}"
     return ""
 
 
-def _probe_hint(live: LiveResource) -> Step:
+def _make_probe_hint(live: LiveResource) -> Step:
     """Return the last step, which names what pic cannot check without a real request."""
     if live.port:
         message = "Pangolin's server needs an entry point and an open firewall for this port"
     elif live.policy.private:
         message = "a visitor needs a connected Pangolin client"
     else:
-        command = wording.command("status", "--probe")
+        command = wording.format_command("status", "--probe")
         message = f"for public DNS, the certificate and the application's answer, run {command}"
     return Step(Link.PROBE, State.NOT_CHECKED, message)

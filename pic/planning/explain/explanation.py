@@ -15,14 +15,14 @@ from pic.core.remedies import Approve
 from pic.model.backends import Backend
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.ingress import Ingress, Key
-from pic.model.names import DNS_PREFIX, DNS_REGISTER, SERVICE, normalised
+from pic.model.names import DNS_PREFIX, DNS_REGISTER, SERVICE, normalise_or_keep
 from pic.model.notices import Ending, Held, HostOutcome, Notice, Ref, SourceAccount, Stop, Verdict
 from pic.model.plan import Family, LiveResource, Plan, Resource, Snapshot
 from pic.model.ports import HostOrPort
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
 from pic.planning.changes import Changes
-from pic.planning.classification import Action, HostChange, classify
+from pic.planning.classification import Action, HostChange, classify_changes
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.claims import Claim, ClaimedHost, DomainBasis
 from pic.planning.hosts.routes import Routes
@@ -98,24 +98,24 @@ class HostIndex:
     """
 
     def __init__(self, snapshot: Snapshot, plan: Plan, changes: Changes) -> None:
-        self.ingresses: Mapping[Key, Ingress] = snapshot.sources_by_key()
+        self.ingresses: Mapping[Key, Ingress] = snapshot.index_sources()
         self.sources: Mapping[Key, SourceAccount] = {it.about.key: it for it in plan.sources}
         self.spellings: Mapping[Key, Mapping[str, str]] = {
-            it.key: _host_spellings(it) for it in snapshot.ingresses
+            it.key: _map_host_spellings(it) for it in snapshot.ingresses
         }
-        self.outcomes = _grouped(self._fates(plan.sources))
+        self.outcomes = group_by_host(self._list_host_outcomes(plan.sources))
         self.resources: Mapping[str, Resource] = {it.host: it for it in plan.resources}
         # For a DNS record, holds and failures name an id such as `app.example.com/A`, not a host.
-        self.held = _grouped((it.host.partition("/")[0], it) for it in plan.held)
+        self.held = group_by_host((it.host.partition("/")[0], it) for it in plan.held)
         self.live_by_key: Mapping[Key, LiveResource] = {it.key: it for it in snapshot.live}
         self.failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
-        self.changes = {it.host: it for it in classify(changes)}
-        self.notices = _grouped(
+        self.changes = {it.host: it for it in classify_changes(changes)}
+        self.notices = group_by_host(
             (host, it) for it in plan.notices for host in set(it.named_hosts) if host
         )
-        self.records = _grouped(_records(plan, changes))
+        self.records = group_by_host(_list_record_facts(plan, changes))
 
-    def _fates(
+    def _list_host_outcomes(
         self, sources: Sequence[SourceAccount]
     ) -> Iterator[tuple[str, tuple[SourceAccount, HostOutcome]]]:
         """Yield each host with every Ingress that names it, and the outcome at that Ingress."""
@@ -130,7 +130,7 @@ class HostIndex:
                 yield host, (source, outcome)
 
 
-def _host_spellings(ingress: Ingress) -> Mapping[str, str]:
+def _map_host_spellings(ingress: Ingress) -> Mapping[str, str]:
     """Return the hosts of an Ingress, such as `{"app.example.com": "App.Example.com"}`.
 
     A key is a normalised host, and its value is how the Ingress's first rule for it spells it.
@@ -140,11 +140,13 @@ def _host_spellings(ingress: Ingress) -> Mapping[str, str]:
     most = MOST_PORTS if ingress.kind == SERVICE else None
     for rule in islice(ingress.rules, most):
         if rule.host:
-            spellings.setdefault(rule.host if rule.port else normalised(rule.host), rule.host)
+            spellings.setdefault(
+                rule.host if rule.port else normalise_or_keep(rule.host), rule.host
+            )
     return spellings
 
 
-def _planned_action(change: HostChange | None) -> PlannedAction:
+def make_planned_action(change: HostChange | None) -> PlannedAction:
     """Return what the next deployment does to a host, with the paths of the fields it changes."""
     if change is None:
         return NO_CHANGE
@@ -155,7 +157,7 @@ def _planned_action(change: HostChange | None) -> PlannedAction:
     return _PLANNED_ACTIONS.get(change.action, NO_CHANGE)
 
 
-def _records(plan: Plan, changes: Changes) -> Iterator[tuple[str, RecordFact]]:
+def _list_record_facts(plan: Plan, changes: Changes) -> Iterator[tuple[str, RecordFact]]:
     """Yield each planned and each removed DNS record with its host and its planned action.
 
     The second half of a record's `key` is its address family.
@@ -173,7 +175,7 @@ def _records(plan: Plan, changes: Changes) -> Iterator[tuple[str, RecordFact]]:
         yield removed.host, RecordFact(removed.key[1], removed.ip, change=REMOVED)
 
 
-def _grouped(pairs: Iterable[tuple[str, T]]) -> Mapping[str, Sequence[T]]:
+def group_by_host(pairs: Iterable[tuple[str, T]]) -> Mapping[str, Sequence[T]]:
     """Return the values of (host, value) pairs as one list for each host."""
     groups: dict[str, list[T]] = defaultdict(list)
     for host, it in pairs:
@@ -276,13 +278,13 @@ class Explanation(HostOrPort):
     is_foreign: bool = False
     is_run_refused: bool = False
 
-    def approval(self, held: Held) -> str:
+    def describe_approval(self, held: Held) -> str:
         """Return the instruction that approves a held change, without a full stop."""
         # `pic up` reads fewer details than this report. It would not see this change, and would
         # reject the digest, so the report does not offer it.
         if held.digest in self.unoffered:
             return "pic leaves what was set in Pangolin, so change it there"
-        step = wording.step(Approve(held.approval))
+        step = wording.advise(Approve(held.approval))
         if held.verdict in (Verdict.REMOVED, Verdict.OUTSIDE):
             return f"To keep it, undo the change. To delete it, {step}"
         return f"To approve the change, {step}"
@@ -338,20 +340,22 @@ class Explainer:
         if self.settings.capabilities.records:
             return {}
         sources = self.snapshot.ingresses
-        return _grouped((host, it.about) for it in sources for host in self._record_names(it))
+        return group_by_host(
+            (host, it.about) for it in sources for host in self._list_record_hosts(it)
+        )
 
-    def _record_names(self, source: Ingress) -> list[str]:
+    def _list_record_hosts(self, source: Ingress) -> list[str]:
         """Return the hosts for which a source asks for a DNS record.
 
         These are the hosts in its DNS annotation `hosts`, or else those of its rules and claims. A
         source without the annotation `register`, and any Service, asks for none.
         """
-        switch = annotations.switch(source.annotations, DNS_REGISTER)
+        switch = annotations.parse_switch(source.annotations, DNS_REGISTER)
         if source.kind == SERVICE or switch is not annotations.Switch.ON:
             return []
         if listed := source.annotations.get(f"{DNS_PREFIX}hosts"):
-            return sorted(set(map(normalised, lists.items(listed))))
-        claimed = (it.host for it in self.log.every(Claim, source.key))
+            return sorted(set(map(normalise_or_keep, lists.split_items(listed))))
+        claimed = (it.host for it in self.log.get_decisions(Claim, source.key))
         return sorted({*self._index.spellings[source.key], *claimed})
 
     @cached_property
@@ -367,11 +371,11 @@ class Explainer:
         """The hosts of the resources in Pangolin that no stack of pic manages."""
         return {it.host for it in self.snapshot.live if it.is_foreign}
 
-    def source(self, key: Key) -> SourceAccount | None:
+    def get_source_account(self, key: Key) -> SourceAccount | None:
         """Return what became of an Ingress; None if it was not read."""
         return self._index.sources.get(key)
 
-    def hosts_of(self, source: SourceAccount) -> list[str]:
+    def list_source_hosts(self, source: SourceAccount) -> list[str]:
         """Return the hosts that an Ingress asks for, even if pic ignores the Ingress.
 
         In a stack that manages no DNS, the names for which it asks for a record are added too.
@@ -379,7 +383,7 @@ class Explainer:
         hosts_with_outcome = [outcome.host for outcome in source.hosts if outcome.host]
         hosts = hosts_with_outcome or list(self._index.spellings.get(source.about.key, ()))
         if self._unserved_dns_sources and (ingress := self._index.ingresses.get(source.about.key)):
-            hosts += [it for it in self._record_names(ingress) if it not in hosts]
+            hosts += [it for it in self._list_record_hosts(ingress) if it not in hosts]
         return hosts
 
     def explain(self, host: str) -> Explanation:
@@ -387,7 +391,7 @@ class Explainer:
         index = self._index
         # The sources that ask for the host, beginning with the one that gets it.
         claimants = tuple(
-            sorted(self._claimants(host), key=lambda it: _BEST_FIRST.index(it.outcome.ending))
+            sorted(self._list_claimants(host), key=lambda it: _BEST_FIRST.index(it.outcome.ending))
         )
         resource = index.resources.get(host)
         change = index.changes.get(host)
@@ -403,7 +407,7 @@ class Explainer:
             stop = Stop("", self.plan.removal_reasons.get(change.subject.key, ""))
 
         live = change.live if change else None
-        claimed_host = self.log.last(ClaimedHost, host)
+        claimed_host = self.log.get_last_decision(ClaimedHost, host)
         if live is None and claimed_host and claimed_host.live:
             # The watcher's audit may have added details to the snapshot since planning read it.
             live = index.live_by_key.get(claimed_host.live.key, claimed_host.live)
@@ -413,18 +417,18 @@ class Explainer:
             ending = Ending.HELD
         virtual_host = None
         if live and self.settings.has_proxies:
-            virtual_host = self._virtual_hosts.at(live)
+            virtual_host = self._virtual_hosts.find_virtual_host(live)
         return Explanation(
             host,
             ending,
             stop,
             claimants,
-            tuple(self._facts(claimed_host, resource)) if claimed_host else (),
-            tuple(self._paths(host)),
+            tuple(self._list_host_facts(claimed_host, resource)) if claimed_host else (),
+            tuple(self._list_path_facts(host)),
             resource,
             held_changes,
             live,
-            _planned_action(change),
+            make_planned_action(change),
             self.register.get(host),
             tuple(index.notices.get(host, ())),
             tuple(
@@ -444,17 +448,17 @@ class Explainer:
             is_run_refused=self.is_run_refused,
         )
 
-    def _claimants(self, host: str) -> Iterator[Claimant]:
+    def _list_claimants(self, host: str) -> Iterator[Claimant]:
         """Yield each Ingress that has a rule for a host, with its class and its outcome."""
         for source, outcome in self._index.outcomes.get(host, ()):
             if self.snapshot.hosts_unread and outcome.ending is Ending.IGNORED:
                 continue  # without an answer of Pangolin, planning has not looked at it
             key = source.about.key
-            claim = next((it for it in self.log.every(Claim, key) if it.host == host), None)
+            claim = next((it for it in self.log.get_decisions(Claim, key) if it.host == host), None)
             rule = claim.rule_host if claim else self._index.spellings.get(key, {}).get(host, host)
-            yield Claimant(source, rule, tuple(self._class_facts(key)), outcome)
+            yield Claimant(source, rule, tuple(self._list_class_facts(key)), outcome)
 
-    def _class_facts(self, key: Key) -> Iterator[Fact]:
+    def _list_class_facts(self, key: Key) -> Iterator[Fact]:
         """Yield the values that decide whether pic selects a source: class, Gateway, `enabled`.
 
         A `Fact` is a name, a value and where the value was set. The class of an HTTPRoute is its
@@ -463,37 +467,39 @@ class Explainer:
         ingress = self._index.ingresses.get(key)
         if ingress is None:
             return
-        selected = self.log.last(Selected, key)
-        class_name = selected.class_name if selected else selection.class_of(ingress)
+        selected = self.log.get_last_decision(Selected, key)
+        class_name = selected.class_name if selected else selection.get_class_name(ingress)
         if ingress.route:
             yield Fact(
-                "gateway", class_name or f"none of {wording.setting('gateways')}", "spec.parentRefs"
+                "gateway",
+                class_name or f"none of {wording.name_setting('gateways')}",
+                "spec.parentRefs",
             )
         elif ingress.kind != SERVICE:
-            yield Fact("class", class_name or "none", selection.class_origin(ingress))
+            yield Fact("class", class_name or "none", selection.describe_class_origin(ingress))
         enabled = f"{annotations.PREFIX}enabled"
         if enabled in ingress.annotations:
             yield Fact("enabled", str(ingress.annotations[enabled]), f"annotation {enabled}")
 
-    def _facts(self, claimed: ClaimedHost, resource: Resource | None) -> Iterator[Fact]:
+    def _list_host_facts(self, claimed: ClaimedHost, resource: Resource | None) -> Iterator[Fact]:
         """Yield the tunnel, domain and access settings of a host, each with where it was set."""
         first = claimed.claims[0]
-        selected = self.log.last(Selected, first.ingress.key)
+        selected = self.log.get_last_decision(Selected, first.ingress.key)
         if selected is None:
             return
         # `basis` says what decided the base domain. It is None for a port, which still has a
         # tunnel, and for a claim with an error.
         if first.basis or claimed.port:
-            yield self._tunnel(first, selected)
+            yield self._make_tunnel_fact(first, selected)
         if first.basis is None:
             return
-        yield Fact("domain", first.domain, _domain_origin(first.basis))
+        yield Fact("domain", first.domain, _describe_domain_origin(first.basis))
         origin = f"host {first.rule_host}"
         if first.options.subdomain:
             origin = f"annotation {annotations.PREFIX}subdomain"
         yield Fact("subdomain", first.subdomain or "none", origin)
-        yield from self._access(claimed.claims, resource)
-        yield from _access_annotations(claimed.claims, resource)
+        yield from self._list_protection_facts(claimed.claims, resource)
+        yield from _list_access_annotation_facts(claimed.claims, resource)
         if first.ingress.route:
             return  # `path-regex` is not shown for an HTTPRoute
         regex = f"{annotations.PREFIX}path-regex"
@@ -501,10 +507,10 @@ class Explainer:
         origin = f"annotation {regex}" if is_set else DEFAULT
         yield Fact("path-regex", "true" if first.options.path_regex else "false", origin)
 
-    def _tunnel(self, claim: Claim, selected: Selected) -> Fact:
+    def _make_tunnel_fact(self, claim: Claim, selected: Selected) -> Fact:
         """Return the tunnel of a claim with its status, and the setting that names the tunnel."""
         is_default = (
-            selected.tunnel_origin == wording.setting("defaultTunnel")
+            selected.tunnel_origin == wording.name_setting("defaultTunnel")
             and self.settings.default_tunnel == _DEFAULTS.default_tunnel
         )
         origin = DEFAULT if is_default else selected.tunnel_origin
@@ -519,23 +525,25 @@ class Explainer:
             name = ", ".join(ref.sites)  # A site of Pangolin is in no namespace.
         return Fact("tunnel", f"{name}{state}", origin)
 
-    def _access(self, claims: Sequence[Claim], resource: Resource | None) -> Iterator[Fact]:
+    def _list_protection_facts(
+        self, claims: Sequence[Claim], resource: Resource | None
+    ) -> Iterator[Fact]:
         """Yield the values of `sso` and `block-access` for a host, each with where it was set."""
         http = resource.spec.http if resource else None
         by_default = self.settings.default_login and resource and not resource.held
         login_claims = [claim for claim in claims if claim.options.sso]
         block_claims = [claim for claim in claims if claim.options.block_access]
         # A protection that no source asks for comes from a setting, or from the live object.
-        login_origin = wording.setting("defaultLogin") if by_default else LIVE
+        login_origin = wording.name_setting("defaultLogin") if by_default else LIVE
         for name, claims_that_ask, is_on, fallback in (
             ("sso", login_claims, http and http.sso, login_origin),
             ("block-access", block_claims, http and http.block_access, LIVE),
         ):
-            origin = self._annotation_origin(name, claims_that_ask, claims)
+            origin = self._describe_annotation_origin(name, claims_that_ask, claims)
             value = "true" if is_on or claims_that_ask else "false"
             yield Fact(name, value, origin or (fallback if is_on else DEFAULT))
 
-    def _annotation_origin(
+    def _describe_annotation_origin(
         self, name: str, asking: Sequence[Claim], claims: Sequence[Claim]
     ) -> str:
         """Name the annotation that sets `sso` or `block-access` for a host; empty if none does.
@@ -547,47 +555,47 @@ class Explainer:
         """
         key = f"{annotations.PREFIX}{name}"
         # An annotation that lists roles or users turns the login on too.
-        if name == "sso" and (origin := _first_annotation(asking, annotations.IMPLY_SSO)):
+        if name == "sso" and (origin := _describe_first_annotation(asking, annotations.IMPLY_SSO)):
             return origin
         for claim in asking:
-            selected = self.log.last(Selected, claim.ingress.key)
+            selected = self.log.get_last_decision(Selected, claim.ingress.key)
             if selected and key in selected.inherited:
                 return f"annotation {key} of Gateway {selected.class_name}"
-        if origin := _first_annotation(asking or claims, [name]):
+        if origin := _describe_first_annotation(asking or claims, [name]):
             return origin
         # A claim has the protection without the exact annotation, so it was misspelt.
-        return _misspelling(name, asking[0]) if asking else ""
+        return _describe_misspelling(name, asking[0]) if asking else ""
 
-    def _paths(self, host: str) -> Iterator[PathFact]:
+    def _list_path_facts(self, host: str) -> Iterator[PathFact]:
         """Yield each path of a host with its backend, and then the paths that cannot be used."""
-        routing = self.log.last(Routes, host)
+        routing = self.log.get_last_decision(Routes, host)
         if routing is None:
             return
         for route in routing.routes:
             # `method` is the backend's scheme. Without one, no origin of a scheme is shown.
             origin = route.scheme_origin if route.backend.method else ""
             is_default_scheme = self.settings.backend_scheme == _DEFAULTS.backend_scheme
-            if is_default_scheme and origin == wording.setting("backendScheme"):
+            if is_default_scheme and origin == wording.name_setting("backendScheme"):
                 origin = DEFAULT
             yield PathFact(route.written, route.ingress.about, origin, backend=route.backend)
         for ingress, problem in routing.broken:
             yield PathFact("", ingress.about, problem=problem.message)
 
 
-def _misspelling(name: str, claim: Claim) -> str:
+def _describe_misspelling(name: str, claim: Claim) -> str:
     """Return where a protection comes from that a source has turned on by a misspelt annotation.
 
     `name` is `sso` or `block-access`. The text is, for example, `another spelling of …/sso at
     apps/web`. A misspelt annotation that implies `sso` also turns it on, and is then named instead.
     """
     # The correct name of each annotation that looks like one of pic's.
-    meant = {annotations.LOOK_ALIKES.meant(key) for key in claim.ingress.annotations}
+    meant = {annotations.LOOK_ALIKES.resolve_typo(key) for key in claim.ingress.annotations}
     candidates = (name, *annotations.IMPLY_SSO) if name == "sso" else ()
     correct_name = next((it for it in candidates if it in meant), name)
     return f"another spelling of {annotations.PREFIX}{correct_name} at {claim.ingress.about.short}"
 
 
-def _first_annotation(claims: Sequence[Claim], names: Sequence[str]) -> str:
+def _describe_first_annotation(claims: Sequence[Claim], names: Sequence[str]) -> str:
     """Name the first of some annotations that a claim has, with its source; else empty."""
     for claim in claims:
         for name in names:
@@ -597,7 +605,9 @@ def _first_annotation(claims: Sequence[Claim], names: Sequence[str]) -> str:
     return ""
 
 
-def _access_annotations(claims: Sequence[Claim], resource: Resource | None) -> Iterator[Fact]:
+def _list_access_annotation_facts(
+    claims: Sequence[Claim], resource: Resource | None
+) -> Iterator[Fact]:
     """Yield each annotation for rules, roles, users, secrets or headers that the claims have.
 
     The value is shown as written, on one line and shortened. For a password, a PIN or a basic
@@ -611,11 +621,11 @@ def _access_annotations(claims: Sequence[Claim], resource: Resource | None) -> I
                 lines = (ingress.annotations[key] or "").splitlines()
                 value = ", ".join(filter(None, map(str.strip, lines)))[: annotations.MOST_SHOWN]
                 if name in _CREDENTIAL_OF_ANNOTATION:
-                    value = _secret(_CREDENTIAL_OF_ANNOTATION[name], claim, resource)
+                    value = _describe_secret(_CREDENTIAL_OF_ANNOTATION[name], claim, resource)
                 yield Fact(name, value, f"annotation {key} of {ingress.about.short}")
 
 
-def _secret(credential: str, claim: Claim, resource: Resource | None) -> str:
+def _describe_secret(credential: str, claim: Claim, resource: Resource | None) -> str:
     """Name the Secret of a password, a PIN or a basic login, with its version if it is planned.
 
     `credential` says which of the three. For an invalid annotation the text is `cannot be used`. Its
@@ -634,9 +644,9 @@ def _secret(credential: str, claim: Claim, resource: Resource | None) -> str:
     return requested_stamp.title
 
 
-def _domain_origin(basis: DomainBasis) -> str:
+def _describe_domain_origin(basis: DomainBasis) -> str:
     """Name the setting, annotation or other source that decided the base domain of a host."""
     if basis is DomainBasis.SETTING:
-        return wording.setting("domains")
+        return wording.name_setting("domains")
     is_annotation = basis is DomainBasis.ANNOTATION
     return f"annotation {annotations.PREFIX}domain-name" if is_annotation else basis.value

@@ -65,7 +65,7 @@ class Migration:
             it.effect is AnnotationEffect.PROTECTS for it in self.found
         )
 
-    def advice(self, found: ForeignAnnotation) -> str:
+    def describe_replacement(self, found: ForeignAnnotation) -> str:
         """Return what a user should do under pic in place of another controller's annotation.
 
         The text is the column `here` of pic's table of annotations. A protected port gets other
@@ -74,7 +74,7 @@ class Migration:
         is_port = self.kind == names.SERVICE and bool(self.hosts)
         if is_port and found.effect is AnnotationEffect.PROTECTS:
             return foreign_annotations.FOR_PORTS
-        return found.row.here_in_text
+        return found.row.plain_advice
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,12 +92,12 @@ class Moves:
     own_class: str = selection.OWN_CLASS
 
 
-def controller_named(name: str) -> Controller:
+def find_controller(name: str) -> Controller:
     """Return a controller by what `pic plan --from` calls it."""
     return next(it for it in ORIGINS if it.name == name)
 
 
-def settings_for(controller: Controller, settings: Settings) -> Settings:
+def with_controller_sources(controller: Controller, settings: Settings) -> Settings:
     """Return settings with which pic reads every kind of source that another controller reads.
 
     If that adds a kind and the settings list no Gateway, every Gateway counts.
@@ -109,7 +109,7 @@ def settings_for(controller: Controller, settings: Settings) -> Settings:
     return replace(settings, sources=sources, gateways=settings.gateways or (_ANY_GATEWAY,))
 
 
-def moves(snapshot: Snapshot, controller: Controller, settings: Settings) -> Moves:
+def plan_migrations(snapshot: Snapshot, controller: Controller, settings: Settings) -> Moves:
     """Return what changes for each source of another controller if it moves to pic.
 
     A source belongs to the controller by its class, or by an annotation that the controller reads.
@@ -118,7 +118,7 @@ def moves(snapshot: Snapshot, controller: Controller, settings: Settings) -> Mov
     mover = _Mover(snapshot, controller, settings)
     # Each source comes with the protections that are set on its backend Services.
     sources = backends.with_protections(snapshot).ingresses
-    parsed_sources = [mover.parse(it) for it in sources if mover.is_moving(it)]
+    parsed_sources = [mover.parse_source(it) for it in sources if mover.is_moving(it)]
     # One source with a login protects a host for all sources of its namespace.
     protected_hosts = {
         (it.source.namespace, host)
@@ -126,14 +126,14 @@ def moves(snapshot: Snapshot, controller: Controller, settings: Settings) -> Mov
         if it.options.restricts
         for host in it.source.hosts
     }
-    migrations = [mover.migration(it, protected_hosts) for it in parsed_sources]
-    migrations += _of_services(snapshot, controller)
+    migrations = [mover.build_migration(it, protected_hosts) for it in parsed_sources]
+    migrations += _list_service_migrations(snapshot, controller)
     ordered = sorted(migrations, key=lambda it: (it.namespace, it.name, it.kind))
     others = [it for it in sources if it.kind != names.SERVICE and not mover.is_moving(it)]
-    return Moves(controller, tuple(ordered), len(others), _class_for_pic(settings))
+    return Moves(controller, tuple(ordered), len(others), _choose_class_for_pic(settings))
 
 
-def _class_for_pic(settings: Settings) -> str:
+def _choose_class_for_pic(settings: Settings) -> str:
     """Return the ingress class to recommend, so that this stack selects an Ingress.
 
     That is `pangolin` if the stack takes it, or else a plain name from `pic:ingressClasses`, or
@@ -150,25 +150,27 @@ def is_pattern(class_name: str) -> bool:
     return "*" in class_name or "?" in class_name
 
 
-def _belongs(source: Ingress, controller: Controller) -> bool:
+def _belongs_to_controller(source: Ingress, controller: Controller) -> bool:
     """Say whether a source has a class of another controller, or one of its annotations."""
     # cert-manager and ingress-nginx make more Ingresses for a host. They do not move.
-    if selection.ignored(source):
+    if selection.find_reason_to_ignore(source):
         return False
-    name = selection.class_of(source)
+    name = selection.get_class_name(source)
     has_class = any(fnmatchcase(name, pattern) for pattern in controller.classes)
     # The annotations of the source, and the protections in its fields and on its backends.
     keys = (*source.annotations, *(it.key for it in source.foreign_protections))
-    return (has_class and source.kind in controller.kinds) or _has_annotation_of(keys, controller)
+    return (has_class and source.kind in controller.kinds) or _has_controller_annotation(
+        keys, controller
+    )
 
 
-def _has_annotation_of(keys: Iterable[str], controller: Controller) -> bool:
+def _has_controller_annotation(keys: Iterable[str], controller: Controller) -> bool:
     """Say whether any of the annotation keys is one that the given controller reads."""
     # Several controllers share the prefix ingress.kubernetes.io, so a prefix is not enough. `find`
     # looks the key up, and returns its controller and its row in pic's table.
     return any(
         key.startswith(controller.prefixes)
-        or ((match := foreign_annotations.find(key)) and match[0] is controller)
+        or ((match := foreign_annotations.find_row(key)) and match[0] is controller)
         for key in keys
     )
 
@@ -196,7 +198,7 @@ class _Mover:
                 it.key: it
                 for it in foreign_annotations.read(dict(service.foreign))
                 if it.effect is not AnnotationEffect.PROTECTS
-                and _has_annotation_of([it.key], controller)
+                and _has_controller_annotation([it.key], controller)
             }
             for service in snapshot.services or ()
             if service.foreign
@@ -208,38 +210,46 @@ class _Mover:
         Its class or its annotations show that. For a source without a class, an annotation on one
         of its backend Services is enough.
         """
-        if _belongs(source, self._controller):
+        if _belongs_to_controller(source, self._controller):
             return True
-        is_candidate = source.kind in self._controller.kinds and not selection.ignored(source)
-        return is_candidate and not selection.class_of(source) and any(self._of_backends(source))
+        is_candidate = (
+            source.kind in self._controller.kinds and not selection.find_reason_to_ignore(source)
+        )
+        return (
+            is_candidate
+            and not selection.get_class_name(source)
+            and any(self._list_backend_annotations(source))
+        )
 
-    def _of_backends(self, source: Ingress) -> Iterator[ForeignAnnotation]:
+    def _list_backend_annotations(self, source: Ingress) -> Iterator[ForeignAnnotation]:
         """Yield the other controller's annotations on a source's backend Services.
 
         Protections are not among them. Each key is rewritten so that it also names its Service.
         """
-        for place in dict.fromkeys(backends.at_backends(source, self._service_annotations)):
+        for place in dict.fromkeys(
+            backends.find_backend_protections(source, self._service_annotations)
+        ):
             if place.on:  # the Service that has the annotation
                 found = self._service_annotations[place.on.namespace, place.on.name][place.key]
                 yield replace(found, row=replace(found.row, key=str(place)))
 
-    def parse(self, source: Ingress) -> _ParsedSource:
+    def parse_source(self, source: Ingress) -> _ParsedSource:
         """Return a source with the options that pic would parse from its annotations.
 
         An HTTPRoute may inherit other options from each of its Gateways. Then the riskiest are
         returned.
         """
         if source.kind == names.SERVICE:
-            return _ParsedSource(source, ports.options_of(source, self._settings))
-        without_gateway = _ParsedSource(source, selection.options_of(source, self._settings))
+            return _ParsedSource(source, ports.parse_service_options(source, self._settings))
+        without_gateway = _ParsedSource(source, selection.parse_options(source, self._settings))
         return min(
-            self._at_gateways(source),
+            self._parse_at_each_listener(source),
             # Riskiest first: another controller's protection is lost, then everyone gets in.
             key=lambda it: (not it.options.foreign_protection, it.options.restricts),
             default=without_gateway,
         )
 
-    def _at_gateways(self, route: Ingress) -> Iterator[_ParsedSource]:
+    def _parse_at_each_listener(self, route: Ingress) -> Iterator[_ParsedSource]:
         """Yield an HTTPRoute with its options, once for each listener that it attaches to.
 
         The route inherits pic's annotations from the listener's Gateway. Any other source yields
@@ -247,14 +257,14 @@ class _Mover:
         """
         if route.route is None:
             return
-        hostnames = [names.normalised(host) for host in route.hosts] or [""]
-        attached, _ = self._parents.attach(route.route, route.namespace, hostnames)
+        hostnames = [names.normalise_or_keep(host) for host in route.hosts] or [""]
+        attached, _ = self._parents.find_attachments(route.route, route.namespace, hostnames)
         for listener in (it.listener for it in attached):
             gateway = listener.gateway.source
             inherited = annotations.read(gateway.annotations, gateway.labels, gateway.namespace)
-            merged_annotations = {**claiming.gateway_defaults(gateway), **route.annotations}
+            merged_annotations = {**claiming.select_gateway_defaults(gateway), **route.annotations}
             source = replace(route, annotations=merged_annotations)
-            options = claiming.route_options(source, inherited, self._settings)
+            options = claiming.merge_route_options(source, inherited, self._settings)
             # With this target in `pic:gateways`, requests bypass the Gateway and its filters.
             if listener.entry.target is GatewayDestination.ROUTES:
                 options = claiming.with_gateway_protections(
@@ -262,7 +272,7 @@ class _Mover:
                 )
             yield _ParsedSource(source, options)
 
-    def migration(
+    def build_migration(
         self, parsed: _ParsedSource, protected_hosts: Collection[tuple[str, str]]
     ) -> Migration:
         """Return what changes for a source if it moves from the other controller to pic.
@@ -273,27 +283,32 @@ class _Mover:
         source, options = parsed
         on_source = foreign_annotations.read(source.annotations)
         # Protections also come from backends, from the controller's defaults and from Gateways.
-        found = (*on_source, *foreign_annotations.implied(source, on_source, self._controller))
-        found += tuple(_gateway_protection(key) for key in _further_protections(options, found))
-        problems = (*options.problems, *annotations.yaml_problems(source))
+        found = (
+            *on_source,
+            *foreign_annotations.find_implied_protections(source, on_source, self._controller),
+        )
+        found += tuple(
+            _make_gateway_protection(key) for key in _list_further_protections(options, found)
+        )
+        problems = (*options.problems, *annotations.find_yaml_problems(source))
         messages = [it.message for it in problems if it.reason is not Reason.FOREIGN_ANNOTATION]
         hosts = () if source.kind == names.SERVICE else source.hosts
         return Migration(
             source.kind,
             source.namespace,
             source.name,
-            selection.class_of(source),
+            selection.get_class_name(source),
             source.hosts,
-            _ordered((*found, *self._of_backends(source))),
-            safeguard=self._safeguard(parsed, found, protected_hosts),
-            patterns=() if options.path_regex else tuple(_patterns(source)),
+            _sort_by_effect((*found, *self._list_backend_annotations(source))),
+            safeguard=self._describe_safeguard(parsed, found, protected_hosts),
+            patterns=() if options.path_regex else tuple(_list_pattern_paths(source)),
             doubts=(
-                *filter(None, (_host_problem(it, self._settings) for it in hosts)),
+                *filter(None, (_describe_host_problem(it, self._settings) for it in hosts)),
                 *dict.fromkeys(messages),
             ),
         )
 
-    def _safeguard(
+    def _describe_safeguard(
         self,
         parsed: _ParsedSource,
         found: Sequence[ForeignAnnotation],
@@ -306,7 +321,7 @@ class _Mover:
         """
         source, options = parsed
         # Any protection of the other controller is replaced by pic's own annotations.
-        if not foreign_annotations.lost_protections(source, options, found):
+        if not foreign_annotations.find_lost_protections(source, options, found):
             return "an annotation of pic decides who may open the hosts"
         # pic exposes nothing new if the source is disabled, or has an unreadable value (`holds`).
         if options.enabled is Switch.OFF or options.holds:
@@ -317,13 +332,15 @@ class _Mover:
             return "another Ingress or route for these hosts decides who may open them"
         has_default = self._settings.default_login and source.kind != names.SERVICE
         return (
-            f"{wording.setting('defaultLogin')} requires a login"
+            f"{wording.name_setting('defaultLogin')} requires a login"
             if has_default and not options.no_sso
             else ""
         )
 
 
-def _further_protections(options: IngressOptions, found: Iterable[ForeignAnnotation]) -> list[str]:
+def _list_further_protections(
+    options: IngressOptions, found: Iterable[ForeignAnnotation]
+) -> list[str]:
     """Return the keys of the foreign protections in `options` that `found` does not have.
 
     These are the protections that a route has at its Gateway.
@@ -332,14 +349,14 @@ def _further_protections(options: IngressOptions, found: Iterable[ForeignAnnotat
     return [key for key in map(str, options.foreign_protection) if key not in known]
 
 
-def _gateway_protection(key: str) -> ForeignAnnotation:
+def _make_gateway_protection(key: str) -> ForeignAnnotation:
     """Return a protection at a route's Gateway as a foreign annotation, for the report."""
     row = AnnotationRow(key, Topic.GATEWAY, "protects the route at its Gateway")
     # `UNLISTED` stands for a controller that pic has no table for.
     return ForeignAnnotation(peers.UNLISTED, row, AnnotationEffect.PROTECTS)
 
 
-def _of_services(snapshot: Snapshot, controller: Controller) -> Iterator[Migration]:
+def _list_service_migrations(snapshot: Snapshot, controller: Controller) -> Iterator[Migration]:
     """Yield a migration for each Service that only the other controller exposes, by annotations.
 
     Nothing is yielded for a controller that reads Ingresses. Its annotations on a Service only
@@ -349,8 +366,8 @@ def _of_services(snapshot: Snapshot, controller: Controller) -> Iterator[Migrati
     for it in () if names.INGRESS in controller.kinds else snapshot.services or ():
         on_service = dict(it.foreign)
         is_pic_source = (it.namespace, it.name) in pic_sources
-        if not is_pic_source and _has_annotation_of(on_service, controller):
-            found = _ordered(foreign_annotations.read(on_service))
+        if not is_pic_source and _has_controller_annotation(on_service, controller):
+            found = _sort_by_effect(foreign_annotations.read(on_service))
             safeguard = (
                 "set the protection again on the Ingress or the port that exposes this Service"
                 " with pic"
@@ -361,19 +378,19 @@ def _of_services(snapshot: Snapshot, controller: Controller) -> Iterator[Migrati
             )
 
 
-def _ordered(found: Iterable[ForeignAnnotation]) -> tuple[ForeignAnnotation, ...]:
+def _sort_by_effect(found: Iterable[ForeignAnnotation]) -> tuple[ForeignAnnotation, ...]:
     """Return annotations by their effect under pic: protections, other losses, then the rest."""
     return tuple(sorted(found, key=lambda it: (_ORDER[it.effect], it.key)))
 
 
-def _host_problem(written: str, settings: Settings) -> str:
+def _describe_host_problem(written: str, settings: Settings) -> str:
     """Return why pic or an operator may refuse a host, given as written; empty if neither does."""
     try:
-        host = names.public(written)
+        host = names.normalise_public_host(written)
     except names.UnusableHostError as error:
         return f"host {written[:253]} is refused: {error}"
     # The host is fine if it has a subdomain, or if the target can serve a bare domain.
-    if settings.capabilities.base_domains or names.registrable(host) != host:
+    if settings.capabilities.base_domains or names.find_registrable_domain(host) != host:
         return ""
     return (
         f"host {host} has no subdomain, which an operator may refuse. The target pangolin-api"
@@ -381,12 +398,12 @@ def _host_problem(written: str, settings: Settings) -> str:
     )
 
 
-def _patterns(ingress: Ingress) -> Iterable[str]:
+def _list_pattern_paths(ingress: Ingress) -> Iterable[str]:
     """Yield the paths of an Ingress that look like a regular expression or another pattern."""
     for path in (path for rule in ingress.rules for path in rule.paths):
         is_free_form = path.kind is PathType.IMPLEMENTATION_SPECIFIC
-        if paths.dialect(path.path, free=is_free_form) is PathSyntax.PATTERN:
-            yield paths.shown(path)
+        if paths.detect_syntax(path.path, free=is_free_form) is PathSyntax.PATTERN:
+            yield paths.describe_path(path)
 
 
 _ORDER = {AnnotationEffect.PROTECTS: 0, AnnotationEffect.LOST: 1, AnnotationEffect.NONE: 2}
@@ -414,7 +431,7 @@ def as_json(all_moves: Moves) -> dict[str, object]:
                         "key": found.key,
                         "effect": found.effect.value,
                         "there": found.row.purpose or None,
-                        "here": move.advice(found),
+                        "here": move.describe_replacement(found),
                     }
                     for found in move.found
                 ],

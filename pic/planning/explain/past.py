@@ -133,7 +133,7 @@ REASONS = {
 }
 
 
-def tell(
+def build_history(
     deployments: Sequence[Deployment],
     happenings: Iterable[Happening],
     register: Register,
@@ -151,7 +151,7 @@ def tell(
         never_created: The hosts that got a register entry, but that no deployment created.
     """
     register_events = [
-        it for it in _register_events(register) if it.is_record or it.host not in never_created
+        it for it in _list_register_events(register) if it.is_record or it.host not in never_created
     ]
     creations = {it.subject: it for it in register_events if it.what is What.EXPOSED}
     # An event without a time is older than the deployments, so the register's creation replaces it.
@@ -166,12 +166,16 @@ def tell(
         tuple(sorted(events, key=lambda it: it.time, reverse=True)),
         len(deployments),
         next((it.time for it in deployments if it.time), ""),
-        (*remarks, *map(never_made, sorted(never_created)), *_clock_remarks(deployments)),
+        (
+            *remarks,
+            *map(describe_uncreated_host, sorted(never_created)),
+            *_check_clock_order(deployments),
+        ),
         failed=sum(it.has_failed for it in deployments),
     )
 
 
-def explained(removal: Happening, entry: AnyEntry) -> Happening:
+def with_removal_cause(removal: Happening, entry: AnyEntry) -> Happening:
     """Return a removal with what its entry in the register says of the cause."""
     if isinstance(entry, HostEntry) and entry.has_left:
         return replace(removal, remark=LEFT, has_left=True)
@@ -180,20 +184,20 @@ def explained(removal: Happening, entry: AnyEntry) -> Happening:
     return removal
 
 
-def never_made(host: str) -> str:
+def describe_uncreated_host(host: str) -> str:
     """Return the remark on a host whose creation failed, or was skipped."""
     return (
         f"{host} was requested, but none of these deployments created it. To see why, run"
-        f" {wording.command('explain')} {host}"
+        f" {wording.format_command('explain')} {host}"
     )
 
 
-def of_host(past: HostHistory, host: str) -> HostHistory:
+def select_host_history(past: HostHistory, host: str) -> HostHistory:
     """Return a history with only the events of one host."""
     return replace(past, happenings=tuple(it for it in past.happenings if it.host == host))
 
 
-def _register_events(register: Register) -> Iterator[Happening]:
+def _list_register_events(register: Register) -> Iterator[Happening]:
     """Yield the creation and the removal of each host and DNS record in the register."""
     for _, entry in sorted(register.hosts.items()):
         # The register has only the latest access level. A `serial` above 1 means that the entry has
@@ -208,23 +212,25 @@ def _register_events(register: Register) -> Iterator[Happening]:
             remark=REGISTER,
             namespaces=entry.key[:1],
         )
-        yield from _creation_and_removal(creation, entry)
+        yield from _list_creation_and_removal(creation, entry)
     for _, record in sorted(register.records.items()):
         creation = Happening(
             record.since, record.host, What.EXPOSED, record.ip, remark=REGISTER, is_record=True
         )
-        yield from _creation_and_removal(creation, record)
+        yield from _list_creation_and_removal(creation, record)
 
 
-def _creation_and_removal(creation: Happening, entry: AnyEntry) -> Iterator[Happening]:
+def _list_creation_and_removal(creation: Happening, entry: AnyEntry) -> Iterator[Happening]:
     """Yield the creation of a host or a record, and its removal if the register has one."""
     yield creation
     # `gone` is the time of the removal, and `gone_by` its cause.
     if entry.gone:
-        yield explained(replace(creation, time=entry.gone, what=What.REMOVED, access=""), entry)
+        yield with_removal_cause(
+            replace(creation, time=entry.gone, what=What.REMOVED, access=""), entry
+        )
 
 
-def _clock_remarks(deployments: Sequence[Deployment]) -> Iterator[str]:
+def _check_clock_order(deployments: Sequence[Deployment]) -> Iterator[str]:
     """Yield a remark if the times of the deployments contradict their order."""
     times = [it.time for it in deployments if it.time]
     if times != sorted(times):

@@ -11,12 +11,12 @@ from pic.model.problems import Link, State
 from pic.model.proxies import FilterKind
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.services import Services
-from pic.planning.explain.steps import LinkResult, Step, suspect
+from pic.planning.explain.steps import LinkResult, Step, make_suspect_step
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 
 
-def through(
+def trace_through_proxy(
     explained: Explanation, live: LiveResource, virtual_host: VirtualHost, services: Services
 ) -> Iterator[LinkResult]:
     """Yield the state of each link behind Pangolin for a host that leads to a proxy.
@@ -28,36 +28,40 @@ def through(
     noun = virtual_host.proxy.noun
     for proxy_backend in live.spec.targets:
         # The last step says how far a request gets.
-        *_, last = services.at(proxy_backend)
+        *_, last = services.check_address(proxy_backend)
         yield replace(last, link=Link.PROXY, message=f"at the {noun}, {last.message}")
     # The sources that ask pic for this host. The proxy may also serve other objects under it.
     own_sources = {
         it.source.about for it in explained.claimants if it.outcome.ending is not Ending.IGNORED
     }
-    yield from map(virtual_host.outage, sorted(own_sources & virtual_host.outages.keys()))
+    yield from map(
+        virtual_host.make_outage_problem, sorted(own_sources & virtual_host.outages.keys())
+    )
     # A bare route names a host, but no backend.
     routes = [it for served in virtual_host.served for it in served.routes if not it.is_bare]
     # Of default backends, only those of the host's own sources are shown.
     routes = [it for it in routes if it.about in own_sources or not it.is_default]
     if not routes and not virtual_host.outages:
         message = f"pic finds no route for {virtual_host.host} at the {noun}"
-        yield suspect(Link.PROXY, message, "Add a route with this host and a path")
+        yield make_suspect_step(Link.PROXY, message, "Add a route with this host and a path")
     for route in routes:
         backends = ", ".join(f"{it.namespace}/{it.name}" for it in route.rule.backends)
-        message = f"{route.about.title} has {', '.join(route.shown)} → {backends or 'no backend'}"
+        message = (
+            f"{route.about.title} has {', '.join(route.shown_paths)} → {backends or 'no backend'}"
+        )
         if route.about not in virtual_host.outages:
             yield Step(Link.PROXY, State.OK, message)
         elif route.about not in own_sources:
             message += f", but the {noun} {virtual_host.outages[route.about]}"
             is_missing = route.about in virtual_host.missing_middlewares
-            yield suspect(
-                Link.PROXY, message, virtual_host.remedy(route.about) if is_missing else ""
+            yield make_suspect_step(
+                Link.PROXY, message, virtual_host.describe_remedy(route.about) if is_missing else ""
             )
-    yield from _unknown_filters(explained, virtual_host)
-    yield from behind(routes, services)
+    yield from _check_unknown_filters(explained, virtual_host)
+    yield from check_route_backends(routes, services)
 
 
-def _unknown_filters(explained: Explanation, virtual_host: VirtualHost) -> Iterator[Step]:
+def _check_unknown_filters(explained: Explanation, virtual_host: VirtualHost) -> Iterator[Step]:
     """Yield an unchecked step for each filter at the proxy whose effect pic does not know.
 
     The message adds whether the settings trust the filter, or a user has approved it. A Middleware
@@ -79,7 +83,7 @@ def _unknown_filters(explained: Explanation, virtual_host: VirtualHost) -> Itera
         yield Step(Link.PROXY, State.NOT_CHECKED, message)
 
 
-def behind(routes: Iterable[ProxyRoute], services: Services) -> Iterator[Step]:
+def check_route_backends(routes: Iterable[ProxyRoute], services: Services) -> Iterator[Step]:
     """Yield the steps to the Service and the endpoints of each backend of the given routes."""
     for route in routes:
         for backend in route.rule.backends:
@@ -88,4 +92,4 @@ def behind(routes: Iterable[ProxyRoute], services: Services) -> Iterator[Step]:
                 yield Step(Link.SERVICE, State.NOT_CHECKED, message)
                 continue
             port = route.port or backend.port or None
-            yield from services.named(ServiceBackend(backend.name, port, backend.namespace))
+            yield from services.check_service(ServiceBackend(backend.name, port, backend.namespace))

@@ -2,32 +2,32 @@
 
 from collections.abc import Iterable
 
-from pic.core.text import duration
+from pic.core.text import format_duration
 from pic.model.knowledge import Knowledge
 from pic.model.plan import LiveResource
 from pic.model.policy import MEMBERS, Part
-from pic.model.register import moment
+from pic.model.register import parse_time
 
 _JUST_NOW = 60  # seconds, because reading takes time
 
 
-def of_access(live: LiveResource) -> dict[Part, Knowledge]:
+def map_access_knowledge(live: LiveResource) -> dict[Part, Knowledge]:
     """Return for each part of a host's policy whether pic has read it, remembers it or lacks it.
 
     Roles and users are left out unless SSO is on.
     """
     has_sso = live.policy.sso
-    return {it: live.knowledge(it) for it in Part if has_sso or it not in MEMBERS}
+    return {it: live.get_knowledge(it) for it in Part if has_sso or it not in MEMBERS}
 
 
-def age(parts: Iterable[Knowledge], now: str) -> str:
+def describe_age(parts: Iterable[Knowledge], now: str) -> str:
     """Return the age of the oldest reading among `parts`, as `… before this report`.
 
     The text is empty if that reading is at most a minute old, or if the times are unknown.
     """
-    times = [moment(it.at) for it in parts if it.at]
+    times = [parse_time(it.at) for it in parts if it.at]
     if not (times and now):
         return ""
-    seconds = int((moment(now) - min(times)).total_seconds())
+    seconds = int((parse_time(now) - min(times)).total_seconds())
     # The text avoids "ago", because someone may read a published report much later.
-    return f"{duration(seconds)} before this report" if seconds > _JUST_NOW else ""
+    return f"{format_duration(seconds)} before this report" if seconds > _JUST_NOW else ""

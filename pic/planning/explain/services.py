@@ -5,11 +5,11 @@ from collections.abc import Iterator, Sequence
 from pic.core import wording
 from pic.model.backends import Backend
 from pic.model.endpoints import Endpoint, Endpoints
-from pic.model.ingress import Service, ServiceBackend, ServicePort, services_at
+from pic.model.ingress import Service, ServiceBackend, ServicePort, parse_service_addresses
 from pic.model.names import SERVICE
 from pic.model.plan import Snapshot
 from pic.model.problems import Link, State
-from pic.planning.explain.steps import Step, suspect
+from pic.planning.explain.steps import Step, make_suspect_step
 from pic.planning.ownership import markers
 from pic.settings.parse import Settings
 
@@ -21,18 +21,18 @@ class Services:
         self._snapshot = snapshot
         self._settings = settings
         self._endpoints = endpoints
-        self._services = snapshot.services_by_key()
+        self._services = snapshot.index_services()
         self._unreadable = {
             (it.namespace, it.name): it.problem for it in snapshot.unreadable if it.kind == SERVICE
         }
 
-    def at(self, backend: Backend, protocol: str = "TCP") -> Iterator[Step]:
+    def check_address(self, backend: Backend, protocol: str = "TCP") -> Iterator[Step]:
         """Yield whether the Service behind a backend's address exists, and has ready endpoints.
 
         `backend.ip` is a DNS name such as `web.apps.svc`. Any other address gives one unchecked
         step.
         """
-        found = next(iter(services_at([backend.ip])), None)
+        found = next(iter(parse_service_addresses([backend.ip])), None)
         if found is None:
             message = f"{backend.ip}:{backend.port} is not the address of a Service"
             yield Step(Link.SERVICE, State.NOT_CHECKED, message)
@@ -43,16 +43,18 @@ class Services:
             # A headless Service resolves to its pods, so the backend has the pods' port. Find the
             # Service port with that targetPort.
             number = next((it.port for it in service.ports if it.target == number), number)
-        yield from self.named(ServiceBackend(found.service, number, found.namespace), protocol)
+        yield from self.check_service(
+            ServiceBackend(found.service, number, found.namespace), protocol
+        )
 
-    def named(self, backend: ServiceBackend, protocol: str = "TCP") -> Iterator[Step]:
+    def check_service(self, backend: ServiceBackend, protocol: str = "TCP") -> Iterator[Step]:
         """Yield whether a Service exists with the backend's port, and has ready endpoints for it.
 
         Without a port, any port counts. A Service that pic has not read gives one unchecked step.
         """
         title = f"Service {backend.namespace}/{backend.service}"
         service = self._services.get((backend.namespace, backend.service))
-        if why := self._why_unread(backend):
+        if why := self._describe_why_unread(backend):
             yield Step(Link.SERVICE, State.NOT_CHECKED, f"{title} {why}")
         elif service is None:
             fix = "Create the Service, or correct its name"
@@ -63,33 +65,33 @@ class Services:
             yield Step(Link.ENDPOINTS, State.NOT_CHECKED, message)
         elif backend.port is None:
             yield Step(Link.SERVICE, State.OK, f"{title} exists")
-            yield self._endpoints_step(service, None)
-        elif port := _port(service, backend.port, protocol):
+            yield self._check_endpoints(service, None)
+        elif port := _find_port(service, backend.port, protocol):
             yield Step(Link.SERVICE, State.OK, f"{title} has port {backend.port}")
-            yield self._endpoints_step(service, port)
+            yield self._check_endpoints(service, port)
         else:
             ports = ", ".join(f"{it.port}/{it.protocol}" for it in service.ports) or "none"
             message = f"{title} has no {protocol} port {backend.port} (its ports: {ports})"
             yield Step(Link.SERVICE, State.BROKEN, message, "Name a port that the Service has")
 
-    def _why_unread(self, backend: ServiceBackend) -> str:
+    def _describe_why_unread(self, backend: ServiceBackend) -> str:
         """Return why pic cannot check the Service of a backend; empty if it can."""
         namespaces = self._settings.namespaces
         if self._snapshot.files:
             return "may be different in the cluster, because this plan includes files"
         if namespaces and backend.namespace not in namespaces:
-            return f"is outside {wording.setting('namespaces')}"
+            return f"is outside {wording.name_setting('namespaces')}"
         if problem := self._unreadable.get((backend.namespace, backend.service)):
             return f"cannot be read ({problem})"
         return ""
 
-    def _endpoints_step(self, service: Service, port: ServicePort | None) -> Step:
+    def _check_endpoints(self, service: Service, port: ServicePort | None) -> Step:
         """Return the step that says whether a Service has ready endpoints for a port.
 
         None stands for any port. Missing endpoints give a `suspect` step: a remark that may explain
         why requests fail.
         """
-        if why := self._endpoints.why_unread(service.namespace):
+        if why := self._endpoints.get_unread_reason(service.namespace):
             return Step(Link.ENDPOINTS, State.NOT_CHECKED, why)
         key = service.namespace, service.name
         title = f"Service {'/'.join(key)}"
@@ -97,27 +99,27 @@ class Services:
         endpoints = self._endpoints.of_service.get(key, ())
         ready = [it for it in endpoints if it.is_ready]
         if not endpoints:
-            return _without_endpoints(service, selector)
+            return _make_no_endpoints_step(service, selector)
         if not ready:
             fix = "Mark an endpoint as ready in the EndpointSlice of the Service"
             if selector:
                 fix = f"To see why, run kubectl -n {service.namespace} describe pods -l {selector}"
-            message = (
-                f"{title} has endpoints, but none is ready ({markers.listed(_names(endpoints))})"
-            )
-            return suspect(Link.ENDPOINTS, message, fix)
+            message = f"{title} has endpoints, but none is ready ({markers.format_name_list(_collect_endpoint_names(endpoints))})"
+            return make_suspect_step(Link.ENDPOINTS, message, fix)
         where = ""
         if port:
             ready = [it for it in ready if port.name in it.ports]
             if not ready:
-                return _without_port(title, port, selector)
+                return _make_missing_port_step(title, port, selector)
             numbers = sorted({it.ports[port.name] for it in ready})
             where = f", on port {', '.join(map(str, numbers))}"
-        count = f"{len(_names(ready))} of {len(_names(endpoints))}"
+        count = (
+            f"{len(_collect_endpoint_names(ready))} of {len(_collect_endpoint_names(endpoints))}"
+        )
         return Step(Link.ENDPOINTS, State.OK, f"{title} has {count} endpoints ready{where}")
 
 
-def _port(service: Service, wanted: int | str, protocol: str) -> ServicePort | None:
+def _find_port(service: Service, wanted: int | str, protocol: str) -> ServicePort | None:
     """Return the port of a Service with a number or name and a protocol; None if it has none."""
     for port in service.ports:
         if wanted in (port.port, port.name) and port.protocol == protocol:
@@ -125,30 +127,34 @@ def _port(service: Service, wanted: int | str, protocol: str) -> ServicePort | N
     return None
 
 
-def _without_endpoints(service: Service, selector: str) -> Step:
+def _make_no_endpoints_step(service: Service, selector: str) -> Step:
     """Return the remark on a Service that has no endpoints at all."""
     message = f"Service {service.namespace}/{service.name} has no endpoints"
     if not selector:
         fix = "Give the Service a selector, or create an EndpointSlice for it"
-        return suspect(Link.ENDPOINTS, f"{message} and no selector, so nothing answers", fix)
+        return make_suspect_step(
+            Link.ENDPOINTS, f"{message} and no selector, so nothing answers", fix
+        )
     fix = (
         "Unless it is scaled to zero on purpose, start its pods or correct its selector. To"
         f" compare, run kubectl -n {service.namespace} get pods --show-labels"
     )
     message = f"{message} for its selector {selector}, so nothing answers"
-    return suspect(Link.ENDPOINTS, message, fix)
+    return make_suspect_step(Link.ENDPOINTS, message, fix)
 
 
-def _without_port(title: str, port: ServicePort, selector: str) -> Step:
+def _make_missing_port_step(title: str, port: ServicePort, selector: str) -> Step:
     """Return the remark on a Service whose ready endpoints all lack the requested port."""
     if selector and isinstance(port.target, str):
         message = f"{title} has the targetPort {port.target}, but no ready pod has such a port"
-        return suspect(Link.ENDPOINTS, message, "Set targetPort to a port of the containers")
+        return make_suspect_step(
+            Link.ENDPOINTS, message, "Set targetPort to a port of the containers"
+        )
     message = f"{title} has ready endpoints, but none for its port {port.name or port.port}"
     fix = "Give the port the same name in the Service and in its EndpointSlice"
-    return suspect(Link.ENDPOINTS, message, fix)
+    return make_suspect_step(Link.ENDPOINTS, message, fix)
 
 
-def _names(endpoints: Sequence[Endpoint]) -> set[str]:
+def _collect_endpoint_names(endpoints: Sequence[Endpoint]) -> set[str]:
     """Return the distinct names of endpoints."""
     return {it.name for it in endpoints}

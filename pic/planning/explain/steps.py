@@ -31,12 +31,12 @@ class Step:
 LinkResult = Step | HostProblem
 
 
-def suspect(link: Link, message: str, advice: str = "") -> Step:
+def make_suspect_step(link: Link, message: str, advice: str = "") -> Step:
     """Return a step that is only a remark, but is marked as a possible reason why requests fail."""
     return Step(link, State.REMARK, message, advice, may_stop=True)
 
 
-def as_recorded(step: LinkResult) -> LinkResult:
+def downgrade_to_unchecked(step: LinkResult) -> LinkResult:
     """Turn a working link into an unchecked one, because a snapshot file may be out of date."""
     if isinstance(step, HostProblem) or step.state is not State.OK:
         return step
@@ -65,7 +65,7 @@ def is_shown(stop: Stop, chain: Sequence[LinkResult]) -> bool:
     return any(it.repeats == stop for it in chain)
 
 
-def cause(chain: Sequence[LinkResult]) -> LinkResult | None:
+def find_failure_cause(chain: Sequence[LinkResult]) -> LinkResult | None:
     """Return the step on the way to a host that best explains why requests fail; None for none.
 
     That is the first broken step, or else the first possible cause, or else the first pending step.

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 
 from pic.model.access import Access
 from pic.model.ingress import Ingress
-from pic.model.notices import digest_of
+from pic.model.notices import make_digest
 from pic.model.register import AccessAnnotations
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import IngressOptions, Switch
@@ -26,26 +26,26 @@ IMPLIED = "implied"
 
 def summarise(sources: Iterable[Ingress]) -> AccessAnnotations:
     """Return the annotations about access of some Ingresses, routes and Gateways."""
-    return {identify(source): _summarise_source(source) for source in sources}
+    return {make_source_key(source): _summarise_source(source) for source in sources}
 
 
-def identify(source: Ingress) -> str:
+def make_source_key(source: Ingress) -> str:
     """Return the key of a source in a summary."""
-    return _hash(source.about.title)
+    return _make_short_hash(source.about.title)
 
 
 def _summarise_source(source: Ingress) -> dict[str, str]:
     options = annotations.read(source.annotations, source.labels, source.namespace)
     if options is annotations.NO_OPTIONS:
         return {}
-    return _read_switches(source, options) | _hash_values(options.access)
+    return _summarise_switches(source, options) | _hash_values(options.access)
 
 
-def _read_switches(source: Ingress, options: IngressOptions) -> dict[str, str]:
+def _summarise_switches(source: Ingress, options: IngressOptions) -> dict[str, str]:
     values = {}
     switches = {SSO: options.sso, BLOCK: options.block_access, REQUIRE_LOGIN: options.require_login}
     for name, is_applied in switches.items():
-        written = annotations.switch(source.annotations, f"{PREFIX}{name}")
+        written = annotations.parse_switch(source.annotations, f"{PREFIX}{name}")
         if written is Switch.OFF:
             values[name] = OFF
         elif is_applied:
@@ -60,13 +60,13 @@ def _hash_values(access: Access) -> dict[str, str]:
     for part, name in PASSING.items():
         value = getattr(access, part)
         if isinstance(value, tuple):
-            values[name] = _hash(*value)
+            values[name] = _make_short_hash(*value)
         elif isinstance(value, str):
-            values[name] = _hash(value)
+            values[name] = _make_short_hash(value)
     if provider := access.pass_through.provider:
-        values[PROVIDER] = _hash(provider)
+        values[PROVIDER] = _make_short_hash(provider)
     return values
 
 
-def _hash(*values: object) -> str:
-    return digest_of(*map(str, values))[:8]
+def _make_short_hash(*values: object) -> str:
+    return make_digest(*map(str, values))[:8]

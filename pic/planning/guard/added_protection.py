@@ -21,8 +21,8 @@ from pic.model.ingress import Ingress, Key
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
 from pic.model.policy import LOGINS, AccessPolicy, Part
-from pic.model.widening import widenings
-from pic.planning.desired import Desired, by_source
+from pic.model.widening import find_widenings
+from pic.planning.desired import Desired, group_refusals_by_source
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subjects import HostSubject, HostSubjects
 from pic.planning.hosts import access_merge, effective_access
@@ -30,7 +30,7 @@ from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, credentials, selection
 
 
-def add(
+def protect_kept_hosts(
     builder: PlanBuilder,
     request: PlanRequest,
     hosts: HostSubjects,
@@ -51,19 +51,19 @@ def add(
     """
     protectors = Protectors(request, desired)
     for kept in [it for it in builder.resources.values() if it.held and not it.port]:
-        host = hosts.live(kept.host)
+        host = hosts.find_live(kept.host)
         if host is None or host.live is None or host.id in builder.withheld:
             continue
         # If the owner still claims the host, planning has already applied the protection of the
         # sources that it has not refused, or has reported why it cannot.
         is_planned_by_owner = host.id in planned and not host.is_moved_by(planned[host.id])
         # The planned login may be a lock of another namespace, which is held.
-        is_protected_by_plan = is_planned_by_owner and not host.foreign_secrets()
-        sources = protectors.sources(host)
+        is_protected_by_plan = is_planned_by_owner and not host.find_foreign_secrets()
+        sources = protectors.find_sources(host)
         if is_protected_by_plan:
             sources = [it for it in sources if host.id in protectors.refused.get(it.key, ())]
-        for source in (*protectors.gateways(host), *sources):
-            requested = _requested_protection(
+        for source in (*protectors.find_gateways(host), *sources):
+            requested = _compute_requested_protection(
                 source, host, request, may_use_admin_login=not is_planned_by_owner
             )
             builder.resources[host.id] = with_protection(
@@ -77,25 +77,27 @@ def with_protection(kept: Resource, live: LiveResource, requested: AccessPolicy)
     `kept` declares the host as it is live. If a login is added, the requested rules are added too,
     unless they would let in someone new.
     """
-    in_force = effective_access.after(kept, live)
+    in_force = effective_access.compute_policy_after(kept, live)
     policy = kept.spec.policy
     if requested.blocked:
         policy = replace(policy, blocked=True)
     # If login and rules come from a policy that is `shared` in Pangolin, pic can only block.
     if requested.has_login and not in_force.has_login and not in_force.shared:
         # Copy the kinds of login that the request sets.
-        policy = policy.taking(requested, LOGINS & requested.managed)
+        policy = policy.with_parts_from(requested, LOGINS & requested.managed)
         # The rules come with the login, because a rule that skips the login would need an approval
         # in a later run.
-        with_rules = policy.taking(requested, [Part.RULES])
-        if requested.rules and not widenings(in_force, with_rules.filled_from(in_force)):
+        with_rules = policy.with_parts_from(requested, [Part.RULES])
+        if requested.rules and not find_widenings(
+            in_force, with_rules.with_unmanaged_from(in_force)
+        ):
             policy = with_rules
     if policy == kept.spec.policy:
         return kept
     return replace(kept, spec=kept.spec.with_policy(policy))
 
 
-def _requested_protection(
+def _compute_requested_protection(
     source: Ingress, host: HostSubject, request: PlanRequest, *, may_use_admin_login: bool
 ) -> AccessPolicy:
     """Return the block and the login that the annotations of a source ask for.
@@ -107,21 +109,21 @@ def _requested_protection(
         may_use_admin_login: Whether to use the login for administrators if the source asks for a
             login that pic cannot set.
     """
-    options = selection.options_of(source, request.settings)
+    options = selection.parse_options(source, request.settings)
     secrets = request.snapshot.secrets
-    requested = AccessPolicy(blocked=options.block_access).setting(Part.SSO, options.sso)
+    requested = AccessPolicy(blocked=options.block_access).with_part(Part.SSO, options.sso)
     # Only the Integration API can set a whitelist or a lock. Either would let the people of the
     # source in, so it must be known to belong to the host.
     belongs_to_host = source.kind == names.GATEWAY or source.namespace in host.owners
     if request.snapshot.schema.access and belongs_to_host:
         if options.access.emails:
-            requested = requested.setting(Part.EMAILS, options.access.emails)
+            requested = requested.with_part(Part.EMAILS, options.access.emails)
         for credential, secret_name in options.access.credentials.items():
             # `flaw` says why the Secret cannot be used. Such a lock is skipped.
-            if not credentials.flaw(credential, secret_name, secrets, request.settings):
-                requested = requested.setting(
+            if not credentials.check_secret(credential, secret_name, secrets, request.settings):
+                requested = requested.with_part(
                     Part(credential),
-                    credentials.stamp(credential, secret_name, secrets, host.entry.access),
+                    credentials.make_stamp(credential, secret_name, secrets, host.entry.access),
                 )
     if requested.has_login or not may_use_admin_login:
         return requested
@@ -142,18 +144,18 @@ class Protectors:
         self._snapshot = request.snapshot
         self._settings = request.settings
         self._memory = request.memory
-        self.refused = by_source(desired.refused_hosts)
+        self.refused = group_refusals_by_source(desired.refused_hosts)
         # The list also has ListenerSets. Only those have a parent.
         gateways = (it.source for it in request.snapshot.gateways if not it.parent)
         self._gateways = {str(it.about): it for it in gateways}
 
-    def sources(self, host: HostSubject) -> list[Ingress]:
+    def find_sources(self, host: HostSubject) -> list[Ingress]:
         """Return the sources that may add protection to a host.
 
         Those are the sources that its live object came from, and each source that names the host
         and may own it.
         """
-        naming = (it for it in self._by_host.get(host.id, ()) if self._may_own(it, host))
+        naming = (it for it in self._sources_by_host.get(host.id, ()) if self._may_own(it, host))
         owners = host.live.sources if host.live else ()
         recorded = (self._sources.get(it.about.key) for it in owners)
         return [*filter(None, recorded), *naming]
@@ -171,7 +173,7 @@ class Protectors:
             return False
         from pic.planning.hosts.proxies.index import ProxyIndex  # noqa: PLC0415 - few runs need it
 
-        proxy = ProxyIndex(self._snapshot, self._settings).of(host.live)
+        proxy = ProxyIndex(self._snapshot, self._settings).find_proxy(host.live)
         if proxy is None:
             return False
         # A route uses the proxy through a parent Gateway that `pic:gateways` lists, and an Ingress
@@ -180,7 +182,7 @@ class Protectors:
             return any(
                 Ref(it.kind, it.namespace, it.name) in proxy.listed for it in source.route.parents
             )
-        return selection.class_of(source) in proxy.classes
+        return selection.get_class_name(source) in proxy.classes
 
     def _is_next_owner_at_gateway(self, source: Ingress, host: HostSubject) -> bool:
         """Say whether a source's namespace is about to get a host at the host's present Gateway.
@@ -192,13 +194,15 @@ class Protectors:
         planned = host.planned
         if planned is None or source.namespace not in planned.tenants:
             return False
-        settings_allow_move = self._settings.host_policy is not None or self._memory.limits.moves
+        settings_allow_move = (
+            self._settings.host_policy is not None or self._memory.limits.max_moves
+        )
         if not settings_allow_move:
             return False
         # Only a host behind a Gateway has `tenants`, and its first owner is that Gateway.
         return bool(host.entry.tenants) and str(planned.owners[0].about) in host.entry.gateways
 
-    def gateways(self, host: HostSubject) -> list[Ingress]:
+    def find_gateways(self, host: HostSubject) -> list[Ingress]:
         """Return the Gateways that a host was published through, or that its routes ask for.
 
         A route can only ask for a Gateway that `pic:gateways` lists.
@@ -210,7 +214,7 @@ class Protectors:
             *host.entry.gateways,
             *(str(it.about) for it in owners if it.kind == names.GATEWAY),
         }
-        for source in self.sources(host):
+        for source in self.find_sources(host):
             if not source.route:
                 continue
             for parent in source.route.parents:
@@ -227,15 +231,15 @@ class Protectors:
         return {it.key: it for it in sorted(every, key=lambda it: it.age)}
 
     @cached_property
-    def _by_host(self) -> Mapping[str, list[Ingress]]:
+    def _sources_by_host(self) -> Mapping[str, list[Ingress]]:
         """The sources that ask for each host, including those whose request was refused."""
         found = defaultdict(list)
         for key, source in self._sources.items():
             named = set(self.refused.get(key, ()))
-            # `moves` means that an annotation for the domain or subdomain may rename the rules'
+            # `renames_hosts` means that an annotation for the domain or subdomain may rename the rules'
             # hosts.
-            if not annotations.read(source.annotations).moves:
-                named.update(map(names.normalised, source.hosts))
+            if not annotations.read(source.annotations).renames_hosts:
+                named.update(map(names.normalise_or_keep, source.hosts))
             for host in named:
                 found[host].append(source)
         return found

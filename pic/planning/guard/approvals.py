@@ -9,9 +9,9 @@ digest that moves the host. Planning accepts such a digest before the guard runs
 
 from collections.abc import Sequence
 
-from pic.model.notices import Notice, Reason, Ref, Verdict, digest_of_all
-from pic.model.plan import Plan, record_id
-from pic.planning.changes import Changes, between
+from pic.model.notices import Notice, Reason, Ref, Verdict, combine_digests
+from pic.model.plan import Plan, make_record_id
+from pic.planning.changes import Changes, compute_changes
 from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.subjects import GuardedChange
@@ -39,7 +39,7 @@ class Approvals:
         co_owner_digests = (it.values() for it in desired.approved_owners.values())
         self._unused = self._given.difference(desired.approved_moves.values(), *co_owner_digests)
 
-    def of_held(self, changes: Sequence[GuardedChange]) -> list[GuardedChange]:
+    def approve_changes(self, changes: Sequence[GuardedChange]) -> list[GuardedChange]:
         """Return the changes that the user has approved, one by one or all at once.
 
         One hash of the digests of all `changes` approves them all. Digests in the formats of
@@ -51,9 +51,12 @@ class Approvals:
         approved = [it for it in changes if self.is_offered_move(it)]
         others = [it for it in changes if not self.is_offered_move(it)]
         # Each change has one digest in each format: the current one, and those of earlier releases.
-        digests_by_change = [(self._digests.of(it), *self._digests.earlier(it)) for it in others]
+        digests_by_change = [
+            (self._digests.compute_digest(it), *self._digests.compute_earlier_formats(it))
+            for it in others
+        ]
         digests_by_format = zip(*digests_by_change, strict=True)
-        digests_for_all = [digest_of_all(set(it)) for it in digests_by_format]
+        digests_for_all = [combine_digests(set(it)) for it in digests_by_format]
         approves_all = self._is_any_given(*digests_for_all)
         self._mark_used(*digests_for_all)
         for change, digests in zip(others, digests_by_change, strict=True):
@@ -71,7 +74,7 @@ class Approvals:
         is_move = change.verdict is Verdict.MOVED and not change.credentials_from_other_namespace
         return is_move and change.subject.id in self._approved_moves
 
-    def of_warnings(self, warnings: Sequence[GuardedChange]) -> list[GuardedChange]:
+    def approve_warnings(self, warnings: Sequence[GuardedChange]) -> list[GuardedChange]:
         """Return the warnings about a host's proxy that are approved, alone or for all hosts.
 
         Such a warning says what visitors reach already, so an approval only ends the warning. The
@@ -80,22 +83,22 @@ class Approvals:
         if not self._given:
             return []
         approved = []
-        for digest_for_all, of_one_cause in self._digests.for_all(warnings).items():
+        for digest_for_all, of_one_cause in self._digests.group_by_joint_digest(warnings).items():
             if self._is_any_given(digest_for_all):
                 self._mark_used(digest_for_all)
                 approved += of_one_cause
         for warning in warnings:
             digests = (
-                self._digests.of(warning),
-                *self._digests.earlier(warning),
-                self._digests.earlier_warning(warning),
+                self._digests.compute_digest(warning),
+                *self._digests.compute_earlier_formats(warning),
+                self._digests.compute_earlier_warning_digest(warning),
             )
             if self._is_any_given(*digests):
                 self._mark_used(*digests)
                 approved.append(warning)
         return approved
 
-    def of_first_release(
+    def approve_by_first_release_digest(
         self, changes: Sequence[GuardedChange], desired: Desired
     ) -> list[GuardedChange]:
         """Return the changes that a digest in the format of pic's first release approves.
@@ -106,8 +109,8 @@ class Approvals:
         """
         if not self._unused:
             return []
-        run = self._changes(Plan(desired.resources, desired.records))
-        removed = {it.host for it in run.removed} | set(map(record_id, run.records.removed))
+        run = self._compute_run_changes(Plan(desired.resources, desired.records))
+        removed = {it.host for it in run.removed} | set(map(make_record_id, run.records.removed))
         subjects_by_verdict = {
             Verdict.REMOVED: removed,
             Verdict.OUTSIDE: removed,
@@ -134,7 +137,7 @@ class Approvals:
         if not self._unused or self._request.snapshot.unread:
             return
         # The digest of a whole run, in today's format or that before 0.3.0, lifts a refusal.
-        run = self._changes(judged)
+        run = self._compute_run_changes(judged)
         for digest in sorted(self._unused - {run.digest, run.earlier_digest}):
             message = (
                 f"{digest} matches no held change. The digest was already used, or the change is"
@@ -150,6 +153,8 @@ class Approvals:
         """Note that the digests have approved something, so that `report_unused` skips them."""
         self._unused.difference_update(digests)
 
-    def _changes(self, plan: Plan) -> Changes:
+    def _compute_run_changes(self, plan: Plan) -> Changes:
         """Return what a plan would change, from which the digest of the whole run is made."""
-        return between(self._request.snapshot, plan, self._request.stack, self._request.memory)
+        return compute_changes(
+            self._request.snapshot, plan, self._request.stack, self._request.memory
+        )

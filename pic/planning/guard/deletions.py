@@ -14,7 +14,7 @@ from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
-from pic.core.text import enumerated
+from pic.core.text import join_with_and
 from pic.model import serialise
 from pic.model.notices import Verdict
 from pic.model.plan import LiveResource
@@ -26,12 +26,12 @@ from pic.planning.guard.subjects import (
     GuardedChange,
     HostSubject,
     HostSubjects,
-    ids_of,
+    collect_subject_ids,
 )
-from pic.planning.guard.verdicts import Verdicts, removal
+from pic.planning.guard.verdicts import Verdicts, make_removal
 from pic.planning.hosts import effective_access
 from pic.planning.ownership import hand_made
-from pic.planning.ownership.inventory import live_form
+from pic.planning.ownership.inventory import make_live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import with_protection_by_others
 
@@ -66,14 +66,14 @@ class _Loss:
         losses = []
         if self.descriptions:
             losses.append(
-                f"would lose {enumerated(self.descriptions)}, which pic cannot make again"
+                f"would lose {join_with_and(self.descriptions)}, which pic cannot make again"
             )
         if self.read_failure:
             losses.append(f"may lose what pic failed to read ({self.read_failure})")
         return ", and ".join(losses)
 
     @property
-    def in_digest(self) -> tuple[str, ...]:
+    def digest_values(self) -> tuple[str, ...]:
         """What an approval covers. The text of a failure may differ from run to run."""
         return (*self.descriptions, "unread") if self.read_failure else self.descriptions
 
@@ -104,14 +104,14 @@ class Deletions:
         self.closing: dict[str, str] = {}
         by_id: dict[str, list[GuardedChange]] = defaultdict(list)
         for change in changes:
-            by_id[change.subject.id].append(self._name_inheritance(change))
+            by_id[change.subject.id].append(self._with_inheritance_named(change))
         removed = {it.id for it in verdicts.removed}
         for host in verdicts.removed:
             if isinstance(host, HostSubject):
-                by_id[host.id] = self._of_removal(host, by_id[host.id])
+                by_id[host.id] = self._judge_removal(host, by_id[host.id])
         for host in hosts.known.values():
             if host.id not in removed and _is_replaced(host):
-                by_id[host.id] = self._of_replacement(host, by_id[host.id])
+                by_id[host.id] = self._judge_replacement(host, by_id[host.id])
         self.changes = [change for of_subject in by_id.values() for change in of_subject]
 
     def update_moves(
@@ -119,17 +119,17 @@ class Deletions:
     ) -> list[GuardedChange]:
         """Return the held changes, with the move of each deleted host as that of a free name."""
         removed = {host.id for host in self._verdicts.removed}
-        deleted = removed & ids_of(change for change in approved if change.loses)
+        deleted = removed & collect_subject_ids(change for change in approved if change.loses)
         updated = [change for change in held if change.subject.id not in deleted]
         for host in (move.subject for move in self._given_up):
             if isinstance(host, HostSubject) and host.id in deleted:
                 entry = with_protection_by_others(host.entry, host.approved)
-                if move := replace(host, entry=entry, live=None, objects=()).planned_move():
+                if move := replace(host, entry=entry, live=None, objects=()).find_planned_move():
                     reason = f"{move.reason}. {_MOVES_LATER}"
                     updated.append(replace(move, reason=reason, is_given_up=True))
         return updated
 
-    def _name_inheritance(self, change: GuardedChange) -> GuardedChange:
+    def _with_inheritance_named(self, change: GuardedChange) -> GuardedChange:
         """Return the move of a host that its owner has given up, with what the new owner gets.
 
         Any other change is returned as it is.
@@ -137,27 +137,29 @@ class Deletions:
         host = change.subject
         if not (change.is_given_up and isinstance(host, HostSubject)) or _is_replaced(host):
             return change
-        loss = self._loss(host)
+        loss = self._assess_loss(host)
         if not loss or self._verdicts.is_deleted_on_purpose(host):
             return change
         unread = ("whatever pic failed to read",) if loss.read_failure else ()
         reason = (
             f"{change.reason}. If you approve, that namespace gets the host's resource with"
-            f" {enumerated((*loss.descriptions, *unread))}"
+            f" {join_with_and((*loss.descriptions, *unread))}"
         )
-        return replace(change, reason=reason, loses=loss.in_digest)
+        return replace(change, reason=reason, loses=loss.digest_values)
 
-    def _of_removal(self, host: HostSubject, changes: list[GuardedChange]) -> list[GuardedChange]:
+    def _judge_removal(
+        self, host: HostSubject, changes: list[GuardedChange]
+    ) -> list[GuardedChange]:
         """Return the changes to hold for a host that no source keeps, given those found so far.
 
         If the removal would pass, but would lose something, its deletion is held. A move to
         another namespace is offered beside it, unless that needs a new resource anyway.
         """
         if any(it.verdict in REMOVALS for it in changes):
-            return [self._held_anyway(it, host) for it in changes]
+            return [self._with_removal_loss(it, host) for it in changes]
         if host.live is None or self._verdicts.is_deleted_on_purpose(host):
             return changes
-        loss = self._loss(host)
+        loss = self._assess_loss(host)
         if not loss:
             return changes
         if not host.is_closed:
@@ -166,19 +168,19 @@ class Deletions:
         why = cause.text if cause else "only another namespace asks for the host"
         can_move = any(change.is_given_up and change.loses for change in changes)
         reason = f"{why}. Deleting the host {loss}. {_MOVE_INSTEAD if can_move else _UNDO_REMOVAL}"
-        return [*(changes if can_move else ()), self._held_deletion(host, reason, loss)]
+        return [*(changes if can_move else ()), self._make_held_deletion(host, reason, loss)]
 
-    def _held_anyway(self, change: GuardedChange, host: HostSubject) -> GuardedChange:
+    def _with_removal_loss(self, change: GuardedChange, host: HostSubject) -> GuardedChange:
         """Return a removal that is held for another cause, with what its approval would lose.
 
         A change that is no removal is returned as it is.
         """
         if change.verdict not in REMOVALS:
             return change
-        change = _with_loss_named(change, self._loss(host))
+        change = _with_loss_named(change, self._assess_loss(host))
         return replace(change, meanwhile=_CLOSED) if host.is_closed else change
 
-    def _of_replacement(
+    def _judge_replacement(
         self, host: HostSubject, changes: list[GuardedChange]
     ) -> list[GuardedChange]:
         """Return the changes to hold for a host that turns private or public.
@@ -189,7 +191,7 @@ class Deletions:
         # Whoever has approved the host's move was told that the host gets a new resource.
         if host.id in self._desired.approved_moves or self._verdicts.is_preview(host):
             return changes
-        loss = self._loss(host)
+        loss = self._assess_loss(host)
         if not loss:
             return changes
         if host.live and host.live.policy.private:
@@ -208,24 +210,24 @@ class Deletions:
         reason = ". Besides, ".join((reason, *(it.reason for it in changes)))
         # `tokens` are what the register notes once a change at the host's proxy is approved.
         tokens = tuple(token for it in changes for token in it.tokens)
-        deletion = self._held_deletion(host, f"{reason}. {_UNDO_PRIVATE}", loss)
+        deletion = self._make_held_deletion(host, f"{reason}. {_UNDO_PRIVATE}", loss)
         return [replace(deletion, tokens=tokens)]
 
-    def _loss(self, host: HostSubject) -> _Loss:
+    def _assess_loss(self, host: HostSubject) -> _Loss:
         """Return what the deletion of a host would lose, and add the host to `at_stake`."""
         live = host.live
         # pic sees no dashboard behind an operator's object, and a port has nothing that counts.
         if live is None or not live.is_observed or live.port:
             return _Loss()
         self.at_stake.add(host.id)
-        descriptions = tuple(hand_made.in_words(live, self._request.memory))
+        descriptions = tuple(hand_made.describe_settings(live, self._request.memory))
         return _Loss(descriptions=descriptions, read_failure=live.read_failure)
 
-    def _held_deletion(self, host: HostSubject, reason: str, loss: _Loss) -> GuardedChange:
+    def _make_held_deletion(self, host: HostSubject, reason: str, loss: _Loss) -> GuardedChange:
         """Return the held deletion of a host that is closed in the meantime."""
         # A run that would remove every host is refused as a whole, and closes no further host.
         is_refused = self._verdicts.nothing_survives and not host.is_closed
-        change = replace(removal(Verdict.REMOVED, host, reason), loses=loss.in_digest)
+        change = replace(make_removal(Verdict.REMOVED, host, reason), loses=loss.digest_values)
         return replace(change, closes=True, meanwhile=_CLOSED_LATER if is_refused else _CLOSED)
 
 
@@ -241,10 +243,10 @@ def _with_loss_named(change: GuardedChange, loss: _Loss) -> GuardedChange:
     if not loss:
         return change
     reason = f"{change.reason}. Approving deletes its resource, and {loss}"
-    return replace(change, reason=reason, loses=loss.in_digest)
+    return replace(change, reason=reason, loses=loss.digest_values)
 
 
-def close(
+def close_hosts(
     builder: PlanBuilder,
     request: PlanRequest,
     hosts: HostSubjects,
@@ -258,7 +260,7 @@ def close(
     to_close: dict[str, HostSubject] = {}
     for name in hosts.closed:
         declared = builder.resources.get(name)
-        host = hosts.live(name)
+        host = hosts.find_live(name)
         # `held` means that the host is declared in its live form, and not as a source asks.
         if host and declared and declared.held:
             to_close[name] = host
@@ -268,18 +270,18 @@ def close(
                 to_close[change.subject.id] = change.subject
     for name, host in to_close.items():
         if host.live:
-            builder.put(name, _blocked(host.live))
-            builder.closed[name] = _closed_entry(host, request.memory.now, verdicts)
+            builder.set_host(name, _make_blocking_hold(host.live))
+            builder.closed[name] = _make_closed_entry(host, request.memory.now, verdicts)
 
 
-def _blocked(live: LiveResource) -> Hold:
+def _make_blocking_hold(live: LiveResource) -> Hold:
     """Return a host with a block, and otherwise exactly as it is, even if others have edited it."""
-    kept = live_form(live)
+    kept = make_live_form(live)
     spec = replace(kept.spec, http=replace(kept.spec.http, block_access=True))
     return Hold(replace(kept, spec=spec, keeps_rename=True))
 
 
-def _closed_entry(host: HostSubject, now: str, verdicts: Verdicts) -> HostEntry:
+def _make_closed_entry(host: HostSubject, now: str, verdicts: Verdicts) -> HostEntry:
     """Return the entry of a closed host: the one that it had, with the time of its closing."""
     # The protection from the dashboard must be remembered if someone deletes the resource there.
     # The entry takes a block from outside pic as pic's own, so that lifting it needs an approval.

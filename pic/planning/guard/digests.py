@@ -14,7 +14,7 @@ It has a digest too, whose approval only ends the warning.
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 
-from pic.model.notices import digest_of, digest_of_all
+from pic.model.notices import combine_digests, make_digest
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import AnyEntry, Register
 from pic.planning.guard.subjects import REMOVALS, GuardedChange, Subject
@@ -36,7 +36,9 @@ class Digests:
     routes_at_proxy: Callable[[Resource], list[str]] | None
     next_entries: Mapping[str, AnyEntry]
 
-    def after(self, register: Register | None, approved_ids: Collection[str]) -> "Digests":
+    def with_next_register(
+        self, register: Register | None, approved_ids: Collection[str]
+    ) -> "Digests":
         """Return the digests as the next run will compute them.
 
         `register` is the one that this run writes. `approved_ids` names the hosts and records with
@@ -48,7 +50,7 @@ class Digests:
         entries: dict[str, AnyEntry] = {**register.hosts, **register.records}
         return replace(self, next_entries={it: entries[it] for it in approved_ids if it in entries})
 
-    def of(self, change: GuardedChange) -> str:
+    def compute_digest(self, change: GuardedChange) -> str:
         """Return the digest of a change: the hash with which a user approves exactly that change.
 
         It covers the stack, the subject, the verdict and the result. It also covers the serial and
@@ -66,17 +68,19 @@ class Digests:
             identity = live.uid if isinstance(live, LiveResource) else change.digest_difference[0]
             result: list[object] = [subject.namespace, identity]
         else:
-            result = [change.digest_difference, self._planned_values(subject)]
+            result = [change.digest_difference, self._list_planned_values(subject)]
         # A change with a `cause` is at a proxy. Its `tokens` name the routes or filters to approve.
         if change.cause:
             result.append(change.tokens)
         # `loses` names what the deletion destroys and pic cannot make again, such as a share link.
         if change.loses:
             result.append(change.loses)
-        entry = self._entry(subject)
-        return self._hash(change, result, entry.serial, entry.since)
+        entry = self._choose_entry(subject)
+        return self._hash_change(change, result, entry.serial, entry.since)
 
-    def for_all(self, warnings: Iterable[GuardedChange]) -> dict[str, list[GuardedChange]]:
+    def group_by_joint_digest(
+        self, warnings: Iterable[GuardedChange]
+    ) -> dict[str, list[GuardedChange]]:
         """Return the groups of warnings that have the same cause, by the digest of each group.
 
         If one filter of Traefik causes warnings for ten hosts, one digest approves all ten. A
@@ -86,9 +90,9 @@ class Digests:
         for warning in warnings:
             by_cause.setdefault(warning.cause, []).append(warning)
         groups = [group for group in by_cause.values() if len(group) > 1]
-        return {digest_of_all(map(self.of, group)): group for group in groups}
+        return {combine_digests(map(self.compute_digest, group)): group for group in groups}
 
-    def earlier(self, change: GuardedChange) -> tuple[str, str, str]:
+    def compute_earlier_formats(self, change: GuardedChange) -> tuple[str, str, str]:
         """Return the three digests that earlier releases gave a change, the newest format first.
 
         pic still accepts them, so that an approval survives an upgrade.
@@ -105,12 +109,14 @@ class Digests:
         difference_0_2 = change.legacy_difference
         difference_0_3 = difference_0_2 if change.cause else change.digest_difference
         difference_0_1 = change.older_difference or difference_0_2
-        digest_0_3 = self.of(replace(change, hashed_difference=difference_0_3, cause="", loses=()))
-        digest_0_2 = self._hash(change, *difference_0_2, entry.serial, entry.since)
-        digest_0_1 = self._hash(change, *difference_0_1, entry.serial, entry.since)
+        digest_0_3 = self.compute_digest(
+            replace(change, hashed_difference=difference_0_3, cause="", loses=())
+        )
+        digest_0_2 = self._hash_change(change, *difference_0_2, entry.serial, entry.since)
+        digest_0_1 = self._hash_change(change, *difference_0_1, entry.serial, entry.since)
         return digest_0_3, digest_0_2, digest_0_1
 
-    def earlier_warning(self, warning: GuardedChange) -> str:
+    def compute_earlier_warning_digest(self, warning: GuardedChange) -> str:
         """Return the digest that the second release of 0.2.0 gave a warning about a shared host.
 
         That digest hashes only the names of the exposed routes, and no serial. pic still accepts
@@ -119,15 +125,15 @@ class Digests:
         # `legacy_difference` is the old and the new value in that release's words. The new value
         # lists the routes that the host exposes at its proxy.
         exposed_routes = warning.legacy_difference[1].split(", ")
-        return self._hash(warning, *exposed_routes)
+        return self._hash_change(warning, *exposed_routes)
 
-    def _hash(self, change: GuardedChange, *values: object) -> str:
+    def _hash_change(self, change: GuardedChange, *values: object) -> str:
         """Return a hash of the cluster, the stack, the subject, the verdict and some values."""
         cluster_id = self.request.snapshot.cluster_id
         stack = self.request.memory.ownership.stack
-        return digest_of(cluster_id, stack, change.subject.id, change.verdict, *values)
+        return make_digest(cluster_id, stack, change.subject.id, change.verdict, *values)
 
-    def _entry(self, subject: Subject) -> AnyEntry:
+    def _choose_entry(self, subject: Subject) -> AnyEntry:
         """Return the register entry whose serial and time go into the digests of a subject."""
         # After an approval in this run, the entry that the run writes counts.
         if subject.id in self.next_entries:
@@ -140,7 +146,7 @@ class Digests:
         register = self.request.memory.register
         return register.hosts.get(subject.id) or register.records.get(subject.id) or subject.entry
 
-    def _planned_values(self, subject: Subject) -> list[object]:
+    def _list_planned_values(self, subject: Subject) -> list[object]:
         """Return the planned values that a digest covers; empty if the subject is not planned.
 
         For a DNS record, they are the first owner's namespace and the address. For a host, they are
@@ -152,9 +158,13 @@ class Digests:
         if not isinstance(planned, Resource):
             first_namespace = [it.namespace for it in planned.owners[:1]]
             return [first_namespace, planned.ip]
-        return [planned.namespace, protections.in_full(planned.spec.policy), self._sharers(planned)]
+        return [
+            planned.namespace,
+            protections.serialise_policy(planned.spec.policy),
+            self._list_sharers(planned),
+        ]
 
-    def _sharers(self, planned: Resource) -> list[str]:
+    def _list_sharers(self, planned: Resource) -> list[str]:
         """Return the sorted names of the tenants, sources and proxy routes that share a host.
 
         A tenant is a namespace that owns a host behind a Gateway. The sources (`owners`), such as

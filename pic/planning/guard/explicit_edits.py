@@ -13,7 +13,7 @@ from pic.model.access import ALLOW
 from pic.model.ingress import Ingress
 from pic.model.policy import MEMBERS, OPEN, SECRETS, AccessPolicy, Part
 from pic.model.register import AccessAnnotations
-from pic.model.widening import LOGIN, Widening, needing_approval, widenings
+from pic.model.widening import LOGIN, Widening, find_widenings, find_widenings_to_approve
 from pic.planning.desired import Desired
 from pic.planning.guard import access_annotations
 from pic.planning.guard.access_annotations import BLOCK, IMPLIED, OFF, ON, SSO
@@ -84,7 +84,7 @@ class ExplicitEdits:
         self._desired = desired
         self._losing_filters = losing_filters
         # Unlike the sources of claims, these lack the annotations that a route inherits.
-        self._sources = request.snapshot.sources_by_key()
+        self._sources = request.snapshot.index_sources()
         self._gateways = {
             str(gateway.source.about): gateway.source
             for gateway in request.snapshot.gateways
@@ -96,12 +96,12 @@ class ExplicitEdits:
         host = self._hosts.known.get(name)
         if host is None or host.planned is None or host.live is None:
             return False
-        if name in self._losing_filters or host.live.read_failure or host.foreign_secrets():
+        if name in self._losing_filters or host.live.read_failure or host.find_foreign_secrets():
             return False
         edits = self._list_edits(host)
         before = host.approved
-        wanted = effective_access.after(host.planned, host.live)
-        found = needing_approval(before, wanted)
+        wanted = effective_access.compute_policy_after(host.planned, host.live)
+        found = find_widenings_to_approve(before, wanted)
         for widening in found:
             if not _may_be_asked_for(widening, before, wanted):
                 return False
@@ -121,24 +121,24 @@ class ExplicitEdits:
             return {}
         entry = host.entry
         returns = entry.gone or host.is_closed or host.is_awaited
-        if returns or host.live.offered or host.is_moving or host.planned_move():
+        if returns or host.live.offered or host.is_moving or host.find_planned_move():
             return {}
         # pic writes the register first, so an edit that has failed to arrive must count again.
         is_retry = bool(entry.former_annotations) and not host.is_confirmed
         baseline = entry.former_annotations if is_retry else entry.annotations
-        by_hand = hand_made.access(host.live, self._memory)
-        login = hand_made.login(host.live, self._memory)
+        by_hand = hand_made.find_access(host.live, self._memory)
+        login = hand_made.find_login(host.live, self._memory)
         if is_retry and any(values.get(SSO) in (ON, IMPLIED) for values in baseline.values()):
             login = replace(login, sso=False)
         if host.live.policy.unseen_login:
             login = replace(login, unseen_login=True)
         is_replaced = effective_access.is_replaced(host.planned, host.live)
-        if is_replaced and hand_made.in_words(host.live, self._memory):
+        if is_replaced and hand_made.describe_settings(host.live, self._memory):
             return {}
-        wanted = effective_access.after(host.planned, host.live)
+        wanted = effective_access.compute_policy_after(host.planned, host.live)
         return {} if _overrides_dashboard(host.approved, wanted, by_hand, login) else baseline
 
-    def record(self, builder: PlanBuilder) -> dict[str, AccessAnnotations]:
+    def build_register_annotations(self, builder: PlanBuilder) -> dict[str, AccessAnnotations]:
         """Return the annotations for the register, by host. They stay until they are deployed."""
         recorded = {}
         for name in builder.resources:
@@ -155,16 +155,18 @@ class ExplicitEdits:
         declared = builder.resources[name]
         if declared is planned and not planned.held:
             return False
-        host = self._hosts.with_history(planned)
+        host = self._hosts.find_with_history(planned)
         if host and declared.held and host.is_moved_by(planned):
             return True
         live = host.current if host else None
         requested = self._desired.requested_access.get(planned.key) if planned.held else None
         asked = requested.policy if requested else planned.spec.policy
         withheld = builder.withheld.get(name)
-        deployed = withheld.approved if withheld else effective_access.after(declared, live)
-        wanted = asked.filled_from(effective_access.surviving(planned, live))
-        return bool(widenings(deployed, wanted))
+        deployed = (
+            withheld.approved if withheld else effective_access.compute_policy_after(declared, live)
+        )
+        wanted = asked.with_unmanaged_from(effective_access.compute_surviving_policy(planned, live))
+        return bool(find_widenings(deployed, wanted))
 
     def _list_sources(self, name: str) -> list[Ingress]:
         """Return a host's sources and their Gateways; empty unless pic could read all of them."""
@@ -184,7 +186,7 @@ class ExplicitEdits:
         sources = self._list_sources(host.id)
         present = access_annotations.summarise(sources)
         of_owners = {
-            access_annotations.identify(source)
+            access_annotations.make_source_key(source)
             for source in sources
             if source.kind != names.GATEWAY and source.namespace in host.entry.owners
         }
@@ -197,7 +199,9 @@ class ExplicitEdits:
 def _may_be_asked_for(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> bool:
     """Say whether a widening goes no further than what its annotation plainly says."""
     # Under a shared policy, pic writes nothing but the block.
-    if (before.shared and widening.part is not Part.BLOCKED) or before.unread(widening.part):
+    if (before.shared and widening.part is not Part.BLOCKED) or before.get_unread_reason(
+        widening.part
+    ):
         return False
     served = replace(wanted, blocked=False, enabled=True)
     if widening.token == LOGIN:
@@ -212,7 +216,7 @@ def _may_be_asked_for(widening: Widening, before: AccessPolicy, wanted: AccessPo
             reference = replace(served, rules=before.rules)
         return not is_open(served) or is_open(reference)
     if widening.part is Part.SSO:
-        return not any(map(wanted.unread, MEMBERS))
+        return not any(map(wanted.get_unread_reason, MEMBERS))
     return True
 
 
@@ -234,7 +238,7 @@ def _overrides_dashboard(
             return True
     if login.sso and not wanted.sso:
         return True
-    widened = {widening.part for widening in widenings(before, wanted)}
+    widened = {widening.part for widening in find_widenings(before, wanted)}
     if by_hand.rules and Part.RULES in widened:
         return True
     adds_whitelist = before.emails is None and Part.EMAILS in widened

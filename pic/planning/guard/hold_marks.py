@@ -35,21 +35,21 @@ def is_marked(change: GuardedChange, memory: Memory) -> bool:
     name = change.subject.id
     register = memory.register
     entry = register.hosts.get(name) or register.records.get(name)
-    current_mark = _mark(change.verdict, memory.limits.settings)
+    current_mark = _format_mark(change.verdict, memory.limits.settings)
     if entry is None or not current_mark:
         return False
     old_marks = (it for it in entry.held if it.startswith(f"{change.verdict}:"))
-    return any(not _is_raised(old_mark, current_mark) for old_mark in old_marks)
+    return any(not _is_limit_raised(old_mark, current_mark) for old_mark in old_marks)
 
 
-def _is_raised(old_mark: str, new_mark: str) -> bool:
+def _is_limit_raised(old_mark: str, new_mark: str) -> bool:
     """Say whether any number of a limit has grown, as from `removed:5/0.2` to `removed:5/0.5`."""
     old_numbers = map(float, _NUMBER.findall(old_mark))
     new_numbers = map(float, _NUMBER.findall(new_mark))
     return any(new > old for old, new in zip(old_numbers, new_numbers, strict=False))
 
 
-def after(
+def compute_next_marks(
     request: PlanRequest,
     held: Sequence[GuardedChange],
     builder: PlanBuilder,
@@ -70,16 +70,16 @@ def after(
             if entry.held and not _follows_sources(name, builder):
                 marks[name] = set(entry.held) - {INFERRED}
     for change in held:
-        mark = _mark(change.verdict, request.settings)
+        mark = _format_mark(change.verdict, request.settings)
         # No limit holds a change at a proxy, which has `tokens`, or the deletion of a closed host.
         if mark and not (change.passes_in_time or change.tokens or change.closes):
             marks.setdefault(change.subject.id, set()).add(mark)
-    for name in _inferred_ids(builder, hosts, records):
+    for name in _find_inferred_ids(builder, hosts, records):
         marks.setdefault(name, set()).add(INFERRED)
     return {name: tuple(sorted(marks[name])) for name in marks}
 
 
-def _inferred_ids(
+def _find_inferred_ids(
     builder: PlanBuilder, hosts: HostSubjects, records: RecordSubjects
 ) -> Iterator[str]:
     """Yield the ids of the hosts and DNS records that get the mark `INFERRED`, anew in each run.
@@ -89,8 +89,8 @@ def _inferred_ids(
     owner is known.
     """
     without_source = (
-        *(hosts.live(name) for name, it in builder.resources.items() if not it.owners),
-        *(records.live(name) for name, it in builder.records.items() if not it.owners),
+        *(hosts.find_live(name) for name, it in builder.resources.items() if not it.owners),
+        *(records.find_live(name) for name, it in builder.records.items() if not it.owners),
     )
     for subject in without_source:
         if subject and subject.is_awaited and AWAITED not in subject.entry.held:
@@ -106,7 +106,7 @@ def _follows_sources(name: str, builder: PlanBuilder) -> bool:
     return declared is not None and not declared.held
 
 
-def _mark(verdict: Verdict, settings: Settings) -> str:
+def _format_mark(verdict: Verdict, settings: Settings) -> str:
     """Return the mark for a held change: its verdict and its limit, such as `weakened:5`.
 
     The result is empty if the verdict has no limit, or its limit is 0 or unset.

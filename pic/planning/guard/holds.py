@@ -23,7 +23,7 @@ from pic.model.notices import Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Record, Resource
 from pic.model.policy import AccessPolicy, Part
 from pic.model.register import HostEntry
-from pic.model.widening import needing_approval, restrict, widenings
+from pic.model.widening import find_widenings, find_widenings_to_approve, restrict_policy
 from pic.planning.guard.subjects import (
     REMOVALS,
     GuardedChange,
@@ -34,7 +34,7 @@ from pic.planning.guard.subjects import (
 from pic.planning.hosts import effective_access, private
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import moves
-from pic.planning.ownership.inventory import live_form
+from pic.planning.ownership.inventory import make_live_form
 from pic.planning.ownership.next_register import Withheld
 
 
@@ -51,7 +51,7 @@ class Hold:
     withheld: Withheld | None = None
 
     @property
-    def remembered(self) -> Resource | None:
+    def remembered_resource(self) -> Resource | None:
         """The resource from which the host's entry in the register is made; None for no entry."""
         return self.withheld.resource if self.withheld else self.resource
 
@@ -74,7 +74,7 @@ class PlanBuilder:
     untouched: set[str] = field(default_factory=set)
     closed: dict[str, HostEntry] = field(default_factory=dict)
 
-    def put(self, host: str, outcome: Hold) -> None:
+    def set_host(self, host: str, outcome: Hold) -> None:
         """Set the resource that the run declares for a host, and whether the host is withheld."""
         self.resources.pop(host, None)
         self.withheld.pop(host, None)
@@ -83,7 +83,7 @@ class PlanBuilder:
         if outcome.withheld:
             self.withheld[host] = outcome.withheld
 
-    def block(self, host: HostSubject | None, name: str, access: AccessPolicy) -> None:
+    def block_host(self, host: HostSubject | None, name: str, access: AccessPolicy) -> None:
         """Block a declared host, and count it as withheld.
 
         The register remembers `access`, and not this block. So the block ends with its cause, and
@@ -102,9 +102,9 @@ class PlanBuilder:
         if host and host.planned:
             is_asked_for = host.approved.blocked or host.planned.spec.policy.blocked
             access = replace(access, blocked=access.blocked and is_asked_for)
-        self.put(name, Hold(blocked, Withheld(blocked, access)))
+        self.set_host(name, Hold(blocked, Withheld(blocked, access)))
 
-    def hold(self, held_changes: Sequence[GuardedChange]) -> None:
+    def hold_changes(self, held_changes: Sequence[GuardedChange]) -> None:
         """Undo the held changes, so that the run does not deploy them."""
         by_host: dict[str, list[GuardedChange]] = {}
         # A record that its owner has given up can have two held changes. The move drops the record,
@@ -115,7 +115,7 @@ class PlanBuilder:
             else:
                 self._hold_record(change, change.subject)
         for host, changes in by_host.items():
-            self.put(host, hold(changes))
+            self.set_host(host, make_hold(changes))
 
     def _hold_record(self, change: GuardedChange, subject: RecordSubject) -> None:
         """Declare a DNS record with its live address; drop it if it is not live or given up.
@@ -127,7 +127,7 @@ class PlanBuilder:
             return
         # The planned sources stay the owners only if nothing but the address would change. If the
         # record would also move, they are in the new namespace.
-        keeps_owners = change.verdict is Verdict.RETARGETED and not subject.planned_move()
+        keeps_owners = change.verdict is Verdict.RETARGETED and not subject.find_planned_move()
         owners = self.records[subject.id].owners if keeps_owners else ()
         self.records[subject.id] = Record(subject.live.host, subject.live.ip, owners, held=True)
 
@@ -139,13 +139,15 @@ class PlanBuilder:
         """
         kept_hosts = [it for it in self.resources.values() if it.held and not it.port]
         for resource in kept_hosts:
-            host = hosts.live(resource.host)
+            host = hosts.find_live(resource.host)
             if host is None or not host.is_moving:
                 continue
             # These are the locks that it has, and those that the interrupted write was to remove.
             credentials = {*resource.spec.access.credentials, *host.credentials_to_clear}
             if credentials or host.has_former_backend:
-                self.put(host.id, _blocked_without_locks(resource, host, sorted(credentials)))
+                self.set_host(
+                    host.id, _make_block_without_credentials(resource, host, sorted(credentials))
+                )
                 message = (
                     f"{host.id} is blocked, because its move to namespace {host.owners[0]} was"
                     " interrupted. pic finishes the move once the host has no other problem"
@@ -153,7 +155,7 @@ class PlanBuilder:
                 notices.put(Notice(Reason.HOST_FAILED, host.about, message, host.id))
 
 
-def _blocked_without_locks(
+def _make_block_without_credentials(
     resource: Resource, host: HostSubject, credentials: Sequence[str]
 ) -> Hold:
     """Return a host as withheld: blocked, and with the named locks removed.
@@ -163,13 +165,13 @@ def _blocked_without_locks(
     policy = replace(resource.spec.policy, blocked=True)
     for credential in credentials:
         # Should someone lift the block, visitors still meet a login.
-        policy = replace(policy.setting(Part(credential), None), sso=True)
+        policy = replace(policy.with_part(Part(credential), None), sso=True)
     blocked = replace(resource, spec=resource.spec.with_policy(policy))
     # The run declares the blocked host, while the register remembers the approved access.
     return Hold(blocked, Withheld(blocked, host.approved))
 
 
-def hold(changes: Sequence[GuardedChange]) -> Hold:
+def make_hold(changes: Sequence[GuardedChange]) -> Hold:
     """Return what the run declares for one host, given all its held changes.
 
     If a removal or a move is held, the host stays as it is live. Nothing is declared for a new host
@@ -179,7 +181,7 @@ def hold(changes: Sequence[GuardedChange]) -> Hold:
     by_verdict = {it.verdict: it.subject for it in changes if isinstance(it.subject, HostSubject)}
     for verdict in REMOVALS:
         if verdict in by_verdict:
-            return as_it_is(by_verdict[verdict])
+            return make_live_form_hold(by_verdict[verdict])
     host = next(iter(by_verdict.values()))
     resource = host.planned
     if resource is None or Verdict.SHADOWING in by_verdict:
@@ -191,12 +193,14 @@ def hold(changes: Sequence[GuardedChange]) -> Hold:
         # If a lock would come from the Secret of another namespace, the planned access contains
         # it. So none of that access is deployed.
         if any(it.credentials_from_other_namespace for it in changes):
-            return as_it_is(host)
-        return _hold_move(resource, host)
-    return _hold_in_part(resource, host, changes)
+            return make_live_form_hold(host)
+        return _make_move_hold(resource, host)
+    return _make_partial_hold(resource, host, changes)
 
 
-def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[GuardedChange]) -> Hold:
+def _make_partial_hold(
+    resource: Resource, host: HostSubject, changes: Sequence[GuardedChange]
+) -> Hold:
     """Return a planned host without its held widenings, and with its live backends if needed.
 
     The live backends stay if any held change is about more than access. If the hold needs the
@@ -207,12 +211,14 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
         credential for it in changes for credential in it.credentials_from_other_namespace
     ]
     held_parts = frozenset(part for it in changes for part in it.parts)
-    wanted = effective_access.after(resource, host.current)
+    wanted = effective_access.compute_policy_after(resource, host.current)
     if credentials_from_other_namespace:
         # The guard judged the access with these locks in place. Without them, any other part could
         # let in someone new, so those parts are held too.
         held_parts |= frozenset(Part) - {Part.BLOCKED, Part.ENABLED}
-        wanted = _without_locks(resource, host, credentials_from_other_namespace)
+        wanted = _compute_policy_without_credentials(
+            resource, host, credentials_from_other_namespace
+        )
     may_open = host.approved.blocked or (host.approved.has_login and not wanted.has_login)
     # `tokens` name the routes or filters at a proxy, such as Traefik, that a change is about.
     has_change_at_proxy = any(it.tokens for it in changes)
@@ -221,7 +227,7 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
         # planned one. So the host must not lose its block or login, and all of its access is held.
         held_parts = frozenset(Part)
     # The held parts stay as they were approved, and all others follow the plan.
-    allowed = wanted.taking(host.approved, held_parts)
+    allowed = wanted.with_parts_from(host.approved, held_parts)
     # A widening has `ignores_limit` if it ends protection that someone has set outside pic.
     if host.current is None and (
         credentials_from_other_namespace or any(it.ignores_limit for it in changes)
@@ -233,10 +239,10 @@ def _hold_in_part(resource: Resource, host: HostSubject, changes: Sequence[Guard
         if host.live is None:
             return Hold(None)
         resource = _with_live_backends(resource, host.live, is_private=wanted.private)
-    return _hold_widenings(resource, host, allowed=allowed, wanted=wanted)
+    return _make_widening_hold(resource, host, allowed=allowed, wanted=wanted)
 
 
-def _hold_move(resource: Resource, host: HostSubject) -> Hold:
+def _make_move_hold(resource: Resource, host: HostSubject) -> Hold:
     """Return a host whose move is held: it keeps its namespace and its live backends.
 
     If only its object moves and its owners stay the same, the host still gets each planned change
@@ -244,12 +250,14 @@ def _hold_move(resource: Resource, host: HostSubject) -> Hold:
     """
     # A move is one step. The access of the new namespace must not open the old backend.
     if host.live is None or moves.changes_owners(host.entry, resource):
-        return as_it_is(host)
-    wanted = effective_access.after(resource, host.current)
-    return _hold_widenings(live_form(host.live), host, allowed=host.approved, wanted=wanted)
+        return make_live_form_hold(host)
+    wanted = effective_access.compute_policy_after(resource, host.current)
+    return _make_widening_hold(
+        make_live_form(host.live), host, allowed=host.approved, wanted=wanted
+    )
 
 
-def _without_locks(
+def _compute_policy_without_credentials(
     resource: Resource, host: HostSubject, credentials: Sequence[Part]
 ) -> AccessPolicy:
     """Return the policy that a host would have if its resource did not ask for `credentials`.
@@ -257,24 +265,31 @@ def _without_locks(
     A lock that someone else has set stays as it is live. A lock that pic has set is removed.
     """
     # `surviving` is the live access that stays in Pangolin when the resource is written.
-    live_policy = replace(effective_access.surviving(resource, host.current), managed=frozenset())
-    policy = effective_access.after(resource, host.current).taking(live_policy, credentials)
+    live_policy = replace(
+        effective_access.compute_surviving_policy(resource, host.current), managed=frozenset()
+    )
+    policy = effective_access.compute_policy_after(resource, host.current).with_parts_from(
+        live_policy, credentials
+    )
     # `managed` has the parts of a policy that pic sets.
     for credential in host.approved.managed.intersection(credentials):
-        policy = policy.setting(credential, None)
+        policy = policy.with_part(credential, None)
     return policy
 
 
-def as_it_is(host: HostSubject) -> Hold:
+def make_live_form_hold(host: HostSubject) -> Hold:
     """Keep a host in its live form, but undo any edit that widens its approved access.
 
     Nothing is declared if the host is not live.
     """
     if host.live is None:
         return Hold(None)
-    resource = live_form(host.live)
-    return _hold_widenings(
-        resource, host, allowed=host.approved, wanted=effective_access.after(resource, host.live)
+    resource = make_live_form(host.live)
+    return _make_widening_hold(
+        resource,
+        host,
+        allowed=host.approved,
+        wanted=effective_access.compute_policy_after(resource, host.live),
     )
 
 
@@ -284,7 +299,7 @@ def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: b
     The host stays public if it has no backends, or has some that private hosts do not support. A
     switch between private and public drops the other access settings and the health checks.
     """
-    kept = live_form(live)
+    kept = make_live_form(live)
     if resource.namespace == kept.namespace:
         # A live resource in Pangolin has no owners, and the register would forget its source.
         kept = replace(
@@ -297,14 +312,14 @@ def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: b
     spec = kept.spec
     if is_private == bool(spec.access.private):
         return kept
-    if is_private and (not spec.targets or private.unsupported_backends(spec.access, spec.targets)):
+    if is_private and (not spec.targets or private.find_backend_problem(spec.access, spec.targets)):
         return kept
     access = Access(private=True) if is_private else NO_ACCESS
     backends = tuple(replace(it, health=None) for it in spec.targets)
     return replace(kept, spec=replace(spec, access=access, targets=backends))
 
 
-def _hold_widenings(
+def _make_widening_hold(
     resource: Resource, host: HostSubject, allowed: AccessPolicy, wanted: AccessPolicy
 ) -> Hold:
     """Return a host with those parts of the wanted access that let in nobody new.
@@ -318,34 +333,34 @@ def _hold_widenings(
         wanted: The access that the host would have without the hold.
     """
     # `restrict` takes from `wanted` each part that only keeps visitors out.
-    policy = restrict(allowed, wanted)
+    policy = restrict_policy(allowed, wanted)
     live = host.current
     if policy.private != bool(resource.spec.access.private) and live:
         resource = _with_live_backends(resource, live, is_private=policy.private)
     # pic clears only the parts that are `managed`. So a part that pic set earlier stays managed,
     # even if the new policy lacks it.
-    if live and effective_access.keeps(resource, live):
+    if live and effective_access.is_updated_in_place(resource, live):
         policy = replace(policy, managed=policy.managed | allowed.managed)
     spec = resource.spec.with_policy(
         _without_unwritable_credentials(policy, wanted, resource, host)
     )
     declared = replace(resource, spec=spec)
     # This is the access that Pangolin would enforce once `declared` is written.
-    in_force = effective_access.after(declared, live)
+    in_force = effective_access.compute_policy_after(declared, live)
     # `sso` may replace a whitelist without an approval, unless the host has a lock too. So the hold
     # would end by itself in the next run if it dropped that lock.
     drops_credential = bool(policy.credentials.keys() - in_force.credentials.keys())
-    ends_itself = drops_credential and not needing_approval(in_force, wanted)
-    can_be_written = policy.private == in_force.private and not widenings(allowed, in_force)
+    ends_itself = drops_credential and not find_widenings_to_approve(in_force, wanted)
+    can_be_written = policy.private == in_force.private and not find_widenings(allowed, in_force)
     if can_be_written and not ends_itself:
         return Hold(declared)
     # pic cannot write an access that is as narrow as the allowed one, so it withholds the host.
     if policy.emails == ():
         # The register cannot store a whitelist that is on but empty, so it gets the allowed one.
-        policy = policy.setting(Part.EMAILS, allowed.emails)
+        policy = policy.with_part(Part.EMAILS, allowed.emails)
     # Only a resource in Pangolin that pic updates in place (`keeps`) is blocked. Any other host
     # is not published.
-    if live is None or not effective_access.keeps(declared, live):
+    if live is None or not effective_access.is_updated_in_place(declared, live):
         return Hold(None, Withheld(resource, replace(allowed, managed=policy.managed)))
     # Should someone lift the block, visitors of a host that had a login still meet one.
     needs_login = allowed.has_login and not in_force.has_login
@@ -362,7 +377,7 @@ def _without_unwritable_credentials(
     pic can write a lock only while a source names its Secret. It never passes a lock on to another
     namespace.
     """
-    kept_by_pangolin = effective_access.surviving(resource, host.current).credentials
+    kept_by_pangolin = effective_access.compute_surviving_policy(resource, host.current).credentials
     # During a move, the password in Pangolin may still be that of the former namespace.
     if moves.is_move(host.entry, resource) or host.is_moving or host.entry.withheld:
         kept_by_pangolin = {}
@@ -370,5 +385,5 @@ def _without_unwritable_credentials(
         # The stamp differs if no source asks for this version of the Secret any more.
         is_unwritable = bool(stamp) and stamp != wanted.credentials.get(credential)
         if is_unwritable and credential not in kept_by_pangolin:
-            policy = policy.setting(credential, None)
+            policy = policy.with_part(credential, None)
     return policy

@@ -14,12 +14,12 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from pic.model.notices import Verdict
-from pic.planning.guard.holds import hold
+from pic.planning.guard.holds import make_hold
 from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject
 from pic.planning.ownership import moves
 
 
-def by_host(changes: Iterable[GuardedChange]) -> dict[str, list[GuardedChange]]:
+def group_by_host(changes: Iterable[GuardedChange]) -> dict[str, list[GuardedChange]]:
     """Return the changes of each host, without removals, which always stand alone."""
     changes_by_host = defaultdict(list)
     for change in changes:
@@ -31,7 +31,7 @@ def by_host(changes: Iterable[GuardedChange]) -> dict[str, list[GuardedChange]]:
 def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
     """Say whether a run would declare an approved change, although those in `held` wait.
 
-    `held` has the changes of its host from `by_host`. It may contain `change` itself.
+    `held` has the changes of its host from `group_by_host`. It may contain `change` itself.
     """
     host = change.subject
     others = [it for it in held if it is not change]
@@ -41,12 +41,12 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
     # This case is only for the move of the host itself.
     if (
         change.verdict is Verdict.MOVED
-        and host.planned_move()
+        and host.find_planned_move()
         and not change.credentials_from_other_namespace
     ):
         return can_move(others)
-    outcome_if_approved = hold(others)
-    resource = outcome_if_approved.remembered
+    outcome_if_approved = make_hold(others)
+    resource = outcome_if_approved.remembered_resource
     # The register could not record the approval if the host gets no entry, or if the host stays
     # closed (blocked in place of being deleted), since its entry then stays as it is.
     if resource is None or (resource.held and host.is_closed):
@@ -57,13 +57,13 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
         has_new_owners = host.planned is not None and moves.changes_owners(host.entry, host.planned)
         return not (resource.held and has_new_owners)
     # The change passes if its approval makes any difference to what the run declares or remembers.
-    outcome_if_held = hold([*others, change])
+    outcome_if_held = make_hold([*others, change])
     return outcome_if_approved != outcome_if_held
 
 
 def can_move(held: Sequence[GuardedChange]) -> bool:
     """Say whether a host would get to its new namespace, although some changes of it wait."""
-    resource = hold(held).remembered
+    resource = make_hold(held).remembered_resource
     return resource is not None and not resource.held
 
 

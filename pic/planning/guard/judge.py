@@ -21,9 +21,9 @@ from typing import TYPE_CHECKING
 
 from pic.model import unmanaged
 from pic.model.notices import NO_STOP, Held, Notice, Reason, Verdict
-from pic.model.plan import LiveResource, Plan, Resource, record_id
+from pic.model.plan import LiveResource, Plan, Resource, make_record_id
 from pic.model.policy import OPEN
-from pic.model.register import GoneBy, Register, moment, timestamp
+from pic.model.register import GoneBy, Register, format_time, parse_time
 from pic.planning.desired import Desired
 from pic.planning.guard import (
     added_protection,
@@ -45,14 +45,14 @@ from pic.planning.guard.subjects import (
     HostSubjects,
     RecordSubject,
     RecordSubjects,
-    ids_of,
+    collect_subject_ids,
 )
 from pic.planning.guard.temporary_blocks import TemporaryBlocks
 from pic.planning.guard.verdicts import Verdicts
 from pic.planning.hosts import effective_access
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import hand_made
-from pic.planning.ownership.inventory import Inventory, live_form
+from pic.planning.ownership.inventory import Inventory, make_live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import RegisterBuilder
 
@@ -62,13 +62,13 @@ if TYPE_CHECKING:
 _TOGETHER = ". Its digest counts only together with those of the host's other held changes"
 
 
-def judge(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Plan:
+def judge_desired_state(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Plan:
     """Return the plan: the desired state without the held changes, and with the next register."""
     guard = _Guard(request, desired, notices)
-    decision = guard.decide()
-    builder = guard.declare(decision)
-    register = guard.remember(decision, builder)
-    return guard.report(decision, builder, register)
+    decision = guard.decide_approvals()
+    builder = guard.build_declarations(decision)
+    register = guard.build_next_register(decision, builder)
+    return guard.build_plan_and_report(decision, builder, register)
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,18 +124,20 @@ class _Guard:
         self._desired = desired
         self._notices = notices
         self._requested = {resource.host: resource for resource in desired.resources}
-        kept_live = _kept_live(desired, self._requested, self._inventory, notices)
+        kept_live = _keep_unmoved_hosts(desired, self._requested, self._inventory, notices)
         self._hosts = HostSubjects(request, self._inventory, self._requested | kept_live)
-        records = {record_id(record): record for record in desired.records}
+        records = {make_record_id(record): record for record in desired.records}
         self._records = RecordSubjects(request, records, desired.perhaps_wanted)
-        self._shared_host_guard = _shared_host_guard(request, self._hosts, desired, notices)
-        routes_at_proxy = self._shared_host_guard.routes if self._shared_host_guard else None
+        self._shared_host_guard = _make_shared_host_guard(request, self._hosts, desired, notices)
+        routes_at_proxy = (
+            self._shared_host_guard.list_served_routes if self._shared_host_guard else None
+        )
         self._digests = Digests(request, routes_at_proxy, next_entries={})
         self._approvals = Approvals(request, self._digests, desired)
         losing_filters = self._shared_host_guard.losing_filters if self._shared_host_guard else ()
         self._edits = ExplicitEdits(request, self._hosts, desired, losing_filters)
 
-    def decide(self) -> _Decision:
+    def decide_approvals(self) -> _Decision:
         """Return the changes that need an approval, divided into approved and held ones.
 
         An approval counts only if the run can deploy its change. So the loop drops the approvals
@@ -146,29 +148,35 @@ class _Guard:
         first_findings = self._find_changes(offered_moves)
         # `offers` has the warnings about what visitors can reach at a proxy already.
         warnings = self._shared_host_guard.offers if self._shared_host_guard else []
-        approved = self._with_given_digest(first_findings, warnings)
-        given_digests = set(map(self._digests.of, approved))
+        approved = self._approve_by_given_digests(first_findings, warnings)
+        given_digests = set(map(self._digests.compute_digest, approved))
         while True:
             # A subject that its owner has given up counts as removed until its move is approved.
             # An approved move is no removal, so it must not count against the other removals.
-            approved_moves = offered_moves | ids_of(it for it in approved if it.is_given_up)
+            approved_moves = offered_moves | collect_subject_ids(
+                it for it in approved if it.is_given_up
+            )
             findings = first_findings
             if approved_moves != offered_moves:
                 findings = self._find_changes(approved_moves)
             changes = findings.deletions.changes
-            approved_digests = set(map(self._digests.of, approved))
-            held = [it for it in changes if self._digests.of(it) not in approved_digests]
+            approved_digests = set(map(self._digests.compute_digest, approved))
+            held = [
+                it for it in changes if self._digests.compute_digest(it) not in approved_digests
+            ]
             # A change that this run would not declare stays held, and its digest stays unused. That
             # may in turn stop another change of its host.
-            held_by_host = joint_changes.by_host(held)
-            stuck_moves = self._stuck_moves(held_by_host)
-            passing = [it for it in approved if self._passes(it, held_by_host, stuck_moves)]
+            held_by_host = joint_changes.group_by_host(held)
+            stuck_moves = self._find_stuck_moves(held_by_host)
+            passing = [it for it in approved if self._can_deploy(it, held_by_host, stuck_moves)]
             if len(passing) == len(approved):
                 break
             approved = passing
         held = [self._with_joint_note(it, given_digests) for it in held]
         held = findings.deletions.update_moves(held, approved)
-        approved_ids = ids_of(approved).union(self._desired.approved_owners) - stuck_moves.keys()
+        approved_ids = (
+            collect_subject_ids(approved).union(self._desired.approved_owners) - stuck_moves.keys()
+        )
         return _Decision(
             of_hosts=findings.of_hosts,
             of_records=findings.of_records,
@@ -180,19 +188,23 @@ class _Guard:
             stuck_moves=stuck_moves,
         )
 
-    def _with_given_digest(
+    def _approve_by_given_digests(
         self, findings: _Findings, warnings: Sequence[GuardedChange]
     ) -> list[GuardedChange]:
         """Return the changes and warnings for which the user has given a digest."""
         changes = findings.deletions.changes
-        approved = self._approvals.of_held(changes) + self._approvals.of_warnings(warnings)
+        approved = self._approvals.approve_changes(changes) + self._approvals.approve_warnings(
+            warnings
+        )
         # pic's first release, before 0.1.0, had one digest for a whole run. If the run removes
         # everything, that digest only lifts the refusal, and approves no held change.
         if not (findings.of_hosts.nothing_survives or findings.of_records.nothing_survives):
-            approved += self._approvals.of_first_release(changes, self._desired)
+            approved += self._approvals.approve_by_first_release_digest(changes, self._desired)
         return approved
 
-    def _stuck_moves(self, held_by_host: Mapping[str, Sequence[GuardedChange]]) -> dict[str, str]:
+    def _find_stuck_moves(
+        self, held_by_host: Mapping[str, Sequence[GuardedChange]]
+    ) -> dict[str, str]:
         """Return the digest of each approved offered move that a held change stops, by host."""
         return {
             host: digest
@@ -202,11 +214,11 @@ class _Guard:
 
     def _with_joint_note(self, held: GuardedChange, given_digests: set[str]) -> GuardedChange:
         """Return a held change. If the user has approved it, its reason says why it still waits."""
-        if self._digests.of(held) in given_digests:
+        if self._digests.compute_digest(held) in given_digests:
             return replace(held, reason=held.reason + _TOGETHER)
         return held
 
-    def _passes(
+    def _can_deploy(
         self,
         change: GuardedChange,
         held: Mapping[str, Sequence[GuardedChange]],
@@ -243,7 +255,7 @@ class _Guard:
         if request.settings.take_over:
             from pic.planning.guard import take_overs  # noqa: PLC0415 - few runs need it
 
-            changes = take_overs.with_reach(changes, request, self._hosts)
+            changes = take_overs.with_reach_changes(changes, request, self._hosts)
         host_deletions = Deletions(
             request=request,
             hosts=self._hosts,
@@ -253,7 +265,7 @@ class _Guard:
         )
         return _Findings(of_hosts, of_records, host_deletions)
 
-    def declare(self, decision: _Decision) -> PlanBuilder:
+    def build_declarations(self, decision: _Decision) -> PlanBuilder:
         """Return what the run declares: the desired state without the held changes.
 
         A new block, or a login for a host that had none, is deployed even during a hold.
@@ -262,19 +274,21 @@ class _Guard:
         hosts = self._hosts
         notices = self._notices
         builder = PlanBuilder(resources=dict(hosts.planned), records=dict(self._records.planned))
-        builder.hold(decision.held)
+        builder.hold_changes(decision.held)
         # The run is refused as a whole, so it may deploy nothing but new protection.
         if request.protects_only:
-            refused_run.restrict(builder, request, hosts, self._desired)
-        added_protection.add(builder, request, hosts, self._requested, self._desired)
+            refused_run.restrict_to_protection(builder, request, hosts, self._desired)
+        added_protection.protect_kept_hosts(builder, request, hosts, self._requested, self._desired)
         builder.block_unfinished_moves(hosts, notices)
         TemporaryBlocks(builder, request, self._desired, decision.held, notices).add_blocks(hosts)
         if self._shared_host_guard:
             # This records the approved routes of each host behind a proxy, and blocks hosts if
             # needed.
-            self._shared_host_guard.settle(builder, decision.approved)
-        deletions.close(builder, request, hosts, decision.held, decision.of_hosts)
-        resources = {host: self._with_unmanaged(it) for host, it in builder.resources.items()}
+            self._shared_host_guard.add_approvals_and_blocks(builder, decision.approved)
+        deletions.close_hosts(builder, request, hosts, decision.held, decision.of_hosts)
+        resources = {
+            host: self._with_unmanaged_protection(it) for host, it in builder.resources.items()
+        }
         # The register entry of a withheld host is made from `withheld.resource`. So that resource
         # must also say which rules come from Pangolin's dashboard (`unmanaged`), and not from pic.
         for host in builder.withheld.keys() & resources.keys():
@@ -283,32 +297,35 @@ class _Guard:
             resource = replace(withheld.resource, unmanaged=by_hand)
             builder.withheld[host] = replace(withheld, resource=resource)
         return replace(
-            builder, resources=widened_hosts.supported_by_crd(request, resources, notices)
+            builder,
+            resources=widened_hosts.drop_unsupported_protection(request, resources, notices),
         )
 
-    def _with_unmanaged(self, resource: Resource) -> Resource:
+    def _with_unmanaged_protection(self, resource: Resource) -> Resource:
         """Return a resource whose `unmanaged` has the protection that others have set in Pangolin.
 
         pic leaves such protection in place, so reports and the register count it as the host's.
         The resource is unchanged if there is no such protection, or if pic creates or replaces the
         live resource. `OPEN` is the policy without any protection.
         """
-        live = self._hosts.current(resource)
-        if live is None or not effective_access.keeps(resource, live):
+        live = self._hosts.find_current_object(resource)
+        if live is None or not effective_access.is_updated_in_place(resource, live):
             return resource
         live_policy = live.policy
         declared = resource.spec.policy
         # If login and rules come from a policy that is `shared` in Pangolin, none of them is pic's.
         if live_policy.shared:
-            set_by_others = replace(unmanaged.of(live_policy, OPEN), sso=live_policy.sso)
+            set_by_others = replace(
+                unmanaged.select_protection(live_policy, OPEN), sso=live_policy.sso
+            )
             return replace(resource, unmanaged=set_by_others)
-        set_by_others = unmanaged.of(live_policy, declared)
+        set_by_others = unmanaged.select_protection(live_policy, declared)
         # A hold declares a login or a `deny` from the dashboard, which no source asks for. These
         # must not become pic's own, or pic would later delete them with the host.
         requested = self._desired.requested_access.get(live.key)
         asked = requested.policy if requested else OPEN
         if declared.sso != asked.sso or declared.rules != asked.rules:
-            by_hand = hand_made.access(live, self._request.memory)
+            by_hand = hand_made.find_access(live, self._request.memory)
             # pic has set nothing on a resource that it takes over.
             is_from_dashboard = by_hand.sso or (live.offered and live_policy.sso)
             if is_from_dashboard and declared.sso and not asked.sso:
@@ -322,7 +339,7 @@ class _Guard:
             return resource
         return replace(resource, unmanaged=set_by_others)
 
-    def remember(self, decision: _Decision, builder: PlanBuilder) -> Register | None:
+    def build_next_register(self, decision: _Decision, builder: PlanBuilder) -> Register | None:
         """Return the register that the run writes; None if the run may not write one."""
         request = self._request
         hosts = self._hosts
@@ -330,10 +347,10 @@ class _Guard:
         snapshot = request.snapshot
         # Pangolin's list of roles and users, if the run has read it.
         members = snapshot.published.members if snapshot.published else None
-        removed_by = self._removed_by(decision, builder)
+        removed_by = self._find_removal_causes(decision, builder)
         # These hosts are removed because another stack had them first.
         lost_to_other_stack = [it.id for it in of_hosts.removed if hosts.loses_conflict(it)]
-        memory = request.memory.for_next_register(
+        memory = request.memory.copy_for_next_register(
             builder.resources.keys() | builder.withheld.keys(), lost_to_other_stack
         )
         return RegisterBuilder(
@@ -342,7 +359,7 @@ class _Guard:
             settings=request.settings,
             cluster_id=snapshot.cluster_id,
             serials=snapshot.state.serials if snapshot.state else {},
-            held=ids_of([*decision.held, *decision.warnings]),
+            held=collect_subject_ids([*decision.held, *decision.warnings]),
             approved=decision.approved_ids,
             # The entries of a target that did not answer stay as they are.
             keeps_hosts=snapshot.hosts_unread is not None,
@@ -356,23 +373,28 @@ class _Guard:
             approved_owners=self._desired.approved_owners,
             withheld=builder.withheld,
             untouched=builder.untouched,
-            removed_access=hosts.removed_access(builder.resources),
-            marks=hold_marks.after(request, decision.held, builder, hosts, self._records),
-            default_logins=widened_hosts.default_logins(request, hosts.planned, builder.resources),
+            removed_access=hosts.collect_removed_access(builder.resources),
+            marks=hold_marks.compute_next_marks(
+                request, decision.held, builder, hosts, self._records
+            ),
+            default_logins=widened_hosts.find_default_login_hosts(
+                request, hosts.planned, builder.resources
+            ),
             closed=builder.closed,
-            annotations=self._edits.record(builder),
+            annotations=self._edits.build_register_annotations(builder),
             former_annotations={
-                host: self._edits.find_baseline(host) for host in ids_of(of_hosts.auto_approved)
+                host: self._edits.find_baseline(host)
+                for host in collect_subject_ids(of_hosts.auto_approved)
             },
-        ).register(builder.resources, builder.records, removed_by)
+        ).build(builder.resources, builder.records, removed_by)
 
-    def _removed_by(self, decision: _Decision, builder: PlanBuilder) -> dict[str, GoneBy]:
+    def _find_removal_causes(self, decision: _Decision, builder: PlanBuilder) -> dict[str, GoneBy]:
         """Return who has caused each removal that is exempt from the limit, by host or record id.
 
         The register counts all other removals as pic's own. If several causes apply, the last of
         those below is recorded.
         """
-        garbage_collected = self._hosts.garbage_collected(builder.resources)
+        garbage_collected = self._hosts.find_garbage_collected(builder.resources)
         removed_by = dict.fromkeys(garbage_collected, GoneBy.KUBERNETES)
         for host in decision.of_hosts.removed:
             if decision.of_hosts.is_exempt(host):
@@ -382,11 +404,13 @@ class _Guard:
                 removed_by[record.id] = GoneBy.OWNER
             elif self._records.is_disabled(record, self._desired):
                 removed_by[record.id] = GoneBy.RENAMED
-        for name in ids_of(it for it in decision.approved if it.verdict in REMOVALS):
+        for name in collect_subject_ids(it for it in decision.approved if it.verdict in REMOVALS):
             removed_by[name] = GoneBy.ACKNOWLEDGED
         return removed_by
 
-    def report(self, decision: _Decision, builder: PlanBuilder, register: Register | None) -> Plan:
+    def build_plan_and_report(
+        self, decision: _Decision, builder: PlanBuilder, register: Register | None
+    ) -> Plan:
         """Log a notice for each held change, and return the judged plan.
 
         It also warns of widenings that pass without an approval, of routes that a proxy exposes,
@@ -396,21 +420,21 @@ class _Guard:
         notices = self._notices
         resources = builder.resources
         # An approval raises the subject's serial, and so changes its other digests.
-        digests = self._digests.after(register, decision.approved_ids)
+        digests = self._digests.with_next_register(register, decision.approved_ids)
         held_changes = [_with_notes(it, builder) for it in decision.held]
         if any(change.closes for change in held_changes):
             from pic.planning.guard.rename_advice import advise_renames  # noqa: PLC0415 - few runs need it
 
             held_changes = advise_renames(held_changes, request, self._desired, builder)
         for change in held_changes:
-            notices.put(_notice(change))
+            notices.put(_make_hold_notice(change))
         widened_hosts.report_unapproved(
             request, decision.of_hosts.unapproved_widenings, resources, notices
         )
         widened_hosts.report_auto_approved(decision.of_hosts.auto_approved, resources, notices)
         if self._shared_host_guard:
-            self._shared_host_guard.warn(resources, digests)
-        reported = _reported(held_changes, digests, decision.stuck_moves)
+            self._shared_host_guard.warn_of_exposures(resources, digests)
+        reported = _list_held_for_reports(held_changes, digests, decision.stuck_moves)
         planned = self._hosts.planned
         judged = Plan(
             resources=tuple(resources[host] for host in sorted(resources)),
@@ -419,14 +443,17 @@ class _Guard:
             register=register,
             no_host_survives=decision.of_hosts.nothing_survives and not request.protects_only,
             no_record_survives=decision.of_records.nothing_survives and not request.protects_only,
-            next_change=_next_change(request, held_changes),
+            next_change=_compute_next_change_time(request, held_changes),
             # The access that the sources ask for, for each host with a held change.
-            asked={it: planned[it].spec.access for it in planned.keys() & ids_of(held_changes)},
+            asked={
+                it: planned[it].spec.access
+                for it in planned.keys() & collect_subject_ids(held_changes)
+            },
             # The same changes, with the digests that earlier releases printed for them.
             held_earlier=tuple(
-                _as_held(change, digest)
+                _convert_to_held(change, digest)
                 for change in held_changes
-                for digest in digests.earlier(change)
+                for digest in digests.compute_earlier_formats(change)
             ),
             at_stake=frozenset(decision.deletions.at_stake),
             closing={} if request.protects_only else decision.deletions.closing,
@@ -456,7 +483,7 @@ def _with_renamed_hosts(
     return renames.with_bypassed_logins(request, desired)
 
 
-def _shared_host_guard(
+def _make_shared_host_guard(
     request: PlanRequest, hosts: HostSubjects, desired: Desired, notices: NoticeLog
 ) -> "SharedHostGuard | None":
     """Return the guard for hosts that lead to a proxy; None if the stack has no such hosts."""
@@ -469,7 +496,7 @@ def _shared_host_guard(
     return SharedHostGuard(request, hosts, desired, notices)
 
 
-def _reported(
+def _list_held_for_reports(
     held: Sequence[GuardedChange], digests: Digests, stuck_moves: Mapping[str, str]
 ) -> Iterator[Held]:
     """Yield each held change with its digest, in the form that reports show.
@@ -477,19 +504,22 @@ def _reported(
     If a change cannot be deployed alone, `together_with` has the digests that the user must also
     give: those of the host's other held changes, and that of its offered move in `stuck_moves`.
     """
-    by_host = joint_changes.by_host(held)
+    by_host = joint_changes.group_by_host(held)
     for change in held:
         host = change.subject.id
         of_host = by_host.get(host, [])
         together_with = []
         if host in stuck_moves or not joint_changes.can_pass(change, of_host):
-            together_with = [digests.of(it) for it in of_host if it is not change]
+            together_with = [digests.compute_digest(it) for it in of_host if it is not change]
         if host in stuck_moves:
             together_with.append(stuck_moves[host])
-        yield replace(_as_held(change, digests.of(change)), together_with=tuple(together_with))
+        yield replace(
+            _convert_to_held(change, digests.compute_digest(change)),
+            together_with=tuple(together_with),
+        )
 
 
-def _as_held(change: GuardedChange, digest: str) -> Held:
+def _convert_to_held(change: GuardedChange, digest: str) -> Held:
     """Return a held change in the form that the plan and the reports have.
 
     `meanwhile` says in words what becomes of the subject during the hold. `opens` is true if the
@@ -541,7 +571,7 @@ def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
     return replace(change, meanwhile=f"{outcome}, and stays reserved for {change.difference[0]}")
 
 
-def _kept_live(
+def _keep_unmoved_hosts(
     desired: Desired, resources: Mapping[str, Resource], inventory: Inventory, notices: NoticeLog
 ) -> dict[str, Resource]:
     """Return the live form of each host that is to move, but whose new resource is not planned.
@@ -560,12 +590,12 @@ def _kept_live(
         notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, SETTING, message))
     kept = {}
     for host in failed_moves + sorted(desired.rerouted.difference(resources)):
-        if live_objects := inventory.ours_for(host):
-            kept[host] = live_form(live_objects[0])
+        if live_objects := inventory.get_own_objects(host):
+            kept[host] = make_live_form(live_objects[0])
     return kept
 
 
-def _notice(change: GuardedChange) -> Notice:
+def _make_hold_notice(change: GuardedChange) -> Notice:
     """Return the notice that tells the owner of a source about a held change.
 
     It reads like "a.example.com stays in shop (login): REASON. The change is held until you approve
@@ -573,9 +603,7 @@ def _notice(change: GuardedChange) -> Notice:
     """
     name = change.subject.id
     old = change.difference[0]
-    message = (
-        f"{name} {_verb(change)} {old}: {change.reason}. The change is held until you approve it"
-    )
+    message = f"{name} {_choose_notice_verb(change)} {old}: {change.reason}. The change is held until you approve it"
     if change.closes:
         message = f"{name} {change.meanwhile}: {change.reason}"
     elif change.is_withheld:
@@ -584,7 +612,7 @@ def _notice(change: GuardedChange) -> Notice:
     return Notice(reason, change.subject.about, message, name)
 
 
-def _verb(change: GuardedChange) -> str:
+def _choose_notice_verb(change: GuardedChange) -> str:
     """Return the words between the subject and its old value in the notice of a held change."""
     if change.verdict is Verdict.WEAKENED:
         return "keeps its"
@@ -599,7 +627,7 @@ def _verb(change: GuardedChange) -> str:
     return "stays in"
 
 
-def _next_change(request: PlanRequest, held: Sequence[GuardedChange]) -> str:
+def _compute_next_change_time(request: PlanRequest, held: Sequence[GuardedChange]) -> str:
     """Return the first time at which a held change may pass without approval; empty for never.
 
     A held move may pass when the old owner's reservation of the name ends. A held removal may pass
@@ -607,13 +635,13 @@ def _next_change(request: PlanRequest, held: Sequence[GuardedChange]) -> str:
     """
     memory = request.memory
     moments = []
-    for name in ids_of(it for it in held if it.verdict is Verdict.MOVED):
-        entry = memory.entry(name) or memory.last_record(name)
+    for name in collect_subject_ids(it for it in held if it.verdict is Verdict.MOVED):
+        entry = memory.find_entry(name) or memory.find_last_record_entry(name)
         if entry and entry.gone:
-            moments.append(moment(entry.gone) + memory.limits.move_after)
+            moments.append(parse_time(entry.gone) + memory.limits.move_after)
     if any(it.verdict is Verdict.REMOVED for it in held):
         for entries in (memory.register.hosts, memory.register.records):
-            counted = removals.counted(entries.values(), memory)
+            counted = removals.select_counted_removals(entries.values(), memory)
             window = request.settings.removal_window
-            moments += (moment(removals.removed_at(it)) + window for it in counted)
-    return timestamp(min(moments)) if moments else ""
+            moments += (parse_time(removals.get_removal_time(it)) + window for it in counted)
+    return format_time(min(moments)) if moments else ""

@@ -38,10 +38,10 @@ class Refusal:
     acknowledgeable: bool = True
 
 
-def check(
+def check_run(
     changes: Changes,
     settings: Settings,
-    approval: Callable[[str], str] = wording.approval,
+    approval: Callable[[str], str] = wording.advise_approval,
     *,
     closed: Sequence[str] = (),
 ) -> None:
@@ -57,22 +57,22 @@ def check(
         RefusedError: The guard refuses. The message has every reason, its numbers and the next
             step.
     """
-    refusals = refusals_of(changes, settings)
+    refusals = list_refusals(changes, settings)
     if not refusals:
         return
     reasons = [it.message for it in refusals]
     if all(it.acknowledgeable for it in refusals):
-        text = _with_approval(reasons, settings, approval(changes.digest), closed)
+        text = _format_approvable_refusals(reasons, settings, approval(changes.digest), closed)
         raise RefusedError(text, digest=changes.digest, remedy=Approve(changes.digest))
     raise RefusedError("\n".join([*reasons, "Nothing was changed."]))
 
 
-def refusals_of(changes: Changes, settings: Settings) -> list[Refusal]:
+def list_refusals(changes: Changes, settings: Settings) -> list[Refusal]:
     """Return every reason to refuse a run, except those that the user has approved."""
     refusals = [
-        *_wrong_cluster(changes.cluster_id, settings),
-        *_wrong_stack(changes),
-        *_nothing_survives(changes),
+        *_check_cluster_id(changes.cluster_id, settings),
+        *_check_stack_identity(changes),
+        *_check_total_removal(changes),
     ]
     is_approved = _is_approved(changes, settings)
     return [it for it in refusals if not (is_approved and it.acknowledgeable)]
@@ -83,12 +83,14 @@ def may_add_protection(changes: Changes, settings: Settings) -> bool:
 
     It may if the only reason for the refusal is that it would remove all hosts or all records.
     """
-    refusals = refusals_of(changes, settings)
+    refusals = list_refusals(changes, settings)
     # That reason is the only one of these refusals that a user can approve (`acknowledgeable`).
     return bool(refusals) and all(it.acknowledgeable for it in refusals)
 
 
-def check_unplanned(changes: Changes, removed: Sequence[LiveResource], settings: Settings) -> None:
+def check_unplanned_removals(
+    changes: Changes, removed: Sequence[LiveResource], settings: Settings
+) -> None:
     """Refuse a run if the engine would remove too many hosts beyond those in the plan.
 
     Pulumi's engine deletes whatever its state has and the plan lacks, including hosts that the
@@ -102,14 +104,14 @@ def check_unplanned(changes: Changes, removed: Sequence[LiveResource], settings:
     Raises:
         RefusedError: The guard refuses.
     """
-    allowed = Limits(settings).removals(changes.live_count)
+    allowed = Limits(settings).compute_max_removals(changes.live_count)
     if len(removed) <= allowed:
         return
     text = (
         f"{len(removed)} of {changes.live_count} hosts would be removed, but one run may remove at"
-        f" most {allowed} ({wording.setting('maxRemovals')} {settings.max_removals},"
-        f" {wording.setting('maxRemovalRatio')} {settings.max_removal_ratio:g}):"
-        f" {_listed([live.host for live in removed])}."
+        f" most {allowed} ({wording.name_setting('maxRemovals')} {settings.max_removals},"
+        f" {wording.name_setting('maxRemovalRatio')} {settings.max_removal_ratio:g}):"
+        f" {_format_name_list([live.host for live in removed])}."
     )
     # An approval to remove everything must not lift this refusal too. These two flags are part of
     # the digest, so clearing them gives this refusal a digest of its own.
@@ -118,7 +120,7 @@ def check_unplanned(changes: Changes, removed: Sequence[LiveResource], settings:
         # The next run needs the digests that this run was given, and the new one.
         needed_digests = [it for it in (settings.acknowledge, changes.digest) if it]
         remedy = Approve(",".join(needed_digests))
-        text = _with_approval([text], settings, wording.approval(remedy.digest))
+        text = _format_approvable_refusals([text], settings, wording.advise_approval(remedy.digest))
         raise RefusedError(text, digest=changes.digest, remedy=remedy)
 
 
@@ -132,7 +134,7 @@ def _is_approved(changes: Changes, settings: Settings) -> bool:
     return changes.digest in given or changes.earlier_digest in given
 
 
-def _with_approval(
+def _format_approvable_refusals(
     reasons: Sequence[str], settings: Settings, command: str, newly_protected: Sequence[str] = ()
 ) -> str:
     """Return the text of some refusals that an approval lifts, which ends with its command.
@@ -145,7 +147,7 @@ def _with_approval(
     advice = "Nothing was changed. If this is intended, approve exactly these changes"
     if newly_protected:
         advice = (
-            f"pic has deployed only the protection of {_listed(newly_protected)}. If the removal is"
+            f"pic has deployed only the protection of {_format_name_list(newly_protected)}. If the removal is"
             " intended, approve it"
         )
     lines.append(f"{advice}: {command}")
@@ -163,31 +165,31 @@ def check_cluster(cluster_id: str, settings: Settings, connection: str = "") -> 
     Raises:
         RefusedError: The cluster is not the one of `pic:clusterId`.
     """
-    refusal = next(_wrong_cluster(cluster_id, settings), None)
+    refusal = next(_check_cluster_id(cluster_id, settings), None)
     if refusal is None:
         return
     connection_note = f"The {connection}. " if connection else ""
     raise RefusedError(f"{refusal.message}\n{connection_note}Nothing was changed.")
 
 
-def _wrong_cluster(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
+def _check_cluster_id(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
     """Yield a refusal if the cluster that was read is not the one in `pic:clusterId`."""
     # On a wrong cluster, every object of the stack is missing. An engine that compares its state
     # with that cluster ends with an empty state, so no approval allows it.
     if settings.cluster_id and settings.cluster_id != cluster_id:
-        what_to_check = f"{wording.setting('context')} and KUBECONFIG"
+        what_to_check = f"{wording.name_setting('context')} and KUBECONFIG"
         # pic runs inside a user's Pulumi program, where a provider chooses the cluster.
         if wording.is_component():
             what_to_check = "the kubeconfig and context of the Kubernetes provider"
         yield Refusal(
             f"This is cluster {cluster_id or '(unknown)'}, but the stack belongs to"
-            f" {settings.cluster_id} ({wording.setting('clusterId')}). Check {what_to_check}."
-            f" {rebuild.advice(settings, [Set('clusterId', cluster_id)])}.",
+            f" {settings.cluster_id} ({wording.name_setting('clusterId')}). Check {what_to_check}."
+            f" {rebuild.format_advice(settings, [Set('clusterId', cluster_id)])}.",
             acknowledgeable=False,
         )
 
 
-def _wrong_stack(changes: Changes) -> Iterator[Refusal]:
+def _check_stack_identity(changes: Changes) -> Iterator[Refusal]:
     """Yield a refusal for each reason why this stack cannot tell or record what it owns.
 
     There are three: another stack has written the register, the namespace of the register is
@@ -198,30 +200,32 @@ def _wrong_stack(changes: Changes) -> Iterator[Refusal]:
         yield Refusal(
             "The register of this stack was written by a stack with the same name and the id"
             f" {changes.other_stack_id}. If both are the same stack, set"
-            f" {wording.setting('stackId')} to that id. Otherwise rename this stack, or set"
-            f" another {wording.setting('registerNamespace')}.",
+            f" {wording.name_setting('stackId')} to that id. Otherwise rename this stack, or set"
+            f" another {wording.name_setting('registerNamespace')}.",
             acknowledgeable=False,
         )
     if namespace := changes.missing_namespace:
         yield Refusal(
             f"The cluster has no namespace {namespace}, so pic cannot write its register. Run"
             f" kubectl create namespace {namespace}, or correct"
-            f" {wording.setting('registerNamespace')}.",
+            f" {wording.name_setting('registerNamespace')}.",
             acknowledgeable=False,
         )
     if changes.same_marker_stack:
-        get_new_id = f"remove its {wording.setting('stackId')} and run {wording.command('init')}"
+        get_new_id = (
+            f"remove its {wording.name_setting('stackId')} and run {wording.format_command('init')}"
+        )
         if wording.is_component():
-            get_new_id = f"give it another {wording.setting('stackId')}"
+            get_new_id = f"give it another {wording.name_setting('stackId')}"
         yield Refusal(
-            f"Stack {changes.same_marker_stack} has the same {wording.setting('stackId')} and"
+            f"Stack {changes.same_marker_stack} has the same {wording.name_setting('stackId')} and"
             " nearly the same name, so Pangolin cannot tell their resources apart. If this stack is"
-            f" new, {get_new_id}. If it replaces the other stack, {wording.step(Adopt())}.",
+            f" new, {get_new_id}. If it replaces the other stack, {wording.advise(Adopt())}.",
             acknowledgeable=False,
         )
 
 
-def _nothing_survives(changes: Changes) -> Iterator[Refusal]:
+def _check_total_removal(changes: Changes) -> Iterator[Refusal]:
     """Yield a refusal if the run would remove all hosts, and another for all DNS records."""
     # A wrong class, namespace or cluster usually causes such a plan, so no limit allows it.
     hosts = [it.host for it in changes.removed] + [it.live.host for it in changes.moved]
@@ -231,15 +235,19 @@ def _nothing_survives(changes: Changes) -> Iterator[Refusal]:
     host_count = max(changes.live_count - changes.closed_count, len(hosts))
     records = [f"{it.host} ({it.ip})" for it in changes.records.removed]
     if changes.no_host_survives:
-        yield _all_removed("host", hosts, live_count=host_count, has_holds=bool(changes.held))
+        yield _make_total_removal_refusal(
+            "host", hosts, live_count=host_count, has_holds=bool(changes.held)
+        )
     if changes.no_record_survives:
         record_count = changes.records.live_count
-        yield _all_removed(
+        yield _make_total_removal_refusal(
             "DNS record", records, live_count=record_count, has_holds=bool(changes.held)
         )
 
 
-def _all_removed(noun: str, removed: Sequence[str], *, live_count: int, has_holds: bool) -> Refusal:
+def _make_total_removal_refusal(
+    noun: str, removed: Sequence[str], *, live_count: int, has_holds: bool
+) -> Refusal:
     """Return a refusal such as "All 2 live hosts would be removed: a.example.com, b.example.com".
 
     `noun` is "host" or "DNS record". `has_holds` says whether the run holds any change.
@@ -251,10 +259,10 @@ def _all_removed(noun: str, removed: Sequence[str], *, live_count: int, has_hold
         what = f"The only live {noun}"
     else:
         what = f"All {live_count} live {noun}s"
-    return Refusal(f"{what} would be removed: {_listed(removed)}.")
+    return Refusal(f"{what} would be removed: {_format_name_list(removed)}.")
 
 
-def _listed(names: Sequence[str]) -> str:
+def _format_name_list(names: Sequence[str]) -> str:
     """Return the first `MAX_LISTED` names, and how many more there are."""
     shown = ", ".join(names[:MAX_LISTED])
     if len(names) > MAX_LISTED:

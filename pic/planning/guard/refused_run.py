@@ -9,18 +9,18 @@ A `Hold` has the resource that the run declares for a host, and `Hold(None)` dec
 
 from dataclasses import replace
 
-from pic.model.plan import Plan, Record, record_id
-from pic.planning.changes import between
+from pic.model.plan import Plan, Record, make_record_id
+from pic.planning.changes import compute_changes
 from pic.planning.desired import Desired
 from pic.planning.guard import added_protection
-from pic.planning.guard.holds import Hold, PlanBuilder, as_it_is
+from pic.planning.guard.holds import Hold, PlanBuilder, make_live_form_hold
 from pic.planning.guard.subjects import HostSubject, HostSubjects
 from pic.planning.ownership import markers
-from pic.planning.ownership.inventory import live_form
+from pic.planning.ownership.inventory import make_live_form
 from pic.planning.ownership.memory import PlanRequest
 
 
-def restrict(
+def restrict_to_protection(
     builder: PlanBuilder, request: PlanRequest, hosts: HostSubjects, desired: Desired
 ) -> None:
     """Reduce `builder` to what a refused run may deploy: new protection for live hosts.
@@ -32,7 +32,7 @@ def restrict(
     plan = Plan(tuple(builder.resources.values()))
     register = request.memory.register
     # What the run would create, change or remove if it were not refused.
-    changed = between(
+    changed = compute_changes(
         request.snapshot,
         plan,
         request.stack,
@@ -41,35 +41,35 @@ def restrict(
     ).names
     all_hosts = {*builder.resources, *builder.withheld, *register.hosts, *hosts.live_ids} - {""}
     for name in all_hosts:
-        host = hosts.live(name)
+        host = hosts.find_live(name)
         if host is None:
-            builder.put(name, Hold(None))
+            builder.set_host(name, Hold(None))
             builder.untouched.add(name)
         elif host.live and (host.namespace, name) in desired.closed_ports:
             # Pangolin has no block for a port, and a refused run deletes nothing.
-            port = live_form(host.live)
+            port = make_live_form(host.live)
             disabled_port = replace(port, spec=replace(port.spec, enabled=False))
-            builder.put(name, Hold(disabled_port))
+            builder.set_host(name, Hold(disabled_port))
         elif name in changed:
-            builder.put(name, _only_protected(host, builder))
+            builder.set_host(name, _make_protection_only_hold(host, builder))
             if name in builder.resources:
                 # If someone has renamed the host in Pangolin, the new name stays. Otherwise this
                 # run would publish the old name again.
                 builder.resources[name] = replace(builder.resources[name], keeps_rename=True)
-    records = markers.managed_records(request.snapshot.records or (), builder.records)
+    records = markers.select_managed_records(request.snapshot.records or (), builder.records)
     builder.records = {
-        record_id(it): Record(it.host, it.ip, owners=(), held=True) for it in records
+        make_record_id(it): Record(it.host, it.ip, owners=(), held=True) for it in records
     }
     builder.untouched.update(register.records)
 
 
-def _only_protected(host: HostSubject, builder: PlanBuilder) -> Hold:
+def _make_protection_only_hold(host: HostSubject, builder: PlanBuilder) -> Hold:
     """Return a live host as it is, with only the block and the first login that were planned.
 
     Nothing is added if the host is not planned, would move to another namespace, or has to be
     withheld even in its live form.
     """
-    kept = as_it_is(host)
+    kept = make_live_form_hold(host)
     planned = builder.resources.get(host.id)
     if kept.resource is None or kept.withheld or host.live is None:
         return kept

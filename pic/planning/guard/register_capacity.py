@@ -12,15 +12,15 @@ from dataclasses import replace
 from pic.model import bucket_data, unmanaged
 from pic.model.access import NO_ACCESS, as_json
 from pic.model.notices import Problem, Reason
-from pic.model.plan import Record, Resource, record_id
+from pic.model.plan import Record, Resource, make_record_id
 from pic.model.policy import OPEN
-from pic.model.register import AnyEntry, Bucket, HostEntry, RecordEntry, bucket_of
+from pic.model.register import AnyEntry, Bucket, HostEntry, RecordEntry, choose_bucket
 from pic.planning.desired import Desired, RefusedClaim
 from pic.planning.guard.explicit_edits import ExplicitEdits
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subjects import HostSubjects
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.inventory import Inventory, live_form
+from pic.planning.ownership.inventory import Inventory, make_live_form
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import RegisterBuilder
 
@@ -37,7 +37,7 @@ _SOURCE_BYTES = 350  # the most that the annotations of one source add to an ent
 _LIST_ITEM_BYTES = 64  # about what one tenant, or one approval at a proxy, adds to an entry
 
 
-def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desired:
+def fit_into_register(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desired:
     """Return the desired state without the changes that do not fit into the register.
 
     Each bucket is a ConfigMap of at most 1 MiB. This builds the register on trial, and measures
@@ -49,7 +49,7 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
     memory = request.memory
     inventory = Inventory(request.snapshot.live, memory)
     resources = {it.host: it for it in desired.resources}
-    records = {record_id(it): it for it in desired.records}
+    records = {make_record_id(it): it for it in desired.records}
     edits = ExplicitEdits(request, HostSubjects(request, inventory, resources), desired)
     builder = RegisterBuilder(
         memory=memory,
@@ -58,17 +58,17 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
         cluster_id=request.snapshot.cluster_id,
         serials={},
         gateways=desired.gateways,
-        annotations=edits.record(PlanBuilder(resources, records)),
+        annotations=edits.build_register_annotations(PlanBuilder(resources, records)),
     )
-    register = builder.register(resources, records, reasons={})
-    ingresses = request.snapshot.sources_by_key()
+    register = builder.build(resources, records, reasons={})
+    ingresses = request.snapshot.index_sources()
     obstacles = dict(desired.obstacles)
     readable_sources = dict(desired.readable_sources)
     refused = list(desired.refused_records)
-    buckets = register.by_bucket().values() if register else ()
+    buckets = register.group_by_bucket().values() if register else ()
     for entries in buckets:
-        fixed, optional = _fixed_and_optional(request, inventory, entries, resources)
-        for entry, old in _left_out(fixed, optional):
+        fixed, optional = _split_fixed_and_optional(request, inventory, entries, resources)
+        for entry, old in _find_overflowing_changes(fixed, optional):
             message = (
                 f"the register has no room for {entry.host}. A new host is not exposed, and an"
                 " existing host stays as it is. Shorten the access rules in namespace"
@@ -76,11 +76,11 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
             )
             problem = Problem(Reason.REGISTER_FULL, message, entry.host, urgent=True)
             if isinstance(entry, HostEntry):
-                owners = _keep_host(resources, entry.host, old, inventory).owners
+                owners = _revert_host(resources, entry.host, old, inventory).owners
                 obstacles.setdefault(entry.host, problem.stop)
                 readable_sources.pop(entry.host, None)  # The entry keeps its old annotations.
             else:
-                owners = _keep_record(records, entry.record, old).owners
+                owners = _revert_record(records, entry.record, old).owners
             for ingress in filter(None, (ingresses.get(it.about.key) for it in owners)):
                 notices.add(ingress, problem)
                 if isinstance(entry, RecordEntry):
@@ -95,7 +95,7 @@ def fitted(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Desire
     )
 
 
-def _keep_host(
+def _revert_host(
     resources: dict[str, Resource], host: str, stored_entry: AnyEntry | None, inventory: Inventory
 ) -> Resource:
     """Replace a host in `resources` by its live form, or drop it. Return the desired resource.
@@ -103,8 +103,8 @@ def _keep_host(
     The live form still gets a requested login or block, since each entry has spare bytes for them.
     """
     wanted = resources.pop(host)
-    if live_objects := inventory.ours_for(host):
-        kept = live_form(live_objects[0])
+    if live_objects := inventory.get_own_objects(host):
+        kept = make_live_form(live_objects[0])
         # A resource in Pangolin names no owners, so the source in the stored entry stays the owner.
         # An owner's `entry` is its kind and name, such as `Ingress/web`.
         old_source = (stored_entry.namespace, stored_entry.source) if stored_entry else None
@@ -122,7 +122,7 @@ def _keep_host(
     return wanted
 
 
-def _keep_record(records: dict[str, Record], name: str, old: AnyEntry | None) -> Record:
+def _revert_record(records: dict[str, Record], name: str, old: AnyEntry | None) -> Record:
     """Replace a record in `records` by its old form, or drop it. Return the desired record."""
     wanted = records.pop(name)
     if isinstance(old, RecordEntry) and not old.gone:
@@ -145,23 +145,25 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
     planned = [(it.host, it.spec.access, it.tenants) for it in desired.resources]
     for host, access, list_items in (*stored, *planned):
         if access is not NO_ACCESS or list_items:
-            more = len(bucket_data.encoded(as_json(access))) + _LIST_ITEM_BYTES * len(list_items)
+            more = len(bucket_data.encode_value(as_json(access))) + _LIST_ITEM_BYTES * len(
+                list_items
+            )
             extra_bytes[host] = max(extra_bytes[host], more)
     for host, entry in register.hosts.items():
         if entry.unmanaged is not OPEN:
-            extra_bytes[host] += len(bucket_data.encoded(unmanaged.as_json(entry.unmanaged)))
+            extra_bytes[host] += len(bucket_data.encode_value(unmanaged.as_json(entry.unmanaged)))
     for host, sources in desired.readable_sources.items():
         extra_bytes[host] += _SOURCE_BYTES * len(sources)
     bucket_bytes: Counter[str] = Counter()
     for host in {*register.hosts, *(it.host for it in desired.resources)}:
-        bucket_bytes[bucket_of(host)] += _PLAIN_ENTRY_BYTES + extra_bytes[host]
-    for name in {*register.records, *map(record_id, desired.records)}:
-        bucket_bytes[bucket_of(name.rpartition("/")[0])] += _PLAIN_ENTRY_BYTES // 2
+        bucket_bytes[choose_bucket(host)] += _PLAIN_ENTRY_BYTES + extra_bytes[host]
+    for name in {*register.records, *map(make_record_id, desired.records)}:
+        bucket_bytes[choose_bucket(name.rpartition("/")[0])] += _PLAIN_ENTRY_BYTES // 2
     # Below the soft limit, every change fits.
     return any(size > _SOFT_LIMIT for size in bucket_bytes.values())
 
 
-def _fixed_and_optional(
+def _split_fixed_and_optional(
     request: PlanRequest,
     inventory: Inventory,
     entries: Sequence[AnyEntry],
@@ -184,63 +186,70 @@ def _fixed_and_optional(
         elif isinstance(entry, HostEntry):
             old = register.hosts.get(entry.host)
             # A live host needs an entry in any case.
-            is_unregistered = old is None and bool(inventory.ours_for(entry.host))
+            is_unregistered = old is None and bool(inventory.get_own_objects(entry.host))
             is_optional = not (resources[entry.host].held or is_unregistered)
         else:
             old = register.records.get(entry.record)
             is_optional = True
-        if is_optional and (old is None or _long_parts(old) != _long_parts(entry)):
+        if is_optional and (old is None or _list_long_fields(old) != _list_long_fields(entry)):
             changes.append((entry, old))
         else:
             fixed.append(entry)
     return fixed, changes
 
 
-def _long_parts(entry: AnyEntry) -> tuple[object, ...]:
+def _list_long_fields(entry: AnyEntry) -> tuple[object, ...]:
     """Return the fields of an entry that can grow by more than the bytes reserved for it."""
     if isinstance(entry, RecordEntry):
         return entry.namespace, entry.source
     return entry.key, entry.source, entry.tunnel, entry.access, entry.tenants, entry.annotations
 
 
-def _left_out(fixed: list[AnyEntry], changes: list[EntryChange]) -> Iterator[EntryChange]:
+def _find_overflowing_changes(
+    fixed: list[AnyEntry], changes: list[EntryChange]
+) -> Iterator[EntryChange]:
     """Yield the changes that do not fit. Namespaces that need the least room are served first.
 
     Namespaces with a small share of the bucket may fill it up to `_HARD_LIMIT`. All others must
     stay within `_SOFT_LIMIT`, so that no large namespace can crowd out the small ones.
     """
-    if not changes or _bucket_size(fixed, changes, len(changes)) <= _SOFT_LIMIT:
+    if not changes or _measure_bucket(fixed, changes, len(changes)) <= _SOFT_LIMIT:
         return
     shares: Counter[str] = Counter()
     for entry in (*fixed, *(new for new, _ in changes)):
-        shares[entry.namespace] += _entry_size(entry)
+        shares[entry.namespace] += _measure_entry(entry)
 
-    def order(change: EntryChange) -> tuple[int, str, int, str]:
+    def rank_change(change: EntryChange) -> tuple[int, str, int, str]:
         """Return a sort key: by the size of the namespace, and then by the growth of the entry."""
         new, old = change
-        return shares[new.namespace], new.namespace, _entry_size(new) - _entry_size(old), new.host
+        return (
+            shares[new.namespace],
+            new.namespace,
+            _measure_entry(new) - _measure_entry(old),
+            new.host,
+        )
 
-    ordered = sorted(changes, key=order)
+    ordered = sorted(changes, key=rank_change)
     small_count = sum(shares[new.namespace] <= _SMALL_SHARE_BYTES for new, _ in ordered)
-    count = _count_fitting(fixed, ordered, low=0, high=small_count, limit=_HARD_LIMIT)
+    count = _count_fitting_changes(fixed, ordered, low=0, high=small_count, limit=_HARD_LIMIT)
     if count == small_count:
-        count = _count_fitting(
+        count = _count_fitting_changes(
             fixed, ordered, low=small_count, high=len(ordered), limit=_SOFT_LIMIT
         )
     yield from ordered[count:]
 
 
-def _count_fitting(
+def _count_fitting_changes(
     fixed: list[AnyEntry], changes: list[EntryChange], low: int, high: int, limit: int
 ) -> int:
     """Return how many changes fit within `limit` bytes: at least `low`, and at most `high`.
 
     It searches by bisection. Changes that take no further room always fit.
     """
-    limit = max(limit, _bucket_size(fixed, changes, low))
+    limit = max(limit, _measure_bucket(fixed, changes, low))
     middle = high
     while low < high:
-        if _bucket_size(fixed, changes, middle) <= limit:
+        if _measure_bucket(fixed, changes, middle) <= limit:
             low = middle
         else:
             high = middle - 1
@@ -248,16 +257,16 @@ def _count_fitting(
     return low
 
 
-def _bucket_size(fixed: list[AnyEntry], changes: list[EntryChange], count: int) -> int:
+def _measure_bucket(fixed: list[AnyEntry], changes: list[EntryChange], count: int) -> int:
     """Return the bytes that a bucket needs if only the first `count` changes are made."""
     made = changes[:count]
     left_out = changes[count:]
     entries = [*fixed, *(new for new, _ in made), *(old for _, old in left_out if old)]
     # Each present entry keeps spare room for a later login, block or removal.
     reserved = _SPARE_BYTES * sum(not it.gone for it in entries)
-    return bucket_data.size(bucket_data.data(Bucket(), entries)) + reserved
+    return bucket_data.count_bytes(bucket_data.serialise(Bucket(), entries)) + reserved
 
 
-def _entry_size(entry: AnyEntry | None) -> int:
+def _measure_entry(entry: AnyEntry | None) -> int:
     """Return the bytes of a bucket with only this entry; 0 for None."""
-    return bucket_data.size(bucket_data.data(Bucket(), [entry])) if entry else 0
+    return bucket_data.count_bytes(bucket_data.serialise(Bucket(), [entry])) if entry else 0

@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from pic.model.register import AnyEntry, GoneBy, HostEntry, expired
+from pic.model.register import AnyEntry, GoneBy, HostEntry, has_expired
 from pic.planning.ownership.memory import Memory
 
 
@@ -37,7 +37,7 @@ class Excess:
     namespace: str = ""
 
 
-def beyond_limits(
+def find_excess_removals(
     removals: Sequence[Removal],
     entries: Collection[AnyEntry],
     memory: Memory,
@@ -59,12 +59,18 @@ def beyond_limits(
     # A name that is removed again counts only once.
     ignored_names = {*returning, *(removal.name for removal in removals)}
     removed_earlier = Counter(
-        _namespace(entry) for entry in counted(entries, memory) if _name(entry) not in ignored_names
+        _choose_limit_namespace(entry)
+        for entry in select_counted_removals(entries, memory)
+        if _get_subject_id(entry) not in ignored_names
     )
     removed_now = Counter(removal.namespace for removal in removals)
-    registered_counts = Counter(_namespace(entry) for entry in entries if not removed_at(entry))
+    registered_counts = Counter(
+        _choose_limit_namespace(entry) for entry in entries if not get_removal_time(entry)
+    )
     limits = {
-        namespace: memory.limits.removals(max(registered_counts[namespace], live.get(namespace, 0)))
+        namespace: memory.limits.compute_max_removals(
+            max(registered_counts[namespace], live.get(namespace, 0))
+        )
         for namespace in {*removed_now, *removed_earlier}
     }
     # The namespaces that are over their own limit.
@@ -78,7 +84,9 @@ def beyond_limits(
     for namespace, limit in limits.items():
         passing = 0 if namespace in over_limit else removed_now[namespace]
         total += min(removed_earlier[namespace] + passing, limit)
-    stack_limit = memory.limits.removals(max(registered_counts.total(), sum(live.values())))
+    stack_limit = memory.limits.compute_max_removals(
+        max(registered_counts.total(), sum(live.values()))
+    )
     held = {}
     for removal in removals:
         if removal.namespace in over_limit:
@@ -88,7 +96,7 @@ def beyond_limits(
     return held
 
 
-def counted(entries: Iterable[AnyEntry], memory: Memory) -> list[AnyEntry]:
+def select_counted_removals(entries: Iterable[AnyEntry], memory: Memory) -> list[AnyEntry]:
     """Return the entries that pic has removed within `pic:removalWindow` and that limits count.
 
     Removals by Kubernetes, by the owner or with an approval do not count. Neither do those in
@@ -99,12 +107,12 @@ def counted(entries: Iterable[AnyEntry], memory: Memory) -> list[AnyEntry]:
         entry
         for entry in entries
         if entry.gone_by is GoneBy.PIC
-        and not expired(removed_at(entry), memory.now, window)
+        and not has_expired(get_removal_time(entry), memory.now, window)
         and not memory.limits.is_of_preview(entry)
     ]
 
 
-def removed_at(entry: AnyEntry) -> str:
+def get_removal_time(entry: AnyEntry) -> str:
     """Return when a host or record was removed; empty if it is exposed.
 
     A *closed* host is one that pic has blocked in place of deleting it. It counts as removed from
@@ -115,11 +123,11 @@ def removed_at(entry: AnyEntry) -> str:
     return entry.gone
 
 
-def _namespace(entry: AnyEntry) -> str:
+def _choose_limit_namespace(entry: AnyEntry) -> str:
     """Return the namespace whose limit an entry counts towards: of several owners, the first."""
     return entry.tenants[0] if isinstance(entry, HostEntry) and entry.tenants else entry.namespace
 
 
-def _name(entry: AnyEntry) -> str:
+def _get_subject_id(entry: AnyEntry) -> str:
     """Return the host or the record id of an entry."""
     return entry.host if isinstance(entry, HostEntry) else entry.record

@@ -21,12 +21,12 @@ from pic.model.access import Access
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.model.policy import LOGINS, OPEN, AccessLevel
-from pic.model.register import GoneBy, HostEntry, moment
+from pic.model.register import GoneBy, HostEntry, parse_time
 from pic.planning.desired import Desired
 from pic.planning.guard import removals, server_names
 from pic.planning.guard.second_names import DashboardLogin, SecondNames
 from pic.planning.hosts import effective_access, reached
-from pic.planning.hosts.proxies.virtual_hosts import mark_of
+from pic.planning.hosts.proxies.virtual_hosts import compute_route_mark
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, PlanRequest
@@ -46,19 +46,21 @@ def with_inherited_entries(
     added = [it for it in desired.resources if not it.adopts and _is_new(it, request)]
     if not added:
         return request
-    old_hosts = list(_protected_entries(removed, memory, inventory))
+    old_hosts = list(_find_protected_entries(removed, memory, inventory))
     for new in added:
         routes = desired.behind_proxy.get(new.host, ())
         old_names = [
             it
             for it in old_hosts
             if _has_source(new, routes, it)
-            and _has_backend(new, inventory.ours_for(it.host), request.snapshot)
+            and _has_backend(new, inventory.get_own_objects(it.host), request.snapshot)
         ]
         if old_names and not _have_successors(old_names, request, desired, inventory):
             # Protection from the dashboard comes first, since no annotation brings it along.
-            old = max(old_names, key=lambda it: (it.unmanaged != OPEN, _left_at(it, memory)))
-            hosts[new.host] = _inherited(old, new, memory)
+            old = max(
+                old_names, key=lambda it: (it.unmanaged != OPEN, _estimate_removal_time(it, memory))
+            )
+            hosts[new.host] = _make_inherited_entry(old, new, memory)
     return _with_entries(request, hosts)
 
 
@@ -73,17 +75,17 @@ def with_bypassed_logins(request: PlanRequest, desired: Desired) -> PlanRequest:
     for new in desired.resources:
         if new.adopts or new.port:
             continue
-        last = memory.last_entry(new.host)
+        last = memory.find_last_entry(new.host)
         if new.spec.policy.level is not AccessLevel.PUBLIC:
             if last and last.second_name_of:
-                without_login = last.unmanaged.taking(OPEN, LOGINS)
+                without_login = last.unmanaged.with_parts_from(OPEN, LOGINS)
                 hosts[new.host] = replace(last, unmanaged=without_login, second_name_of="")
             continue
         waits_already = last is not None and last.unmanaged.has_login
         if waits_already or not _is_new(new, request):
             continue
         if login := second_names.find_bypassed_login(new):
-            hosts[new.host] = _inherit_login(login, new, memory)
+            hosts[new.host] = _make_second_name_entry(login, new, memory)
     return _with_entries(request, hosts)
 
 
@@ -92,7 +94,7 @@ def _with_entries(request: PlanRequest, hosts: Mapping[str, HostEntry]) -> PlanR
     return replace(request, memory=replace(memory, register=replace(memory.register, hosts=hosts)))
 
 
-def _inherit_login(login: DashboardLogin, new: Resource, memory: Memory) -> HostEntry:
+def _make_second_name_entry(login: DashboardLogin, new: Resource, memory: Memory) -> HostEntry:
     """Return a gone entry for a second name, with the login of the other host."""
     # The host's own rules need no second approval, unless they defeat a login of its own.
     rules = None if new.spec.policy.has_login else new.spec.access.rules
@@ -103,12 +105,12 @@ def _inherit_login(login: DashboardLogin, new: Resource, memory: Memory) -> Host
         access=Access(rules=rules),
         tenants=new.tenants,
     )
-    entry = _inherited(without_login, new, memory)
-    with_login = entry.unmanaged.taking(login.policy, LOGINS)
+    entry = _make_inherited_entry(without_login, new, memory)
+    with_login = entry.unmanaged.with_parts_from(login.policy, LOGINS)
     return replace(entry, unmanaged=with_login, second_name_of=login.host)
 
 
-def _protected_entries(
+def _find_protected_entries(
     removed: Sequence[str], memory: Memory, inventory: Inventory
 ) -> Iterator[HostEntry]:
     """Yield the entry of each removed host that was protected, as far as pic remembers.
@@ -118,11 +120,13 @@ def _protected_entries(
     """
     for host in removed:
         entry = memory.register.hosts[host]
-        if entry.gone_by is GoneBy.RENAMED and not inventory.ours_for(host):
+        if entry.gone_by is GoneBy.RENAMED and not inventory.get_own_objects(host):
             continue  # Its resource has taken the protection along to its new name.
-        live_objects = inventory.ours_for(host)
+        live_objects = inventory.get_own_objects(host)
         if live_objects and live_objects[0].is_observed:
-            entry = with_protection_by_others(entry, effective_access.approved(entry, live_objects))
+            entry = with_protection_by_others(
+                entry, effective_access.compute_approved_policy(entry, live_objects)
+            )
         elif live_objects and not (entry.proxy and entry.proxy.logins):
             continue  # pic sees no dashboard behind an operator's object.
         # A hold makes a login from the dashboard pic's own, so every protection counts.
@@ -130,9 +134,9 @@ def _protected_entries(
             yield entry
 
 
-def _left_at(entry: HostEntry, memory: Memory) -> datetime:
+def _estimate_removal_time(entry: HostEntry, memory: Memory) -> datetime:
     """Return when the sources of a removed host gave it up, as far as pic knows."""
-    return moment(removals.removed_at(entry) or memory.now)
+    return parse_time(removals.get_removal_time(entry) or memory.now)
 
 
 def _have_successors(
@@ -145,40 +149,42 @@ def _have_successors(
     """
     memory = request.memory
     old = old_names[0]
-    first_removal = min(_left_at(it, memory) for it in old_names)
+    first_removal = min(_estimate_removal_time(it, memory) for it in old_names)
     successors = 0
     for resource in desired.resources:
         if not _has_source(resource, desired.behind_proxy.get(resource.host, ()), old):
             continue
         entry = memory.register.hosts.get(resource.host)
         is_published_since = (
-            entry and moment(entry.since) >= first_removal and inventory.ours_for(entry.host)
+            entry
+            and parse_time(entry.since) >= first_removal
+            and inventory.get_own_objects(entry.host)
         )
         if not is_published_since:
             continue
-        if _has_backend(resource, inventory.ours_for(old.host), request.snapshot):
+        if _has_backend(resource, inventory.get_own_objects(old.host), request.snapshot):
             successors += 1
     return successors >= len(old_names)
 
 
 def _is_new(resource: Resource, request: PlanRequest) -> bool:
     """Say whether no stack has a planned host now, so that it may be a renamed one."""
-    if own := request.memory.last_entry(resource.host):
+    if own := request.memory.find_last_entry(resource.host):
         return bool(own.gone)
     # A host that takes the name of a server, such as Pangolin, is held only while it has no entry.
     # So it must not inherit one. That hold shows the host's access anyway.
-    return servers.key_of(resource.host) not in server_names.by_name(request)
+    return servers.make_key(resource.host) not in server_names.index_servers_by_name(request)
 
 
 def _has_source(new: Resource, routes: Sequence[Ref], old: HostEntry) -> bool:
     """Say whether a source of the removed host `old` asks for the host `new`, with the same owners.
 
     `routes` are the sources of `new` if it is behind a proxy. The register knows those of `old`
-    only by short hashes, which `mark_of` makes.
+    only by short hashes, which `compute_route_mark` makes.
     """
     if moves.is_move(old, new):
         return False
-    if old.proxy and any(mark_of(it) in old.proxy.sources for it in routes):
+    if old.proxy and any(compute_route_mark(it) in old.proxy.sources for it in routes):
         return True
     # Behind a Gateway, `source` is the Gateway, which all of its hosts share.
     return not old.tenants and any(it.entry == old.source for it in new.owners)
@@ -188,19 +194,19 @@ def _has_backend(new: Resource, live_objects: Sequence[LiveResource], snapshot: 
     """Say whether a new host may reach a backend of a removed host, which has `live_objects`."""
     if not live_objects:
         return True  # The old name is gone or was held itself, so its backends are unknown.
-    old_routes = reached.without_paths(live_objects[0].spec.targets, snapshot)
-    new_routes = reached.without_paths(new.spec.targets, snapshot)
-    to_other_backends = reach.gained(old_routes, new_routes)
+    old_routes = reached.build_pathless_routes(live_objects[0].spec.targets, snapshot)
+    new_routes = reached.build_pathless_routes(new.spec.targets, snapshot)
+    to_other_backends = reach.find_gained_routes(old_routes, new_routes)
     return len(to_other_backends) < len(set(new_routes))
 
 
-def _inherited(old: HostEntry, new: Resource, memory: Memory) -> HostEntry:
+def _make_inherited_entry(old: HostEntry, new: Resource, memory: Memory) -> HostEntry:
     """Return a gone entry for a new host, with the owners and the protection of the old one.
 
     The new name may have an entry of its own that the guard needs, because the name was protected
     or had other owners. That entry stays, and gets at most the protection from the dashboard.
     """
-    last = memory.last_entry(new.host)
+    last = memory.find_last_entry(new.host)
     if last and (memory.remembers_protection(last) or moves.is_move(last, new)):
         if last.unmanaged == OPEN:
             return replace(last, unmanaged=old.unmanaged)

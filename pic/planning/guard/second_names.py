@@ -18,10 +18,10 @@ from pic.model.plan import LiveResource, Resource
 from pic.model.policy import OPEN, AccessPolicy
 from pic.planning.desired import Desired
 from pic.planning.hosts import reached
-from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts, mark_of
+from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts, compute_route_mark
 from pic.planning.ownership import hand_made, moves
 from pic.planning.ownership.memory import USABLE, PlanRequest
-from pic.planning.ownership.next_register import entry_of_live
+from pic.planning.ownership.next_register import make_entry_from_live
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +53,7 @@ class SecondNames:
         if not self._logins:
             return None
         owners = new.tenants or (new.namespace,)
-        marks = self._mark_sources(new) | self._mark_backends(new, owners)
+        marks = self._make_source_marks(new) | self._make_backend_marks(new, owners)
         for login in self._logins:
             if login.marks & marks or login.doubted_namespaces.intersection(owners):
                 return login
@@ -71,29 +71,29 @@ class SecondNames:
         """Yield the logins of this stack's hosts, and of the hosts that it takes over."""
         memory = self._request.memory
         for live in self._request.snapshot.live:
-            policy = hand_made.login(live, memory)
-            if policy == OPEN or memory.kind_of(live) not in USABLE:
+            policy = hand_made.find_login(live, memory)
+            if policy == OPEN or memory.classify_owner(live) not in USABLE:
                 continue
             requested = self._desired.requested_access.get(live.key)
             if requested and requested.policy.sso:
                 # This SSO becomes pic's own, as in the take-over of an imported host.
                 policy = replace(policy, sso=False)
             if policy != OPEN:
-                yield self._describe_login(live, policy)
+                yield self._make_dashboard_login(live, policy)
 
-    def _describe_login(self, live: LiveResource, policy: AccessPolicy) -> DashboardLogin:
+    def _make_dashboard_login(self, live: LiveResource, policy: AccessPolicy) -> DashboardLogin:
         """Return a host's login, with the sources and backends that the host has or is to get."""
-        entry = self._request.memory.register.hosts.get(live.host) or entry_of_live(live)
+        entry = self._request.memory.register.hosts.get(live.host) or make_entry_from_live(live)
         owners = entry.tenants or (live.namespace,)
         sources = set()
-        backends = self._mark_backends(live, owners)
+        backends = self._make_backend_marks(live, owners)
         kind, _, name = entry.source.partition("/")
         if name:
-            sources.add(mark_of(Ref(kind, entry.namespace, name)))
+            sources.add(compute_route_mark(Ref(kind, entry.namespace, name)))
         planned = self._planned.get(live.host)
         if planned and not moves.is_move(entry, planned):
-            sources |= self._mark_sources(planned)
-            backends |= self._mark_backends(planned, owners)
+            sources |= self._make_source_marks(planned)
+            backends |= self._make_backend_marks(planned, owners)
         if entry.proxy:
             sources.update(entry.proxy.sources)
             backends.update(entry.proxy.backends)
@@ -101,17 +101,23 @@ class SecondNames:
         doubted = () if backends or planned else owners
         return DashboardLogin(live.host, policy, frozenset(sources | backends), frozenset(doubted))
 
-    def _mark_sources(self, resource: Resource) -> set[str]:
+    def _make_source_marks(self, resource: Resource) -> set[str]:
         """Return the marks of a host's sources, without a Gateway, which all its hosts share."""
         sources = [owner.about for owner in resource.owners if owner.kind != GATEWAY]
         sources += self._desired.behind_proxy.get(resource.host, ())
-        return set(map(mark_of, sources))
+        return set(map(compute_route_mark, sources))
 
-    def _mark_backends(self, host: Resource | LiveResource, owners: tuple[str, ...]) -> set[str]:
+    def _make_backend_marks(
+        self, host: Resource | LiveResource, owners: tuple[str, ...]
+    ) -> set[str]:
         """Return the marks of the backends of a host that the namespaces `owners` have."""
         snapshot = self._request.snapshot
-        if virtual_host := self._virtual_hosts.at(host):
+        if virtual_host := self._virtual_hosts.find_virtual_host(host):
             sources = self._desired.behind_proxy.get(host.host, ())
-            return reached.mark_backends_at_proxy(virtual_host, sources, snapshot)
-        routes = reached.without_paths(host.spec.targets, snapshot)
-        return {reached.mark_backend(owner, route.backend) for owner in owners for route in routes}
+            return reached.compute_proxy_backend_marks(virtual_host, sources, snapshot)
+        routes = reached.build_pathless_routes(host.spec.targets, snapshot)
+        return {
+            reached.compute_backend_mark(owner, route.backend)
+            for owner in owners
+            for route in routes
+        }

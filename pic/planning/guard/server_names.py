@@ -25,7 +25,7 @@ from pic.planning.ownership.memory import PlanRequest
 _OLD_VALUE = "unpublished"
 
 
-def changes(
+def find_shadowing_changes(
     request: PlanRequest, subjects: HostSubjects | RecordSubjects, moving: Collection[str]
 ) -> Iterator[GuardedChange]:
     """Yield a change to hold for each new host or record that takes the name of a server.
@@ -35,19 +35,19 @@ def changes(
     already.
     """
     # A review of manifest files alone does not know what is deployed, so every host would look new.
-    if not request.snapshot.shows_what_is_new:
+    if not request.snapshot.knows_deployed_hosts:
         return
-    servers_by_name = by_name(request)
+    servers_by_name = index_servers_by_name(request)
     if not servers_by_name:
         return
     new_subjects: Iterator[tuple[HostSubject | RecordSubject, str, str]]
     if isinstance(subjects, HostSubjects):
-        new_subjects = _new_hosts(subjects)
+        new_subjects = _find_new_hosts(subjects)
     else:
-        new_subjects = _new_records(request, subjects)
+        new_subjects = _find_new_records(request, subjects)
     for subject, new_state, source in new_subjects:
         # The id of a record is its host with a suffix, such as `/A`.
-        server = servers_by_name.get(servers.key_of(subject.id.partition("/")[0]))
+        server = servers_by_name.get(servers.make_key(subject.id.partition("/")[0]))
         if server and subject.id not in moving:
             reason = (
                 f"{source} asks for the name of {server.label}, so it could receive pic's requests"
@@ -56,7 +56,7 @@ def changes(
             yield GuardedChange(Verdict.SHADOWING, subject, (_OLD_VALUE, new_state), reason)
 
 
-def by_name(request: PlanRequest) -> dict[str, Server]:
+def index_servers_by_name(request: PlanRequest) -> dict[str, Server]:
     """Return the servers that pic depends on, by `servers.key_of` of each name."""
     settings = request.settings
     addresses = (
@@ -66,12 +66,12 @@ def by_name(request: PlanRequest) -> dict[str, Server]:
     )
     servers_by_name = {}
     for url, server in addresses:
-        if name := servers.name_in(url):
-            servers_by_name[servers.key_of(name)] = server
+        if name := servers.parse_host(url):
+            servers_by_name[servers.make_key(name)] = server
     return {**servers_by_name, **request.snapshot.servers}
 
 
-def _new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
+def _find_new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
     """Yield each host that is new for its namespace, its new state in words, and its source.
 
     The state is a text such as `shop (login)`. A host is not new if it is live, is registered for
@@ -84,11 +84,13 @@ def _new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
             subject = known or HostSubject(
                 host, HostEntry(host, *planned.key), live=None, planned=planned
             )
-            new_state = f"{planned.namespace} ({protections.token(planned.spec.policy)})"
+            new_state = (
+                f"{planned.namespace} ({protections.format_digest_token(planned.spec.policy)})"
+            )
             yield subject, new_state, planned.owners[0].about.title
 
 
-def _new_records(
+def _find_new_records(
     request: PlanRequest, records: RecordSubjects
 ) -> Iterator[tuple[RecordSubject, str, str]]:
     """Yield each record that is new for its namespace, its new state in words, and its source.
@@ -101,7 +103,7 @@ def _new_records(
         if name in records.live_ids or not planned.owners:
             continue
         owner = planned.owners[0]
-        entry = request.memory.last_record(name)
+        entry = request.memory.find_last_record_entry(name)
         if entry is None or entry.namespace not in ("", owner.namespace):
             if entry is None:
                 entry = RecordEntry(name, ip="", namespace=owner.namespace)

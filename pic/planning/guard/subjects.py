@@ -26,18 +26,18 @@ from pic.model import names
 from pic.model.access import CREDENTIALS
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Ignored, Ref, Verdict
-from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, record_id
+from pic.model.plan import KIND, LiveRecord, LiveResource, Record, Resource, make_record_id
 from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import Port
 from pic.model.register import GoneBy, HostEntry, RecordEntry
 from pic.model.secrets import Stamp
-from pic.model.widening import restrict
+from pic.model.widening import restrict_policy
 from pic.planning.desired import Desired
 from pic.planning.hosts import effective_access, protections, stack_conflicts
 from pic.planning.ownership import conflicts, markers, moves
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.ownership.next_register import entry_of_live, tunnel_of
+from pic.planning.ownership.next_register import format_tunnel, make_entry_from_live
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import Switch
 from pic.settings.parse import Settings
@@ -111,12 +111,14 @@ class HostSubject:
         It combines what the register says that pic has set with the protection of the live objects.
         During a move, it leaves out the locks that an unconfirmed write was meant to remove.
         """
-        policy = effective_access.approved(self.entry, self.objects, is_confirmed=self.is_confirmed)
+        policy = effective_access.compute_approved_policy(
+            self.entry, self.objects, is_confirmed=self.is_confirmed
+        )
         # If a hold kept these locks, the old namespace's password would open the new backend.
         # Release 0.2.0 recorded a move only in `moved_from`, which `is_moving` does not read.
         if self.credentials_to_clear and (self.is_moving or self.entry.moved_from):
             for credential in self.credentials_to_clear:
-                policy = policy.setting(Part(credential), None)
+                policy = policy.with_part(Part(credential), None)
         return policy
 
     @property
@@ -141,13 +143,13 @@ class HostSubject:
     def place(self) -> str:
         """The host's owners and access in the words of a report, such as `shop (login)`."""
         owners = " and ".join(self.owners) or self.entry.owners_text
-        return f"{owners} ({protections.shown(self.approved)})"
+        return f"{owners} ({protections.describe_policy(self.approved)})"
 
     @property
     def hashed_place(self) -> str:
         """The same as `place`, but in the words that a digest hashes."""
         owners = " and ".join(self.owners) or self.entry.owners_text
-        return f"{owners} ({protections.hashed(self.approved)})"
+        return f"{owners} ({protections.describe_for_digest(self.approved)})"
 
     @property
     def digest_place(self) -> str:
@@ -155,7 +157,7 @@ class HostSubject:
 
         pic still accepts those digests, so that an approval survives an upgrade.
         """
-        return _place_in_0_2_digest(self.namespace, self.entry.declared)
+        return _format_place_for_0_2_digest(self.namespace, self.entry.declared)
 
     @property
     def about(self) -> Ref:
@@ -172,7 +174,7 @@ class HostSubject:
             return live.about
         return Ref(KIND, self.entry.namespace, live.name if live else self.id)
 
-    def planned_move(self) -> "GuardedChange | None":
+    def find_planned_move(self) -> "GuardedChange | None":
         """Return the move to another namespace that the plan makes; None if the host stays.
 
         Its difference reads like `shop (login)` to `blog (public)`.
@@ -181,44 +183,44 @@ class HostSubject:
         planned = self.planned
         if planned is None or not moves.is_move(entry, planned):
             return None
-        old_owner = _with_stack(entry.namespace, self.stack)
+        old_owner = _describe_namespace(entry.namespace, self.stack)
         new_owner = planned.namespace
         # Digests of 0.1.0 and 0.2.0 stay valid. They name only the access that pic itself sets.
         difference_0_2 = (
-            _place_in_0_2_digest(old_owner, entry.declared),
-            _place_in_0_2_digest(new_owner, planned.spec.policy),
+            _format_place_for_0_2_digest(old_owner, entry.declared),
+            _format_place_for_0_2_digest(new_owner, planned.spec.policy),
         )
         source = planned.owners[0].about.title
         reason = f"{source} asks for the host from another namespace"
         old_access = self.approved
-        new_access = effective_access.after(planned, self.current)
+        new_access = effective_access.compute_policy_after(planned, self.current)
         # Behind a Gateway, the owners are the tenants, and not the namespace of the object.
         if moves.changes_owners(entry, planned):
-            old_owner = _with_stack(entry.owners_text, self.stack)
+            old_owner = _describe_namespace(entry.owners_text, self.stack)
             if planned.tenants:
                 new_owner = " and ".join(planned.tenants)
                 reason = f"the routes of {new_owner} ask for the host through {source}"
         elif self.live:
             # The owners' block or first login is deployed during the hold. The move is measured
             # from there, so that the next run finds the same digest.
-            old_access = restrict(old_access, new_access)
+            old_access = restrict_policy(old_access, new_access)
         difference = (
-            f"{old_owner} ({protections.shown(old_access)})",
-            f"{new_owner} ({protections.shown(new_access)})",
+            f"{old_owner} ({protections.describe_policy(old_access)})",
+            f"{new_owner} ({protections.describe_policy(new_access)})",
         )
         return GuardedChange(
             verdict=Verdict.MOVED,
             subject=self,
             difference=difference,
             hashed_difference=(
-                f"{old_owner} ({protections.hashed(old_access)})",
-                f"{new_owner} ({protections.hashed(new_access)})",
+                f"{old_owner} ({protections.describe_for_digest(old_access)})",
+                f"{new_owner} ({protections.describe_for_digest(new_access)})",
             ),
             reason=reason,
             difference_0_2=difference_0_2,
         )
 
-    def foreign_secrets(self) -> dict[Part, str]:
+    def find_foreign_secrets(self) -> dict[Part, str]:
         """Return each lock that would newly use a Secret outside the owners' namespaces.
 
         The values name the Secrets as `namespace/name`. This happens only behind a Gateway, where a
@@ -249,7 +251,7 @@ class HostSubject:
             if stamp.namespace not in trusted_namespaces and stamp.secret not in secrets_in_use
         }
 
-    def other_tunnel(self) -> Difference | None:
+    def find_tunnel_move(self) -> Difference | None:
         """Return the old and the new tunnel if they are in different namespaces; else None.
 
         Each is written as `namespace/name`. A host that is removed or kept as it is changes no
@@ -258,12 +260,12 @@ class HostSubject:
         if self.planned is None or self.planned.held:
             return None
         old = self.entry.tunnel
-        new = tunnel_of(self.planned)
+        new = format_tunnel(self.planned)
         if old and new and old.partition("/")[0] != new.partition("/")[0]:
             return old, new
         return None
 
-    def other_address(self) -> Difference | None:
+    def find_address_change(self) -> Difference | None:
         """Return the old and the new backends if the host loses a backend or a site; else None.
 
         A site is a network that Pangolin reaches through a tunnel. A host that only gains a backend
@@ -280,10 +282,10 @@ class HostSubject:
             loses_site = not set(old.tunnel.sites).issubset(new.tunnel.sites)
         lost_backends = set(map(_ADDRESS, old.targets)) - set(map(_ADDRESS, new.targets))
         if loses_site or lost_backends:
-            return moves.backends_in_words(old), moves.backends_in_words(new)
+            return moves.describe_backends(old), moves.describe_backends(new)
         return None
 
-    def with_tunnels(self, addresses: Difference) -> Difference:
+    def describe_backends_with_tunnels(self, addresses: Difference) -> Difference:
         """Return the old and the new backends, each with its tunnel if the tunnel changes too.
 
         `addresses` has both lists of backends in words. A result reads like `10.0.0.1:80 through
@@ -349,7 +351,7 @@ class RecordSubject:
             sources.append(Ref(kind, self.entry.namespace, name))
         return Ref("DNS record", "", self.id, sources=tuple(dict.fromkeys(sources)))
 
-    def planned_move(self) -> "GuardedChange | None":
+    def find_planned_move(self) -> "GuardedChange | None":
         """Return the move to another namespace that the plan makes; None if the record stays."""
         entry = self.entry
         planned = self.planned
@@ -358,16 +360,16 @@ class RecordSubject:
         owner = planned.owners[0]
         if owner.namespace in ("", entry.namespace):
             return None
-        old = _with_stack(entry.namespace, self.stack)
+        old = _describe_namespace(entry.namespace, self.stack)
         difference = (f"{old} ({entry.ip})", f"{owner.namespace} ({planned.ip})")
         reason = f"{owner.about.title} asks for the record from another namespace"
         return GuardedChange(Verdict.MOVED, self, difference, reason)
 
-    def other_tunnel(self) -> Difference | None:
+    def find_tunnel_move(self) -> Difference | None:
         """Return None: a record has no tunnel."""
         return None
 
-    def other_address(self) -> Difference | None:
+    def find_address_change(self) -> Difference | None:
         """Return the live and the planned address if they differ; else None.
 
         It is also None if the record has its address from the same proxy as before. Then only the
@@ -467,7 +469,7 @@ class GuardedChange:
         return self.difference_0_2 or self.digest_difference
 
 
-def ids_of(changes: Iterable[GuardedChange]) -> set[str]:
+def collect_subject_ids(changes: Iterable[GuardedChange]) -> set[str]:
     """Return the hosts and the ids of the records that some changes are about."""
     return {change.subject.id for change in changes}
 
@@ -497,7 +499,7 @@ class HostSubjects:
         self._ours = inventory.ours
         self.planned = planned
         # The planned hosts that are live or registered.
-        self.known = {it.id: it for it in map(self._known_host, planned.values()) if it}
+        self.known = {it.id: it for it in map(self._find_known_host, planned.values()) if it}
         self.entries = self._memory.register.hosts.values()
         self.live_ids = {live.host for live in self._ours}
         self.closed = {it.host for it in self.entries if it.closed} & self.live_ids
@@ -508,36 +510,36 @@ class HostSubjects:
     @cached_property
     def _sources_by_uid(self) -> Mapping[str, Ingress]:
         """The sources in the snapshot, by uid. Each uid is in the form of a label value."""
-        return {names.label_value(it.uid): it for it in self._snapshot.ingresses}
+        return {names.make_label_value(it.uid): it for it in self._snapshot.ingresses}
 
     @cached_property
     def _existing_uids(self) -> frozenset[str]:
         """The uids of all sources that exist, including those that pic cannot parse."""
-        unreadable = (names.label_value(it.uid) for it in self._snapshot.unreadable)
+        unreadable = (names.make_label_value(it.uid) for it in self._snapshot.unreadable)
         return frozenset((*self._sources_by_uid, *unreadable))
 
-    def removed(self, staying: Collection[str]) -> Iterator[HostSubject]:
+    def find_removed(self, staying: Collection[str]) -> Iterator[HostSubject]:
         """Yield each live host that pic would delete, except those that Kubernetes deletes.
 
         `staying` has the hosts that exist after the run.
         """
         for live in self._ours:
             if live.host and live.host not in staying and not self._is_garbage_collected(live):
-                yield self._unplanned(live)
+                yield self._make_unplanned_subject(live)
 
-    def live(self, host: str) -> HostSubject | None:
+    def find_live(self, host: str) -> HostSubject | None:
         """Return the subject of a live host, whether it is planned or not; None if not live."""
-        live_objects = self._inventory.ours_for(host)
+        live_objects = self._inventory.get_own_objects(host)
         if not live_objects:
             return None
-        return self.known.get(host) or self._unplanned(live_objects[0])
+        return self.known.get(host) or self._make_unplanned_subject(live_objects[0])
 
-    def _unplanned(self, live: LiveResource) -> HostSubject:
+    def _make_unplanned_subject(self, live: LiveResource) -> HostSubject:
         """Return the subject of a live object whose host is not planned."""
-        entry = self._memory.entry(live.host) or entry_of_live(live)
-        return self._host_subject(entry, live=live, planned=None)
+        entry = self._memory.find_entry(live.host) or make_entry_from_live(live)
+        return self._make_subject(entry, live=live, planned=None)
 
-    def with_history(self, resource: Resource) -> HostSubject | None:
+    def find_with_history(self, resource: Resource) -> HostSubject | None:
         """Return the subject of a planned host that has existed before; None for a new host.
 
         `known` has only live and registered hosts. This also finds a host that pic takes over, a
@@ -545,23 +547,27 @@ class HostSubjects:
         """
         if known := self.known.get(resource.host):
             return known
-        objects = self._objects(resource.host, resource)
-        entry = entry_of_live(objects[0]) if objects else self._memory.last_entry(resource.host)
+        objects = self._list_live_objects(resource.host, resource)
+        entry = (
+            make_entry_from_live(objects[0])
+            if objects
+            else self._memory.find_last_entry(resource.host)
+        )
         if entry is None:
             return None
-        return self._host_subject(entry, live=None, planned=resource)
+        return self._make_subject(entry, live=None, planned=resource)
 
-    def current(self, resource: Resource) -> LiveResource | None:
+    def find_current_object(self, resource: Resource) -> LiveResource | None:
         """Return the live object that a resource is written to; None if it needs a new one.
 
         An object with the resource's namespace and name is preferred. One that is `going`, which
         means being deleted, does not count.
         """
-        objects = self._objects(resource.host, resource)
+        objects = self._list_live_objects(resource.host, resource)
         same_name = (it for it in objects if it.key == resource.key)
         return next((it for it in (*same_name, *objects) if not it.going), None)
 
-    def removed_access(self, staying: Collection[str]) -> dict[str, AccessPolicy]:
+    def collect_removed_access(self, staying: Collection[str]) -> dict[str, AccessPolicy]:
         """Return the access of each live host that the run removes, for the register to keep.
 
         `staying` has the hosts that exist after the run. Once the register has hosts, only hosts
@@ -570,7 +576,7 @@ class HostSubjects:
         """
         return {
             it.id: it.approved
-            for it in self.removed(staying)
+            for it in self.find_removed(staying)
             if not self._memory.register.hosts or (it.live and it.live.is_observed)
         }
 
@@ -580,8 +586,8 @@ class HostSubjects:
         That is so if an Ingress renames its only host: all live hosts go, but their source stays.
         """
         owners = (owner for host in staying for owner in self.planned[host].owners)
-        staying_uids = {names.label_value(owner.uid) for owner in owners}
-        return any(staying_uids & _owner_uids(live) for live in self._ours)
+        staying_uids = {names.make_label_value(owner.uid) for owner in owners}
+        return any(staying_uids & _collect_source_uids(live) for live in self._ours)
 
     def is_given_up(self, host: str) -> bool:
         """Say whether a planned move takes a host away from all its present owners.
@@ -598,7 +604,7 @@ class HostSubjects:
 
     def is_disabled(self, subject: Subject, desired: Desired) -> bool:
         """Say whether a live host still has sources, and pic is switched off for all of them."""
-        sources = self._remaining_sources(subject, desired)
+        sources = self._find_remaining_sources(subject, desired)
         for source in sources:
             if _is_off(source, desired):
                 continue
@@ -615,7 +621,7 @@ class HostSubjects:
         A dropped opt-in or a Gateway's default does not count, since a sync tool may cause those.
         Nor does a source of an awaited host that may never have asked for it.
         """
-        sources = self._remaining_sources(subject, desired)
+        sources = self._find_remaining_sources(subject, desired)
         if not isinstance(subject, HostSubject):
             return False
         if subject.is_awaited and not any(_has_asked(it, subject.entry) for it in sources):
@@ -623,7 +629,7 @@ class HostSubjects:
         switches = (annotations.read(source.annotations).enabled for source in sources)
         return bool(sources) and all(it is Switch.OFF for it in switches)
 
-    def _remaining_sources(self, subject: Subject, desired: Desired) -> list[Ingress]:
+    def _find_remaining_sources(self, subject: Subject, desired: Desired) -> list[Ingress]:
         """Return the sources of a live host that still exist; empty for any other subject.
 
         A live host records only some of its sources, and behind a Gateway none. So the sources that
@@ -632,7 +638,7 @@ class HostSubjects:
         """
         if not (isinstance(subject, HostSubject) and subject.live):
             return []
-        uids = _owner_uids(subject.live) & self._sources_by_uid.keys()
+        uids = _collect_source_uids(subject.live) & self._sources_by_uid.keys()
         sources = [self._sources_by_uid[uid] for uid in uids]
         naming_the_host = desired.named_by.get(subject.id, ())
         sources.extend(it for it in naming_the_host if _counts_as_source(it, subject, desired))
@@ -640,23 +646,23 @@ class HostSubjects:
 
     def loses_conflict(self, subject: Subject) -> bool:
         """Say whether a live host is removed because another stack had it first."""
-        conflict = stack_conflicts.conflict_over(subject.id, self._inventory, self._memory)
+        conflict = stack_conflicts.find_conflict(subject.id, self._inventory, self._memory)
         return conflict is not None and conflict.is_lost
 
-    def garbage_collected(self, staying: Collection[str]) -> Iterator[str]:
+    def find_garbage_collected(self, staying: Collection[str]) -> Iterator[str]:
         """Yield the registered hosts that disappear without a deletion by pic.
 
         Their objects are gone already, or Kubernetes deletes them together with their sources.
         `staying` has the hosts that exist after the run.
         """
         for host in self._memory.register.hosts.keys() - staying:
-            if all(map(self._is_garbage_collected, self._inventory.ours_for(host))):
+            if all(map(self._is_garbage_collected, self._inventory.get_own_objects(host))):
                 yield host
 
-    def _known_host(self, resource: Resource) -> HostSubject | None:
+    def _find_known_host(self, resource: Resource) -> HostSubject | None:
         """Return the subject of a planned host that is live or registered; None for a new host."""
-        entry = self._memory.entry(resource.host)
-        live_objects = self._inventory.ours_for(resource.host)
+        entry = self._memory.find_entry(resource.host)
+        live_objects = self._inventory.get_own_objects(resource.host)
         live = live_objects[0] if live_objects else None
         if len(live_objects) > 1:
             # Of several objects, take the registered one, else the planned one, else the first.
@@ -666,23 +672,23 @@ class HostSubjects:
             )
         # If the register disagrees with the live object about the namespace, the object counts.
         if live and (entry is None or entry.namespace != live.namespace):
-            entry = entry_of_live(live)
+            entry = make_entry_from_live(live)
         # If another stack had the host last, the entry is from its register, and reports name it.
-        inherited = None if live else self._memory.inherited(resource.host)
+        inherited = None if live else self._memory.find_inherited_entry(resource.host)
         stack = inherited.stack if inherited else ""
         if entry is None:
             return None
-        return self._host_subject(entry, live=live, planned=resource, stack=stack)
+        return self._make_subject(entry, live=live, planned=resource, stack=stack)
 
-    def _host_subject(
+    def _make_subject(
         self, entry: HostEntry, live: LiveResource | None, planned: Resource | None, stack: str = ""
     ) -> HostSubject:
         """Return the subject for an entry, completed by the host's objects and last write."""
         host = entry.host
-        others = (it for it in self._objects(host, planned) if it is not live)
+        others = (it for it in self._list_live_objects(host, planned) if it is not live)
         objects = (live, *others) if live else tuple(others)
         is_confirmed = self._memory.is_confirmed(host)
-        to_clear = self._memory.access_to_clear(host)
+        to_clear = self._memory.find_access_to_clear(host)
         # `to_clear` has a value for each part that an unconfirmed write was meant to remove. A lock
         # that the entry has is wanted again, so it does not count.
         credentials_to_clear = frozenset(
@@ -705,16 +711,20 @@ class HostSubjects:
             is_awaited=is_awaited,
         )
 
-    def _objects(self, host: str, planned: Resource | None) -> list[LiveResource]:
+    def _list_live_objects(self, host: str, planned: Resource | None) -> list[LiveResource]:
         """Return all live objects whose protection counts for a host.
 
         This stack's objects come first. Then comes an object that is not yet this stack's, if the
         planned resource takes it over, and last the objects that are being deleted.
         """
         inventory = self._inventory
-        taken_over = inventory.taken_over(host, planned.key) if planned else ()
+        taken_over = inventory.list_adopted_objects(host, planned.key) if planned else ()
         # Objects that are being deleted count, so that a host keeps its login when it is recreated.
-        return [*inventory.ours_for(host), *taken_over, *inventory.going_for(host)]
+        return [
+            *inventory.get_own_objects(host),
+            *taken_over,
+            *inventory.get_terminating_objects(host),
+        ]
 
     def _is_garbage_collected(self, live: LiveResource) -> bool:
         """Say whether Kubernetes deletes an object, since every Ingress that owns it is gone.
@@ -722,9 +732,9 @@ class HostSubjects:
         The answer is False where pic cannot know: in a namespace outside `pic:namespaces`, or for a
         kind of owner that the run has not read.
         """
-        if not live.owners or is_outside(live.namespace, self._settings):
+        if not live.owners or is_outside_namespaces(live.namespace, self._settings):
             return False
-        if not _owner_uids(live).isdisjoint(self._existing_uids):
+        if not _collect_source_uids(live).isdisjoint(self._existing_uids):
             return False
         return all(self._has_listed(it.kind) for it in live.owners)
 
@@ -736,7 +746,7 @@ class HostSubjects:
         # Without any Gateway, the API server may just not serve the Gateway API at the moment.
         if kind not in (names.INGRESS, names.SERVICE) and not self._snapshot.gateways:
             return False
-        return self._settings.reads(kind)
+        return self._settings.reads_kind(kind)
 
 
 class RecordSubjects:
@@ -752,10 +762,12 @@ class RecordSubjects:
         self._snapshot = request.snapshot
         self._memory = request.memory
         records = request.snapshot.records
-        self._live = {record_id(it): it for it in markers.managed_records(records or (), planned)}
+        self._live = {
+            make_record_id(it): it for it in markers.select_managed_records(records or (), planned)
+        }
         self.planned = planned
         # Records that were not read cannot be judged, and no run deploys them.
-        self.known = {} if records is None else {it: self._subject(it) for it in planned}
+        self.known = {} if records is None else {it: self._make_subject(it) for it in planned}
         self.entries = self._memory.register.records.values()
         self.live_ids = set(self._live)
         self.closed: set[str] = set()
@@ -763,19 +775,19 @@ class RecordSubjects:
         self.live_counts = {"": len(self._live)}
         self.count = len(self._live)
 
-    def removed(self, staying: Collection[str]) -> Iterator[RecordSubject]:
+    def find_removed(self, staying: Collection[str]) -> Iterator[RecordSubject]:
         """Yield each live record that pic would delete."""
-        return map(self._subject, sorted(self.live_ids.difference(staying)))
+        return map(self._make_subject, sorted(self.live_ids.difference(staying)))
 
-    def live(self, name: str) -> RecordSubject | None:
+    def find_live(self, name: str) -> RecordSubject | None:
         """Return the subject of a live record, whether it is planned or not; None if not live."""
-        return self._subject(name) if name in self._live else None
+        return self._make_subject(name) if name in self._live else None
 
     def any_source_stays(self, staying: Collection[str]) -> bool:
         """Say whether the source of some live record is also a source of a record that stays."""
         # An owner's `entry` is its kind and name as the register has them, such as `Ingress/web`.
         owners = {(it.namespace, it.entry) for name in staying for it in self.planned[name].owners}
-        entries = filter(None, map(self._memory.record, self._live))
+        entries = filter(None, map(self._memory.find_record_entry, self._live))
         return any((entry.namespace, entry.source) in owners for entry in entries)
 
     def is_given_up(self, name: str) -> bool:
@@ -802,7 +814,7 @@ class RecordSubjects:
     def loses_conflict(self, subject: Subject) -> bool:
         """Say whether a live record is removed because another stack had it first."""
         rivals = self._rival_records.get(subject.id, ())
-        conflict = conflicts.of_record(subject.id, rivals, self._memory)
+        conflict = conflicts.find_record_conflict(subject.id, rivals, self._memory)
         return conflict is not None and conflict.is_lost
 
     @cached_property
@@ -815,8 +827,8 @@ class RecordSubjects:
             return {}
         rivals: dict[str, list[LiveRecord]] = {}
         for record in self._snapshot.records or ():
-            if not record.ours and record_id(record) in self._live:
-                rivals.setdefault(record_id(record), []).append(record)
+            if not record.ours and make_record_id(record) in self._live:
+                rivals.setdefault(make_record_id(record), []).append(record)
         return rivals
 
     @cached_property
@@ -825,23 +837,25 @@ class RecordSubjects:
 
         Such a record surely belongs to this stack, and not to a source that pic cannot parse.
         """
-        # With no planned ids, `managed_records` yields only the records that are surely ours.
-        surely_ours = map(record_id, markers.managed_records(self._live.values(), planned=()))
+        # With no planned ids, `select_managed_records` yields only the records that are surely ours.
+        surely_ours = map(
+            make_record_id, markers.select_managed_records(self._live.values(), planned=())
+        )
         return set(surely_ours).difference(self._of_unreadable_sources)
 
-    def _subject(self, name: str) -> RecordSubject:
+    def _make_subject(self, name: str) -> RecordSubject:
         """Return the subject of a record, with an empty entry if no register has the record.
 
         If the record is not live and another stack had it last, the entry is that stack's.
         """
         live = self._live.get(name)
         planned = self.planned.get(name)
-        inherited = self._memory.inherited_record(name) if live is None else None
+        inherited = self._memory.find_inherited_record(name) if live is None else None
         if inherited:
             return RecordSubject(
                 id=name, entry=inherited.entry, live=None, planned=planned, stack=inherited.stack
             )
-        entry = self._memory.record(name) or RecordEntry(name, ip="", namespace="")
+        entry = self._memory.find_record_entry(name) or RecordEntry(name, ip="", namespace="")
         # The source may still arrive after a rebuild of the cluster, or if the record has this
         # stack's marker but no register entry (`UNPROVEN`).
         is_awaited = live is not None and (
@@ -852,7 +866,7 @@ class RecordSubjects:
         )
 
 
-def is_outside(namespace: str | None, settings: Settings) -> bool:
+def is_outside_namespaces(namespace: str | None, settings: Settings) -> bool:
     """Say whether `pic:namespaces` leaves a namespace out; False if the namespace is unknown."""
     listed = settings.namespaces
     return bool(listed) and namespace is not None and namespace not in listed
@@ -868,7 +882,7 @@ def _counts_as_source(source: Ingress, host: HostSubject, desired: Desired) -> b
         return False
     # A source does not ask for the host if pic ignores it anyway, as an Ingress of another class,
     # or if its annotations publish it under another name (`moves`).
-    if source.key not in desired.ignored and not annotations.read(source.annotations).moves:
+    if source.key not in desired.ignored and not annotations.read(source.annotations).renames_hosts:
         return True
     return _is_off(source, desired) and _may_have_asked(source, host)
 
@@ -895,25 +909,25 @@ def _has_asked(source: Ingress, entry: HostEntry) -> bool:
     """Say whether the register entry of a host names a source as one that has asked for it.
 
     An entry names one source, such as `Ingress/web`. For a host behind a proxy, it also has a short
-    hash (`mark_of`) of each source.
+    hash (`compute_route_mark`) of each source.
     """
-    from pic.planning.hosts.proxies.virtual_hosts import mark_of  # noqa: PLC0415 - few runs need it
+    from pic.planning.hosts.proxies.virtual_hosts import compute_route_mark  # noqa: PLC0415 - few runs need it
 
     if source.owner.entry == entry.source:
         return True
-    return entry.proxy is not None and mark_of(source.about) in entry.proxy.sources
+    return entry.proxy is not None and compute_route_mark(source.about) in entry.proxy.sources
 
 
-def _with_stack(namespace: str, stack: str) -> str:
+def _describe_namespace(namespace: str, stack: str) -> str:
     """Return a namespace in words, such as `shop of stack prod`. `stack` is empty for this one."""
     return f"{namespace} of stack {stack}" if stack else namespace
 
 
-def _place_in_0_2_digest(namespace: str, policy: AccessPolicy) -> str:
+def _format_place_for_0_2_digest(namespace: str, policy: AccessPolicy) -> str:
     """Return words such as `shop (login)`, exactly as the digests of 0.1.0 and 0.2.0 hash them."""
-    return f"{namespace} ({protections.token(policy)})"
+    return f"{namespace} ({protections.format_digest_token(policy)})"
 
 
-def _owner_uids(live: LiveResource) -> set[str]:
+def _collect_source_uids(live: LiveResource) -> set[str]:
     """Return the uids of the sources of a live object, as labels have them."""
-    return {names.label_value(owner.uid) for owner in live.sources} - {""}
+    return {names.make_label_value(owner.uid) for owner in live.sources} - {""}

@@ -24,7 +24,7 @@ from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
 from pic.planning.ownership.memory import PlanRequest
 
 
-def with_reach(
+def with_reach_changes(
     changes: Sequence[GuardedChange], request: PlanRequest, hosts: HostSubjects
 ) -> list[GuardedChange]:
     """Return `changes`, plus a change to hold for each take-over that alters what visitors reach.
@@ -38,29 +38,29 @@ def with_reach(
     if not any(it.offered for it in snapshot.live):
         return found
     virtual_hosts = VirtualHosts(snapshot, request.settings)
-    cluster_sites = cluster_addresses.resolving_sites(snapshot, request.settings.cluster_sites)
+    cluster_sites = cluster_addresses.find_resolving_sites(snapshot, request.settings.cluster_sites)
     for planned in hosts.planned.values():
-        live = hosts.current(planned)
-        host = hosts.with_history(planned)
+        live = hosts.find_current_object(planned)
+        host = hosts.find_with_history(planned)
         if not (live and live.offered and host and snapshot.published):
             continue
-        detail = snapshot.published.detail(live.pangolin_id)
-        virtual_host = virtual_hosts.at(planned)
-        routes = reached.compare(detail, planned, snapshot, virtual_host, cluster_sites)
-        gained = _listed(routes.gained, planned) if _admits_strangers(planned, live) else ""
-        dropped = _listed(routes.dropped, planned)
+        detail = snapshot.published.get_detail(live.pangolin_id)
+        virtual_host = virtual_hosts.find_virtual_host(planned)
+        routes = reached.compare_routes(detail, planned, snapshot, virtual_host, cluster_sites)
+        gained = _format_routes(routes.gained, planned) if _admits_strangers(planned, live) else ""
+        dropped = _format_routes(routes.dropped, planned)
         if not gained and not dropped:
             continue
         new_backends = f"{gained} without {dropped}".strip() if dropped else gained
-        reason = _reason(gained, dropped, is_read=detail is not None)
+        reason = _describe_hold_reason(gained, dropped, is_read=detail is not None)
         # The old targets may only seem to differ, because pic does not know that their site
         # resolves the cluster's names. So compare again, as if every site did.
         every_site = [it.id for it in snapshot.published.sites]
-        if_all_resolve = reached.compare(detail, planned, snapshot, virtual_host, every_site)
+        if_all_resolve = reached.compare_routes(detail, planned, snapshot, virtual_host, every_site)
         if not if_all_resolve.gained and not if_all_resolve.dropped:
             reason += (
                 ". Its targets lead there already if their site resolves the cluster's names, which"
-                f" {wording.setting('clusterSites')} can say"
+                f" {wording.name_setting('clusterSites')} can say"
             )
         # The held change has no other row, and its approval deploys the take-over at once.
         if planned.losses:
@@ -87,7 +87,7 @@ def with_reach(
     return found
 
 
-def _reason(gained: str, dropped: str, *, is_read: bool) -> str:
+def _describe_hold_reason(gained: str, dropped: str, *, is_read: bool) -> str:
     """Return why a take-over waits. `is_read` says whether pic has read the old targets."""
     if not is_read:
         return f"pic could not read the old targets, and the take-over would send {gained}"
@@ -99,7 +99,7 @@ def _reason(gained: str, dropped: str, *, is_read: bool) -> str:
     return f"the take-over would {', and '.join(effects)}"
 
 
-def _listed(routes: Iterable[PathRoute], planned: Resource) -> str:
+def _format_routes(routes: Iterable[PathRoute], planned: Resource) -> str:
     """Return routes as a reason names them, such as `/api to web.shop:80`."""
     named = {f"{planned.host if planned.port else it.match.path} to {it.backend}" for it in routes}
     return ", ".join(sorted(named))
@@ -112,6 +112,8 @@ def _admits_strangers(planned: Resource, live: LiveResource) -> bool:
     read the host's rules, they may let anyone in.
     """
     # pic cannot change a policy that several resources share in Pangolin.
-    policy = live.policy if live.policy.shared else effective_access.after(planned, live)
+    policy = (
+        live.policy if live.policy.shared else effective_access.compute_policy_after(planned, live)
+    )
     unblocked = replace(policy, blocked=False, enabled=True)
-    return bool(policy.unread(Part.RULES)) or strangers.can_enter(unblocked)
+    return bool(policy.get_unread_reason(Part.RULES)) or strangers.can_enter(unblocked)

@@ -17,7 +17,12 @@ from pic.model.policy import OPEN, UNSEEN_LOGIN, AccessPolicy, Part
 from pic.planning.desired import Desired, ProtectionRequest
 from pic.planning.guard.added_protection import Protectors
 from pic.planning.guard.holds import Hold, PlanBuilder
-from pic.planning.guard.subjects import GuardedChange, HostSubject, HostSubjects, ids_of
+from pic.planning.guard.subjects import (
+    GuardedChange,
+    HostSubject,
+    HostSubjects,
+    collect_subject_ids,
+)
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.protection_requests import find_request, is_open
 from pic.planning.notice_log import NoticeLog
@@ -44,8 +49,10 @@ class TemporaryBlocks:
         self._notices = notices
         self._protectors = Protectors(request, desired)
         self._planned = {resource.host: resource for resource in desired.resources}
-        self._held_hosts = ids_of(held)
-        self._hosts_losing_login = ids_of(change for change in held if Part.SSO in change.parts)
+        self._held_hosts = collect_subject_ids(held)
+        self._hosts_losing_login = collect_subject_ids(
+            change for change in held if Part.SSO in change.parts
+        )
 
     def add_blocks(self, hosts: HostSubjects) -> None:
         """Block the hosts that need it. Pangolin has no block for a port."""
@@ -60,7 +67,7 @@ class TemporaryBlocks:
                 continue
             builder.resources[name] = self._keep_login_requirement(host, resource)
             if name not in builder.withheld:
-                self._check_host(host, builder.resources[name])
+                self._block_if_unprotected(host, builder.resources[name])
         for resource in builder.resources.values():
             if resource.requires_login and resource.owners and not resource.spec.policy.blocked:
                 self._warn_of_absent_login(resource, _find_subject(hosts, resource.host))
@@ -87,7 +94,7 @@ class TemporaryBlocks:
             return replace(resource, requires_login=True)
         return resource
 
-    def _check_host(self, host: HostSubject, resource: Resource) -> None:
+    def _block_if_unprotected(self, host: HostSubject, resource: Resource) -> None:
         """Block one host if it would be open against the will of its sources."""
         # While a move is held or has failed, the new namespace has no say.
         planned = self._planned.get(host.id)
@@ -98,7 +105,7 @@ class TemporaryBlocks:
             return
         requested = self._desired.requested_access.get(planned.key) if planned else None
         if requested and requested.rule_conflict:
-            self._block(host)  # Planning has warned of the conflict.
+            self._withhold_host(host)  # Planning has warned of the conflict.
             return
         request = self._desired.protection_requests.get(host.id) if planned else None
         has_dashboard = self._request.snapshot.schema.access
@@ -113,7 +120,7 @@ class TemporaryBlocks:
         is_unsure = requested is not None and not requested.is_complete
         # A host in its live form has the block of the last run, which must stay temporary.
         if resource.spec.policy.blocked or (is_unsure and host.entry.withheld and is_open(policy)):
-            self._block(host)
+            self._withhold_host(host)
 
     def _list_other_sources(
         self, host: HostSubject, resource: Resource, *, is_claimed: bool
@@ -122,15 +129,15 @@ class TemporaryBlocks:
         if not resource.held:
             return []
         protectors = self._protectors
-        sources = protectors.sources(host)
+        sources = protectors.find_sources(host)
         if is_claimed:
             sources = [
                 source for source in sources if host.id in protectors.refused.get(source.key, ())
             ]
         else:
-            sources += protectors.gateways(host)
+            sources += protectors.find_gateways(host)
         settings = self._request.settings
-        return [(source, selection.options_of(source, settings)) for source in sources]
+        return [(source, selection.parse_options(source, settings)) for source in sources]
 
     def _block_for_request(
         self, host: HostSubject, request: ProtectionRequest, planned: Resource | None
@@ -138,10 +145,10 @@ class TemporaryBlocks:
         """Block an open host, and say why: in its held change if that is the cause."""
         is_held = host.id in self._held_hosts
         if planned and is_held and not is_open(_predict_unblocked_access(planned, host)):
-            self._block(host, "Without this change everyone would get in")
+            self._withhold_host(host, "Without this change everyone would get in")
         else:
-            self._block(host)
-            self._warn(host, request)
+            self._withhold_host(host)
+            self._warn_of_missing_protection(host, request)
 
     def _block_for_dropped_requirement(self, host: HostSubject, policy: AccessPolicy) -> None:
         """Block a host that has lost both its login and the annotation `require-login`."""
@@ -151,13 +158,13 @@ class TemporaryBlocks:
             why = "There is no login to keep"
             if host.live and host.live.policy.unseen_login:
                 why = "pic cannot see the login from the dashboard, and assumes that there is none"
-            self._block(host, why)
+            self._withhold_host(host, why)
         else:
             cause = f"it was deployed with {PREFIX}{REQUIRE_LOGIN}, and has no login"
-            self._block(host)
-            self._warn(host, ProtectionRequest(host.about, cause))
+            self._withhold_host(host)
+            self._warn_of_missing_protection(host, ProtectionRequest(host.about, cause))
 
-    def _block(self, host: HostSubject, why_held: str = "") -> None:
+    def _withhold_host(self, host: HostSubject, why_held: str = "") -> None:
         """Block a host, or leave it unpublished if it is not live.
 
         `why_held` explains the block in the host's held changes, if their approval would end it.
@@ -165,12 +172,12 @@ class TemporaryBlocks:
         builder = self._builder
         if host.id in builder.withheld or not self._request.snapshot.schema.protection:
             return
-        access = effective_access.after(builder.resources[host.id], host.current)
-        builder.block(host, host.id, replace(access, blocked=False))
+        access = effective_access.compute_policy_after(builder.resources[host.id], host.current)
+        builder.block_host(host, host.id, replace(access, blocked=False))
         withheld = replace(builder.withheld[host.id], why=why_held)
-        builder.put(host.id, Hold(withheld.resource if host.current else None, withheld))
+        builder.set_host(host.id, Hold(withheld.resource if host.current else None, withheld))
 
-    def _warn(self, host: HostSubject, request: ProtectionRequest) -> None:
+    def _warn_of_missing_protection(self, host: HostSubject, request: ProtectionRequest) -> None:
         """Tell the source of a host about the block, or that the CRD has none."""
         message = f"pic blocks {host.id} for now, because {request.cause}"
         if host.current is None:
@@ -188,8 +195,8 @@ class TemporaryBlocks:
 def _find_subject(hosts: HostSubjects, name: str) -> HostSubject | None:
     """Return the subject of a host, whether it is planned or only live; None for a new one."""
     if planned := hosts.planned.get(name):
-        return hosts.with_history(planned)
-    return hosts.live(name)
+        return hosts.find_with_history(planned)
+    return hosts.find_live(name)
 
 
 def _has_lasting_block(
@@ -212,8 +219,8 @@ def _has_lasting_block(
 def _predict_unblocked_access(resource: Resource, host: HostSubject) -> AccessPolicy:
     """Return who would get in once a resource is written, if it had no block."""
     live = host.current
-    policy = effective_access.after(resource, live)
-    if live and effective_access.keeps(resource, live):
+    policy = effective_access.compute_policy_after(resource, live)
+    if live and effective_access.is_updated_in_place(resource, live):
         if live.access.why or (live.policy.shared and live.read_failure):
             # A failed read shows nothing new, so the host counts as protected as it was.
             if host.entry.withheld:

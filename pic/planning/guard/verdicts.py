@@ -20,8 +20,8 @@ from pic.core import wording
 from pic.model.notices import Verdict
 from pic.model.plan import LiveRecord, Plan, Record
 from pic.model.policy import OPEN, Part
-from pic.model.widening import widenings
-from pic.planning.changes import between
+from pic.model.widening import find_widenings
+from pic.planning.changes import compute_changes
 from pic.planning.desired import Desired
 from pic.planning.guard import hold_marks, removals, server_names, widened_hosts
 from pic.planning.guard.removals import Removal
@@ -32,8 +32,8 @@ from pic.planning.guard.subjects import (
     HostSubjects,
     RecordSubjects,
     Subject,
-    ids_of,
-    is_outside,
+    collect_subject_ids,
+    is_outside_namespaces,
 )
 from pic.planning.hosts import api_host
 from pic.planning.ownership.memory import PlanRequest
@@ -78,12 +78,14 @@ class Verdicts:
         self._desired = desired
         self._subjects = subjects
         self._limits = request.memory.limits
-        self._moves = self._held_by_limit(self._moved(), self._limits.moves, "maxMoves")
+        self._moves = self._select_held_by_limit(
+            self._find_moves(), self._limits.max_moves, "maxMoves"
+        )
 
         # A subject that its owner has given up is removed while its move waits for an approval.
-        given_up = ids_of(it for it in self._moves if it.is_given_up)
+        given_up = collect_subject_ids(it for it in self._moves if it.is_given_up)
         staying = subjects.planned.keys() - given_up.difference(approved_moves)
-        self.removed: list[Subject] = list(subjects.removed(staying))
+        self.removed: list[Subject] = list(subjects.find_removed(staying))
         self._hosts_survive = hosts_survive
         self._removes_all = self._removes_everything(staying)
         self.nothing_survives = self._removes_all
@@ -93,17 +95,19 @@ class Verdicts:
         self.any_stays = bool(subjects.live_ids and staying) and not self.nothing_survives
         self.unapproved_widenings: list[GuardedChange] = []
         self.auto_approved: list[GuardedChange] = []
-        max_retargeted = self._limits.retargeted(subjects.count)
+        max_retargeted = self._limits.compute_max_retargeted(subjects.count)
         self.changes = [
             *self._moves,
-            *server_names.changes(request, subjects, ids_of(self._moves)),
-            *self._widened(),
-            *self._held_by_limit(self._retargeted(), max_retargeted, "maxRetargeted"),
-            *self._awaited_removals(),
+            *server_names.find_shadowing_changes(
+                request, subjects, collect_subject_ids(self._moves)
+            ),
+            *self._judge_widenings(),
+            *self._select_held_by_limit(self._find_retargets(), max_retargeted, "maxRetargeted"),
+            *self._find_awaited_removals(),
         ]
         # A run that removes everything is refused as a whole, so it holds no single removal.
         if not self.nothing_survives:
-            self.changes.extend(self._held_removals())
+            self.changes.extend(self._find_held_removals())
 
     def _removes_everything(self, staying: set[str]) -> bool:
         """Say whether the run would remove every live subject, with no sign that this is intended.
@@ -136,7 +140,7 @@ class Verdicts:
             if isinstance(subject.live, LiveRecord) and subject.is_awaited
         )
         plan = Plan(self._desired.resources, awaited, no_record_survives=True)
-        run = between(request.snapshot, plan, request.stack, request.memory)
+        run = compute_changes(request.snapshot, plan, request.stack, request.memory)
         given = request.settings.acknowledge.split(",")
         return run.digest in given or run.earlier_digest in given
 
@@ -153,7 +157,7 @@ class Verdicts:
         # `is_chosen` says that a user's program has named the sources.
         return snapshot.is_chosen and asked.isdisjoint(removed_hosts)
 
-    def _awaited_removals(self) -> Iterator[GuardedChange]:
+    def _find_awaited_removals(self) -> Iterator[GuardedChange]:
         """Yield the removals of subjects whose source may still arrive, whatever the limit is.
 
         A source may still arrive after the cluster was rebuilt, or after pic has lost its register
@@ -161,7 +165,7 @@ class Verdicts:
         """
         for subject in self.removed:
             if subject.is_awaited and not self.is_exempt(subject):
-                change = removal(Verdict.REMOVED, subject, _AWAITED)
+                change = make_removal(Verdict.REMOVED, subject, _AWAITED)
                 yield replace(change, meanwhile="stays as it is")
 
     def is_exempt(self, subject: Subject) -> bool:
@@ -210,14 +214,14 @@ class Verdicts:
 
     def _is_api_host(self, subject: Subject) -> bool:
         """Say whether a subject is the host of Pangolin's API, which no hold may keep published."""
-        return subject.id == api_host.of(self._request.settings)
+        return subject.id == api_host.parse_api_host(self._request.settings)
 
-    def _moved(self) -> Iterator[GuardedChange]:
+    def _find_moves(self) -> Iterator[GuardedChange]:
         """Yield each move of a subject, its tunnel or its Secret to another namespace."""
         for subject in self._subjects.known.values():
-            if move := subject.planned_move():
+            if move := subject.find_planned_move():
                 yield from self._judge_move(move)
-            elif tunnels := subject.other_tunnel():
+            elif tunnels := subject.find_tunnel_move():
                 reason = "the new tunnel is in another namespace"
                 yield GuardedChange(
                     verdict=Verdict.MOVED,
@@ -228,8 +232,8 @@ class Verdicts:
                 )
             if not isinstance(subject, HostSubject):
                 continue
-            if secrets := subject.foreign_secrets():
-                yield _foreign_secrets_change(subject, secrets)
+            if secrets := subject.find_foreign_secrets():
+                yield _make_foreign_secrets_change(subject, secrets)
 
     def _judge_move(self, move: GuardedChange) -> Iterator[GuardedChange]:
         """Yield the move of a subject, unless `pic:hostPolicy` alone decides it."""
@@ -257,7 +261,7 @@ class Verdicts:
             reason = f"the name is still reserved, and {reason}"
         return replace(move, reason=reason, is_given_up=self._subjects.is_given_up(move.subject.id))
 
-    def _widened(self) -> list[GuardedChange]:
+    def _judge_widenings(self) -> list[GuardedChange]:
         """Return the widenings to hold, and note which setting lets each of the others through.
 
         DNS records have no access, so for them the result is empty.
@@ -266,28 +270,32 @@ class Verdicts:
         if not isinstance(hosts, HostSubjects):
             return []
         # These hosts themselves move, unlike those with only a new tunnel or a foreign lock.
-        moving = ids_of(
+        moving = collect_subject_ids(
             it
             for it in self._moves
-            if it.subject.planned_move() and not it.credentials_from_other_namespace
+            if it.subject.find_planned_move() and not it.credentials_from_other_namespace
         )
-        changes = list(widened_hosts.changes(self._request, hosts, moving, self._desired))
+        changes = list(
+            widened_hosts.find_widening_changes(self._request, hosts, moving, self._desired)
+        )
         if not changes:
             return []
-        explicit = set(filter(self._is_explicit, ids_of(changes)))
+        explicit = set(filter(self._is_explicit, collect_subject_ids(changes)))
         if self._request.settings.auto_approve is AutoApprove.EXPLICIT:
             self.auto_approved = [change for change in changes if change.subject.id in explicit]
             changes = [change for change in changes if change.subject.id not in explicit]
         # The limit is a share of the protected hosts: those that the policy without any protection,
         # `OPEN`, would widen.
         protected_count = sum(
-            bool(widenings(it.policy, OPEN)) for it in hosts.entries if not it.gone
+            bool(find_widenings(it.policy, OPEN)) for it in hosts.entries if not it.gone
         )
-        held = self._held_by_limit(changes, self._limits.weakened(protected_count), "maxWeakened")
+        held = self._select_held_by_limit(
+            changes, self._limits.compute_max_weakened(protected_count), "maxWeakened"
+        )
         # The approval of a move also covers the host's access in the new namespace.
-        held_or_approved = ids_of(held) | self._desired.approved_moves.keys()
+        held_or_approved = collect_subject_ids(held) | self._desired.approved_moves.keys()
         self.unapproved_widenings = [it for it in changes if it.subject.id not in held_or_approved]
-        hint = f"With {wording.setting('autoApprove')} set to explicit, pic would deploy this edit"
+        hint = f"With {wording.name_setting('autoApprove')} set to explicit, pic would deploy this edit"
         return [
             replace(change, reason=f"{change.reason}. {hint}")
             if change.subject.id in explicit
@@ -295,7 +303,7 @@ class Verdicts:
             for change in held
         ]
 
-    def _held_by_limit(
+    def _select_held_by_limit(
         self, changes: Iterable[GuardedChange], limit: float, setting: str
     ) -> list[GuardedChange]:
         """Return the changes to hold, which are all of them if there are more than `limit`.
@@ -311,14 +319,16 @@ class Verdicts:
             if change.ignores_limit:
                 held.append(change)
             elif hold_marks.is_marked(change, self._request.memory):
-                reason = self._still_held_reason(change, f"the limit ({wording.setting(setting)})")
+                reason = self._describe_earlier_hold(
+                    change, f"the limit ({wording.name_setting(setting)})"
+                )
                 # The usual reason for a new backend is only that the run exceeds the limit.
                 if change.verdict is not Verdict.RETARGETED:
                     reason = f"{change.reason}. Besides, {reason}"
                 held.append(replace(change, reason=reason))
         return held
 
-    def _still_held_reason(self, change: GuardedChange, limit: str) -> str:
+    def _describe_earlier_hold(self, change: GuardedChange, limit: str) -> str:
         """Return the reason for a change that is held only because an earlier run has held it.
 
         `limit` names the limit in words, such as "the limit (pic:maxMoves)".
@@ -326,14 +336,14 @@ class Verdicts:
         waiting = "waiting will not release it"
         # A name that its owner has given up is free for any namespace once its reservation ends.
         if change.is_given_up:
-            waiting += f" before the reservation ends ({wording.setting('moveAfter')})"
+            waiting += f" before the reservation ends ({wording.name_setting('moveAfter')})"
         what = "the removal" if change.verdict is Verdict.REMOVED else "this edit"
         if change.verdict is Verdict.REMOVED and self._hosts_survive:
             # The mark of a DNS record does not say which of the two has held it.
             limit += " or would have removed all records"
         return f"{what} was part of an earlier change that exceeded {limit}, and {waiting}"
 
-    def _retargeted(self) -> Iterator[GuardedChange]:
+    def _find_retargets(self) -> Iterator[GuardedChange]:
         """Yield a change for each host that would lose a backend or a site of its tunnel.
 
         For DNS records, it yields a change for each record that would get another address.
@@ -341,23 +351,25 @@ class Verdicts:
         # Skip a subject that moves to another namespace, since that approval covers its backends. A
         # change with `locks_from_other_namespace` is only about the Secret of a password, PIN or
         # basic authentication, so its approval covers no backend.
-        moving = ids_of(it for it in self._moves if not it.credentials_from_other_namespace)
+        moving = collect_subject_ids(
+            it for it in self._moves if not it.credentials_from_other_namespace
+        )
         moving |= self._desired.approved_moves.keys()
         for subject in self._subjects.known.values():
             # A hold keeps the old backend, which a port that its owner has closed must lose.
             if subject.id in moving or self._is_closed_port(subject):
                 continue
-            if addresses := subject.other_address():
-                yield _retarget_change(subject, addresses)
+            if addresses := subject.find_address_change():
+                yield _make_retarget_change(subject, addresses)
 
-    def _held_removals(self) -> Iterator[GuardedChange]:
+    def _find_held_removals(self) -> Iterator[GuardedChange]:
         """Yield the removals to hold: those outside `pic:namespaces`, and those over the limit.
 
         If several DNS records go and none stays, they are held whatever the limit is.
         """
         not_exempt = {}
         for subject in self.removed:
-            # `_awaited_removals` holds those whose source may still arrive. The host of Pangolin's
+            # `_find_awaited_removals` holds those whose source may still arrive. The host of Pangolin's
             # API and a port that must close are never held.
             if subject.is_awaited or self._is_api_host(subject) or self._is_closed_port(subject):
                 continue
@@ -365,21 +377,24 @@ class Verdicts:
             if subject.is_closed:
                 continue
             namespaces = subject.namespace, *subject.owners
-            outside = [it for it in namespaces if is_outside(it, self._request.settings)]
+            outside = [it for it in namespaces if is_outside_namespaces(it, self._request.settings)]
             if outside:
-                reason = f"{wording.setting('namespaces')} does not list {outside[0]}"
-                yield removal(Verdict.OUTSIDE, subject, reason)
+                reason = f"{wording.name_setting('namespaces')} does not list {outside[0]}"
+                yield make_removal(Verdict.OUTSIDE, subject, reason)
             elif not self.is_exempt(subject):
                 not_exempt[subject.id] = subject
         if self._removes_all and len(not_exempt) > 1:
             held = (
-                removal(Verdict.REMOVED, record, _ALL_RECORDS) for record in not_exempt.values()
+                make_removal(Verdict.REMOVED, record, _ALL_RECORDS)
+                for record in not_exempt.values()
             )
-            yield from map(self._add_cause, held)
+            yield from map(self._with_removal_cause, held)
         elif not_exempt:
-            yield from self._removed_over_limit(not_exempt)
+            yield from self._find_removals_over_limit(not_exempt)
 
-    def _removed_over_limit(self, to_remove: Mapping[str, Subject]) -> Iterator[GuardedChange]:
+    def _find_removals_over_limit(
+        self, to_remove: Mapping[str, Subject]
+    ) -> Iterator[GuardedChange]:
         """Yield the removals that exceed the limit, or that an earlier run has held (`is_marked`).
 
         `to_remove` has the subjects that count towards the limit, by id. Earlier removals within
@@ -391,46 +406,48 @@ class Verdicts:
         new_removals = [Removal(it.id, min(it.owners, default="")) for it in to_remove.values()]
         # An earlier removal stops counting once its subject is planned again (`returning`). That is
         # not so if another namespace asks for the subject, because that move may be held.
-        moving = {it.id for it in subjects.known.values() if it.planned_move()}
+        moving = {it.id for it in subjects.known.values() if it.find_planned_move()}
         returning = subjects.planned.keys() - moving
-        over_limit = removals.beyond_limits(
+        over_limit = removals.find_excess_removals(
             new_removals, subjects.entries, memory, subjects.live_counts, returning
         )
         # Count again without the earlier removals, to find what waiting would not let through.
-        not_removed = [it for it in subjects.entries if not removals.removed_at(it)]
+        not_removed = [it for it in subjects.entries if not removals.get_removal_time(it)]
         over_limit_alone = set(
-            removals.beyond_limits(new_removals, not_removed, memory, subjects.live_counts)
+            removals.find_excess_removals(new_removals, not_removed, memory, subjects.live_counts)
         )
-        limit = f"the limit for records ({wording.setting('maxRemovals')})"
+        limit = f"the limit for records ({wording.name_setting('maxRemovals')})"
         if isinstance(subjects, HostSubjects):
-            settings = f"{wording.setting('maxRemovals')}, {wording.setting('removalWindow')}"
+            settings = (
+                f"{wording.name_setting('maxRemovals')}, {wording.name_setting('removalWindow')}"
+            )
             limit = f"the limit for hosts ({settings})"
         for new_removal in new_removals:
             subject = to_remove[new_removal.name]
-            change = removal(Verdict.REMOVED, subject, f"the removals would exceed {limit}")
+            change = make_removal(Verdict.REMOVED, subject, f"the removals would exceed {limit}")
             is_over = new_removal in over_limit
             is_over_alone = is_over and new_removal in over_limit_alone
             if hold_marks.is_marked(change, memory) and not is_over_alone:
-                change = replace(change, reason=self._still_held_reason(change, limit))
+                change = replace(change, reason=self._describe_earlier_hold(change, limit))
             elif is_over:
                 reason = f"{change.reason}. {self._describe_excess(over_limit[new_removal])}"
                 change = replace(change, reason=reason, passes_in_time=not is_over_alone)
             else:
                 continue
-            yield self._add_cause(change)
+            yield self._with_removal_cause(change)
 
     def _describe_excess(self, excess: removals.Excess) -> str:
         """Return the sentences with the numbers of an exceeded limit on removals."""
         scope = f"namespace {excess.namespace}" if excess.namespace else "the whole stack"
         limit = str(excess.limit)
         if excess.limit > self._request.settings.max_removals:
-            limit += f" ({wording.setting('maxRemovalRatio')})"
+            limit += f" ({wording.name_setting('maxRemovalRatio')})"
         return (
             f"The limit for {scope} is {limit}, and planned and recent removals come to"
-            f" {excess.count}. Preview namespaces in {wording.setting('ephemeral')} are exempt"
+            f" {excess.count}. Preview namespaces in {wording.name_setting('ephemeral')} are exempt"
         )
 
-    def _add_cause(self, change: GuardedChange) -> GuardedChange:
+    def _with_removal_cause(self, change: GuardedChange) -> GuardedChange:
         """Return a held removal whose reason begins with what has become of its source."""
         live = change.subject.live
         cause = self._desired.removal_reasons.get(live.key) if live else None
@@ -439,7 +456,7 @@ class Verdicts:
         return replace(change, reason=f"{cause.text}, but {change.reason}")
 
 
-def _retarget_change(subject: Subject, addresses: Difference) -> GuardedChange:
+def _make_retarget_change(subject: Subject, addresses: Difference) -> GuardedChange:
     """Return the change by which a host gets other backends, or a DNS record another address.
 
     `addresses` has the old and the new ones in words. The report of a host adds its tunnels if they
@@ -447,12 +464,12 @@ def _retarget_change(subject: Subject, addresses: Difference) -> GuardedChange:
     those words, so that an approval from such a release stays valid.
     """
     if isinstance(subject, HostSubject):
-        difference = subject.with_tunnels(addresses)
+        difference = subject.describe_backends_with_tunnels(addresses)
         problem = "too many hosts would change their backend or tunnel"
     else:
         difference = addresses
         problem = "too many records would change"
-    reason = f"{problem} in one run ({wording.setting('maxRetargeted')})"
+    reason = f"{problem} in one run ({wording.name_setting('maxRetargeted')})"
     return GuardedChange(
         verdict=Verdict.RETARGETED,
         subject=subject,
@@ -462,7 +479,7 @@ def _retarget_change(subject: Subject, addresses: Difference) -> GuardedChange:
     )
 
 
-def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> GuardedChange:
+def _make_foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> GuardedChange:
     """Return the change by which a Secret of another namespace would decide who reaches a host.
 
     `secrets` has that Secret, as `namespace/name`, for each password, PIN or basic authentication.
@@ -481,7 +498,7 @@ def _foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str]) -> G
     )
 
 
-def removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChange:
+def make_removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChange:
     """Return the change that removes a subject, with the verdict removed or outside.
 
     Its old value is the subject's `place`, such as `shop (login)` or a record's address, and its

@@ -28,7 +28,7 @@ from pic.model.policy import (
     AccessPolicy,
     Part,
 )
-from pic.model.widening import BLOCK, LOGIN, Widening, needing_approval, restrict
+from pic.model.widening import BLOCK, LOGIN, Widening, find_widenings_to_approve, restrict_policy
 from pic.planning.desired import Desired
 from pic.planning.guard.subjects import Difference, GuardedChange, HostSubject, HostSubjects
 from pic.planning.hosts import effective_access, protections
@@ -38,7 +38,7 @@ from pic.planning.ownership import change_reasons
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
 from pic.planning.sources.keys import REQUIRE_LOGIN, SECRET_REFS
-from pic.planning.sources.selection import controller_of
+from pic.planning.sources.selection import find_controller
 
 # What a host keeps while the widening of a part is held. Digests contain these words: keep them.
 _STAYS = {
@@ -59,7 +59,7 @@ _UNMANAGED_NOTE = (
 )
 
 
-def changes(
+def find_widening_changes(
     request: PlanRequest, hosts: HostSubjects, moving: Collection[str], desired: Desired
 ) -> Iterator[GuardedChange]:
     """Yield each planned change that lets more visitors reach a host.
@@ -72,22 +72,22 @@ def changes(
             widening.
         desired: It has the routes of the hosts behind a Gateway.
     """
-    ingresses = request.snapshot.sources_by_key()
+    ingresses = request.snapshot.index_sources()
     for name, resource in hosts.planned.items():
-        host = hosts.with_history(resource)
+        host = hosts.find_with_history(resource)
         if host is None:
             continue
         before = host.approved
-        wanted = effective_access.after(resource, host.current)
+        wanted = effective_access.compute_policy_after(resource, host.current)
         if name in moving:
             before = replace(before, private=wanted.private)
         # A host that was deployed with `require-login` counts as having had a login.
         if host.entry.requires_login and not (resource.requires_login or resource.held):
             before = replace(before, unseen_login=not wanted.has_login)
-        if needing_approval(before, wanted):
+        if find_widenings_to_approve(before, wanted):
             # A move's approval covers the login and the block, and an older CRD cannot keep them.
             guards_login_and_block = name not in moving and request.snapshot.schema.protection
-            with_routes = change_reasons.with_routes(resource, desired, ingresses)
+            with_routes = change_reasons.with_routes_as_owners(resource, desired, ingresses)
             widened = _WidenedHost(
                 host=host,
                 resource=with_routes,
@@ -95,12 +95,12 @@ def changes(
                 ingresses=ingresses,
                 guards_login_and_block=guards_login_and_block,
             )
-            for change in widened.changes(before):
+            for change in widened.find_changes(before):
                 reworded = _with_allow_list_reason(request, change, ingresses)
                 yield _with_default_login_reason(request, reworded, host)
 
 
-def default_logins(
+def find_default_login_hosts(
     request: PlanRequest, planned: Mapping[str, Resource], declared: Collection[str]
 ) -> set[str]:
     """Return the declared hosts whose login, if they have one, came from `pic:defaultLogin`."""
@@ -111,7 +111,7 @@ def default_logins(
     }
     if not (is_on or had_default_login):
         return set()
-    ingresses = request.snapshot.sources_by_key()
+    ingresses = request.snapshot.index_sources()
 
     def has_default_login(host: str) -> bool:
         resource = planned.get(host)
@@ -146,7 +146,7 @@ def _with_default_login_reason(
     default_has_ended = host.entry.login_by_default and not request.settings.default_login
     if not (default_has_ended and change.ends_login_or_block and Part.SSO in change.parts):
         return change
-    cause = f"the login came from {wording.setting('defaultLogin')}, which is now off"
+    cause = f"the login came from {wording.name_setting('defaultLogin')}, which is now off"
     return replace(change, reason=f"{cause}, and {change.reason}")
 
 
@@ -160,7 +160,7 @@ def _with_allow_list_reason(
     """
     source = ingresses.get(change.subject.about.key)
     has_proxy = change.subject.about.kind == GATEWAY or (
-        source and controller_of(source, request.settings)
+        source and find_controller(source, request.settings)
     )
     what_ends = change.difference[0]
     if what_ends != BLOCK or not has_proxy:
@@ -209,7 +209,7 @@ class _WidenedHost:
         would_login_protect = not is_open(replace(self.wanted, sso=True))
         return self.resource.requires_login and is_open(self.wanted) and would_login_protect
 
-    def changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
+    def find_changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
         """Yield the changes to hold, given the access that the host has before the run.
 
         The run deploys at once whatever keeps visitors out (`restrict`). So the changes are
@@ -218,7 +218,7 @@ class _WidenedHost:
         # Up to the first release of 0.2.0, pic measured from `before`, and those digests must still
         # approve a change. There are at most two changes, which `ends_login_or_block` tells apart.
         older_differences = {
-            it.ends_login_or_block: it.legacy_difference for it in self._changes(before)
+            it.ends_login_or_block: it.legacy_difference for it in self._make_changes(before)
         }
         # Losing protection that someone has set outside pic needs an approval whatever the limit.
         loses_unmanaged = self._loses_unmanaged(before)
@@ -233,8 +233,8 @@ class _WidenedHost:
         example = f", such as its {unmanaged_credentials[0]}" if unmanaged_credentials else ""
         note = _UNMANAGED_NOTE.format(example)
         other_host = "" if self.host.current else self.host.entry.second_name_of
-        stricter = replace(restrict(before, self.wanted), unseen_login=before.unseen_login)
-        for change in self._changes(stricter):
+        stricter = replace(restrict_policy(before, self.wanted), unseen_login=before.unseen_login)
+        for change in self._make_changes(stricter):
             reason = f"{change.reason}. {note}" if loses_unmanaged else change.reason
             if other_host:
                 reason = _explain_second_name(change, other_host)
@@ -258,36 +258,40 @@ class _WidenedHost:
             return False
         # `entry.declared` is the access that pic itself has set. A widening that this does not
         # explain is the loss of someone else's protection.
-        by_annotations = needing_approval(self.host.entry.declared, self.wanted)
-        return any(it not in by_annotations for it in needing_approval(before, self.wanted))
+        by_annotations = find_widenings_to_approve(self.host.entry.declared, self.wanted)
+        return any(
+            it not in by_annotations for it in find_widenings_to_approve(before, self.wanted)
+        )
 
-    def _changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
+    def _make_changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
         """Yield a change for the lost login or block, and another for all other widenings.
 
         A host that becomes private, or stops being private, gets a single change instead.
         """
         # These are the widenings that need an approval. A `token` names each in words.
-        found = needing_approval(before, self.wanted)
+        found = find_widenings_to_approve(before, self.wanted)
         lost = [it.token for it in found if it.token in _LOGIN_AND_BLOCK_PARTS]
         others = [it for it in found if it.token not in _LOGIN_AND_BLOCK_PARTS]
         lost_parts = frozenset(part for it in lost for part in _LOGIN_AND_BLOCK_PARTS[it])
         if others and before.private != self.wanted.private:
             # With another visibility it is another resource, so no part can pass on its own.
-            yield self._visibility_change(others, lost)
+            yield self._make_visibility_change(others, lost)
             return
         if lost and self.guards_login_and_block:
-            yield self._lost_login_or_block(lost, lost_parts)
+            yield self._make_login_or_block_change(lost, lost_parts)
         if others:
             # One difference serves both the reports and the digests of release 0.2.
-            difference = _difference(others)
-            yield self._other_widenings(
+            difference = _describe_difference(others)
+            yield self._make_widening_change(
                 difference=difference,
                 difference_0_2=difference,
                 found=others,
                 parts=frozenset(Part) - lost_parts,
             )
 
-    def _lost_login_or_block(self, lost: Sequence[str], parts: frozenset[Part]) -> GuardedChange:
+    def _make_login_or_block_change(
+        self, lost: Sequence[str], parts: frozenset[Part]
+    ) -> GuardedChange:
         """Return the change that ends a login or a block, with the annotations that are missing.
 
         `lost` has `LOGIN`, `BLOCK` or both, and `parts` the parts of the policy that they stand
@@ -297,17 +301,21 @@ class _WidenedHost:
         host = self.host
         what = " and ".join(lost)
         credentials = host.entry.access.credentials
-        lost_annotations = self._annotations_for(lost)
-        details = change_reasons.unasked(self.resource, self.ingresses, lost_annotations).text
+        lost_annotations = self._list_lost_annotations(lost)
+        details = change_reasons.explain_missing_annotations(
+            self.resource, self.ingresses, lost_annotations
+        ).text
         kinds = " or ".join(sorted({it.about.kind for it in self.resource.owners})) or INGRESS
         # `dropped` is empty if pic is not sure that an annotation was removed.
-        reason = change_reasons.dropped(self.resource, self.ingresses, lost_annotations, host.entry)
+        reason = change_reasons.describe_dropped_annotations(
+            self.resource, self.ingresses, lost_annotations, host.entry
+        )
         if not reason:
             reason = f"no {kinds} asks for the {what}"
             if details:
                 reason += f". {details}"
         if LOGIN in lost:
-            reason = change_reasons.of_login(reason, host.entry, host.live)
+            reason = change_reasons.with_default_login_hint(reason, host.entry, host.live)
         # If the login consists of locks alone, the report names them: "keeps its password".
         meanwhile = ""
         if lost == [LOGIN] and credentials and change_reasons.SSO not in lost_annotations:
@@ -319,13 +327,13 @@ class _WidenedHost:
         if self._lacks_required_login:
             reason += f". Without a login, {annotations.PREFIX}{REQUIRE_LOGIN} blocks the host"
             after = replace(after, blocked=True)
-        difference = what, protections.shown(after)
-        difference_0_2 = what, protections.token(self.resource.spec.policy)
+        difference = what, protections.describe_policy(after)
+        difference_0_2 = what, protections.format_digest_token(self.resource.spec.policy)
         return GuardedChange(
             verdict=Verdict.WEAKENED,
             subject=host,
             difference=difference,
-            hashed_difference=(what, protections.hashed(after)),
+            hashed_difference=(what, protections.describe_for_digest(after)),
             reason=reason,
             difference_0_2=difference_0_2,
             parts=parts,
@@ -333,7 +341,7 @@ class _WidenedHost:
             meanwhile=meanwhile,
         )
 
-    def _annotations_for(self, lost: Collection[str]) -> list[str]:
+    def _list_lost_annotations(self, lost: Collection[str]) -> list[str]:
         """Return the annotations that would ask for the host's lost `BLOCK` or `LOGIN` again."""
         entry = self.host.entry
         keys = []
@@ -349,7 +357,9 @@ class _WidenedHost:
                 keys.append(change_reasons.SSO)
         return keys
 
-    def _visibility_change(self, found: Sequence[Widening], lost: Collection[str]) -> GuardedChange:
+    def _make_visibility_change(
+        self, found: Sequence[Widening], lost: Collection[str]
+    ) -> GuardedChange:
         """Return the single change for a host that becomes private, or stops being private.
 
         `found` has its widenings. `lost` has `LOGIN` or `BLOCK` if the host loses those too.
@@ -360,20 +370,24 @@ class _WidenedHost:
         if self.wanted.private:
             kept_while_held = "login on the internet"
             label_prefix = ""
-        label = protections.shown(self.wanted)
+        label = protections.describe_policy(self.wanted)
         # Release 0.2 hashed other words for the access, and its digests still approve the change.
-        label_0_2 = protections.token(self.resource.spec.policy)
-        _, widenings_text = _difference(found)
+        label_0_2 = protections.format_digest_token(self.resource.spec.policy)
+        _, widenings_text = _describe_difference(found)
         difference = kept_while_held, f"{widenings_text} ({label_prefix}{label})"
         difference_0_2 = kept_while_held, f"{widenings_text} ({label_prefix}{label_0_2})"
-        change = self._other_widenings(difference, difference_0_2, found, parts=frozenset(Part))
-        hashed_value = f"{widenings_text} ({label_prefix}{protections.hashed(self.wanted)})"
+        change = self._make_widening_change(
+            difference, difference_0_2, found, parts=frozenset(Part)
+        )
+        hashed_value = (
+            f"{widenings_text} ({label_prefix}{protections.describe_for_digest(self.wanted)})"
+        )
         change = replace(change, hashed_difference=(kept_while_held, hashed_value))
         if BLOCK in lost:
             return replace(change, reason=f"{change.reason}. The {BLOCK} would also end")
         return change
 
-    def _other_widenings(
+    def _make_widening_change(
         self,
         difference: Difference,
         difference_0_2: Difference,
@@ -389,7 +403,7 @@ class _WidenedHost:
         remarks = dict.fromkeys(it.remark for it in found if it.remark)
         reason = "; ".join((f"more visitors would get in: {difference[1]}", *remarks))
         if any(it.part is Part.RULES for it in found):
-            reason += _waiting_rules_note(self.host.approved.rules, self.wanted.rules)
+            reason += _describe_waiting_rules(self.host.approved.rules, self.wanted.rules)
         # `meanwhile` tells the user what the host does until the approval.
         meanwhile = ""
         if all(it.part in MEMBERS for it in found):
@@ -415,7 +429,7 @@ def _describe_member_lists(
     parts = dict.fromkeys(widening.part for widening in found)
     if before.private != after.private or before.sso != after.sso:
         return ()
-    if any(part not in (*MEMBERS, Part.EMAILS) or before.unread(part) for part in parts):
+    if any(part not in (*MEMBERS, Part.EMAILS) or before.get_unread_reason(part) for part in parts):
         return ()
 
     def describe_list(policy: AccessPolicy, part: Part) -> str:
@@ -425,7 +439,7 @@ def _describe_member_lists(
     return tuple("; ".join(describe_list(side, part) for part in parts) for side in (before, after))
 
 
-def _waiting_rules_note(kept: Sequence[AccessRule], wanted: Sequence[AccessRule]) -> str:
+def _describe_waiting_rules(kept: Sequence[AccessRule], wanted: Sequence[AccessRule]) -> str:
     """Return a sentence that names the stricter rules which wait together with a held list.
 
     A user would expect a new `deny`, or the removal of an `allow`, to take effect at once. The
@@ -440,11 +454,11 @@ def _waiting_rules_note(kept: Sequence[AccessRule], wanted: Sequence[AccessRule]
         return ""
     return (
         ". pic writes a list of rules only as a whole, so this waits too:"
-        f" {annotations.listed(edits)}"
+        f" {annotations.format_first_names(edits)}"
     )
 
 
-def _difference(found: Sequence[Widening]) -> Difference:
+def _describe_difference(found: Sequence[Widening]) -> Difference:
     """Return what a host keeps while some widenings are held, and the list of those widenings.
 
     Both are text, such as `("roles", "role Devs added")`.
@@ -466,8 +480,8 @@ def report_unapproved(
         host = subject.id
         message = (
             f"{host} lets more visitors in without an approval, because"
-            f" {wording.setting('tenants')} is one and {wording.setting('maxWeakened')} is not"
-            f" set. To hold such changes, set {wording.setting('maxWeakened')} to 0"
+            f" {wording.name_setting('tenants')} is one and {wording.name_setting('maxWeakened')} is not"
+            f" set. To hold such changes, set {wording.name_setting('maxWeakened')} to 0"
         )
         notices.put(Notice(Reason.OPENED_UNAPPROVED, subject.about, message, host))
 
@@ -482,7 +496,7 @@ def report_auto_approved(
             for widening in found
         ]
         message = (
-            f"{wording.setting('autoApprove')} has approved an edit of {host.id} that lets more"
+            f"{wording.name_setting('autoApprove')} has approved an edit of {host.id} that lets more"
             f" visitors in: {', '.join(phrases)}"
         )
         notices.put(Notice(Reason.AUTO_APPROVED, host.about, message, host.id))
@@ -494,12 +508,12 @@ def _list_deployed_widenings(
     """Yield the host of each change with its widenings, unless another hold keeps its access."""
     for name, host in {change.subject.id: change.subject for change in passing}.items():
         if isinstance(host, HostSubject) and name in declared:
-            after = effective_access.after(declared[name], host.current)
-            if found := needing_approval(host.approved, after):
+            after = effective_access.compute_policy_after(declared[name], host.current)
+            if found := find_widenings_to_approve(host.approved, after):
                 yield host, found
 
 
-def supported_by_crd(
+def drop_unsupported_protection(
     request: PlanRequest, resources: Mapping[str, Resource], notices: NoticeLog
 ) -> dict[str, Resource]:
     """Return the resources, each without its login and block if the CRD has no such fields.
@@ -511,11 +525,11 @@ def supported_by_crd(
         return dict(resources)
     supported = {}
     for host, resource in resources.items():
-        entry = request.memory.entry(host)
+        entry = request.memory.find_entry(host)
         if entry and entry.namespace == resource.namespace and (entry.sso or entry.block_access):
             message = (
-                f"{host} has lost its {protections.shown(entry.declared)}, because the CRD has no"
-                f" sso and no blockAccess any more. Restore the CRD and {wording.step(Deploy())},"
+                f"{host} has lost its {protections.describe_policy(entry.declared)}, because the CRD has no"
+                f" sso and no blockAccess any more. Restore the CRD and {wording.advise(Deploy())},"
                 " or remove the host"
             )
             about = resource.owners[0].about if resource.owners else Ref(KIND, *resource.key)

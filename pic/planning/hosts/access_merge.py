@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 from pic.model.access import CREDENTIALS, DENY, NO_ACCESS, Access, AccessRule
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.pass_through import OPTIONS, Option, OptionValues, Value
-from pic.model.policy import AccessPolicy, declared, has_only_denials, refuses_everyone
+from pic.model.policy import AccessPolicy, has_only_denials, make_declared_policy, refuses_everyone
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions
@@ -32,7 +32,7 @@ _OUTCOMES = {
 }
 
 
-def merged(claims: Sequence[Claim]) -> Access:
+def merge_access(claims: Sequence[Claim]) -> Access:
     """Return the access that the claims on a host ask for together. The oldest claim is first.
 
     Roles, users and emails are those that all claims allow, and every `deny` rule applies. Headers
@@ -43,31 +43,31 @@ def merged(claims: Sequence[Claim]) -> Access:
     if all(it is NO_ACCESS for it in access):
         return NO_ACCESS
     return Access(
-        _intersection(_requested(claims, "roles")),
-        _intersection(_requested(claims, "users")),
-        _intersection(_requested(claims, "emails")),
-        _rules(claims),
+        _intersect_lists(_list_requested_values(claims, "roles")),
+        _intersect_lists(_list_requested_values(claims, "users")),
+        _intersect_lists(_list_requested_values(claims, "emails")),
+        _merge_claim_rules(claims),
         OptionValues(
-            {option: next(iter(_option_values(claims, option)), None) for option in OPTIONS}
+            {option: next(iter(_list_option_values(claims, option)), None) for option in OPTIONS}
         ),
-        headers=_first(it.headers for it in access),
-        response_headers=_first(it.response_headers for it in access),
-        password=_common_stamp(_requested(claims, "password")),
-        pincode=_common_stamp(_requested(claims, "pincode")),
-        basic_auth=_common_stamp(_requested(claims, "basic_auth")),
-        private=_first(it.private for it in access),
+        headers=_find_first_value(it.headers for it in access),
+        response_headers=_find_first_value(it.response_headers for it in access),
+        password=_find_common_stamp(_list_requested_values(claims, "password")),
+        pincode=_find_common_stamp(_list_requested_values(claims, "pincode")),
+        basic_auth=_find_common_stamp(_list_requested_values(claims, "basic_auth")),
+        private=_find_first_value(it.private for it in access),
     )
 
 
-def policy(claims: Sequence[Claim]) -> AccessPolicy:
+def merge_policy(claims: Sequence[Claim]) -> AccessPolicy:
     """Return the access policy that the claims on a host ask for together."""
     options = [claim.options for claim in claims]
-    return declared(
-        merged(claims), sso=has_sso(options), blocked=any(it.block_access for it in options)
+    return make_declared_policy(
+        merge_access(claims), sso=has_sso(options), blocked=any(it.block_access for it in options)
     )
 
 
-def names_lock(options: IngressOptions) -> bool:
+def names_credential(options: IngressOptions) -> bool:
     """Say whether a source names a password, a PIN or basic auth, even with an unusable Secret."""
     access = options.access
     return access is not NO_ACCESS and any(getattr(access, it) is not None for it in CREDENTIALS)
@@ -75,7 +75,7 @@ def names_lock(options: IngressOptions) -> bool:
 
 def has_other_login(options: IngressOptions) -> bool:
     """Say whether a source asks for an email whitelist or a lock."""
-    return bool(options.access.emails) or names_lock(options)
+    return bool(options.access.emails) or names_credential(options)
 
 
 def asks_for_login(options: IngressOptions) -> bool:
@@ -92,19 +92,19 @@ def has_sso(options: Sequence[IngressOptions]) -> bool:
     """
     if not any(it.sso for it in options):
         return False
-    if any(map(names_lock, options)):
+    if any(map(names_credential, options)):
         return all(it.sso or not has_other_login(it) for it in options)
     return True
 
 
-def _common_stamp(stamps: Sequence[str]) -> str | None:
+def _find_common_stamp(stamps: Sequence[str]) -> str | None:
     """Return the Secret that all claims name for a lock; "" if they differ, None if none does."""
     if not stamps:
         return None
     return stamps[0] if len(set(stamps)) == 1 else ""
 
 
-def _requested(claims: Sequence[Claim], part: str) -> list[Any]:
+def _list_requested_values(claims: Sequence[Claim], part: str) -> list[Any]:
     """Return the value of each claim that sets `part`, a field of `Access` such as "roles".
 
     The caller keeps what all values have in common. So `()`, which means nobody, is added if a
@@ -117,7 +117,7 @@ def _requested(claims: Sequence[Claim], part: str) -> list[Any]:
     # Namespaces may share a host through a Gateway. If one asks for a login and does not set this
     # part, the others must not use the part to let in more visitors.
     login_namespaces = {
-        it.ingress.namespace for it in claims if it.options.sso or names_lock(it.options)
+        it.ingress.namespace for it in claims if it.options.sso or names_credential(it.options)
     }
     without_part = login_namespaces - {it.ingress.namespace for it in setters}
     if without_part or any(_has_login_without(it.options, part) for it in claims):
@@ -136,7 +136,7 @@ def _has_login_without(options: IngressOptions, part: str) -> bool:
         return False
     if part in ("roles", "users"):
         # `sso` alone does not say who may log in, so another source may name roles and users.
-        has_credential_only = names_lock(options) and not options.sso
+        has_credential_only = names_credential(options) and not options.sso
         # Empty roles count too: `sso-roles: Admin` is parsed as (), for administrators only.
         return access.roles is not None or bool(
             access.users or access.emails or has_credential_only
@@ -144,18 +144,20 @@ def _has_login_without(options: IngressOptions, part: str) -> bool:
     return options.sso or has_other_login(options)
 
 
-def _rules(claims: Sequence[Claim]) -> tuple[AccessRule, ...] | None:
+def _merge_claim_rules(claims: Sequence[Claim]) -> tuple[AccessRule, ...] | None:
     """Return the rules of a host; None if no source has any."""
-    lists = _rule_lists(claims)
-    return _behind_login(_merged_rules(lists), claims) if lists else None
+    lists = _collect_rule_lists(claims)
+    return _keep_rules_behind_login(_merge_rule_lists(lists), claims) if lists else None
 
 
-def _rule_lists(claims: Sequence[Claim]) -> list[tuple[AccessRule, ...]]:
+def _collect_rule_lists(claims: Sequence[Claim]) -> list[tuple[AccessRule, ...]]:
     """Return the list of rules of each claim that has one."""
     return [rules for it in claims if (rules := it.options.access.rules) is not None]
 
 
-def _behind_login(rules: tuple[AccessRule, ...], claims: Sequence[Claim]) -> tuple[AccessRule, ...]:
+def _keep_rules_behind_login(
+    rules: tuple[AccessRule, ...], claims: Sequence[Claim]
+) -> tuple[AccessRule, ...]:
     """Return the rules, changed so that they do not skip a login that another source asks for.
 
     If a source has a login, and no rules or only denials, each `allow`, which skips the login,
@@ -173,21 +175,21 @@ def has_rule_conflict(claims: Sequence[Claim]) -> bool:
     for options in (it.options for it in claims):
         if refuses_everyone(options.access.rules or ()) and not options.has_rule_conflict:
             return False
-    return refuses_everyone(_rules(claims) or ())
+    return refuses_everyone(_merge_claim_rules(claims) or ())
 
 
-def _first(values: Iterable[T | None]) -> T | None:
+def _find_first_value(values: Iterable[T | None]) -> T | None:
     """Return the first value that is not None."""
     return next((value for value in values if value is not None), None)
 
 
-def _intersection(lists: Iterable[tuple[str, ...]]) -> tuple[str, ...] | None:
+def _intersect_lists(lists: Iterable[tuple[str, ...]]) -> tuple[str, ...] | None:
     """Return the entries that all lists have, sorted; None if there is no list."""
     named = [frozenset(listed) for listed in lists]
     return tuple(sorted(named[0].intersection(*named))) if named else None
 
 
-def _merged_rules(lists: Sequence[tuple[AccessRule, ...]]) -> tuple[AccessRule, ...]:
+def _merge_rule_lists(lists: Sequence[tuple[AccessRule, ...]]) -> tuple[AccessRule, ...]:
     """Return one list of access rules from the lists of several sources.
 
     The denials with which any list begins go first, and so does a list of only denials. If the
@@ -214,7 +216,7 @@ def _split_at_denials(
     return tuple(first), [rest for rest in rests if rest]
 
 
-def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
+def find_conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
     """Yield each annotation on which a host's claims disagree, with the outcome in words.
 
     An example is `("block-access", "true wins")`. The oldest claim is first in `claims`.
@@ -227,41 +229,41 @@ def conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
         ("sso", sso_values, "true wins" if has_sso(options) else _ONLY_COMMON_METHODS),
         (VISIBILITY, {it.access.private for it in options}, "private wins"),
         ("block-access", {it.block_access for it in options}, "true wins"),
-        ("tunnel", set(map(_tunnel, claims)), oldest_decides),
+        ("tunnel", set(map(_make_tunnel_key, claims)), oldest_decides),
         ("domain", {(it.domain, it.subdomain) for it in claims}, oldest_decides),
     ):
         if len(values) > 1:
             yield name, outcome
     for part, outcome in _OUTCOMES.items():
-        if _disagree(claims, part):
+        if _has_disagreement(claims, part):
             yield PASSING[part], outcome
     for option in OPTIONS:
-        if len(set(_option_values(claims, option))) > 1:
+        if len(set(_list_option_values(claims, option))) > 1:
             yield option.annotation, oldest_decides
 
 
-def _option_values(claims: Sequence[Claim], option: Option) -> list[Value]:
+def _list_option_values(claims: Sequence[Claim], option: Option) -> list[Value]:
     """Return the values of the claims that set an option, the oldest first."""
     named = (claim.options.access.pass_through for claim in claims)
     return [values[option] for values in named if values and option in values]
 
 
-def _tunnel(claim: Claim) -> object:
+def _make_tunnel_key(claim: Claim) -> object:
     """Return a value that is equal for claims with the same tunnel, or the same tunnel problem."""
     return claim.tunnel.ref if isinstance(claim.tunnel, ResolvedTunnel) else claim.tunnel
 
 
-def _disagree(claims: Sequence[Claim], part: str) -> bool:
+def _has_disagreement(claims: Sequence[Claim], part: str) -> bool:
     """Say whether claims ask for different values of `part`, a field of `Access`."""
     if part != "rules":
-        return len(set(_requested(claims, part))) > 1
+        return len(set(_list_requested_values(claims, part))) > 1
     # Denials that go first are no disagreement. A source without further rules disagrees only if
     # another source's `allow` would skip its login.
-    _, rests = _split_at_denials(_rule_lists(claims))
-    return len(set(rests)) > 1 or any(_behind_login(it, claims) != it for it in rests)
+    _, rests = _split_at_denials(_collect_rule_lists(claims))
+    return len(set(rests)) > 1 or any(_keep_rules_behind_login(it, claims) != it for it in rests)
 
 
-def without_unshared(access: Access) -> Access:
+def without_unshared_credentials(access: Access) -> Access:
     """Return the access without each password, PIN or basic auth that the claims do not share.
 
     `merged` marks such a lock with an empty string, which becomes None here.
@@ -288,4 +290,4 @@ def with_unused_switched_off(
         access = replace(access, checked=True)
     if before.checked:
         backends = [it if it.health else replace(it, health=CHECK_OFF) for it in backends]
-    return access.clearing(before), tuple(backends)
+    return access.with_cleared_parts(before), tuple(backends)

@@ -22,34 +22,34 @@ class _PublishedError(PangolinError):
     """Pangolin does not answer, probably because a run has published the host of its API."""
 
 
-def of(settings: Settings) -> str:
+def parse_api_host(settings: Settings) -> str:
     """Return the host of Pangolin's API; empty if the settings name none."""
-    return servers.name_in(settings.pangolin_url)
+    return servers.parse_host(settings.pangolin_url)
 
 
-def refusal(host: str) -> Problem:
+def make_refusal(host: str) -> Problem:
     """Return why a source does not get the host of the API."""
     message = (
-        f"{host} is the host of Pangolin's API ({wording.setting('pangolinUrl')}), and its backend"
+        f"{host} is the host of Pangolin's API ({wording.name_setting('pangolinUrl')}), and its backend"
         " would receive the API key. pic never publishes it. Use another host"
     )
     return Problem(Reason.HOST_NOT_ALLOWED, message, host)
 
 
-def notices(request: PlanRequest) -> Iterator[Notice]:
+def check_published(request: PlanRequest) -> Iterator[Notice]:
     """Yield a warning if this stack has published the host of Pangolin's API, now or lately.
 
     The backend of that host may have received the API key, so the key must be replaced.
     """
-    host = of(request.settings)
+    host = parse_api_host(request.settings)
     memory = request.memory
     if not host:
         return
     entry = memory.register.hosts.get(host)
     live_resources = (it for it in request.snapshot.live if it.host == host)
-    if any(memory.kind_of(live) in OWN_KINDS for live in live_resources):
+    if any(memory.classify_owner(live) in OWN_KINDS for live in live_resources):
         advice = (
-            f"{wording.deployer()} deletes the resource. Check in Pangolin's dashboard that the"
+            f"{wording.name_deployer()} deletes the resource. Check in Pangolin's dashboard that the"
             " resource was deleted, or delete it there. Then replace the key"
         )
     # The resource is not seen, but the register has it, or had it until recently.
@@ -60,44 +60,47 @@ def notices(request: PlanRequest) -> Iterator[Notice]:
         )
     else:
         return
-    yield Notice(Reason.API_HOST_PUBLISHED, _SETTING, f"{_published(host)}. {advice}", host)
+    yield Notice(Reason.API_HOST_PUBLISHED, _SETTING, f"{_describe_key_leak(host)}. {advice}", host)
 
 
-def explained(snapshot: Snapshot, settings: Settings) -> Snapshot:
+def explain_api_failure(snapshot: Snapshot, settings: Settings) -> Snapshot:
     """Return the snapshot, with the likely cause added if Pangolin's API did not answer.
 
     The cause is added to the error of that target, and only if a stack has published the API's own
     host, which sends pic's requests to the wrong backend.
     """
     failure = snapshot.unread.get(PANGOLIN_API)
-    if failure is None or (error := blamed(failure.error, snapshot, settings)) is failure.error:
+    if (
+        failure is None
+        or (error := with_likely_cause(failure.error, snapshot, settings)) is failure.error
+    ):
         return snapshot
     return replace(
         snapshot, unread={**snapshot.unread, PANGOLIN_API: replace(failure, error=error)}
     )
 
 
-def blamed(error: TargetError, snapshot: Snapshot, settings: Settings) -> TargetError:
+def with_likely_cause(error: TargetError, snapshot: Snapshot, settings: Settings) -> TargetError:
     """Return the error, with the likely cause added if a stack has published the API's host.
 
     Requests to Pangolin's API then reach the backend of that host. The registers and Pulumi's state
     show whether the host is published. If it is not, the same error is returned.
     """
-    host = of(settings)
+    host = parse_api_host(settings)
     entries = [it.hosts.get(host) for it in (snapshot.registers or {}).values()]
     entries += [it for it in snapshot.state.hosts if it.host == host] if snapshot.state else []
     # A run may plan several times, so the error may have the cause already.
     if not any(it and not it.gone for it in entries) or isinstance(error, _PublishedError):
         return error
     return _PublishedError(
-        f"{_published(host)}. Delete the resource {host} in the dashboard of Pangolin. Then replace"
+        f"{_describe_key_leak(host)}. Delete the resource {host} in the dashboard of Pangolin. Then replace"
         f" the key, and run pic again. The request failed with: {error}",
         kind=error.kind,
         retry_after=error.retry_after,
     )
 
 
-def _published(host: str) -> str:
+def _describe_key_leak(host: str) -> str:
     """Return the sentence that the API key may have leaked through a published host."""
     return (
         f"an earlier run published {host}, the host of Pangolin's API, so the backend of that host"

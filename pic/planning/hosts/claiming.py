@@ -8,11 +8,11 @@ from pic.planning.hosts.rules import HostRules
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.sources.selection import select
+from pic.planning.sources.selection import select_ingresses
 from pic.settings.parse import Settings
 
 
-def claims_of(
+def collect_claims(
     request: PlanRequest, rules: HostRules, inventory: Inventory, notices: NoticeLog
 ) -> Claims:
     """Return the hosts and ports that each source asks for, whoever gets them in the end."""
@@ -21,23 +21,25 @@ def claims_of(
     reader = ClaimReader(rules, inventory, settings, notices)
     for source in snapshot.ingresses:
         for rule in source.rules:
-            reader.named_by[names.normalised(rule.host)].append(source)
+            reader.named_by[names.normalise_or_keep(rule.host)].append(source)
     ingresses = (it for it in snapshot.ingresses if it.kind != names.SERVICE)
-    selected, ignored = select(ingresses, snapshot.classes, settings, notices, rules.absences)
+    selected, ignored = select_ingresses(
+        ingresses, snapshot.classes, settings, notices, rules.absences
+    )
     reader.ignored.update(ignored)
-    of_hosts = [claim for ingress in selected for claim in reader.of(ingress)]
+    of_hosts = [claim for ingress in selected for claim in reader.claim_hosts(ingress)]
     # An Ingress with an error may still want its hosts, so its live hosts stay as they are.
     for unreadable in snapshot.unreadable:
-        of_hosts += reader.of_unreadable(unreadable)
+        of_hosts += reader.claim_unreadable_hosts(unreadable)
     # HTTPRoutes claim last. A route that its Gateway does not accept checks whether another source
     # of its namespace has claimed the host.
-    for planner in reversed(optional_planners(settings)):
-        of_hosts += planner.claims_of(snapshot, reader)
+    for planner in reversed(load_optional_planners(settings)):
+        of_hosts += planner.collect_claims(snapshot, reader)
     of_ports: list[Claim] = []
     if names.SERVICE in {it.kind for it in snapshot.ingresses + snapshot.unreadable}:
         from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - few runs need it
 
-        of_ports = ports.PortClaims(snapshot, reader).all()
+        of_ports = ports.PortClaims(snapshot, reader).collect()
     return Claims(
         of_hosts,
         of_ports,
@@ -49,14 +51,14 @@ def claims_of(
     )
 
 
-def optional_planners(settings: Settings) -> list[ModuleType]:
+def load_optional_planners(settings: Settings) -> list[ModuleType]:
     """Load the modules that plan the sources which `pic:sources` and `pic:controllers` add.
 
-    Each module has two functions. `claims_of` returns the claims of its sources. `whole_hosts` runs
+    Each module has two functions. `collect_claims` returns the claims of its sources. `require_whole_hosts` runs
     once each host has an owner, and gives an error to a host of which pic could expose only a part.
     """
     planners: list[ModuleType] = []
-    if settings.reads(names.HTTP_ROUTE):
+    if settings.reads_kind(names.HTTP_ROUTE):
         from pic.planning.hosts.gateway import claiming as routes  # noqa: PLC0415 - few runs need it
 
         planners.append(routes)

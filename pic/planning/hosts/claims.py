@@ -24,8 +24,8 @@ from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.annotations import HOLDS, NO_OPTIONS, PREFIX, IngressOptions
-from pic.planning.sources.paths import shown as shown_path
-from pic.planning.sources.selection import Selected, is_solver_path, policy_refusal
+from pic.planning.sources.paths import describe_path as shown_path
+from pic.planning.sources.selection import Selected, check_host_policy, is_solver_path
 from pic.settings.parse import Settings
 
 
@@ -51,9 +51,9 @@ class Split(NamedTuple):
     basis: DomainBasis
 
 
-def public_host(domain: str, subdomain: str | None) -> str:
+def build_public_host(domain: str, subdomain: str | None) -> str:
     """Return a public host in its normal form."""
-    return names.public(f"{subdomain}.{domain}" if subdomain else domain)
+    return names.normalise_public_host(f"{subdomain}.{domain}" if subdomain else domain)
 
 
 def split_host(
@@ -66,20 +66,20 @@ def split_host(
     tunnel's organisation lacks a verified domain for the host.
     """
     organization = tunnel.organization if isinstance(tunnel, ResolvedTunnel) else None
-    base, basis = _base_domain(host, organization, settings)
+    base, basis = _find_base_domain(host, organization, settings)
     unverified = organization is not None and basis is not DomainBasis.VERIFIED
     if not options.domain:
-        return Split(base, options.subdomain or names.subdomain(host, base), unverified, basis)
+        return Split(base, options.subdomain or names.strip_domain(host, base), unverified, basis)
     # A host below the domain of the annotation is split there. Any other host keeps its subdomain
     # and moves below that domain.
     if names.is_under(host, options.domain) or base == options.domain:
         base = options.domain
         unverified = False
-    subdomain = options.subdomain or names.subdomain(host, base)
+    subdomain = options.subdomain or names.strip_domain(host, base)
     return Split(options.domain, subdomain, unverified, DomainBasis.ANNOTATION)
 
 
-def _base_domain(
+def _find_base_domain(
     host: str, organization: Organization | None, settings: Settings
 ) -> tuple[str, DomainBasis]:
     """Return the base domain that a host has without annotations, and what decided it."""
@@ -89,11 +89,11 @@ def _base_domain(
         # An *exact* domain covers no subdomain, so it counts only if it is the host.
         exact = set(organization.exact) - {host}
         usable = tuple(it for it in organization.verified if it not in exact)
-        if verified := names.suffix_of(host, usable):
+        if verified := names.find_longest_domain(host, usable):
             return verified, DomainBasis.VERIFIED
-    if listed := names.suffix_of(host, settings.domains):
+    if listed := names.find_longest_domain(host, settings.domains):
         return listed, DomainBasis.SETTING
-    return names.registrable(host), DomainBasis.PUBLIC_SUFFIX
+    return names.find_registrable_domain(host), DomainBasis.PUBLIC_SUFFIX
 
 
 @dataclass(frozen=True, slots=True)
@@ -133,9 +133,9 @@ class Claim(HostOrPort):
     def object_name(self) -> str:
         """The name that a new PangolinResource for this claim gets."""
         owner = self.ingress.gateway or self.ingress
-        return names.object_name(owner.namespace, owner.name, self.host)
+        return names.make_object_name(owner.namespace, owner.name, self.host)
 
-    def is_of(self, namespaces: Collection[str]) -> bool:
+    def is_from(self, namespaces: Collection[str]) -> bool:
         """Say whether the source is in one of the namespaces, and claims the host by its name.
 
         A wildcard route does not count, because it only protects the host of another route.
@@ -203,7 +203,7 @@ class ClaimedHost(HostOrPort):
     losing_claims: tuple[Claim, ...] = ()
 
     @property
-    def without_resource(self) -> str:
+    def outcome_without_resource(self) -> str:
         """What becomes of the host if it gets no resource. A rerouted host keeps its old one."""
         return "stays as it is" if self.is_rerouted else "is not exposed"
 
@@ -243,10 +243,10 @@ class ClaimedHost(HostOrPort):
         A host that changes its namespace or its Gateway is not new, and neither is one that pic
         takes over. A live resource without backends (`is_bare`) exposes nothing yet.
         """
-        live_resources = [self.live] if self.live else inventory.ours_for(self.host)
+        live_resources = [self.live] if self.live else inventory.get_own_objects(self.host)
         return all(live.is_bare for live in live_resources)
 
-    def refusing(
+    def with_refused_claims(
         self, losers: Iterable[Claim], message: str, advice: Mapping[str, ConflictAdvice] = {}
     ) -> "ClaimedHost":
         """Return the host without some claims, which are refused because it has another owner.
@@ -294,7 +294,7 @@ class MergedHost:
     is_behind_proxy: bool = False
     protection_request: ProtectionRequest | None = None
 
-    def stopped_by(self, problem: Problem, resource: Resource | None) -> "MergedHost":
+    def with_obstacle(self, problem: Problem, resource: Resource | None) -> "MergedHost":
         """Return the host with one more obstacle, and with the resource that it gets instead."""
         return replace(self, resource=resource, obstacles=(*self.obstacles, problem))
 
@@ -317,7 +317,7 @@ class ClaimReader:
         self.rules = rules
         self.inventory = inventory
         self.settings = settings
-        self._api_host = api_host.of(settings)
+        self._api_host = api_host.parse_api_host(settings)
         self.notices = notices
         self.claimants: dict[Key, Ingress] = {}
         self.ignored: dict[Key, Stop] = {}
@@ -326,29 +326,29 @@ class ClaimReader:
         self.closed_ports: set[Key] = set()
         self.named_by: dict[str, list[Ingress]] = defaultdict(list)
 
-    def _refuse(self, ingress: Ingress, host: str, problem: Problem) -> None:
+    def _refuse_host(self, ingress: Ingress, host: str, problem: Problem) -> None:
         """Note that a source does not get a host, and warn the source."""
         self.refused.append(RefusedClaim(ingress, host, problem))
         self.notices.add(ingress, problem)
 
-    def _refuse_invalid(self, ingress: Ingress, host: str, error: ValueError) -> None:
+    def _refuse_invalid_host(self, ingress: Ingress, host: str, error: ValueError) -> None:
         """Refuse a host whose name is not valid."""
-        self._refuse(
+        self._refuse_host(
             ingress, host, Problem(Reason.INVALID_HOST, f"{host} is not exposed: {error}", host)
         )
 
-    def of(self, selected: Selected) -> Iterator[Claim]:
+    def claim_hosts(self, selected: Selected) -> Iterator[Claim]:
         """Yield the claims of a source that `pic:hostPolicy` allows."""
-        for claim in filter(self._is_allowed, self._unchecked_claims(selected)):
+        for claim in filter(self._admit_claim, self._make_unchecked_claims(selected)):
             self.claimants[claim.ingress.namespace, claim.host] = claim.ingress
             yield claim
 
-    def of_unreadable(self, unreadable: Unreadable) -> Iterator[Claim]:
+    def claim_unreadable_hosts(self, unreadable: Unreadable) -> Iterator[Claim]:
         """Yield claims that keep the live hosts of an unparsable source as they are."""
         if unreadable.kind in names.SOURCE_KINDS:
-            yield from filter(self._is_allowed, self.on_live_hosts(unreadable))
+            yield from filter(self._admit_claim, self.make_live_host_claims(unreadable))
 
-    def on_live_hosts(self, source: Unreadable) -> Iterator[Claim]:
+    def make_live_host_claims(self, source: Unreadable) -> Iterator[Claim]:
         """Yield a claim with an error for each live host or port of an unparsable source.
 
         Such a claim keeps the host as it is. The caller still has to apply `pic:hostPolicy` or
@@ -358,28 +358,28 @@ class ClaimReader:
             source.namespace, source.name, source.uid, source.created, kind=source.kind
         )
         problem = Problem(Reason.INVALID_OBJECT, source.problem)
-        return self._keeping_live_hosts(ingress, NO_OPTIONS, problem)
+        return self._make_waiting_claims(ingress, NO_OPTIONS, problem)
 
-    def holding(
+    def claim_host_with_error(
         self, source: Ingress, options: IngressOptions, host: str, problem: Problem
     ) -> Iterator[Claim]:
         """Yield a claim that keeps a live host as it is, if `pic:hostPolicy` allows it."""
         return filter(
-            self._is_allowed, [Claim(host, source, options, error=problem, rule_host=host)]
+            self._admit_claim, [Claim(host, source, options, error=problem, rule_host=host)]
         )
 
-    def _is_allowed(self, claim: Claim) -> bool:
+    def _admit_claim(self, claim: Claim) -> bool:
         """Say whether a source may use the host that it claims, and refuse the claim if not.
 
         `pic:hostPolicy` decides, and nobody gets the host of Pangolin's own API.
         """
         # The log keeps the claim, so that pic can explain its decision later.
-        self.notices.keep(claim.ingress.key, claim)
-        problem = policy_refusal(claim.host, claim.ingress.namespace, self.settings)
+        self.notices.record_decision(claim.ingress.key, claim)
+        problem = check_host_policy(claim.host, claim.ingress.namespace, self.settings)
         if self._api_host and claim.host == self._api_host:
-            problem = api_host.refusal(claim.host)
+            problem = api_host.make_refusal(claim.host)
         if problem:
-            self._refuse(claim.ingress, claim.host, problem)
+            self._refuse_host(claim.ingress, claim.host, problem)
         return problem is None
 
     def _with_one_tunnel(self, selected: Selected) -> Selected:
@@ -391,7 +391,7 @@ class ClaimReader:
         self.notices.add(selected.ingress, Problem(Reason.TARGET_CANNOT, message))
         return replace(selected, options=replace(selected.options, tunnel=first))
 
-    def _unchecked_claims(self, selected: Selected) -> Iterator[Claim]:
+    def _make_unchecked_claims(self, selected: Selected) -> Iterator[Claim]:
         """Yield a claim for each host of a source, before `pic:hostPolicy` is applied.
 
         If annotations leave the public hosts unknown, the claims only keep the source's live hosts
@@ -402,7 +402,7 @@ class ClaimReader:
             selected = self._with_one_tunnel(selected)
         ingress = selected.ingress
         options = selected.options
-        by_host = self._paths_by_host(ingress)
+        by_host = self._group_paths_by_host(ingress)
         # `unusable` is the problem of the first annotation that pic cannot read.
         problem = options.unusable if options.hosts_unknown else None
         # One subdomain for several hosts would give all of them the same public host.
@@ -416,45 +416,45 @@ class ClaimReader:
             self.notices.add(ingress, problem)
         if problem is None:
             for host, paths in by_host.items():
-                yield from self._claim(selected, host, tuple(paths))
+                yield from self._claim_host(selected, host, tuple(paths))
             return
         # A source without live hosts has nothing to keep, so its hosts are reported as refused.
-        if not self._live_objects(ingress):
+        if not self._list_live_objects(ingress):
             self.refused += (RefusedClaim(ingress, host, problem) for host in by_host)
-        yield from self._keeping_live_hosts(ingress, options, problem)
+        yield from self._make_waiting_claims(ingress, options, problem)
 
-    def _keeping_live_hosts(
+    def _make_waiting_claims(
         self, ingress: Ingress, options: IngressOptions, error: Problem
     ) -> Iterator[Claim]:
         """Yield a claim with an error for each live host of a source, which keeps it as it is."""
-        for live in self._live_objects(ingress):
+        for live in self._list_live_objects(ingress):
             yield Claim(live.host, ingress, options, error=error)
 
-    def _live_objects(self, ingress: Ingress) -> Sequence[LiveResource]:
+    def _list_live_objects(self, ingress: Ingress) -> Sequence[LiveResource]:
         """Return the live objects that belong to a source, or to its Gateway."""
-        return self.inventory.owned_by(
+        return self.inventory.get_source_objects(
             ingress.gateway.about.key if ingress.gateway else ingress.key
         )
 
-    def _paths_by_host(self, ingress: Ingress) -> dict[str, list[IngressPath]]:
+    def _group_paths_by_host(self, ingress: Ingress) -> dict[str, list[IngressPath]]:
         """Return the paths of a source by host, except those for a challenge of cert-manager.
 
         The rules without a usable host are refused.
         """
         by_host: dict[str, list[IngressPath]] = defaultdict(list)
         for rule in ingress.rules:
-            host = self._host(ingress, rule)
+            host = self._parse_rule_host(ingress, rule)
             if host is None:
                 continue
-            paths = self._without_solvers(ingress, host, rule)
+            paths = self._drop_solver_paths(ingress, host, rule)
             # A rule that has only the path of a cert-manager challenge does not claim its host.
             if paths or not rule.paths:
                 by_host[host] += paths
         if not ingress.rules:
-            self._refuse(ingress, "", _no_rules(ingress))
+            self._refuse_host(ingress, "", _make_no_rules_problem(ingress))
         return by_host
 
-    def _without_solvers(self, ingress: Ingress, host: str, rule: Rule) -> list[IngressPath]:
+    def _drop_solver_paths(self, ingress: Ingress, host: str, rule: Rule) -> list[IngressPath]:
         """Return the paths of a rule, except those for a challenge of cert-manager."""
         others = []
         for path in rule.paths:
@@ -466,21 +466,21 @@ class ClaimReader:
                 others.append(path)
         return others
 
-    def _host(self, ingress: Ingress, rule: Rule) -> str | None:
+    def _parse_rule_host(self, ingress: Ingress, rule: Rule) -> str | None:
         """Return the normalised host of a rule. Refuse an unusable host, and return None."""
         # `_` is how nginx configurations write "any host".
         if rule.host in ("", "_"):
             message = "a rule without a host is skipped. Set the host of the rule"
-            self._refuse(ingress, "", Problem(Reason.EMPTY_HOST, message))
+            self._refuse_host(ingress, "", Problem(Reason.EMPTY_HOST, message))
             return None
         try:
-            return names.public(rule.host)
+            return names.normalise_public_host(rule.host)
         except names.UnusableHostError as error:
             # 253 characters are the most that a host name may have.
-            self._refuse_invalid(ingress, rule.host[:253], error)
+            self._refuse_invalid_host(ingress, rule.host[:253], error)
             return None
 
-    def _claim(
+    def _claim_host(
         self, selected: Selected, host: str, paths: tuple[IngressPath, ...]
     ) -> Iterator[Claim]:
         """Yield the claim for one host of a source's rules.
@@ -491,21 +491,21 @@ class ClaimReader:
         """
         ingress = selected.ingress
         options = selected.options
-        tunnel = self._tunnel(selected, host)
+        tunnel = self._choose_tunnel(selected, host)
         domain, subdomain, unverified, basis = split_host(host, options, tunnel, self.settings)
         try:
-            public_name = public_host(domain, subdomain) if options.moves else host
+            public_name = build_public_host(domain, subdomain) if options.renames_hosts else host
         except names.UnusableHostError as error:
-            self._refuse_invalid(ingress, host, error)
+            self._refuse_invalid_host(ingress, host, error)
             return
         # If annotations move a host, the result depends on the base domain. That is uncertain while
         # the tunnel is unusable or no verified domain covers the host, so the live hosts stay.
         if public_name != host and (unverified or isinstance(tunnel, Problem)):
-            live_hosts = {live.host for live in self._live_objects(ingress)}
+            live_hosts = {live.host for live in self._list_live_objects(ingress)}
             if live_hosts and public_name not in live_hosts:
-                problem = tunnel if isinstance(tunnel, Problem) else _not_verified(host)
+                problem = tunnel if isinstance(tunnel, Problem) else _make_unverified_problem(host)
                 self.notices.add(ingress, problem)
-                yield from self._keeping_live_hosts(ingress, options, problem)
+                yield from self._make_waiting_claims(ingress, options, problem)
                 return
         yield Claim(
             public_name,
@@ -521,42 +521,44 @@ class ClaimReader:
             basis,
         )
 
-    def _tunnel(self, selected: Selected, host: str) -> ResolvedTunnel | Problem:
+    def _choose_tunnel(self, selected: Selected, host: str) -> ResolvedTunnel | Problem:
         """Return the tunnel for a host of a source, or why that tunnel cannot be used.
 
-        Some targets (`live_keep`) let a live host stay on its tunnel, and `keep` returns that
+        Some targets (`keeps_live_tunnels`) let a live host stay on its tunnel, and `keep` returns that
         tunnel or None. Otherwise `find` looks up the name that the source or the settings give.
         """
         home = selected.ingress.home
-        is_renamed = selected.options.moves
-        if self.rules.live_keep:
-            for ref, live_hosts in self._live_tunnels(selected, host).items():
-                tunnel = self.rules.keep(selected.tunnel, home, ref)
+        is_renamed = selected.options.renames_hosts
+        if self.rules.keeps_live_tunnels:
+            for ref, live_hosts in self._find_live_tunnels(selected, host).items():
+                tunnel = self.rules.find_kept_tunnel(selected.tunnel, home, ref)
                 # If annotations rename the host, only the live host with the new name counts.
                 if tunnel and (
                     not is_renamed or self._may_move_to(live_hosts, selected, host, tunnel)
                 ):
                     return tunnel
-        return self.rules.find(selected.tunnel, home)
+        return self.rules.find_tunnel(selected.tunnel, home)
 
-    def _live_tunnels(self, selected: Selected, host: str) -> dict[TunnelRef, set[str]]:
+    def _find_live_tunnels(self, selected: Selected, host: str) -> dict[TunnelRef, set[str]]:
         """Return the tunnels of the live objects that may be this host, each with their hosts.
 
         Without a live object, the tunnel is the one in the register.
         """
         ingress = selected.ingress
         options = selected.options
-        candidates = self.inventory.candidates(host, [ingress])
+        candidates = self.inventory.list_reserving_objects(host, [ingress])
         # Annotations may rename the host, so any live object of the source may be this host.
-        if options.moves:
-            candidates += self._live_objects(ingress)
+        if options.renames_hosts:
+            candidates += self._list_live_objects(ingress)
         by_tunnel: dict[TunnelRef, set[str]] = defaultdict(set)
         for live in candidates:
             tunnel = live.declared_tunnel
             if tunnel and live.namespace == ingress.home:
                 by_tunnel[tunnel].add(live.host)
         # Its owner may just have deleted the Ingress and created it again.
-        if not by_tunnel and (remembered := self.inventory.remembered_tunnel(host, ingress.home)):
+        if not by_tunnel and (
+            remembered := self.inventory.find_registered_tunnel(host, ingress.home)
+        ):
             return {remembered: {host}}
         return by_tunnel
 
@@ -576,12 +578,12 @@ class ClaimReader:
         if split.unverified or isinstance(tunnel, Problem):
             return True
         try:
-            return public_host(split.domain, split.subdomain) in live_hosts
+            return build_public_host(split.domain, split.subdomain) in live_hosts
         except names.UnusableHostError:
             return False
 
 
-def _no_rules(ingress: Ingress) -> Problem:
+def _make_no_rules_problem(ingress: Ingress) -> Problem:
     """Return the problem of an Ingress that has no rules."""
     if ingress.default_backend is None:
         return Problem(Reason.NO_RULES, "the Ingress has no rules. Add a rule with a host")
@@ -589,7 +591,7 @@ def _no_rules(ingress: Ingress) -> Problem:
     return Problem(Reason.EMPTY_HOST, message)
 
 
-def _not_verified(host: str) -> Problem:
+def _make_unverified_problem(host: str) -> Problem:
     """Return the problem of a renamed host that no verified domain covers."""
     message = (
         f"no verified domain of the tunnel's organisation covers {host}, so the existing hosts of"

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from pic.model.backends import Backend
-from pic.model.ingress import Key, Service, ServicePort, services_at
+from pic.model.ingress import Key, Service, ServicePort, parse_service_addresses
 from pic.model.plan import Snapshot
 from pic.model.ports import Port
 from pic.model.published import Published
@@ -22,7 +22,7 @@ class ServiceAndPort(NamedTuple):
     port: int
 
 
-def resolving_sites(snapshot: Snapshot, named: Iterable[str]) -> set[int]:
+def find_resolving_sites(snapshot: Snapshot, named: Iterable[str]) -> set[int]:
     """Return the ids of the sites that are known to resolve the names of the cluster's Services.
 
     Those are the sites that the user has `named`, and each site that already has a target such as
@@ -30,14 +30,14 @@ def resolving_sites(snapshot: Snapshot, named: Iterable[str]) -> set[int]:
     resource of pic, because pic writes such a target at any site.
     """
     published = snapshot.published or Published()
-    services = snapshot.services_by_key()
+    services = snapshot.index_services()
     found = find_sites(published, named)
     for row in published.resources:
         # A deployment reads private resources only if it needs them, so they cannot count.
         if row.private or row.is_of_pic:
             continue
         for backend in row.targets:
-            if backend.enabled and named_service(backend.ip) in services:
+            if backend.enabled and parse_service_address(backend.ip) in services:
                 found.add(backend.site)
     return found
 
@@ -46,23 +46,23 @@ def find_sites(published: Published, names: Iterable[str]) -> set[int]:
     """Return the ids of the sites with some niceIds or names. An ambiguous name means none."""
     found = set()
     for name in names:
-        sites = published.sites_of([name]) or published.site_named(name)
+        sites = published.resolve_sites([name]) or published.find_sites_by_name(name)
         if len(sites) == 1:
             found.add(sites[0].id)
     return found
 
 
-def named_service(address: str) -> Key | None:
+def parse_service_address(address: str) -> Key | None:
     """Return the namespace and name in an address `NAME.NAMESPACE.svc…`; None for any other."""
-    for backend in services_at([address.lower()]):
+    for backend in parse_service_addresses([address.lower()]):
         return backend.namespace, backend.service
     return None
 
 
-def endpoint_of(
+def find_backend_service(
     backend: Backend, services: Iterable[Service], public_port: Port | None
 ) -> ServiceAndPort | None:
-    """Return the Service that a target means at one of the `resolving_sites`; None if none does.
+    """Return the Service that a target means at one of the `find_resolving_sites`; None if none does.
 
     A Service has its full name, `NAME.NAMESPACE`, its cluster IP and the addresses of its load
     balancer. The port counts too, since on k3s every load balancer has the addresses of the nodes.
@@ -72,7 +72,7 @@ def endpoint_of(
     """
     protocol = public_port.protocol.upper() if public_port else "TCP"
     address = backend.ip.lower()
-    named = named_service(address)
+    named = parse_service_address(address)
     found = []
     for service in services:
         spellings = (f"{service.name}.{service.namespace}", *service.addresses)
@@ -81,13 +81,13 @@ def endpoint_of(
         if not is_meant or service.external:
             continue
         for port in service.ports:
-            if port.protocol == protocol and _dialled(service, port) == backend.port:
+            if port.protocol == protocol and _get_dialled_port(service, port) == backend.port:
                 found.append(ServiceAndPort(service, port.port))
                 break
     return found[0] if len(found) == 1 else None
 
 
-def _dialled(service: Service, port: ServicePort) -> int | str:
+def _get_dialled_port(service: Service, port: ServicePort) -> int | str:
     """Return the port to which a client connects. A headless Service leads straight to its pods."""
     if service.headless and port.target:
         return port.target

@@ -7,13 +7,13 @@ from pic.model.access import DENY, AccessRule
 from pic.model.plan import LiveResource, Resource
 from pic.model.policy import MEMBERS, OPEN, AccessPolicy, Part
 from pic.model.register import HostEntry
-from pic.model.widening import BLOCK, LOGIN, needing_approval
+from pic.model.widening import BLOCK, LOGIN, find_widenings_to_approve
 
 # What the JSON of a review, and so the digest of a whole run, calls these losses.
 _JSON_NAMES = {LOGIN: "sso", BLOCK: "blockAccess"}
 
 
-def found(live: LiveResource) -> AccessPolicy:
+def compute_live_policy(live: LiveResource) -> AccessPolicy:
     """Return the access policy of a live host, with which the guard compares a change.
 
     Enabling a host needs an approval only if an administrator has disabled it in Pangolin. So any
@@ -34,16 +34,16 @@ def found(live: LiveResource) -> AccessPolicy:
     return replace(policy, enabled=True)
 
 
-def surviving(resource: Resource, live: LiveResource | None) -> AccessPolicy:
+def compute_surviving_policy(resource: Resource, live: LiveResource | None) -> AccessPolicy:
     """Return the live policy that stays in Pangolin when a planned resource is written.
 
     That is `OPEN`, the policy without protection, if the host is new or is replaced, or if pic
     cannot read what is in force.
     """
-    return found(live) if live and keeps(resource, live) else OPEN
+    return compute_live_policy(live) if live and is_updated_in_place(resource, live) else OPEN
 
 
-def keeps(resource: Resource, live: LiveResource) -> bool:
+def is_updated_in_place(resource: Resource, live: LiveResource) -> bool:
     """Say whether pic updates the live resource in Pangolin, and does not replace it.
 
     The answer is False if pic has not read the resource from Pangolin itself (`is_observed`).
@@ -59,15 +59,15 @@ def is_replaced(resource: Resource, live: LiveResource) -> bool:
     return live.is_observed and live.policy.private != bool(resource.spec.access.private)
 
 
-def after(resource: Resource, live: LiveResource | None) -> AccessPolicy:
+def compute_policy_after(resource: Resource, live: LiveResource | None) -> AccessPolicy:
     """Return the policy once a resource is written: what pic declares, and what it leaves alone."""
-    policy = resource.spec.policy.filled_from(surviving(resource, live))
+    policy = resource.spec.policy.with_unmanaged_from(compute_surviving_policy(resource, live))
     if resource.unmanaged.unseen_login:
         return replace(policy, unseen_login=True)
     return policy
 
 
-def approved(
+def compute_approved_policy(
     entry: HostEntry, objects: Sequence[LiveResource], *, is_confirmed: bool = True
 ) -> AccessPolicy:
     """Return the widest access policy that a host may have without a new approval.
@@ -82,7 +82,7 @@ def approved(
     """
     if not objects:
         return _with_possible_rules(entry.policy, entry.unmanaged.rules)
-    in_force = found(objects[0])
+    in_force = compute_live_policy(objects[0])
     set_by_pic = _with_possible_rules(entry.declared, in_force.rules)
     # During a hold, pic may have set a block or a login in place of a protection that it cannot
     # write (`withheld`). Those are temporary, so they do not count. But pic sets such a login only
@@ -91,7 +91,7 @@ def approved(
     is_stand_in = entry.withheld and entry.policy.has_login
     is_guards_block = entry.has_temporary_block(is_confirmed=is_confirmed)
     widest = replace(
-        set_by_pic.filled_from(in_force),
+        set_by_pic.with_unmanaged_from(in_force),
         enabled=in_force.enabled,
         private=set_by_pic.private or in_force.private,
         sso=set_by_pic.sso or (not is_stand_in and any(it.sso for it in live_specs)),
@@ -100,7 +100,7 @@ def approved(
     )
     # The roles, users and addresses that have access now count as approved.
     for part in set_by_pic.managed.intersection((*MEMBERS, Part.EMAILS)):
-        widest = widest.setting(
+        widest = widest.with_part(
             part, tuple(sorted({*getattr(set_by_pic, part), *(getattr(in_force, part) or ())}))
         )
     # After an unconfirmed write, a live `deny` rule may be left over, and not added on purpose.
@@ -109,10 +109,10 @@ def approved(
         own_rules = [it for it in entry.own_rules or () if it in set_by_pic.rules]
         widest = replace(widest, rules=_with_denials(own_rules, in_force.rules))
     # `offered` means that someone else made the resource, and `pic:takeOver` names its host.
-    return _approved_for_takeover(in_force, widest) if objects[0].offered else widest
+    return _compute_takeover_policy(in_force, widest) if objects[0].offered else widest
 
 
-def _approved_for_takeover(live: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:
+def _compute_takeover_policy(live: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:
     """Return the approved policy of a resource that pic takes over from someone else.
 
     `remembered` comes from pic's earlier resource for the host, so it must not weaken `live`. If
@@ -122,8 +122,10 @@ def _approved_for_takeover(live: AccessPolicy, remembered: AccessPolicy) -> Acce
     blocked = live.blocked or remembered.blocked
     if live.has_login:
         return replace(live, blocked=blocked)
-    has_rules = live.rules or live.unread(Part.RULES)
-    return replace(remembered.taking(live, [Part.RULES] if has_rules else []), blocked=blocked)
+    has_rules = live.rules or live.get_unread_reason(Part.RULES)
+    return replace(
+        remembered.with_parts_from(live, [Part.RULES] if has_rules else []), blocked=blocked
+    )
 
 
 def _with_possible_rules(policy: AccessPolicy, seen: Sequence[AccessRule]) -> AccessPolicy:
@@ -152,13 +154,17 @@ def _with_denials(own: Sequence[AccessRule], live: Sequence[AccessRule]) -> tupl
     return tuple(rules)
 
 
-def lost(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
+def list_lost_protections(resource: Resource, objects: Sequence[LiveResource]) -> Iterator[str]:
     """Yield the name of each protection that a live host would lose or loosen with `resource`.
 
     `objects` are the host's live resources. Each name comes once, as the JSON of a review spells
     it, such as "sso" or "blockAccess". Widenings that need no approval are left out.
     """
     widenings = (
-        it for live in objects for it in needing_approval(found(live), after(resource, live))
+        it
+        for live in objects
+        for it in find_widenings_to_approve(
+            compute_live_policy(live), compute_policy_after(resource, live)
+        )
     )
     yield from dict.fromkeys(_JSON_NAMES.get(it.token, it.token) for it in widenings)

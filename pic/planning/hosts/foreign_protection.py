@@ -51,7 +51,9 @@ class ForeignProtectionCheck:
         policy = replace(resource.spec.policy, unseen_login=resource.requires_login)
         if policy.level is not AccessLevel.PUBLIC:
             return []
-        entry = claimed.live and self.inventory.remembered(claimed.host, claimed.live.namespace)
+        entry = claimed.live and self.inventory.find_registered_entry(
+            claimed.host, claimed.live.namespace
+        )
         is_closed = bool(entry and entry.closed)
         is_live = claimed.live is not None and not claimed.live.is_bare and not is_closed
         to_hold = self._find_claims_to_hold(
@@ -61,7 +63,7 @@ class ForeignProtectionCheck:
         obstacles = []
         for claim in claims:
             hold = claim.ingress.key in waiting
-            problem = foreign_annotations.unprotected(
+            problem = foreign_annotations.make_unprotected_warning(
                 claimed.host, claim.options, hold=hold, is_live=is_live
             )
             self.notices.add(claim.ingress, problem)
@@ -109,7 +111,7 @@ class ForeignProtectionCheck:
         claimed = merged.claimed
         if claimed.live is None or not claims:
             return claims
-        entry = self.inventory.remembered(claimed.host, claimed.live.namespace)
+        entry = self.inventory.find_registered_entry(claimed.host, claimed.live.namespace)
         # A closed host still has its backends, but no visitor reaches them.
         opens_again = entry and entry.closed and _is_public(resource, claimed.live)
         if (claimed.live.is_bare or opens_again) and not merged.is_behind_proxy:
@@ -117,13 +119,13 @@ class ForeignProtectionCheck:
         if resource.held:
             return ()
         # The host is planned exactly as it was deployed, so it has no new path.
-        if entry and entry.spec_hash == serialise.spec_hash(resource.spec):
+        if entry and entry.spec_hash == serialise.hash_spec(resource.spec):
             return ()
-        return unprotected_paths.claims_adding_paths(
+        return unprotected_paths.select_claims_adding_paths(
             claims, self.list_routes(), resource.spec, claimed.live
         )
 
 
 def _is_public(resource: Resource, live: LiveResource | None) -> bool:
     """Say whether a host is public as planned, even with its protection from the dashboard."""
-    return effective_access.after(resource, live).level is AccessLevel.PUBLIC
+    return effective_access.compute_policy_after(resource, live).level is AccessLevel.PUBLIC

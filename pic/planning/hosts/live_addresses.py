@@ -60,7 +60,7 @@ class LiveAddresses:
             return None
         addresses = sorted({f"{backend.ip}:{backend.port}" for backend in backends})
         message = (
-            f"the host leads to {', '.join(addresses)}, which {wording.setting('addressPolicy')}"
+            f"the host leads to {', '.join(addresses)}, which {wording.name_setting('addressPolicy')}"
             " does not allow, so pic cannot keep it"
         )
         return Problem(Reason.EXTERNAL_NAME_REFUSED, message, self._live.host)
@@ -80,7 +80,7 @@ class LiveAddresses:
         if entry.closed:
             return True  # The entry has no hash, and the host is offline anyway.
         # The Service may be gone, so only the register can tell that pic has set the addresses.
-        if not (serialise.deployed_hash(entry.spec_hash) and self._live.routing.is_read):
+        if not (serialise.parse_deployed_hash(entry.spec_hash) and self._live.routing.is_read):
             return False
         return self._live.is_observed and not has_edited_backends(self._live, entry)
 

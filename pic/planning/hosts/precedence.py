@@ -15,9 +15,9 @@ from pic.core import wording
 from pic.core.remedies import Approve
 from pic.model import unmanaged
 from pic.model.ingress import Ingress, Key
-from pic.model.notices import Verdict, digest_of
+from pic.model.notices import Verdict, make_digest
 from pic.model.plan import LiveResource
-from pic.model.policy import OPEN, declared
+from pic.model.policy import OPEN, make_declared_policy
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge, effective_access, protections, stack_conflicts
 from pic.planning.hosts.claims import Claim, ClaimedHost, ConflictAdvice
@@ -62,7 +62,7 @@ class MoveOffer:
         """The sentences that say what the move would raise, and how to approve it."""
         remedy = Approve(",".join((self.digest, *self.follow_up.digests)))
         with_it = " and approve that too" if self.follow_up.digests else ""
-        text = f"To move it {self.change}{with_it}, the platform team can {wording.step(remedy)}"
+        text = f"To move it {self.change}{with_it}, the platform team can {wording.advise(remedy)}"
         if reasons := ". Besides, ".join(self.follow_up.reasons):
             text = f"A move would need a further approval: {reasons}. {text}"
         if self.replaces:
@@ -70,7 +70,7 @@ class MoveOffer:
         return ConflictAdvice(text, remedy)
 
 
-def _offer(
+def _make_move_offer(
     entry: HostEntry, claims: Sequence[Claim], memory: Memory, live: LiveResource | None
 ) -> MoveOffer | None:
     """Return the move of a host to the namespace of `claims`, with the digest that approves it.
@@ -84,36 +84,47 @@ def _offer(
     settings = memory.limits.settings
     ownership = memory.ownership
     home = usable[0].ingress.home
-    before = effective_access.approved(entry, [live] if live else [])
-    access = access_merge.merged(usable)
+    before = effective_access.compute_approved_policy(entry, [live] if live else [])
+    access = access_merge.merge_access(usable)
     options = [it.options for it in usable]
     declines_default = any(asked.no_sso or asked.require_login for asked in options)
     by_default = settings.default_login and not entry.port and not declines_default
     # Which login methods the claims share is decided later, so `sso` stands for any of them.
     has_login = any(it.sso or access_merge.has_other_login(it) for it in options)
     sso = by_default or has_login or access.emails is not None
-    requested = declared(access, sso=sso, blocked=any(it.block_access for it in options))
+    requested = make_declared_policy(
+        access, sso=sso, blocked=any(it.block_access for it in options)
+    )
     # What someone has set in Pangolin's dashboard stays, unless the move replaces the resource.
-    after = requested.filled_from(OPEN)
+    after = requested.with_unmanaged_from(OPEN)
     if live and live.is_observed and before.private == requested.private:
-        after = requested.filled_from(unmanaged.of(before, entry.declared))
+        after = requested.with_unmanaged_from(unmanaged.select_protection(before, entry.declared))
 
     old_owners = entry.namespace
     new_owners = home
     new_namespaces = sorted({it.ingress.namespace for it in usable if not it.by_wildcard})
     # If the host would lose all its owners, name them, and not the namespace of its object.
-    if entry.passes_to(new_namespaces):
+    if entry.is_owned_outside(new_namespaces):
         old_owners = entry.owners_text
         new_owners = " and ".join(new_namespaces)
     change = _MOVE_TEMPLATE.format(
-        old_owners, protections.shown(before), new_owners, protections.shown(after)
+        old_owners,
+        protections.describe_policy(before),
+        new_owners,
+        protections.describe_policy(after),
     )
     hashed_change = _MOVE_TEMPLATE.format(
-        old_owners, protections.hashed(before), new_owners, protections.hashed(after)
+        old_owners,
+        protections.describe_for_digest(before),
+        new_owners,
+        protections.describe_for_digest(after),
     )
     # Releases before 0.3 made the digest from these words, and that digest is still accepted.
     earlier_change = _MOVE_TEMPLATE.format(
-        entry.namespace, protections.token(entry.declared), home, protections.token(requested)
+        entry.namespace,
+        protections.format_digest_token(entry.declared),
+        home,
+        protections.format_digest_token(requested),
     )
 
     move_identity = (
@@ -126,21 +137,21 @@ def _offer(
     entry_version = entry.serial, entry.since
     has_sso = access_merge.has_sso(options)
     sources = sorted({it.ingress.about.title for it in usable})
-    digest = digest_of(
+    digest = make_digest(
         *move_identity,
         hashed_change,
-        protections.in_full(requested),
+        protections.serialise_policy(requested),
         has_sso,
         sources,
         *entry_version,
     )
-    earlier = digest_of(*move_identity, earlier_change, *entry_version)
+    earlier = make_digest(*move_identity, earlier_change, *entry_version)
     replaces = live is not None and live.is_observed and before.private != requested.private
     follow_up = memory.follow_ups.get(digest, _NO_FOLLOW_UP)
     return MoveOffer(home, change, digest, earlier, replaces, follow_up)
 
 
-def settle(
+def settle_hosts(
     claims: Iterable[Claim],
     inventory: Inventory,
     memory: Memory,
@@ -164,7 +175,7 @@ def settle(
     }
     settler = _Settler(inventory, memory, notices, detached, host_by_object)
     for host in sorted(by_host):
-        claimed = settler.settled(host, by_host[host])
+        claimed = settler.settle_host(host, by_host[host])
         for refusal in claimed.refused:
             notices.add(refusal.ingress, refusal.problem)
         yield claimed
@@ -184,7 +195,7 @@ class _Settler:
     detached: Collection[Key]
     host_by_object: Mapping[Key, str]
 
-    def settled(self, host: str, claims: list[Claim]) -> ClaimedHost:
+    def settle_host(self, host: str, claims: list[Claim]) -> ClaimedHost:
         """Return a host with the claims of the namespace that gets it, and its live object.
 
         The other claims are listed as refused. No claim is left if another stack has the host.
@@ -194,24 +205,22 @@ class _Settler:
         if has_several := len(claims) > 1:
             claims.sort(key=lambda claim: claim.ingress.age)
         claimed = ClaimedHost(host, tuple(claims))
-        entry = memory.entry(host)
+        entry = memory.find_entry(host)
         if has_several:
-            claimed = _without_foreign_routes(
-                _without_gateway_namespace(claimed, inventory, memory)
-            )
+            claimed = _without_foreign_routes(_protect_gateway_tenants(claimed, inventory, memory))
         sources = [claim.ingress for claim in claimed.claims]
         # Reversed, so that of several objects in a namespace the first one stays: ours come before
         # those to adopt, and both before those that Kubernetes is deleting (`going`).
         live_by_namespace = {
             live.namespace: live
-            for live in reversed(inventory.candidates(host, sources))
+            for live in reversed(inventory.list_reserving_objects(host, sources))
             # Skip an object that has the name which pic gives to another claimed host. A user has
             # edited the host of that object.
             if self.host_by_object.get(live.key, host) == host
         }
         if memory.other_stacks:
             is_live = any(not live.going for live in live_by_namespace.values())
-            claimed = stack_conflicts.remaining(
+            claimed = stack_conflicts.refuse_conflicting_claims(
                 claimed, inventory, memory, self.notices, is_live=is_live
             )
         competing_claims = claimed.claims
@@ -220,7 +229,9 @@ class _Settler:
         # The live objects count more than the register, so that nobody gains a host by editing an
         # entry.
         is_refuted = (
-            entry and entry.namespace not in live_by_namespace and inventory.ours_for(entry.host)
+            entry
+            and entry.namespace not in live_by_namespace
+            and inventory.get_own_objects(entry.host)
         )
         trusted_entry = None if is_refuted else entry
         if has_several:
@@ -235,7 +246,7 @@ class _Settler:
                 claimed, trusted_entry, memory, self.detached, self.notices
             )
             # A login or a block that an owner asks for counts even if that claim has lost.
-            return tenancy.closed_by_owners(claimed, competing_claims)
+            return tenancy.with_owner_protections(claimed, competing_claims)
         return claimed
 
 
@@ -252,31 +263,39 @@ def _with_one_namespace(
     entry, a namespace with a live object wins, and otherwise the oldest claim.
     """
     if entry is None:
-        return _by_precedence(claimed, live_by_namespace, "", {})
+        return _choose_by_precedence(claimed, live_by_namespace, "", {})
     claims = claimed.claims
     if entry.tenants or any(it.ingress.gateway for it in claims):
-        homes_of_owners = [it.ingress.home for it in claims if it.is_of(entry.owners)]
+        homes_of_owners = [it.ingress.home for it in claims if it.is_from(entry.owners)]
         if entry.owners and entry.namespace not in homes_of_owners:
             # No owner needs the object in its present namespace any more, as after a change of the
             # Gateway. So an owner's claim wins, and the live object gives no precedence.
-            return _by_precedence(claimed, (), homes_of_owners[0] if homes_of_owners else "", {})
-    by_home = _by_home(claims)
+            return _choose_by_precedence(
+                claimed, (), homes_of_owners[0] if homes_of_owners else "", {}
+            )
+    by_home = _group_by_home(claims)
     live = live_by_namespace.get(entry.namespace)
     offers = []
     # Offer moves only while the owner still claims the host. Otherwise the guard holds the move.
     if by_home.pop(entry.namespace, None):
-        offers = [it for rivals in by_home.values() if (it := _offer(entry, rivals, memory, live))]
+        offers = [
+            it
+            for rivals in by_home.values()
+            if (it := _make_move_offer(entry, rivals, memory, live))
+        ]
     advice = {it.namespace: it.advice for it in offers}
     # Each move has two valid digests: the present one, and that of releases before 0.3.
     for offer in (*offers, *(replace(it, digest=it.earlier) for it in offers)):
         if _is_approved(offer, memory):
             winners = by_home[offer.namespace]
-            return replace(_handed_over(claimed, winners, offer), moved_from=entry.namespace)
+            return replace(
+                _apply_approved_move(claimed, winners, offer), moved_from=entry.namespace
+            )
     # The previous owner still claims the host. Tell it to stop, and offer no move back.
     if advice and any(claim.ingress.home == entry.moved_from for claim in claims):
         claimed = replace(claimed, moved_from=entry.moved_from)
         advice[entry.moved_from] = ConflictAdvice(FINISH)
-    return _by_precedence(claimed, live_by_namespace, entry.namespace, advice)
+    return _choose_by_precedence(claimed, live_by_namespace, entry.namespace, advice)
 
 
 def _is_approved(offer: MoveOffer, memory: Memory) -> bool:
@@ -284,7 +303,7 @@ def _is_approved(offer: MoveOffer, memory: Memory) -> bool:
     return offer.digest in memory.limits.settings.acknowledge.split(",")
 
 
-def _without_gateway_namespace(
+def _protect_gateway_tenants(
     claimed: ClaimedHost, inventory: Inventory, memory: Memory
 ) -> ClaimedHost:
     """Return a host without the Ingresses that would take it from a Gateway's tenants.
@@ -295,20 +314,24 @@ def _without_gateway_namespace(
     """
     host = claimed.host
     claims = claimed.claims
-    entry = memory.entry(claimed.host)
+    entry = memory.find_entry(claimed.host)
     if entry is None or not entry.tenants or entry.namespace in entry.tenants:
         return claimed
-    owner = next((it.ingress for it in claims if it.is_of(entry.tenants)), None)
+    owner = next((it.ingress for it in claims if it.is_from(entry.tenants)), None)
     direct = [
         it for it in claims if not it.ingress.gateway and it.ingress.namespace == entry.namespace
     ]
     if owner is None or not direct:
         return claimed
-    offer = _offer(entry, direct, memory, next(iter(inventory.ours_for(host)), None))
+    offer = _make_move_offer(
+        entry, direct, memory, next(iter(inventory.get_own_objects(host)), None)
+    )
     if offer and _is_approved(offer, memory):
-        return _handed_over(claimed, direct, offer)
+        return _apply_approved_move(claimed, direct, offer)
     advice = {offer.namespace: offer.advice} if offer else {}
-    return claimed.refusing(direct, _belongs(host, owner, _ALREADY_OWNS), advice)
+    return claimed.with_refused_claims(
+        direct, _describe_ownership(host, owner, _ALREADY_OWNS), advice
+    )
 
 
 def _without_foreign_routes(claimed: ClaimedHost) -> ClaimedHost:
@@ -320,17 +343,17 @@ def _without_foreign_routes(claimed: ClaimedHost) -> ClaimedHost:
     direct_by_namespace = {
         it.ingress.namespace: it.ingress for it in claimed.claims if not it.ingress.gateway
     }
-    for home, claims in _by_home(claimed.claims).items():
+    for home, claims in _group_by_home(claimed.claims).items():
         from_elsewhere = [it for it in claims if it.ingress.namespace != home]
         if from_elsewhere and home in direct_by_namespace:
-            message = _belongs(
+            message = _describe_ownership(
                 claimed.host, direct_by_namespace[home], "the Gateway is in that namespace"
             )
-            claimed = claimed.refusing(from_elsewhere, message)
+            claimed = claimed.with_refused_claims(from_elsewhere, message)
     return claimed
 
 
-def _by_home(claims: Iterable[Claim]) -> dict[str, list[Claim]]:
+def _group_by_home(claims: Iterable[Claim]) -> dict[str, list[Claim]]:
     """Group claims by the namespace in which the object of the host would be."""
     by_home = defaultdict(list)
     for claim in claims:
@@ -338,16 +361,18 @@ def _by_home(claims: Iterable[Claim]) -> dict[str, list[Claim]]:
     return by_home
 
 
-def _handed_over(claimed: ClaimedHost, winners: Sequence[Claim], offer: MoveOffer) -> ClaimedHost:
+def _apply_approved_move(
+    claimed: ClaimedHost, winners: Sequence[Claim], offer: MoveOffer
+) -> ClaimedHost:
     """Return a host with only the claims to which an approved offer moves it."""
     losers = [it for it in claimed.claims if it not in winners]
-    message = _belongs(
+    message = _describe_ownership(
         claimed.host, winners[0].ingress, f"the move was approved with {offer.digest}"
     )
-    return replace(claimed.refusing(losers, message), move_digest=offer.digest)
+    return replace(claimed.with_refused_claims(losers, message), move_digest=offer.digest)
 
 
-def _by_precedence(
+def _choose_by_precedence(
     claimed: ClaimedHost,
     live_namespaces: Collection[str],
     registered_namespace: str,
@@ -367,7 +392,7 @@ def _by_precedence(
     claims = claimed.claims
     owning_namespaces = {registered_namespace, *live_namespaces}
 
-    def rank(ingress: Ingress) -> tuple[bool, bool, bool]:
+    def rank_ingress(ingress: Ingress) -> tuple[bool, bool, bool]:
         # False sorts first. An Ingress that is being deleted (`going`) gets nothing new, so it must
         # not keep a new host from others.
         return (
@@ -377,7 +402,7 @@ def _by_precedence(
         )
 
     # Of several claims with the best rank, `min` returns the first, which is the oldest.
-    winner = min((it.ingress for it in claims), key=rank)
+    winner = min((it.ingress for it in claims), key=rank_ingress)
     if winner.home in owning_namespaces:
         why = _ALREADY_OWNS
     elif winner.age > min(claim.ingress.age for claim in claims):
@@ -389,9 +414,11 @@ def _by_precedence(
     losers = [it for it in claims if it.ingress.home != winner.home]
     if winner.home not in owning_namespaces:
         advice = {claim.ingress.home: ConflictAdvice(_CHOOSE) for claim in losers} | dict(advice)
-    return claimed.refusing(losers, _belongs(claimed.host, winner, why), advice)
+    return claimed.with_refused_claims(
+        losers, _describe_ownership(claimed.host, winner, why), advice
+    )
 
 
-def _belongs(host: str, owner: Ingress, why: str) -> str:
+def _describe_ownership(host: str, owner: Ingress, why: str) -> str:
     """Return the message for the claims that lose a host."""
     return f"{host} belongs to {owner.about.title}, because {why}"

@@ -13,7 +13,7 @@ from pic.planning.sources.keys import PASSING, PREFIX, VISIBILITY
 _PUBLIC_ONLY = ("emails", "rules", *CREDENTIALS)
 
 
-def flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
+def find_flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
     """Yield each claim that asks for a private host, with a problem, if the host cannot be one.
 
     Only Pangolin's VPN clients reach a private host. It cannot have an email whitelist, rules, a
@@ -22,31 +22,35 @@ def flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
     asking = [claim for claim in claims if claim.options.access.private]
     if not asking:
         return
-    access = access_merge.merged(claims)
+    access = access_merge.merge_access(claims)
     # `PASSING` maps each field of `Access` that restricts visitors to its annotation.
     if annotation_names := [PASSING[it] for it in _PUBLIC_ONLY if getattr(access, it) is not None]:
-        problem = _problem(
+        problem = _make_unsupported_problem(
             f"cannot have {', '.join(annotation_names)}", "remove what is not supported"
         )
         yield from ((claim, problem) for claim in asking)
 
 
-def unsupported_backends(access: Access, backends: Sequence[Backend]) -> Problem | None:
+def find_backend_problem(access: Access, backends: Sequence[Backend]) -> Problem | None:
     """Return why a private host cannot have these backends or headers; None if it can."""
     backend = backends[0]
     if len(backends) > 1 or backend.path is not None:
-        return _problem("has one backend and no paths", "give it only the Prefix /")
+        return _make_unsupported_problem(
+            "has one backend and no paths", "give it only the Prefix /"
+        )
     if backend.method == "h2c":
-        return _problem("cannot use h2c", f"set {PREFIX}backend-scheme to http or https")
+        return _make_unsupported_problem(
+            "cannot use h2c", f"set {PREFIX}backend-scheme to http or https"
+        )
     headers = access.pass_through.get(HOST_HEADER), access.headers, access.response_headers
     if backend.rewrite or any(headers):
         what = "cannot rewrite paths, set headers, or lead through a Gateway or ingress controller"
         remedy = "use an Ingress of pic's own class, or a route without filters with target: routes"
-        return _problem(what, remedy)
+        return _make_unsupported_problem(what, remedy)
     return None
 
 
-def _problem(what: str, remedy: str) -> Problem:
+def _make_unsupported_problem(what: str, remedy: str) -> Problem:
     """Return the problem that a private host cannot do something, with its remedy."""
     message = f"a private host {what}. To fix this, {remedy}, or set {VISIBILITY} to public"
     return Problem(Reason.PROTECTION_UNSUPPORTED, message)

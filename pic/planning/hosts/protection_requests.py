@@ -46,7 +46,7 @@ def find_request(
 
 def _describe_request(source: Ingress, options: IngressOptions, *, has_dashboard: bool) -> str:
     """Return the cause of a block, in case the host lacks the protection; "" for no request."""
-    title = unclear_protection.name_source(source)
+    title = unclear_protection.describe_source(source)
     names_login = options.sso or access_merge.has_other_login(options)
     rules_alone = AccessPolicy(rules=options.access.rules or ())
     would_login_protect = not is_open(replace(rules_alone, sso=True))
@@ -90,7 +90,7 @@ def refuse_new_open_host(
     """Return a host without a resource if it is new and would be public; else unchanged."""
     claimed = merged.claimed
     request = merged.protection_request
-    if claimed.live or inventory.ours_for(claimed.host):
+    if claimed.live or inventory.get_own_objects(claimed.host):
         return merged
     if request is None or merged.resource is None or not is_open(merged.resource.spec.policy):
         return merged
@@ -98,4 +98,4 @@ def refuse_new_open_host(
     problem = Problem(Reason.PROTECTION_MISSING, message, claimed.host)
     for claim in claimed.claims:
         notices.add(claim.ingress, problem)
-    return merged.stopped_by(problem, None)
+    return merged.with_obstacle(problem, None)

@@ -13,16 +13,16 @@ _LEVEL_LABELS = {
 }
 
 
-def token(policy: AccessPolicy) -> str:
+def format_digest_token(policy: AccessPolicy) -> str:
     """Return the words for a policy in a digest. They must never change.
 
     Examples are "public", "private", "login", "access block" and "login and access block".
     """
     login = "private" if policy.private else LOGIN
-    return _with_block(login if policy.has_login else "", policy)
+    return _describe_with_block(login if policy.has_login else "", policy)
 
 
-def in_full(policy: AccessPolicy) -> list[object]:
+def serialise_policy(policy: AccessPolicy) -> list[object]:
     """Return every part of a policy as plain values, from which a digest is made."""
     # Use only the name of each Secret, because a review does not know its version.
     secrets = [
@@ -33,21 +33,21 @@ def in_full(policy: AccessPolicy) -> list[object]:
     return [switches, visitors, secrets, [rule.written for rule in policy.rules]]
 
 
-def shown(policy: AccessPolicy) -> str:
+def describe_policy(policy: AccessPolicy) -> str:
     """Return the words for a policy in a report, such as "private" or "public"."""
     # The `level` of a blocked or disabled host says only that, and not whether it has a login.
     level = replace(policy, enabled=True, blocked=False).level
-    return _with_block(_LEVEL_LABELS.get(level, LOGIN), policy)
+    return _describe_with_block(_LEVEL_LABELS.get(level, LOGIN), policy)
 
 
-def hashed(policy: AccessPolicy) -> str:
+def describe_for_digest(policy: AccessPolicy) -> str:
     """Return what a digest has in place of `shown`. These words must never change.
 
     They differ only for a list that admits some countries, which a digest does not call public.
     """
-    return shown(drop_origin_rules(policy))
+    return describe_policy(drop_origin_rules(policy))
 
 
-def _with_block(label: str, policy: AccessPolicy) -> str:
+def _describe_with_block(label: str, policy: AccessPolicy) -> str:
     """Return `label`, with the word for a block if the policy has one; "public" for neither."""
     return " and ".join(filter(None, (label, BLOCK if policy.blocked else ""))) or "public"

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from pic.model import names, reach
 from pic.model.backends import Backend, MatchType, RewriteType
-from pic.model.notices import Ref, digest_of
+from pic.model.notices import Ref, make_digest
 from pic.model.pass_through import HOST_HEADER
 from pic.model.plan import Resource, Snapshot
 from pic.model.ports import Port
@@ -19,7 +19,7 @@ from pic.model.proxies import MatchKind, PathMatch, Reference
 from pic.model.published import Detail, Published
 from pic.model.reach import PathRoute
 from pic.planning.hosts import cluster_addresses
-from pic.planning.hosts.proxies.routes import EVERY_PATH, KINDS, of_traefik
+from pic.planning.hosts.proxies.routes import EVERY_PATH, KINDS, parse_traefik_annotation
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 from pic.planning.sources import paths
 
@@ -47,7 +47,7 @@ class ReachChange(NamedTuple):
     dropped: list[PathRoute]
 
 
-def compare(
+def compare_routes(
     live: Detail | None,
     planned: Resource,
     snapshot: Snapshot,
@@ -65,33 +65,33 @@ def compare(
     """
     published = snapshot.published or Published()
     tunnel = planned.spec.tunnel
-    sites = [it.id for it in published.sites_of(tunnel.sites if tunnel else ())]
+    sites = [it.id for it in published.resolve_sites(tunnel.sites if tunnel else ())]
     backends = [replace(it, site=site) for site in sites or [0] for it in planned.spec.targets]
-    before = of_targets(live.targets if live else (), snapshot, cluster_sites, planned.port)
-    after = of_targets(backends, snapshot, cluster_sites, planned.port)
-    dropped = _dropped(before, after)
+    before = build_path_routes(live.targets if live else (), snapshot, cluster_sites, planned.port)
+    after = build_path_routes(backends, snapshot, cluster_sites, planned.port)
+    dropped = _find_dropped_routes(before, after)
     if virtual_host is None:
-        return ReachChange(_gained(before, after), dropped)
+        return ReachChange(_find_gained_routes(before, after), dropped)
 
-    served = list(_of_proxy(virtual_host, snapshot))
+    served = list(_list_proxy_routes(virtual_host, snapshot))
     # The proxy takes every path, so only its own routes say whether it has the old ones.
     proxies = {it.backend for it in after}
-    direct = [it for it in as_meant(before, served) if it.backend not in proxies]
-    dropped = [it for it in _dropped(before, served) if it in direct]
+    direct = [it for it in align_prefixes(before, served) if it.backend not in proxies]
+    dropped = [it for it in _find_dropped_routes(before, served) if it in direct]
     # With another Host header, the proxy has served other routes than those of this host.
     if live and live.access.pass_through.get(HOST_HEADER) not in ("", planned.host):
         before = []
-    return ReachChange(_gained_through_proxy(before, after, served, snapshot), dropped)
+    return ReachChange(_find_gained_through_proxy(before, after, served, snapshot), dropped)
 
 
-def _gained_through_proxy(
+def _find_gained_through_proxy(
     before: Collection[PathRoute],
     after: Collection[PathRoute],
     served: Collection[PathRoute],
     snapshot: Snapshot,
 ) -> list[PathRoute]:
     """Return the new routes of a host whose targets `after` lead to a proxy, which has `served`."""
-    found = _gained(before, after)
+    found = _find_gained_routes(before, after)
     if not found:
         return found
     proxy = found[0].backend
@@ -101,25 +101,27 @@ def _gained_through_proxy(
     for backend in dict.fromkeys(it.backend for it in served):
         # A request that went to the proxy before had the same backend that it has now.
         known = [replace(it, backend=backend) if it.backend == proxy else it for it in before]
-        found += [it for it in _gained(known, served) if it.backend == backend]
+        found += [it for it in _find_gained_routes(known, served) if it.backend == backend]
     return found
 
 
-def _dropped(before: Iterable[PathRoute], after: Collection[PathRoute]) -> list[PathRoute]:
+def _find_dropped_routes(
+    before: Iterable[PathRoute], after: Collection[PathRoute]
+) -> list[PathRoute]:
     """Return the old routes whose path `after` lacks, unless another path has their backend."""
-    kept = {_spelt(it.match) for it in after}
-    lost = reach.gained(after, as_meant(before, after))
-    return [it for it in lost if _spelt(it.match) not in kept]
+    kept = {_make_path_key(it.match) for it in after}
+    lost = reach.find_gained_routes(after, align_prefixes(before, after))
+    return [it for it in lost if _make_path_key(it.match) not in kept]
 
 
-def _spelt(match: PathMatch) -> tuple[MatchKind, str]:
+def _make_path_key(match: PathMatch) -> tuple[MatchKind, str]:
     """Return what makes two matches one path. All prefixes of one path count as the same."""
     if match.kind in (MatchKind.PREFIX, MatchKind.ELEMENTS):
         return MatchKind.PREFIX, match.path.rstrip("/")
     return match.kind, match.path
 
 
-def as_meant(before: Iterable[PathRoute], after: Collection[PathRoute]) -> list[PathRoute]:
+def align_prefixes(before: Iterable[PathRoute], after: Collection[PathRoute]) -> list[PathRoute]:
     """Return the old routes, with the meaning of an Ingress's Prefix where `after` has the path.
 
     Pangolin's prefix `/api` also matches `/apiary`, which the Prefix of an Ingress leaves to `/`.
@@ -135,11 +137,13 @@ def as_meant(before: Iterable[PathRoute], after: Collection[PathRoute]) -> list[
     return meant
 
 
-def _gained(before: Iterable[PathRoute], after: Collection[PathRoute]) -> list[PathRoute]:
-    return reach.gained(as_meant(before, after), after)
+def _find_gained_routes(
+    before: Iterable[PathRoute], after: Collection[PathRoute]
+) -> list[PathRoute]:
+    return reach.find_gained_routes(align_prefixes(before, after), after)
 
 
-def of_targets(
+def build_path_routes(
     backends: Iterable[Backend],
     snapshot: Snapshot,
     cluster_sites: Collection[int],
@@ -161,38 +165,40 @@ def of_targets(
     published = snapshot.published or Published()
     site_names = {it.id: it.nice_id for it in published.sites}
     for same in routers.values():
-        match = match_of(same[0])
-        priority = max(map(_priority, same))
+        match = make_path_match(same[0])
+        priority = max(map(_compute_priority, same))
         for backend in same:
-            service = cluster_addresses.named_service(backend.ip)
+            service = cluster_addresses.parse_service_address(backend.ip)
             if not service and backend.site in cluster_sites:
-                found = cluster_addresses.endpoint_of(backend, snapshot.services or (), public_port)
+                found = cluster_addresses.find_backend_service(
+                    backend, snapshot.services or (), public_port
+                )
                 service = (found.service.namespace, found.service.name) if found else None
             name = f"{backend.ip.lower()}:{backend.port} at site {site_names.get(backend.site)}"
             if service:
-                name = _service_name(*service, backend.port)
+                name = _format_service_name(*service, backend.port)
             if by_scheme and backend.method not in (None, "http"):
                 name += f" by {backend.method}"
-            routes.append(PathRoute(match, name + _rewrite(backend, match), priority))
+            routes.append(PathRoute(match, name + _describe_rewrite(backend, match), priority))
     return routes
 
 
-def without_paths(backends: Iterable[Backend], snapshot: Snapshot) -> list[PathRoute]:
+def build_pathless_routes(backends: Iterable[Backend], snapshot: Snapshot) -> list[PathRoute]:
     """Return the routes of a host as if each of its backends served the whole host.
 
     Pangolin's list does not show the paths of a host, so only the addresses count.
     """
     pathless = {Backend(backend.ip, backend.port) for backend in backends}
     # These backends have the default site 0. Their addresses are read as those of the cluster.
-    return of_targets(pathless, snapshot, cluster_sites=[0])
+    return build_path_routes(pathless, snapshot, cluster_sites=[0])
 
 
-def mark_backend(namespace: str, backend: str) -> str:
+def compute_backend_mark(namespace: str, backend: str) -> str:
     """Return the short hash by which the register remembers that a namespace uses a backend."""
-    return digest_of(namespace, backend)[:8]
+    return make_digest(namespace, backend)[:8]
 
 
-def mark_backends_at_proxy(
+def compute_proxy_backend_marks(
     virtual_host: VirtualHost, sources: Collection[Ref], snapshot: Snapshot
 ) -> set[str]:
     """Return the marks of the backends to which a proxy sends the requests for a host.
@@ -206,8 +212,8 @@ def mark_backends_at_proxy(
             if route.host != virtual_host.host and served.about not in sources:
                 continue
             for backend in route.rule.backends:
-                name = _backend_name(backend, backend.port or route.port, snapshot)
-                marks.add(mark_backend(served.about.namespace, name))
+                name = _format_backend_name(backend, backend.port or route.port, snapshot)
+                marks.add(compute_backend_mark(served.about.namespace, name))
     return marks
 
 
@@ -222,20 +228,20 @@ def is_served(backend: Backend) -> bool:
     )
 
 
-def match_of(backend: Backend) -> PathMatch:
+def make_path_match(backend: Backend) -> PathMatch:
     """Return the paths that Pangolin sends to a target."""
     if not (backend.path and backend.match):
         return EVERY_PATH
     if backend.match != MatchType.REGEX:
         kind = MatchKind.EXACT if backend.match == MatchType.EXACT else MatchKind.PREFIX
         return PathMatch(kind, f"/{backend.path.removeprefix('/')}")
-    expression = paths.unmarked(backend.path)
+    expression = paths.strip_added_groups(backend.path)
     if literal := _LITERAL.fullmatch(expression):
         return PathMatch(_ENDINGS[literal[2]], literal[1].replace("\\", ""))
     return PathMatch(MatchKind.EXPRESSION, expression)
 
 
-def _priority(backend: Backend) -> int:
+def _compute_priority(backend: Backend) -> int:
     """Return the priority that Pangolin gives the router of a target."""
     if backend.priority and backend.priority != _UNSET:
         return backend.priority
@@ -244,7 +250,7 @@ def _priority(backend: Backend) -> int:
     return 1 if backend.path == "/" else _DEFAULT_PRIORITIES.get(backend.match or "", _UNSET)
 
 
-def _rewrite(backend: Backend, match: PathMatch) -> str:
+def _describe_rewrite(backend: Backend, match: PathMatch) -> str:
     """Return how a target rewrites paths, as the end of its backend's name; empty if it does not.
 
     The dashboard and pic spell the replacement of a prefix differently, and get the same words.
@@ -270,34 +276,36 @@ def _rewrite(backend: Backend, match: PathMatch) -> str:
     return f" ({match.path.rstrip('/')}/ becomes {new})"
 
 
-def _of_proxy(virtual_host: VirtualHost, snapshot: Snapshot) -> Iterator[PathRoute]:
+def _list_proxy_routes(virtual_host: VirtualHost, snapshot: Snapshot) -> Iterator[PathRoute]:
     """Yield the routes by which a proxy sends the requests for a host to its backends."""
     routes = [route for served in virtual_host.served for route in served.routes]
     # The longest path need not win among priorities or wildcards. No route is then sure to get a
     # request, which is what `conditional` says.
     is_unordered = any(
         it.rule.priority
-        or of_traefik(it.annotations, "router.priority")
+        or parse_traefik_annotation(it.annotations, "router.priority")
         or (it.host != virtual_host.host and not it.is_default)
         for it in routes
     )
     for route in routes:
         for backend in route.rule.backends:
-            name = _backend_name(backend, backend.port or route.port, snapshot)
+            name = _format_backend_name(backend, backend.port or route.port, snapshot)
             for match in route.rule.paths:
                 is_unsure = match.conditional or is_unordered or route.is_default
                 yield PathRoute(replace(match, conditional=is_unsure), name)
 
 
-def _backend_name(backend: Reference, port: int | str | None, snapshot: Snapshot) -> str:
+def _format_backend_name(backend: Reference, port: int | str | None, snapshot: Snapshot) -> str:
     """Return the name of a backend of a proxy. A named port gets its number, if pic knows that."""
     if backend.kind != names.SERVICE:
         return f"{backend.kind} {backend.namespace}/{backend.name}"
-    service = snapshot.services_by_key().get((backend.namespace, backend.name))
+    service = snapshot.index_services().get((backend.namespace, backend.name))
     # pic does not read the port of an IngressRoute, but a Service with one port leaves no choice.
     numbers = [it.port for it in service.ports if port in (it.name, None)] if service else []
-    return _service_name(backend.namespace, backend.name, numbers[0] if len(numbers) == 1 else port)
+    return _format_service_name(
+        backend.namespace, backend.name, numbers[0] if len(numbers) == 1 else port
+    )
 
 
-def _service_name(namespace: str, name: str, port: int | str | None) -> str:
+def _format_service_name(namespace: str, name: str, port: int | str | None) -> str:
     return f"{name}.{namespace}:{port or 'any port'}"

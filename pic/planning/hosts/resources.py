@@ -9,21 +9,25 @@ from dataclasses import fields, replace
 
 from pic.model import names
 from pic.model.notices import Reason, Stop
-from pic.planning.desired import Desired, RefusedClaim, by_source
-from pic.planning.hosts.claiming import optional_planners
+from pic.planning.desired import Desired, RefusedClaim, group_refusals_by_source
+from pic.planning.hosts.claiming import load_optional_planners
 from pic.planning.hosts.claims import ClaimedHost, Claims, MergedHost
 from pic.planning.hosts.merge import Merger
-from pic.planning.hosts.precedence import settle
+from pic.planning.hosts.precedence import settle_hosts
 from pic.planning.hosts.routes import Resolver, Services
-from pic.planning.hosts.rules import HostRules, crd_name
+from pic.planning.hosts.rules import HostRules, describe_crd
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons
-from pic.planning.ownership.inventory import Inventory, left_behind_notices, repaired_label_notices
+from pic.planning.ownership.inventory import (
+    Inventory,
+    make_left_behind_notices,
+    make_repaired_label_notices,
+)
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import deletions
 
 
-def desired(
+def build_desired_state(
     claims: Claims, request: PlanRequest, rules: HostRules, inventory: Inventory, notices: NoticeLog
 ) -> Desired:
     """Return the desired state, with one resource for each host and port that can have one.
@@ -35,30 +39,30 @@ def desired(
     settings = request.settings
     merger = Merger(
         rules,
-        Resolver(_services(request), settings, rules.absences, h2c=snapshot.schema.h2c),
+        Resolver(_index_services(request), settings, rules.absences, h2c=snapshot.schema.h2c),
         inventory,
         snapshot.schema,
         settings,
-        names.label_value(request.stack),
+        names.make_label_value(request.stack),
         notices,
         snapshot.now,
-        crd_name(on_cluster=bool(snapshot.cluster_id)),
+        describe_crd(on_cluster=bool(snapshot.cluster_id)),
         sees_dashboard=request.knows_logins and snapshot.published is not None,
     )
-    hosts = list(_hosts(claims, request, merger))
+    hosts = list(_merge_hosts(claims, request, merger))
     if claims.of_ports:
         from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - few runs need it
 
         # `PortMerger` is a subclass of `Merger`, and gets the same attributes.
         shared = {it.name: getattr(merger, it.name) for it in fields(merger)}
-        hosts += ports.PortMerger(**shared).ports(claims.of_ports, request.memory)
-    collected = _collected(claims, hosts)
+        hosts += ports.PortMerger(**shared).merge_ports(claims.of_ports, request.memory)
+    collected = _collect_results(claims, hosts)
     resources = collected.resources
     notices.put(
-        *repaired_label_notices(inventory, resources),
-        *left_behind_notices(inventory, resources),
-        *deletions.object_notices(inventory.going, resources, snapshot.now),
-        *rules.absences.notices(),
+        *make_repaired_label_notices(inventory, resources),
+        *make_left_behind_notices(inventory, resources),
+        *deletions.make_finalizer_notices(inventory.going, resources, snapshot.now),
+        *rules.absences.make_notices(),
     )
     without_resource = (
         RefusedClaim(claim.ingress, claim.host, it.obstacles[0])
@@ -66,26 +70,28 @@ def desired(
         if it.obstacles
         for claim in it.claimed.claims
     )
-    refusals = by_source((*collected.refused_hosts, *without_resource))
+    refusals = group_refusals_by_source((*collected.refused_hosts, *without_resource))
     return replace(
         collected,
-        removal_reasons=change_reasons.of_hosts(request, inventory, collected, refusals),
-        widening_reasons=change_reasons.of_protection(request, inventory, collected),
+        removal_reasons=change_reasons.explain_host_removals(
+            request, inventory, collected, refusals
+        ),
+        widening_reasons=change_reasons.explain_lost_protection(request, inventory, collected),
     )
 
 
-def _services(request: PlanRequest) -> Services | None:
+def _index_services(request: PlanRequest) -> Services | None:
     """Return the Services by namespace and name; None if pic has read no Services."""
     snapshot = request.snapshot
     if request.settings.controllers:
         from pic.planning.hosts.controllers import services  # noqa: PLC0415 - few runs need it
 
         # Add the Services of ingress controllers in namespaces that pic does not read.
-        snapshot = services.with_services(snapshot, request.settings)
-    return None if snapshot.services is None else snapshot.services_by_key()
+        snapshot = services.with_assumed_services(snapshot, request.settings)
+    return None if snapshot.services is None else snapshot.index_services()
 
 
-def _hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[MergedHost]:
+def _merge_hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[MergedHost]:
     """Decide who gets each public host, and yield each host with its resource, if it gets one."""
     notices = merger.notices
     # Namespace and host of each HTTPRoute that its Gateway does not accept.
@@ -95,21 +101,21 @@ def _hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterator[Mer
         if it.problem.reason is Reason.ROUTE_NOT_ATTACHED
     }
     claimed_hosts = list(
-        settle(claims.of_hosts, merger.inventory, request.memory, notices, detached)
+        settle_hosts(claims.of_hosts, merger.inventory, request.memory, notices, detached)
     )
     yield from (MergedHost(it) for it in claimed_hosts if not it.claims)
     won: Iterable[ClaimedHost] = (it for it in claimed_hosts if it.claims)
     # A host gets an error if its Gateway or ingress controller cannot serve all of it.
-    for planner in optional_planners(request.settings):
-        won = planner.whole_hosts(won, claims.of_hosts, request.snapshot, notices)
+    for planner in load_optional_planners(request.settings):
+        won = planner.require_whole_hosts(won, claims.of_hosts, request.snapshot, notices)
     if request.settings.has_proxies and request.knows_logins:
         from pic.planning.hosts.proxies.exposure import ProxyExposure  # noqa: PLC0415 - few runs need it
 
         merger = replace(merger, exposure=ProxyExposure(request, notices))
-    yield from map(merger.merged, won)
+    yield from map(merger.merge_claims, won)
 
 
-def _collected(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
+def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
     """Return the results of all hosts as one desired state."""
     claimed_hosts = [it.claimed for it in hosts]
     # A guest has a route for a host that other namespaces own.

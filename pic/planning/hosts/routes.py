@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple, assert_never
 
 from pic.core import wording
-from pic.core.text import not_filled_in
+from pic.core.text import describe_unfilled
 from pic.model import names
 from pic.model.backends import SCHEME_ALIASES, UNKNOWN_PORT, Backend, HealthCheck
 from pic.model.ingress import (
@@ -24,7 +24,7 @@ from pic.model.ingress import (
     ServicePort,
 )
 from pic.model.notices import Notice, Problem, ProblemError, Reason
-from pic.model.serialise import order
+from pic.model.serialise import rank_backend
 from pic.planning.hosts.claims import Claim
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import paths
@@ -101,12 +101,12 @@ class Resolver:
         Raises:
             BackendError: The backend cannot be resolved, or is not allowed.
         """
-        backend = _usable(backend)
+        backend = require_service_backend(backend)
         namespace = backend.namespace or namespace
         if self.services is None:
-            return self._of_unread_service(backend, namespace, scheme, "no Services were read")
+            return self._resolve_unread_service(backend, namespace, scheme, "no Services were read")
         if service := self.services.get((namespace, backend.service)):
-            return self._of_service(service, backend, scheme)
+            return self._resolve_service(service, backend, scheme)
         # Manifest files may be incomplete, so a Service that they lack may still exist.
         if not self.absences.tolerates(names.SERVICE, namespace, backend.service):
             raise BackendError(
@@ -114,15 +114,15 @@ class Resolver:
                 f"Service {backend.service} does not exist in namespace {namespace}: create it, or"
                 " correct the name",
             )
-        assumed = self._of_unread_service(
+        assumed = self._resolve_unread_service(
             backend, namespace, scheme, "the Service is not in the files"
         )
-        typo_warning = self.absences.doubt(
+        typo_warning = self.absences.check_assumed_object(
             Reason.BACKEND_NOT_FOUND, names.SERVICE, namespace, backend.service
         )
         return assumed._replace(remark=typo_warning or assumed.remark)
 
-    def _of_unread_service(
+    def _resolve_unread_service(
         self, backend: ServiceBackend, namespace: str, scheme: str | None, why: str
     ) -> Resolved:
         """Return the address and port of a Service that pic has not read. `why` says why not.
@@ -135,7 +135,7 @@ class Resolver:
         wanted = backend.port
         remark = None
         if isinstance(wanted, int):
-            port = ServicePort("", _checked_port(wanted, name))
+            port = ServicePort("", _require_valid_port(wanted, name))
         elif wanted and self.absences.compared:
             # An error would drop the host, and the review would miss that the host loses its login.
             port = ServicePort(wanted, UNKNOWN_PORT)
@@ -151,36 +151,40 @@ class Resolver:
                 f"port {wanted or ''!r} of Service {name} cannot be resolved, because {why}. Add"
                 " the Service, or use its port number",
             )
-        resolved = self._resolved(self._address(name, namespace), port.port, name, port, scheme)
+        resolved = self._resolve_scheme(
+            self._format_address(name, namespace), port.port, name, port, scheme
+        )
         return resolved._replace(remark=remark) if remark else resolved
 
-    def _of_service(
+    def _resolve_service(
         self, service: Service, backend: ServiceBackend, scheme: str | None
     ) -> Resolved:
         """Return the address, port and scheme for a backend that names an existing Service."""
         name = service.name
         if service.external:
-            return self._of_external_service(service, backend, scheme)
+            return self._resolve_external_service(service, backend, scheme)
         port = _find_port(service, backend.port, self.protocol)
-        number = _pod_port(service, port) if service.headless else port.port
-        address = self._address(name, service.namespace)
-        resolved = self._resolved(address, _checked_port(number, name), name, port, scheme)
-        return _add_foreign(resolved, service, port)
+        number = _find_pod_port(service, port) if service.headless else port.port
+        address = self._format_address(name, service.namespace)
+        resolved = self._resolve_scheme(
+            address, _require_valid_port(number, name), name, port, scheme
+        )
+        return _with_foreign_annotations(resolved, service, port)
 
-    def _of_external_service(
+    def _resolve_external_service(
         self, service: Service, backend: ServiceBackend, scheme: str | None
     ) -> Resolved:
         """Return the backend behind an ExternalName Service, if the settings allow it."""
-        address = self._external_address(service)
+        address = self._parse_external_address(service)
         # An ExternalName Service needs no ports, so a number that it does not list is fine.
-        if isinstance(backend.port, int) and not _matching(service, backend.port):
+        if isinstance(backend.port, int) and not _select_matching_ports(service, backend.port):
             port = ServicePort("", backend.port)
         else:
             port = _find_port(service, backend.port, self.protocol)
-        number = _checked_port(port.port, service.name)
+        number = _require_valid_port(port.port, service.name)
         self._check_allowed(service, address, number)
-        resolved = self._resolved(address, number, service.name, port, scheme)
-        return _add_foreign(resolved, service, port)
+        resolved = self._resolve_scheme(address, number, service.name, port, scheme)
+        return _with_foreign_annotations(resolved, service, port)
 
     def check_probes(
         self, backends: Iterable[IngressBackend | None], namespace: str, check: HealthCheck | None
@@ -188,12 +192,12 @@ class Resolver:
         """Raise a `BackendError` if a health check asks a port that the settings do not allow."""
         if not (check and check.port):
             return
-        for backend in map(_usable, backends):
+        for backend in map(require_service_backend, backends):
             service = (self.services or {}).get((backend.namespace or namespace, backend.service))
             if service and service.external:
-                self._check_allowed(service, self._external_address(service), check.port)
+                self._check_allowed(service, self._parse_external_address(service), check.port)
 
-    def _external_address(self, service: Service) -> str:
+    def _parse_external_address(self, service: Service) -> str:
         """Return the name or the IPv4 address of an ExternalName Service."""
         try:
             return addresses.normalise(service.external_name)
@@ -213,7 +217,7 @@ class Resolver:
         """Return the Service that has a DNS name inside the cluster; None if there is none."""
         name, _, rest = address.partition(".")
         namespace = rest.partition(".")[0]
-        if self.services is None or address != self._address(name, namespace):
+        if self.services is None or address != self._format_address(name, namespace):
             return None
         return self.services.get((namespace, name))
 
@@ -225,20 +229,20 @@ class Resolver:
         entry = f"{address}:{port}"
         message = (
             f"Service {service.name} has type ExternalName, and leads to {entry}. List that for"
-            f" the namespace {service.namespace} in {wording.setting('addressPolicy')}"
+            f" the namespace {service.namespace} in {wording.name_setting('addressPolicy')}"
         )
         if not addresses.is_ipv4(address):
-            message += f", or allow every name with {wording.setting('allowExternalName')}"
+            message += f", or allow every name with {wording.name_setting('allowExternalName')}"
         # Releases up to 30c9d64d hold such a host, so an upgrade alone must not delete it.
         if settings.allow_external_name and not settings.address_policy:
             raise BackendError(Reason.BACKEND_INVALID, message)
         raise BackendError(Reason.EXTERNAL_NAME_REFUSED, message)
 
-    def _address(self, service: str, namespace: str) -> str:
+    def _format_address(self, service: str, namespace: str) -> str:
         """Return the DNS name of a Service inside the cluster."""
         return f"{service}.{namespace}.svc.{self.settings.cluster_domain}"
 
-    def _resolved(
+    def _resolve_scheme(
         self,
         address: str,
         port_number: int,
@@ -256,7 +260,7 @@ class Resolver:
             raise BackendError(
                 Reason.UNSUPPORTED_PROTOCOL,
                 f"{PREFIX}backend-scheme asks for HTTP/2 without TLS, which the operator cannot"
-                f" forward. {wording.choose_api(begins_sentence=True)}, or use a port that speaks"
+                f" forward. {wording.advise_api(begins_sentence=True)}, or use a port that speaks"
                 " HTTP or HTTPS and change the annotation",
             )
         if annotated_scheme:
@@ -283,20 +287,20 @@ class Resolver:
             )
             remark = Problem(Reason.APP_PROTOCOL_IGNORED, message)
         elif scheme == "http":
-            remark = _https_hint(service, port)
+            remark = _make_https_hint(service, port)
         return Resolved(
-            Backend(address, port_number, scheme), remark, wording.setting("backendScheme")
+            Backend(address, port_number, scheme), remark, wording.name_setting("backendScheme")
         )
 
 
-def _add_foreign(resolved: Resolved, service: Service, port: ServicePort) -> Resolved:
+def _with_foreign_annotations(resolved: Resolved, service: Service, port: ServicePort) -> Resolved:
     """Return a backend with what its Service asks of other controllers."""
     if not service.foreign:
         return resolved
     return resolved._replace(foreign=foreign_annotations.read_for_port(service, port))
 
 
-def _usable(backend: IngressBackend | None) -> ServiceBackend:
+def require_service_backend(backend: IngressBackend | None) -> ServiceBackend:
     """Return the backend if it validly names a Service; otherwise raise `BackendError`."""
     if backend is None:
         raise BackendError(Reason.BACKEND_INVALID, "the backend names no Service")
@@ -307,7 +311,7 @@ def _usable(backend: IngressBackend | None) -> ServiceBackend:
         )
     port = backend.port if isinstance(backend.port, str) else ""
     # A manifest file may still have a template variable, such as `${NAME}`.
-    if variable := not_filled_in(backend.service) or not_filled_in(port):
+    if variable := describe_unfilled(backend.service) or describe_unfilled(port):
         raise BackendError(Reason.BACKEND_INVALID, f"the backend has a {variable}")
     # Objects in manifest files have not passed the API server, and the name becomes part of a
     # DNS name.
@@ -324,7 +328,7 @@ def _usable(backend: IngressBackend | None) -> ServiceBackend:
     return backend
 
 
-def _matching(service: Service, wanted: int | str | None) -> list[ServicePort]:
+def _select_matching_ports(service: Service, wanted: int | str | None) -> list[ServicePort]:
     """Return the ports of a Service whose number or name is `wanted`, of any protocol."""
     return [port for port in service.ports if wanted in (port.port, port.name)]
 
@@ -332,7 +336,7 @@ def _matching(service: Service, wanted: int | str | None) -> list[ServicePort]:
 def _find_port(service: Service, wanted: int | str | None, protocol: str) -> ServicePort:
     """Return the port of a Service with a number or name and a protocol, or raise an error."""
     # A Service may have one number for several protocols, such as 443 for HTTP/3 over UDP.
-    matching = _matching(service, wanted)
+    matching = _select_matching_ports(service, wanted)
     for port in matching:
         if port.protocol == protocol:
             return port
@@ -348,7 +352,7 @@ def _find_port(service: Service, wanted: int | str | None, protocol: str) -> Ser
             f"port {wanted} of Service {service.name} is a {protocols} port, but a {protocol} port"
             f" is needed here. Give the Service a port with protocol: {protocol}",
         )
-    ports = ", ".join(map(_shown, service.ports)) or "none"
+    ports = ", ".join(map(_format_port, service.ports)) or "none"
     raise BackendError(
         Reason.BACKEND_INVALID,
         f"Service {service.name} has no port {wanted!r}: add it, or use another. Its ports are:"
@@ -356,14 +360,14 @@ def _find_port(service: Service, wanted: int | str | None, protocol: str) -> Ser
     )
 
 
-def _shown(port: ServicePort) -> str:
+def _format_port(port: ServicePort) -> str:
     """Return a port as a message lists it, such as `53/UDP dns`."""
     protocol = "" if port.protocol == _TCP else f"/{port.protocol}"
     name = "" if port.name == str(port.port) else port.name
     return f"{port.port}{protocol} {name}".strip()
 
 
-def _pod_port(service: Service, port: ServicePort) -> int:
+def _find_pod_port(service: Service, port: ServicePort) -> int:
     """Return the port of the pods, which traffic to a headless Service reaches directly."""
     # A named port can have another number in each pod, and pic does not read the pods.
     if isinstance(port.target, str):
@@ -375,7 +379,7 @@ def _pod_port(service: Service, port: ServicePort) -> int:
     return port.target or port.port
 
 
-def _https_hint(service: str, port: ServicePort) -> Problem | None:
+def _make_https_hint(service: str, port: ServicePort) -> Problem | None:
     """Return a remark if a port seems to speak HTTPS, although nothing says so."""
     if port.port != _HTTPS_PORT and port.name.lower() != _HTTPS_NAME:
         return None
@@ -387,7 +391,7 @@ def _https_hint(service: str, port: ServicePort) -> Problem | None:
     )
 
 
-def _checked_port(port: int, service: str) -> int:
+def _require_valid_port(port: int, service: str) -> int:
     """Return a port number, or raise an error if it is out of range."""
     if not 1 <= port <= _HIGHEST_PORT:
         raise BackendError(
@@ -438,7 +442,7 @@ class Routes:
     _first_claims: dict[tuple[str, str], Claim] = field(default_factory=dict)
     _defaulted: bool = False
 
-    def add(self, claim: Claim) -> None:
+    def add_paths(self, claim: Claim) -> None:
         """Add every path of a claim, except those that an earlier path equals."""
         # An HTTPRoute claims a host once for each Gateway. Only its first claim reports repeats.
         if claim.ingress.route:
@@ -449,9 +453,9 @@ class Routes:
             message = (
                 f"{self.host} has no paths and no default backend. Add a path or a default backend"
             )
-            self.leave_out(claim.ingress, Reason.NO_PATHS, message)
+            self.record_broken_path(claim.ingress, Reason.NO_PATHS, message)
 
-    def add_default(self, claim: Claim) -> None:
+    def add_default_backend(self, claim: Claim) -> None:
         """Add the default backend of a claim's Ingress, if the root path is still free.
 
         If another default backend has taken the root, the Ingress gets a warning.
@@ -464,7 +468,7 @@ class Routes:
             self._taken[None, None] = claim.ingress
             self._defaulted = True
             root = IngressPath("/", PathType.PREFIX, backend)
-            self._resolve(root, paths.ROOT, "the default backend", claim)
+            self._add_routes(root, paths.ROOT, "the default backend", claim)
         elif self._defaulted:
             message = f"the default backend of another Ingress already serves {self.host}"
             self.report(claim.ingress, Reason.DUPLICATE_PATH, message)
@@ -485,16 +489,16 @@ class Routes:
 
     def _add_path(self, path: IngressPath, claim: Claim) -> None:
         """Add one path of a claim, or report why it is unusable or repeated."""
-        written = paths.shown(path)
+        written = paths.describe_path(path)
         try:
-            match = self._match(path, claim)
+            match = self._translate_path(path, claim)
         except paths.UnusablePathError as error:
             reason = Reason.ROUTE_UNSUPPORTED if claim.ingress.route else Reason.INVALID_PATH
-            self.leave_out(claim.ingress, reason, f"{written} is not usable: {error}")
+            self.record_broken_path(claim.ingress, reason, f"{written} is not usable: {error}")
             return
         # The paths of an HTTPRoute have no dialects of other controllers.
         syntax = PathSyntax.PLAIN if claim.ingress.route else match.dialect
-        if problem := _syntax_problem(syntax, written, self.host):
+        if problem := _find_syntax_problem(syntax, written, self.host):
             self.notices.add(claim.ingress, problem)
         key = (match.match, match.path)
         if key in self._taken:
@@ -503,15 +507,15 @@ class Routes:
         # A path is taken before its backend is looked at, so that a broken backend does not give
         # its path to another Ingress.
         self._taken[key] = claim.ingress
-        self._resolve(path, match, written, claim)
+        self._add_routes(path, match, written, claim)
 
-    def _match(self, path: IngressPath, claim: Claim) -> PangolinMatch:
+    def _translate_path(self, path: IngressPath, claim: Claim) -> PangolinMatch:
         """Return how Pangolin should match requests against a path."""
         # In an HTTPRoute, this type is a regular expression. Its priority follows from its rank,
         # which is the number of other expressions that came before it.
         if claim.ingress.route and path.kind is PathType.IMPLEMENTATION_SPECIFIC:
             rank = self._expressions.setdefault(path.path, len(self._expressions))
-            return paths.whole_expression(path.path, rank)
+            return paths.translate_route_expression(path.path, rank)
         return paths.translate(path.path, path.kind, regex=claim.options.path_regex)
 
     def _report_repeated(
@@ -521,7 +525,7 @@ class Routes:
         # A route claims its host once for each of its Gateways, and one of them is enough.
         if self._first_claims.get(claim.ingress.key, claim) is not claim:
             return
-        written = paths.shown(path)
+        written = paths.describe_path(path)
         reason = Reason.DUPLICATE_PATH
         message = (
             f"{written}, {path.kind}, appears more than once for this host. The first occurrence"
@@ -543,11 +547,13 @@ class Routes:
         """Say whether a repeated path has the same backends as its first occurrence."""
         # Resolve the path in a scratch copy, so that it adds no route and no notice.
         alone = Routes(self.host, self.resolver, NoticeLog())
-        alone._resolve(path, match, "", claim)
+        alone._add_routes(path, match, "", claim)
         same_path = (it for it in self.routes if it.match.path == match.path)
         return {it.backend for it in alone.routes} == {it.backend for it in same_path}
 
-    def _resolve(self, path: IngressPath, match: PangolinMatch, where: str, claim: Claim) -> None:
+    def _add_routes(
+        self, path: IngressPath, match: PangolinMatch, where: str, claim: Claim
+    ) -> None:
         """Add a route for each backend of a path, or note why the path is left out.
 
         `where` names the path in messages. Only a rule of an HTTPRoute has several backends.
@@ -563,11 +569,11 @@ class Routes:
             # An HTTPRoute that lacks a rule is not exposed at all.
             if match.path and len(claim.paths) > 1 and not claim.ingress.route:
                 message += f". {_OTHER_PATH_GETS_REQUESTS}"
-            self.leave_out(claim.ingress, error.problem.reason, message)
+            self.record_broken_path(claim.ingress, error.problem.reason, message)
             return
         rewrite = path.rewrite or options.rewrite
-        if rewrite and (why := paths.unrewritable(match)):
-            self.leave_out(claim.ingress, Reason.INVALID_PATH, f"{where} {why}")
+        if rewrite and (why := paths.describe_rewrite_obstacle(match)):
+            self.record_broken_path(claim.ingress, Reason.INVALID_PATH, f"{where} {why}")
             return
         for written, resolution in zip(backends, resolved, strict=True):
             self._report_foreign(claim.ingress, written, resolution, is_rewritten=bool(rewrite))
@@ -589,8 +595,8 @@ class Routes:
                 match.priority,
                 health=health_check,
             )
-            planned = paths.rewritten(planned, match, rewrite)
-            scheme_origin = _scheme_origin_behind_proxy(claim.ingress) or origin
+            planned = paths.with_rewrite(planned, match, rewrite)
+            scheme_origin = _describe_proxy_scheme_origin(claim.ingress) or origin
             self.routes.append(Route(planned, match, claim.ingress, where, scheme_origin))
 
     def _report_foreign(
@@ -616,20 +622,20 @@ class Routes:
         if message := foreign_annotations.describe_losses(on_source, topics):
             # A plan has one remark for all foreign annotations of the source itself.
             self.notices.put_detail(Notice(reason, source.about, message, self.host))
-        service = _usable(backend).service
+        service = require_service_backend(backend).service
         if message := foreign_annotations.describe_losses(resolved.foreign, topics, service):
             self.report(source, reason, message)
 
-    def leave_out(self, source: Ingress, reason: Reason, message: str) -> None:
+    def record_broken_path(self, source: Ingress, reason: Reason, message: str) -> None:
         """Note and report that a path of a source is left out."""
         problem = Problem(reason, message, self.host)
         self.broken.append((source, problem))
         self.notices.add(source, problem)
 
 
-def _syntax_problem(syntax: PathSyntax, written: str, host: str) -> Problem | None:
+def _find_syntax_problem(syntax: PathSyntax, written: str, host: str) -> Problem | None:
     """Return a notice if a path has a template variable, or looks like a pattern; else None."""
-    if variable := not_filled_in(written):
+    if variable := describe_unfilled(written):
         message = f"{written} matches only this literal text: {variable}"
         return Problem(Reason.PATH_PATTERN, message, host, urgent=True)
     match syntax:
@@ -649,7 +655,7 @@ def _syntax_problem(syntax: PathSyntax, written: str, host: str) -> Problem | No
             assert_never(syntax)
 
 
-def targets(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
+def build_backends(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
     """Return a host's backends, sorted, and warn of paths that Pangolin may not serve as asked.
 
     Args:
@@ -661,10 +667,10 @@ def targets(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
     if by_path:
         _report_tcp_checks(routes)
         # Rewrite the paths into equivalent ones that Pangolin can match and tell apart.
-        backends = paths.served(backends)
+        backends = paths.with_servable_paths(backends)
     else:
         _report_collisions(routes)
-    return tuple(sorted(backends, key=order))
+    return tuple(sorted(backends, key=rank_backend))
 
 
 def _report_tcp_checks(routes: Routes) -> None:
@@ -704,7 +710,7 @@ def _report_collisions(routes: Routes) -> None:
     by_router_name: dict[str, list[Route]] = defaultdict(list)
     for route in routes.routes:
         if route.backend.path is not None:
-            by_router_name[paths.router_key(route.backend)].append(route)
+            by_router_name[paths.compute_router_key(route.backend)].append(route)
     for colliding in by_router_name.values():
         as_written = {route.backend.path: route.written for route in colliding}
         first_few = sorted(as_written.values())[: _MOST_PATHS_NAMED + 1]
@@ -722,8 +728,8 @@ def _report_collisions(routes: Routes) -> None:
             routes.report(route.ingress, Reason.PATH_KEY_COLLISION, message)
 
 
-def _scheme_origin_behind_proxy(source: Ingress) -> str:
+def _describe_proxy_scheme_origin(source: Ingress) -> str:
     """Return what decides the scheme of a source behind a proxy; empty for another source."""
     if source.gateway:
-        return f"the Gateway's listener, or {wording.setting('gateways')}"
-    return wording.setting("controllers") if source.controller else ""
+        return f"the Gateway's listener, or {wording.name_setting('gateways')}"
+    return wording.name_setting("controllers") if source.controller else ""

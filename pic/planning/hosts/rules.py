@@ -76,7 +76,7 @@ class HostRules(ABC):
     # Tunnels
 
     @abstractmethod
-    def find(self, reference: str, namespace: str) -> ResolvedTunnel | Problem:
+    def find_tunnel(self, reference: str, namespace: str) -> ResolvedTunnel | Problem:
         """Find a tunnel, or say why it cannot be used.
 
         Args:
@@ -85,11 +85,11 @@ class HostRules(ABC):
         """
 
     @property
-    def live_keep(self) -> bool:
+    def keeps_live_tunnels(self) -> bool:
         """Whether live hosts keep their tunnels, so that planning asks `keep` before `find`."""
         return False
 
-    def keep(
+    def find_kept_tunnel(
         self, reference: str, namespace: str, live: TunnelRef
     ) -> ResolvedTunnel | Problem | None:
         """Return the tunnel that a live host keeps, or why that tunnel cannot be used.
@@ -102,10 +102,10 @@ class HostRules(ABC):
         return None
 
     @abstractmethod
-    def not_ready(self, tunnel: ResolvedTunnel) -> str:
+    def describe_unready_tunnel(self, tunnel: ResolvedTunnel) -> str:
         """Return the message for the hosts of a tunnel that is not ready."""
 
-    def checks_health(self, tunnel: TunnelRef) -> bool:
+    def can_check_health(self, tunnel: TunnelRef) -> bool:
         """Say whether a tunnel can run health checks on backends. A target may override this."""
         del tunnel
         return True
@@ -113,10 +113,10 @@ class HostRules(ABC):
     # What obstructs a host
 
     @abstractmethod
-    def uncovered(self, placement: DomainPlacement) -> Problem | None:
+    def check_domain_coverage(self, placement: DomainPlacement) -> Problem | None:
         """Return a problem if the organisation has no verified domain for a host."""
 
-    def reserved(self, host: str) -> Problem | None:
+    def check_host_reservation(self, host: str) -> Problem | None:
         """Return why a new host cannot be created, although no live resource has the name.
 
         By default no name is reserved, and the result is None. A target may override this.
@@ -124,7 +124,7 @@ class HostRules(ABC):
         del host
         return None
 
-    def taken(
+    def make_conflict_problem(
         self, applicant: Applicant, other: LiveResource, kind: OwnerKind, way_out: str
     ) -> Problem | None:
         """Return the target's own message that another owner's resource has a host.
@@ -142,7 +142,7 @@ class HostRules(ABC):
 
     # Roles and users
 
-    def unknown_member(self, access: Access, host: str) -> Problem | None:
+    def check_members(self, access: Access, host: str) -> Problem | None:
         """Return a problem if the target lacks a role, a user or the identity provider of `access`.
 
         By default every name is accepted. A target that has roles and users overrides this.
@@ -160,27 +160,29 @@ class HostRules(ABC):
         del deployed, host
         return access, []
 
-    def known(self, access: Access) -> Access:
+    def without_unknown_parts(self, access: Access) -> Access:
         """Return `access` without the roles, users, rules or identity provider that pic cannot set.
 
         If one role does not exist in the target, all roles become None, which leaves the live roles
         as they are. The same holds for users and for rules.
         """
         # The empty host would only appear in the message, which is not used.
-        if self.unknown_member(Access(roles=access.roles), ""):
+        if self.check_members(Access(roles=access.roles), ""):
             access = replace(access, roles=None)
-        if self.unknown_member(Access(rules=access.rules), ""):
+        if self.check_members(Access(rules=access.rules), ""):
             access = replace(access, rules=None)
-        if self.unknown_member(Access(pass_through=access.pass_through), ""):
-            access = replace(access, pass_through=access.pass_through.updated({SSO_PROVIDER: None}))
-        is_unknown = self.unknown_member(Access(users=access.users), "")
+        if self.check_members(Access(pass_through=access.pass_through), ""):
+            access = replace(
+                access, pass_through=access.pass_through.with_values({SSO_PROVIDER: None})
+            )
+        is_unknown = self.check_members(Access(users=access.users), "")
         return replace(access, users=None) if is_unknown else access
 
-    def canonical(self, access: Access) -> Access:
+    def normalise_users(self, access: Access) -> Access:
         """Return `access` with each user spelt as the target does; unchanged by default."""
         return access
 
 
-def crd_name(*, on_cluster: bool) -> str:
+def describe_crd(*, on_cluster: bool) -> str:
     """Return how a message names the CRD that limits what pic can declare."""
     return "the installed CRD" if on_cluster else "the CRD that pic assumes for files"

@@ -1,13 +1,13 @@
 """Refuses the claims on a host that another stack has. `ownership.conflicts` has the rule.
 
-The guard judges a host that the other stack has given up: `Memory.entry` returns that entry.
+The guard judges a host that the other stack has given up: `Memory.find_entry` returns that entry.
 """
 
 from pic.model.notices import Problem, Reason
 from pic.model.register import HostEntry
-from pic.model.widening import BLOCK, LOGIN, widenings
+from pic.model.widening import BLOCK, LOGIN, find_widenings
 from pic.planning.hosts.claims import ClaimedHost
-from pic.planning.hosts.protections import shown
+from pic.planning.hosts.protections import describe_policy
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import conflicts
 from pic.planning.ownership.inventory import Inventory
@@ -15,7 +15,7 @@ from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import OtherStackEntry
 
 
-def remaining(
+def refuse_conflicting_claims(
     claimed: ClaimedHost,
     inventory: Inventory,
     memory: Memory,
@@ -31,61 +31,67 @@ def remaining(
     """
     host = claimed.host
     claims = claimed.claims
-    other_entries = memory.other_entries(host)
+    other_entries = memory.list_other_stack_entries(host)
     own_entry = memory.stored.hosts.get(host)
     if not other_entries:
         return claimed
     if is_live:
         if own_entry:
-            return _after_double_creation(claimed, own_entry, inventory, memory, notices)
+            return _settle_double_creation(claimed, own_entry, inventory, memory, notices)
         return claimed
-    holder = conflicts.holder(other_entries)
+    holder = conflicts.find_holder(other_entries)
     # Refuse nothing if all other entries are `gone`. Nor if the other stack's resource is live,
     # because the module `merge` reports that conflict.
-    if holder is None or inventory.of_other_stacks(host):
+    if holder is None or inventory.list_other_stack_objects(host):
         return claimed
     # The other stack has an entry, but pic found no resource for it. If pic could have seen one
-    # (`lists`), the owner in that entry may have switched to this stack.
+    # (`can_see_resource`), the owner in that entry may have switched to this stack.
     owner_entries = (
-        [holder.entry] if memory.other_stacks and memory.other_stacks.lists(holder) else []
+        [holder.entry]
+        if memory.other_stacks and memory.other_stacks.can_see_resource(holder)
+        else []
     )
     if own_entry and conflicts.was_first(own_entry, holder, memory):
         owner_entries.append(own_entry)
     allowed_homes = set()
     for entry in owner_entries:
         claims_there = [it for it in claims if it.ingress.home == entry.namespace]
-        if not entry.owners or any(it.is_of(entry.owners) for it in claims_there):
+        if not entry.owners or any(it.is_from(entry.owners) for it in claims_there):
             allowed_homes.add(entry.namespace)
     message = (
         f"stack {holder.stack} owns {host}. Remove the host from that stack, or use another host"
     )
-    return claimed.refusing([it for it in claims if it.ingress.home not in allowed_homes], message)
+    return claimed.with_refused_claims(
+        [it for it in claims if it.ingress.home not in allowed_homes], message
+    )
 
 
-def conflict_over(
+def find_conflict(
     host: str, inventory: Inventory, memory: Memory
 ) -> conflicts.Conflict[HostEntry] | None:
     """Return which stack keeps a host that this stack and another both expose; else None."""
     other_stacks = memory.other_stacks
     own_entry = memory.stored.hosts.get(host)
-    if other_stacks is None or own_entry is None or not inventory.ours_for(host):
+    if other_stacks is None or own_entry is None or not inventory.get_own_objects(host):
         return None
-    their_resources = inventory.of_other_stacks(host)
+    their_resources = inventory.list_other_stack_objects(host)
 
     def is_live(it: OtherStackEntry[HostEntry]) -> bool:
         # `lists` says whether this stack could see the other stack's resource. If not, assume that
         # it exists. The exception is one object in both entries, as after one stack has replaced
         # the other.
-        may_exist_unseen = not other_stacks.lists(it) and it.entry.key != own_entry.key
+        may_exist_unseen = not other_stacks.can_see_resource(it) and it.entry.key != own_entry.key
         # A resource in Pangolin itself (`moves_in_place`) has no namespace to compare.
         return may_exist_unseen or any(
             live.kind.moves_in_place or live.key == it.entry.key for live in their_resources
         )
 
-    return conflicts.current(own_entry, other_stacks.hosts(host), memory, is_live)
+    return conflicts.find_current_conflict(
+        own_entry, other_stacks.list_host_entries(host), memory, is_live
+    )
 
 
-def _after_double_creation(
+def _settle_double_creation(
     claimed: ClaimedHost,
     own: HostEntry,
     inventory: Inventory,
@@ -98,34 +104,34 @@ def _after_double_creation(
     removed its copy. Without such a conflict, the host is unchanged.
     """
     host = own.host
-    conflict = conflict_over(host, inventory, memory) or conflicts.recent(
-        own, memory.other_entries(host), memory
+    conflict = find_conflict(host, inventory, memory) or conflicts.find_recent_conflict(
+        own, memory.list_other_stack_entries(host), memory
     )
     if conflict is None:
         return claimed
     if conflict.is_lost:
-        return claimed.refusing(claimed.claims, _created_twice(conflict))
-    problem = Problem(Reason.CREATED_TWICE, _created_twice(conflict), host)
+        return claimed.with_refused_claims(claimed.claims, _describe_double_creation(conflict))
+    problem = Problem(Reason.CREATED_TWICE, _describe_double_creation(conflict), host)
     for claim in claimed.claims:
         if claim.ingress.home == own.namespace:
             notices.add(claim.ingress, problem)
     return claimed
 
 
-def _created_twice(conflict: conflicts.Conflict[HostEntry]) -> str:
+def _describe_double_creation(conflict: conflicts.Conflict[HostEntry]) -> str:
     """Return the message that two stacks have created one host, and which of them keeps it."""
     own = conflict.own
     theirs = conflict.other.entry
     stays, goes = (theirs, own) if conflict.is_lost else (own, theirs)
     message = (
-        f"this stack created {own.host} for {own.namespace} ({shown(own.policy)}), and stack"
-        f" {conflict.other.stack} created it for {theirs.namespace} ({shown(theirs.policy)})."
+        f"this stack created {own.host} for {own.namespace} ({describe_policy(own.policy)}), and stack"
+        f" {conflict.other.stack} created it for {theirs.namespace} ({describe_policy(theirs.policy)})."
         f" {conflict.resolution}"
     )
     # Say so if the copy that stays lacks the login or the block of the copy that goes.
-    if any(it.token in (LOGIN, BLOCK) for it in widenings(goes.policy, stays.policy)):
+    if any(it.token in (LOGIN, BLOCK) for it in find_widenings(goes.policy, stays.policy)):
         message += (
-            f". The host does not have the {shown(goes.policy)} that {goes.namespace} asks for. If"
+            f". The host does not have the {describe_policy(goes.policy)} that {goes.namespace} asks for. If"
             f" that is wrong, remove the host from {stays.namespace}"
         )
     return message

@@ -10,7 +10,7 @@ from pic.model.notices import Notice, Problem, Reason, Ref, Verdict
 from pic.model.operators import Schema
 from pic.model.pass_through import Option
 from pic.model.plan import Plan, Resource
-from pic.model.policy import AccessLevel, is_evadable, reached
+from pic.model.policy import AccessLevel, is_evadable, select_reachable_rules
 from pic.planning.desired import Desired
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
@@ -29,7 +29,9 @@ _NO_NEWT = Problem(
 )
 
 
-def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim, str]]:
+def find_unsupported_protections(
+    claims: Sequence[Claim], schema: Schema
+) -> Iterator[tuple[Claim, str]]:
     """Yield each claim that asks for a protection which the operator lacks, with a message."""
     for claim in claims:
         # Only the Integration API has roles, users, whitelists, rules, passwords and privacy.
@@ -40,7 +42,7 @@ def unsupported(claims: Sequence[Claim], schema: Schema) -> Iterator[tuple[Claim
             yield (
                 claim,
                 f"the Pangolin operator does not support {', '.join(names)}, so the host would not"
-                f" be protected as you asked. {wording.choose_api(begins_sentence=True)}, or remove"
+                f" be protected as you asked. {wording.advise_api(begins_sentence=True)}, or remove"
                 " the annotation",
             )
 
@@ -51,9 +53,9 @@ def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan
     A held widening normally tells the user that the host keeps its protection meanwhile. If a rule
     skips the host's login, the returned plan says so instead.
     """
-    skipped_login_notices = list(_skipped_login_notices(plan.resources, desired))
-    notices.put(*_evadable_rule_notices(plan.resources, desired), *skipped_login_notices)
-    notices.put(*_warn_of_allow_only_lists(plan.resources, desired))
+    skipped_login_notices = list(_check_skipped_logins(plan.resources, desired))
+    notices.put(*_check_evadable_rules(plan.resources, desired), *skipped_login_notices)
+    notices.put(*_check_allow_only_lists(plan.resources, desired))
     hosts_with_skipped_login = {it.host for it in skipped_login_notices}
     # pic's own rules get no warning, but may let everyone past the login too.
     held_hosts = {it.host for it in plan.held}
@@ -69,7 +71,7 @@ def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan
     return replace(plan, held=tuple(held))
 
 
-def _evadable_rule_notices(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
+def _check_evadable_rules(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
     """Yield a warning for each host that relies on a rule which Pangolin does not always apply.
 
     That rule is `deny path /*`. It may come from an annotation, or from Pangolin's dashboard
@@ -83,10 +85,12 @@ def _evadable_rule_notices(resources: Sequence[Resource], desired: Desired) -> I
                 f" a very long path. {add} the rules deny cidr 0.0.0.0/0 and deny cidr ::/0"
                 " below it"
             )
-            yield Notice(Reason.PATH_RULE_EVADABLE, _source(it, desired), message, it.host)
+            yield Notice(
+                Reason.PATH_RULE_EVADABLE, _choose_notice_source(it, desired), message, it.host
+            )
 
 
-def _warn_of_allow_only_lists(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
+def _check_allow_only_lists(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
     """Yield a warning for each host without a login whose rules only allow.
 
     In nginx, such a list refuses all other visitors. In Pangolin, it has no effect.
@@ -105,11 +109,11 @@ def _warn_of_allow_only_lists(resources: Sequence[Resource], desired: Desired) -
                 " host has no login. To refuse all other visitors, add the rules"
                 f" deny cidr 0.0.0.0/0 and deny cidr ::/0 below them{place}"
             )
-            source = _source(resource, desired)
+            source = _choose_notice_source(resource, desired)
             yield Notice(Reason.RULES_ONLY_ALLOW, source, message, resource.host)
 
 
-def _skipped_login_notices(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
+def _check_skipped_logins(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
     """Yield a warning for each host whose login a rule from the dashboard skips."""
     for it in resources:
         # `unmanaged` is what was set outside pic. Rules from one of Pangolin's shared policies get
@@ -118,16 +122,18 @@ def _skipped_login_notices(resources: Sequence[Resource], desired: Desired) -> I
             continue
         planned = it.spec.policy
         # `reached` drops the rules that follow one which matches every request.
-        allow_rules = [rule for rule in reached(it.unmanaged.rules) if rule.action == ALLOW]
+        allow_rules = [
+            rule for rule in select_reachable_rules(it.unmanaged.rules) if rule.action == ALLOW
+        ]
         if allow_rules and planned.has_login and planned.enabled and not planned.blocked:
             message = (
                 f"a rule that pic did not set skips the login ({', '.join(map(str, allow_rules))})."
-                f" {advice_on_skipping(allow_rules)}"
+                f" {describe_skipped_login_remedy(allow_rules)}"
             )
-            yield Notice(Reason.LOGIN_SKIPPED, _source(it, desired), message, it.host)
+            yield Notice(Reason.LOGIN_SKIPPED, _choose_notice_source(it, desired), message, it.host)
 
 
-def advice_on_skipping(rules: Sequence[AccessRule]) -> str:
+def describe_skipped_login_remedy(rules: Sequence[AccessRule]) -> str:
     """Return what to do about rules from the dashboard that skip a login."""
     advice = "Delete the rule in Pangolin's dashboard"
     # A rule that allows everyone cancels the login, so keeping it is no option.
@@ -136,7 +142,7 @@ def advice_on_skipping(rules: Sequence[AccessRule]) -> str:
     return f"{advice}, or add it to the annotation {PREFIX}rules"
 
 
-def _source(resource: Resource, desired: Desired) -> Ref:
+def _choose_notice_source(resource: Resource, desired: Desired) -> Ref:
     """Return the object at which a notice about a resource is reported.
 
     That is its first source behind a proxy, else its first owner, else the host itself.
@@ -145,7 +151,7 @@ def _source(resource: Resource, desired: Desired) -> Ref:
     return sources[0] if sources else Ref("Host", "", resource.host)
 
 
-def applied(
+def apply_limits(
     claimed: ClaimedHost, schema: Schema, rules: HostRules, notices: NoticeLog
 ) -> ClaimedHost:
     """Return a host whose claims have only the options that the target supports.
@@ -158,15 +164,17 @@ def applied(
     for claim in claimed.claims:
         # Only newt can run health checks. Unknown sites count as newt.
         tunnel = claim.tunnel
-        has_newt = not isinstance(tunnel, ResolvedTunnel) or rules.checks_health(tunnel.ref)
-        supported = _supported(claim, schema, notices, is_private=is_private, has_newt=has_newt)
+        has_newt = not isinstance(tunnel, ResolvedTunnel) or rules.can_check_health(tunnel.ref)
+        supported = _drop_unsupported_options(
+            claim, schema, notices, is_private=is_private, has_newt=has_newt
+        )
         if is_private and schema.access and not has_newt:
             supported = replace(supported, tunnel=_NO_NEWT)
         claims.append(supported)
     return replace(claimed, claims=tuple(claims))
 
 
-def _supported(
+def _drop_unsupported_options(
     claim: Claim, schema: Schema, notices: NoticeLog, *, is_private: bool, has_newt: bool
 ) -> Claim:
     """Return a claim without the options that the target lacks, and warn of those.
@@ -184,21 +192,23 @@ def _supported(
         # Leave out only what annotations set. An option that a route's filter or a Gateway
         # needs must stay, so that the host is refused later (`private.py`).
         what_lacks_them = "a private host"
-        left_out = [it for it in left_out if _annotations_of(claim, it)]
+        left_out = [it for it in left_out if _list_option_annotations(claim, it)]
     elif schema.access:
         what_lacks_them = "a site that is not of the kind newt"
         left_out = ["health"] if "health" in left_out and not has_newt else []
-    for message in _gaps(options.access.rules or ()) if schema.access else ():
+    for message in _describe_rule_gaps(options.access.rules or ()) if schema.access else ():
         notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
     if not left_out:
         return claim
-    names = ", ".join(name for option in left_out for name in _annotations_of(claim, option))
+    names = ", ".join(
+        name for option in left_out for name in _list_option_annotations(claim, option)
+    )
     message = f"{what_lacks_them} does not support {names}, so pic leaves that out for this host"
-    if not schema.access and wording.current().is_offline:
+    if not schema.access and wording.get_renderer().is_offline:
         # Without settings, the user may not have chosen the operator at all.
-        message += f". {wording.choose_api(begins_sentence=True)}"
+        message += f". {wording.advise_api(begins_sentence=True)}"
     notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
-    values = options.access.pass_through.updated(
+    values = options.access.pass_through.with_values(
         {it: None for it in left_out if isinstance(it, Option)}
     )
     unset: dict[str, Any] = {it: None for it in left_out if isinstance(it, str)}
@@ -206,7 +216,7 @@ def _supported(
     return replace(claim, options=options)
 
 
-def _gaps(rules: Sequence[AccessRule]) -> Iterator[str]:
+def _describe_rule_gaps(rules: Sequence[AccessRule]) -> Iterator[str]:
     """Yield a message for each rule that matches less than its author probably expects."""
     denied = [rule for rule in rules if rule.action == DENY]
     # `ALL` does not match private addresses, but a further rule may refuse them.
@@ -225,7 +235,7 @@ def _gaps(rules: Sequence[AccessRule]) -> Iterator[str]:
             )
 
 
-def _annotations_of(claim: Claim, option: Option | str) -> list[str]:
+def _list_option_annotations(claim: Claim, option: Option | str) -> list[str]:
     """Return the names of the annotations by which a claim's source sets an option.
 
     `option` is one that pic passes through to Pangolin, or else "health" or "rewrite".

@@ -17,11 +17,11 @@ from pic.core import wording
 from pic.model import names, serialise
 from pic.model.ingress import Ingress, Key, Owner
 from pic.model.notices import Ref, Stop
-from pic.model.plan import LiveResource, Plan, Resource, record_id
+from pic.model.plan import LiveResource, Plan, Resource, make_record_id
 from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
-from pic.planning.desired import Cause, Desired, by_source
+from pic.planning.desired import Cause, Desired, group_refusals_by_source
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.markers import managed_records
+from pic.planning.ownership.markers import select_managed_records
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations
 
@@ -32,16 +32,20 @@ BLOCK = "block-access"
 Refusals = Mapping[Key, Mapping[str, Stop]]
 
 
-def of_hosts(
+def explain_host_removals(
     request: PlanRequest, inventory: Inventory, desired: Desired, refusals: Refusals
 ) -> dict[Key, Cause]:
     """Return why each live object of this stack is not desired, by namespace and name."""
     hosts = {resource.host for resource in desired.resources}
     reasons = _RemovalReasons(request, ignored=desired.ignored, refusals=refusals)
-    return {live.key: reasons.reason(live) for live in inventory.ours if live.host not in hosts}
+    return {
+        live.key: reasons.explain_host(live) for live in inventory.ours if live.host not in hosts
+    }
 
 
-def of_protection(request: PlanRequest, inventory: Inventory, desired: Desired) -> dict[str, Cause]:
+def explain_lost_protection(
+    request: PlanRequest, inventory: Inventory, desired: Desired
+) -> dict[str, Cause]:
     """Return, by host, the cause that a report gives if the host ends up without a protection.
 
     For a live host that loses its login or its block, the cause names the annotation that is
@@ -56,7 +60,7 @@ def of_protection(request: PlanRequest, inventory: Inventory, desired: Desired) 
         if resource is None:
             continue
         http = live.spec.http
-        entry = request.memory.entry(live.host)
+        entry = request.memory.find_entry(live.host)
         if http.sso and not resource.spec.http.sso:
             lost[live.host].add(SSO)
         # pic itself may block a host during a hold. No annotation has asked for that block, so
@@ -65,39 +69,47 @@ def of_protection(request: PlanRequest, inventory: Inventory, desired: Desired) 
         if http.block_access and not (is_for_hold or resource.spec.http.block_access):
             lost[live.host].add(BLOCK)
     new_behind_gateway = [
-        it for it in hosts.values() if it.tenants and not inventory.ours_for(it.host)
+        it for it in hosts.values() if it.tenants and not inventory.get_own_objects(it.host)
     ]
     if not lost and not new_behind_gateway:
         return {}
-    sources = request.snapshot.sources_by_key()
+    sources = request.snapshot.index_sources()
     causes = {}
     for resource in new_behind_gateway:
-        routes = (it.about.title for it in with_routes(resource, desired, sources).owners)
+        routes = (it.about.title for it in with_routes_as_owners(resource, desired, sources).owners)
         causes[resource.host] = Cause(f"the host comes from {' and '.join(routes)}")
     for host, lost_names in lost.items():
-        causes[host] = unasked(with_routes(hosts[host], desired, sources), sources, lost_names)
+        causes[host] = explain_missing_annotations(
+            with_routes_as_owners(hosts[host], desired, sources), sources, lost_names
+        )
     return causes
 
 
-def of_records(request: PlanRequest, desired: Desired) -> dict[Key, Cause]:
+def explain_record_removals(request: PlanRequest, desired: Desired) -> dict[Key, Cause]:
     """Return why each live DNS record of this stack is not desired, by host and IP family."""
-    ids = set(map(record_id, desired.records))
-    reasons = _RemovalReasons(request, ignored={}, refusals=by_source(desired.refused_records))
+    ids = set(map(make_record_id, desired.records))
+    reasons = _RemovalReasons(
+        request, ignored={}, refusals=group_refusals_by_source(desired.refused_records)
+    )
     return {
-        it.key: reasons.record_reason(it.host, request.memory.record(record_id(it)))
-        for it in managed_records(request.snapshot.records or (), ids)
-        if record_id(it) not in ids
+        it.key: reasons.explain_record(
+            it.host, request.memory.find_record_entry(make_record_id(it))
+        )
+        for it in select_managed_records(request.snapshot.records or (), ids)
+        if make_record_id(it) not in ids
     }
 
 
-def _joined(causes: Iterable[Cause]) -> Cause:
+def _join_causes(causes: Iterable[Cause]) -> Cause:
     """Return several causes as one, without repetitions."""
     unique = list(dict.fromkeys(causes))
     origins = dict.fromkeys(it.origin for it in unique if it.origin)
     return Cause("; ".join(it.text for it in unique), ", ".join(origins))
 
 
-def collected(plan: Plan, before: Register, live: Sequence[LiveResource]) -> tuple[HostEntry, ...]:
+def find_garbage_collected_hosts(
+    plan: Plan, before: Register, live: Sequence[LiveResource]
+) -> tuple[HostEntry, ...]:
     """Return the entries of the hosts that Kubernetes has deleted since the last run, sorted.
 
     `before` is the register that the run has read. The hosts were garbage-collected with their
@@ -124,19 +136,20 @@ class _RemovalReasons:
         # Both are keyed by source: why pic ignores a whole source, and why it refuses single hosts.
         self._ignored = ignored
         self._refusals = refusals
-        self._ingresses = request.snapshot.sources_by_key()
+        self._ingresses = request.snapshot.index_sources()
 
-    def reason(self, live: LiveResource) -> Cause:
+    def explain_host(self, live: LiveResource) -> Cause:
         """Return why a live object is not planned: what has become of each of its sources."""
-        if outside := self._unlisted_namespace(live.namespace):
+        if outside := self._explain_unlisted_namespace(live.namespace):
             return outside
         reasons = [
-            self._of_source(it.about, self._host_change(it.about.key, live)) for it in live.sources
+            self._explain_source_change(it.about, self._describe_host_loss(it.about.key, live))
+            for it in live.sources
         ]
         kind = names.SERVICE if live.port else names.INGRESS
-        return _joined(reasons) if reasons else Cause(f"no {kind} asks for the host")
+        return _join_causes(reasons) if reasons else Cause(f"no {kind} asks for the host")
 
-    def record_reason(self, host: str, entry: RecordEntry | None) -> Cause:
+    def explain_record(self, host: str, entry: RecordEntry | None) -> Cause:
         """Return why a DNS record is not planned, given its entry in the register, if any."""
         unknown_source = Cause("no Ingress requests the record")
         if entry is None:
@@ -149,15 +162,17 @@ class _RemovalReasons:
             change = f"cannot have the record: {stop.message}"
         else:
             change = "no longer requests the record"
-        return self._unlisted_namespace(entry.namespace) or self._of_source(about, change)
+        return self._explain_unlisted_namespace(entry.namespace) or self._explain_source_change(
+            about, change
+        )
 
-    def _unlisted_namespace(self, namespace: str) -> Cause | None:
+    def _explain_unlisted_namespace(self, namespace: str) -> Cause | None:
         """Return the cause that `pic:namespaces` leaves a namespace out; None if pic reads it."""
         if not self._settings.namespaces or namespace in self._settings.namespaces:
             return None
-        return Cause(f"{wording.setting('namespaces')} does not list {namespace}")
+        return Cause(f"{wording.name_setting('namespaces')} does not list {namespace}")
 
-    def _of_source(self, about: Ref, change: str) -> Cause:
+    def _explain_source_change(self, about: Ref, change: str) -> Cause:
         """Return what has become of a source, such as "Ingress shop/web was deleted".
 
         If the source still exists, `change` is the rest of the sentence, such as "no longer has a
@@ -167,13 +182,13 @@ class _RemovalReasons:
         source = self._ingresses.get(about.key)
         if about.kind == names.GATEWAY:
             return Cause(f"no route asks for the host through {name} any more")
-        if not self._settings.reads(about.kind):
-            return Cause(f"{wording.setting('sources')} does not list the kind of {name}")
+        if not self._settings.reads_kind(about.kind):
+            return Cause(f"{wording.name_setting('sources')} does not list the kind of {name}")
         if source:
             return Cause(f"{name} {change}", source.origin)
-        return Cause(f"{name} {self._absence(about)}")
+        return Cause(f"{name} {self._describe_absence(about)}")
 
-    def _absence(self, about: Ref) -> str:
+    def _describe_absence(self, about: Ref) -> str:
         """Return the words for a source that is not in the snapshot, such as "was deleted".
 
         A Service is a source only while it lists public ports, so it may exist without being a
@@ -187,7 +202,7 @@ class _RemovalReasons:
             return "no longer lists any ports"
         return "was deleted, or no longer lists any ports"
 
-    def _host_change(self, key: Key, live: LiveResource) -> str:
+    def _describe_host_loss(self, key: Key, live: LiveResource) -> str:
         """Return the words for why a source that still exists no longer gets a host or port."""
         if stop := self._ignored.get(key):
             return f"is ignored: {stop.message}"
@@ -197,7 +212,9 @@ class _RemovalReasons:
         return "no longer lists the port" if live.port else "no longer has a rule for the host"
 
 
-def with_routes(resource: Resource, desired: Desired, sources: Mapping[Key, Ingress]) -> Resource:
+def with_routes_as_owners(
+    resource: Resource, desired: Desired, sources: Mapping[Key, Ingress]
+) -> Resource:
     """Return a host behind a Gateway with its routes as owners, so that a message names those.
 
     The plan names the Gateway as the owner of such a host, but users edit the HTTPRoutes. Any other
@@ -210,7 +227,7 @@ def with_routes(resource: Resource, desired: Desired, sources: Mapping[Key, Ingr
     return replace(resource, owners=routes or resource.owners)
 
 
-def unasked(
+def explain_missing_annotations(
     resource: Resource, ingresses: Mapping[Key, Ingress], lost_names: Collection[str]
 ) -> Cause:
     """Return why a host lacks a protection, such as "Ingress shop/web has no annotation ...".
@@ -223,8 +240,8 @@ def unasked(
         lost_names: The annotations that would ask for that protection, such as `SSO` and `BLOCK`.
     """
     sources = [source for it in resource.owners if (source := ingresses.get(it.about.key))]
-    cause = _joined(
-        _annotation_in_words(ingress, name)
+    cause = _join_causes(
+        _explain_annotation(ingress, name)
         for name in sorted(lost_names, reverse=True)
         for ingress in sources
     )
@@ -239,7 +256,7 @@ def unasked(
     return Cause(f"{cause.text}{inherited}", cause.origin)
 
 
-def dropped(
+def describe_dropped_annotations(
     resource: Resource,
     ingresses: Mapping[Key, Ingress],
     lost_names: Sequence[str],
@@ -252,7 +269,7 @@ def dropped(
     implies a login, and someone may have set a block by hand. Roles and users imply a login too, so
     their annotations are named in place of `sso`.
     """
-    owner = _only_owner_as_registered(resource, entry)
+    owner = _find_sole_registered_source(resource, entry)
     if owner is None:
         return ""
     if serialise.is_of_old_release(entry.spec_hash):
@@ -278,7 +295,7 @@ def dropped(
     return f"{ingress.about.title} no longer has the {noun} {' and '.join(keys)}"
 
 
-def _only_owner_as_registered(resource: Resource, entry: HostEntry) -> Owner | None:
+def _find_sole_registered_source(resource: Resource, entry: HostEntry) -> Owner | None:
     """Return a host's source if it has only one, and the entry names that source; else None."""
     if len(resource.owners) != 1:
         return None
@@ -292,7 +309,7 @@ def _has_annotation(source: Ingress, name: str) -> bool:
     return f"{annotations.PREFIX}{name}" in source.annotations
 
 
-def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
+def with_default_login_hint(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
     """Return the reason for a lost login, with a hint if the login may be Pangolin's default.
 
     Release 0.1.0 left that default on at the hosts that it created through the Integration API.
@@ -307,7 +324,7 @@ def of_login(reason: str, entry: HostEntry, live: LiveResource | None) -> str:
     )
 
 
-def _annotation_in_words(ingress: Ingress, name: str) -> Cause:
+def _explain_annotation(ingress: Ingress, name: str) -> Cause:
     """Return a sentence with the value of a source's annotation, or that it is missing.
 
     If `sso` is missing, the sentence also names the annotations for roles and users, `MEMBERS`,

@@ -15,9 +15,9 @@ from enum import StrEnum
 from typing import Generic
 
 from pic.model.plan import LiveRecord
-from pic.model.register import RecordEntry, moment
+from pic.model.register import RecordEntry, parse_time
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.other_stacks import Entry, OtherStackEntry, lost_conflict
+from pic.planning.ownership.other_stacks import Entry, OtherStackEntry, has_lost_conflict
 
 
 class Resolution(StrEnum):
@@ -42,7 +42,7 @@ class Conflict(Generic[Entry]):
         return self.resolution is Resolution.LOST
 
 
-def holder(others: Iterable[OtherStackEntry[Entry]]) -> OtherStackEntry[Entry] | None:
+def find_holder(others: Iterable[OtherStackEntry[Entry]]) -> OtherStackEntry[Entry] | None:
     """Return the first of the other stacks' entries that is not gone; None if all are gone."""
     return next((it for it in others if not it.entry.gone), None)
 
@@ -52,7 +52,7 @@ def was_first(own: Entry | None, other: OtherStackEntry[Entry], memory: Memory) 
     return bool(own and not own.gone and not other.precedes(own, memory.ownership.stack))
 
 
-def current(
+def find_current_conflict(
     own: Entry | None,
     others: Iterable[OtherStackEntry[Entry]],
     memory: Memory,
@@ -67,18 +67,18 @@ def current(
         is_live: Says whether the object or the record of another stack's entry exists.
     """
     # A stack that has lost marks its entry as gone first, and its deletion may then have failed.
-    if own is None or (own.gone and not lost_conflict(own)):
+    if own is None or (own.gone and not has_lost_conflict(own)):
         return None
     # A damaged entry has no time, so it cannot win. Nor can the entry of a stack that may deploy to
     # another Pangolin (`is_same_target`).
-    other = holder(it for it in others if it.is_same_target and it.entry.since and is_live(it))
+    other = find_holder(it for it in others if it.is_same_target and it.entry.since and is_live(it))
     if other is None:
         return None
     is_lost = other.precedes(own, memory.ownership.stack)
     return Conflict(own, other, Resolution.LOST if is_lost else Resolution.WON)
 
 
-def recent(
+def find_recent_conflict(
     own: Entry, others: Iterable[OtherStackEntry[Entry]], memory: Memory
 ) -> Conflict[Entry] | None:
     """Return a conflict that ended lately, when the other stack removed its copy; else None.
@@ -87,27 +87,27 @@ def recent(
     the same name.
     """
     lately_removed = (it for it in others if memory.is_recent(it.entry.gone))
-    other = next((it for it in lately_removed if _overlapped(it.entry, own)), None)
+    other = next((it for it in lately_removed if _was_in_conflict(it.entry, own)), None)
     return Conflict(own, other, Resolution.OVER) if other else None
 
 
-def _overlapped(removed: Entry, own: Entry) -> bool:
+def _was_in_conflict(removed: Entry, own: Entry) -> bool:
     """Say whether the removed entry of another stack was in conflict with this stack's entry.
 
     It was if both entries existed at the same time, and either the other stack noted that it lost,
     or it had the name first for another namespace. `since` and `gone` are an entry's start and end.
     """
-    own_start = moment(own.since)
-    other_end = moment(removed.gone)
+    own_start = parse_time(own.since)
+    other_end = parse_time(removed.gone)
     if own_start > other_end:
         return False
-    if lost_conflict(removed):
+    if has_lost_conflict(removed):
         return True
     # Within one namespace, the host has only passed from one stack to the other.
-    return moment(removed.since) < own_start < other_end and removed.namespace != own.namespace
+    return parse_time(removed.since) < own_start < other_end and removed.namespace != own.namespace
 
 
-def of_record(
+def find_record_conflict(
     name: str, foreign: Sequence[LiveRecord], memory: Memory
 ) -> Conflict[RecordEntry] | None:
     """Return the conflict over a live DNS record of this stack; None if there is none.
@@ -118,7 +118,7 @@ def of_record(
         memory: Has the registers.
     """
     addresses = {it.ip for it in foreign}
-    others = memory.other_records(name) if foreign else ()
+    others = memory.list_other_stack_records(name) if foreign else ()
     own = memory.stored.records.get(name)
     # Another stack's entry counts as live if Pi-hole has a foreign record with its address.
-    return current(own, others, memory, is_live=lambda it: it.entry.ip in addresses)
+    return find_current_conflict(own, others, memory, is_live=lambda it: it.entry.ip in addresses)

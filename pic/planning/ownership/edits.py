@@ -28,7 +28,7 @@ def has_edited_backends(live: LiveResource, entry: HostEntry) -> bool:
     The register has only a hash of the deployed resource, and Pangolin fills in
     defaults. So this tries each declaration that could have led to the live targets.
     """
-    deployed_hash = serialise.deployed_hash(entry.spec_hash)
+    deployed_hash = serialise.parse_deployed_hash(entry.spec_hash)
     # This needs a stored hash, and backends that pic has read in full from Pangolin itself.
     if not (deployed_hash and live.is_observed and live.routing.is_read):
         return False
@@ -41,7 +41,7 @@ def has_edited_backends(live: LiveResource, entry: HostEntry) -> bool:
         for it in live_backends
     ]
     # Each combination has one possible declaration for each live health check.
-    check_combinations = product(*map(_possible_declarations, live_checks))
+    check_combinations = product(*map(_list_possible_declarations, live_checks))
     backend_lists = without_default_priority, live_backends
     for candidates, declared_checks in product(backend_lists, check_combinations):
         declared_by_live_check = dict(zip(live_checks, declared_checks, strict=True))
@@ -50,12 +50,12 @@ def has_edited_backends(live: LiveResource, entry: HostEntry) -> bool:
             for it in candidates
         ]
         spec = replace(live.spec, targets=tuple(backends), access=entry.access)
-        if serialise.spec_hash(spec) == deployed_hash:
+        if serialise.hash_spec(spec) == deployed_hash:
             return False
     return True
 
 
-def _possible_declarations(check: HealthCheck) -> set[HealthCheck | None]:
+def _list_possible_declarations(check: HealthCheck) -> set[HealthCheck | None]:
     """Return each health check that pic may have declared where Pangolin now shows this one.
 
     Pangolin fills in defaults. None stands for a check that someone else has added.

@@ -13,34 +13,34 @@ from dataclasses import replace
 from typing import Any
 
 from pic.model import unmanaged
-from pic.model.access import Access, HeaderNames, header_names
+from pic.model.access import Access, HeaderNames, list_header_names
 from pic.model.pass_through import HOST_HEADER
 from pic.model.plan import LiveResource
 from pic.model.policy import MEMBERS, OPEN, AccessPolicy, Part
 from pic.model.register import HostEntry
 from pic.planning.ownership.memory import Memory
-from pic.planning.ownership.next_register import entry_of_live
+from pic.planning.ownership.next_register import make_entry_from_live
 
 
-def in_words(live: LiveResource, memory: Memory) -> list[str]:
+def describe_settings(live: LiveResource, memory: Memory) -> list[str]:
     """Return what would be lost with a resource, such as "its password", but never a value."""
-    phrases = list(unmanaged.in_words(access(live, memory)))
-    entry = _entry(live, memory)
+    phrases = list(unmanaged.describe_protections(find_access(live, memory)))
+    entry = _find_or_make_entry(live, memory)
     if live.policy.emails == () and not entry.access.emails:
         # The whitelist is on, and its addresses are unread or there are none.
         phrases.append("its whitelist")
-    # `access_to_clear` adds the parts that an unconfirmed write of pic was to remove.
-    own = entry.access.filled_from(memory.access_to_clear(live.host))
-    return phrases + _headers_in_words(live.headers, own)
+    # `find_access_to_clear` adds the parts that an unconfirmed write of pic was to remove.
+    own = entry.access.with_defaults(memory.find_access_to_clear(live.host))
+    return phrases + _describe_headers(live.headers, own)
 
 
-def access(live: LiveResource, memory: Memory) -> AccessPolicy:
+def find_access(live: LiveResource, memory: Memory) -> AccessPolicy:
     """Return the part of a resource's access that pic has not set.
 
     For example, pic has set the role Devs, and the resource has Devs, Ops and a password. The
     result then has the role Ops and the password. Parts that the API key may not list are left out.
     """
-    entry = _entry(live, memory)
+    entry = _find_or_make_entry(live, memory)
     live_policy = live.policy
     # A hold may have copied a login or rules from the dashboard into the entry.
     copied = entry.unmanaged
@@ -48,16 +48,18 @@ def access(live: LiveResource, memory: Memory) -> AccessPolicy:
     # A private host always has a login, and a withheld one may have got it for the hold.
     has_login_for_hold = entry.withheld and entry.policy.has_login and not copied.sso
     # An unconfirmed write may have failed to remove something that pic had set.
-    to_clear = memory.access_to_clear(live.host)
+    to_clear = memory.find_access_to_clear(live.host)
 
     parts: dict[str, Any] = {
         credential: ""
         for credential in live_policy.credentials
         if credential not in entry.access.credentials
     }
-    parts[Part.RULES] = _without(live_policy.rules, entry.own_rules or ())
+    parts[Part.RULES] = _exclude_own_values(live_policy.rules, entry.own_rules or ())
     for part in (*MEMBERS, Part.EMAILS):
-        parts[part] = _without(getattr(live_policy, part) or (), getattr(entry.access, part) or ())
+        parts[part] = _exclude_own_values(
+            getattr(live_policy, part) or (), getattr(entry.access, part) or ()
+        )
     by_hand: dict[str, Any] = {}
     for name, value in parts.items():
         if value == () or name in live_policy.unlistable:
@@ -74,7 +76,7 @@ def access(live: LiveResource, memory: Memory) -> AccessPolicy:
     )
 
 
-def login(live: LiveResource, memory: Memory) -> AccessPolicy:
+def find_login(live: LiveResource, memory: Memory) -> AccessPolicy:
     """Return the login methods of a resource that pic has not set; `OPEN` if it has none.
 
     The result has only what Pangolin's list shows, so a whitelist has no addresses.
@@ -83,8 +85,10 @@ def login(live: LiveResource, memory: Memory) -> AccessPolicy:
     # A killed run may leave a resource without backends, and with Pangolin's default login.
     if not live.is_observed or not live_policy.has_login or live.is_bare:
         return OPEN
-    by_hand = access(live, memory)
-    own = _entry(live, memory).access.filled_from(memory.access_to_clear(live.host))
+    by_hand = find_access(live, memory)
+    own = _find_or_make_entry(live, memory).access.with_defaults(
+        memory.find_access_to_clear(live.host)
+    )
     # pic has set nothing on a resource that it is about to take over (`offered`).
     has_whitelist = live_policy.emails is not None and (live.offered or own.emails is None)
     return AccessPolicy(
@@ -96,21 +100,21 @@ def login(live: LiveResource, memory: Memory) -> AccessPolicy:
     )
 
 
-def _entry(live: LiveResource, memory: Memory) -> HostEntry:
+def _find_or_make_entry(live: LiveResource, memory: Memory) -> HostEntry:
     """Return the entry that says what pic has set for a live host.
 
     An expired entry counts, since a deletion may have failed. Without any entry, one is made from
     the live host, so its login and its access count as pic's.
     """
-    return memory.register.hosts.get(live.host) or entry_of_live(live)
+    return memory.register.hosts.get(live.host) or make_entry_from_live(live)
 
 
-def _without(values: Iterable[object], own: Sequence[object]) -> tuple[object, ...]:
+def _exclude_own_values(values: Iterable[object], own: Sequence[object]) -> tuple[object, ...]:
     """Return the values that are not among pic's own."""
     return tuple(it for it in values if it not in own)
 
 
-def _headers_in_words(live: HeaderNames, own: Access) -> list[str]:
+def _describe_headers(live: HeaderNames, own: Access) -> list[str]:
     """Return phrases for the live headers that pic has not set, such as "its Host header".
 
     `own` has the headers that pic has set. A phrase names headers, but never their values.
@@ -123,7 +127,7 @@ def _headers_in_words(live: HeaderNames, own: Access) -> list[str]:
         # An empty list means that pic has begun to remove its headers.
         if own_lines == ():
             continue
-        own_names = header_names(own_lines or ())
+        own_names = list_header_names(own_lines or ())
         if by_hand := [it for it in names if it not in own_names]:
             phrases.append(f"its {noun} ({', '.join(by_hand)})")
     if live.host and HOST_HEADER not in own.pass_through:

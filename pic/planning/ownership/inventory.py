@@ -28,7 +28,7 @@ class Inventory:
 
     "Ours" means this stack's. The earlier stack is the one in `pic:adoptFrom`, and the predecessor
     is the Go controller. An object that Kubernetes is deleting counts as gone, if it was ours or
-    could be taken over. Only `going`, `going_for`, `candidates` and `owned_by` return such an
+    could be taken over. Only `going`, `get_terminating_objects`, `candidates` and `get_source_objects` return such an
     object.
 
     Attributes:
@@ -40,7 +40,7 @@ class Inventory:
         self._memory = memory
         self.adopt = memory.ownership.adopt
         self.owner_kinds: dict[Key, OwnerKind] = {}
-        # Each of these dicts is keyed by host, except `_foreign_by_key`. `_add` fills them.
+        # Each of these dicts is keyed by host, except `_foreign_by_key`. `_add_to_indexes` fills them.
         self._ours: dict[str, list[LiveResource]] = defaultdict(list)
         self._ours_or_adoptable: list[LiveResource] = []
         self._earlier: dict[str, list[LiveResource]] = defaultdict(list)
@@ -49,11 +49,13 @@ class Inventory:
         self._foreign_by_key: dict[Key, LiveResource] = {}
         self._going: dict[str, list[LiveResource]] = defaultdict(list)
         for resource in sorted(live, key=_KEY):
-            kind = memory.kind_of(resource)
+            kind = memory.classify_owner(resource)
             # A tenant may have edited the host of an object that is or becomes ours (`USABLE`).
-            self._add(memory.with_registered_host(resource) if kind in USABLE else resource, kind)
+            self._add_to_indexes(
+                memory.with_registered_host(resource) if kind in USABLE else resource, kind
+            )
 
-    def _add(self, live: LiveResource, kind: OwnerKind) -> None:
+    def _add_to_indexes(self, live: LiveResource, kind: OwnerKind) -> None:
         """Put a live object into the indexes for its kind of owner.
 
         An object that is being deleted (`going`) is kept apart, if it is ours or could be taken
@@ -90,66 +92,66 @@ class Inventory:
                 live.labels.get(names.KIND_LABEL, names.INGRESS),
                 live.labels.get(names.NAME_LABEL, ""),
             )
-            owners = {(owner.kind, names.label_value(owner.name)) for owner in live.owners}
+            owners = {(owner.kind, names.make_label_value(owner.name)) for owner in live.owners}
             for kind, name in owners | {source_in_labels}:
-                owned[names.source_key(kind, live.namespace, name)].append(live)
+                owned[names.make_source_key(kind, live.namespace, name)].append(live)
         return owned
 
     @cached_property
     def ours(self) -> tuple[LiveResource, ...]:
         """Every live object of ours, by namespace and name."""
-        return _sorted_by_key(self._ours)
+        return _sort_objects_by_key(self._ours)
 
     @property
     def earlier(self) -> tuple[LiveResource, ...]:
         """Every live object of the stack in `pic:adoptFrom` or named in `pic:takeOver`, sorted."""
-        return _sorted_by_key(self._earlier)
+        return _sort_objects_by_key(self._earlier)
 
     @property
     def going(self) -> tuple[LiveResource, ...]:
         """Every object of ours that Kubernetes is deleting, by namespace and name."""
-        return _sorted_by_key(self._going)
+        return _sort_objects_by_key(self._going)
 
-    def going_for(self, host: str) -> list[LiveResource]:
+    def get_terminating_objects(self, host: str) -> list[LiveResource]:
         """Return the objects of ours for a host that Kubernetes is deleting."""
         return self._going.get(host, [])
 
-    def remembered(self, host: str, namespace: str) -> HostEntry | None:
+    def find_registered_entry(self, host: str, namespace: str) -> HostEntry | None:
         """Return the register's entry of a host, if the namespace has the host now; else None."""
-        entry = self._memory.entry(host)
+        entry = self._memory.find_entry(host)
         return entry if entry and entry.namespace == namespace and not entry.gone else None
 
     def is_confirmed(self, host: str) -> bool:
         """Say whether pic's last write of a host to Pangolin is known to be complete."""
         return self._memory.is_confirmed(host)
 
-    def access_to_clear(self, host: str) -> Access:
+    def find_access_to_clear(self, host: str) -> Access:
         """Return the parts of a host's access that an unconfirmed write was to remove.
 
         Each such part has an empty value, and all other parts are None.
         """
-        return self._memory.access_to_clear(host)
+        return self._memory.find_access_to_clear(host)
 
-    def remembered_tunnel(self, host: str, namespace: str) -> TunnelRef | None:
+    def find_registered_tunnel(self, host: str, namespace: str) -> TunnelRef | None:
         """Return the tunnel that a host of a namespace has in the register, or None."""
-        entry = self._memory.entry(host)
-        return TunnelRef.of_entry(entry) if entry and entry.namespace == namespace else None
+        entry = self._memory.find_entry(host)
+        return TunnelRef.from_entry(entry) if entry and entry.namespace == namespace else None
 
-    def remembered_access(self, host: str) -> Access:
+    def find_registered_access(self, host: str) -> Access:
         """Return the access that pic has set for a host, even if the host's entry has expired."""
-        entry = self._memory.entry(host) or self._memory.register.hosts.get(host)
+        entry = self._memory.find_entry(host) or self._memory.register.hosts.get(host)
         return entry.access if entry else NO_ACCESS
 
-    def remembered_tenants(self, host: str) -> tuple[str, ...]:
+    def find_registered_tenants(self, host: str) -> tuple[str, ...]:
         """Return the namespaces that had routes for a host of a Gateway; empty if unknown."""
-        entry = self._memory.entry(host)
+        entry = self._memory.find_entry(host)
         return entry.tenants if entry else ()
 
-    def ours_for(self, host: str) -> list[LiveResource]:
+    def get_own_objects(self, host: str) -> list[LiveResource]:
         """Return our live objects for a host."""
         return self._ours.get(host, [])
 
-    def owned_by(self, ingress: Key) -> list[LiveResource]:
+    def get_source_objects(self, ingress: Key) -> list[LiveResource]:
         """Return the live objects that a source owns: ours, and those of `pic:adoptFrom`.
 
         Args:
@@ -157,9 +159,9 @@ class Inventory:
         """
         kind, slash, name = ingress[1].rpartition("/")
         # The index has each name as a label has it, which may be shortened.
-        return self._owned.get((ingress[0], f"{kind}{slash}{names.label_value(name)}"), [])
+        return self._owned.get((ingress[0], f"{kind}{slash}{names.make_label_value(name)}"), [])
 
-    def blocking(self, host: str, adopted: LiveResource | None) -> LiveResource | None:
+    def find_blocking_object(self, host: str, adopted: LiveResource | None) -> LiveResource | None:
         """Return an object that is in the way of a host; None if the host is free.
 
         That is an object of another client or stack, or of the Go controller (the predecessor)
@@ -172,11 +174,11 @@ class Inventory:
         """
         if not (host in self._foreign or host in self._predecessors or host in self._earlier):
             return None
-        predecessors = () if self.adopt else self.predecessors_for(host)
+        predecessors = () if self.adopt else self.get_predecessor_objects(host)
         foreign: list[LiveResource] = [*self._foreign.get(host, ()), *predecessors]
-        return foreign[0] if foreign else self.unadopted_for(host, adopted)
+        return foreign[0] if foreign else self.find_unadopted_object(host, adopted)
 
-    def stack_of(self, key: Key) -> str:
+    def describe_owning_stack(self, key: Key) -> str:
         """Return how a message names the stack of a foreign object, as far as its labels tell."""
         live = self._foreign_by_key.get(key)
         if live is None:
@@ -188,7 +190,7 @@ class Inventory:
             return f"another stack with the name {label} and the id {stack_id}"
         return f"stack {label}" if label else "another stack"
 
-    def earlier_name(self, key: Key) -> str:
+    def find_former_stack_name(self, key: Key) -> str:
         """Return the name that this stack may have had when it made a foreign object; else empty.
 
         `key` is the object's namespace and name. After a rename, our objects look like another
@@ -196,18 +198,18 @@ class Inventory:
         """
         if self.owner_kinds.get(key) is not OwnerKind.OTHER_STACK:
             return ""
-        return self._memory.earlier_name(self._foreign_by_key[key])
+        return self._memory.find_former_stack_name(self._foreign_by_key[key])
 
-    def of_other_stacks(self, host: str) -> list[LiveResource]:
+    def list_other_stack_objects(self, host: str) -> list[LiveResource]:
         """Return the objects for a host that bear the label of another stack."""
         lives = self._foreign.get(host, ())
         return [it for it in lives if self.owner_kinds[it.key] is OwnerKind.OTHER_STACK]
 
-    def predecessors_for(self, host: str) -> list[LiveResource]:
+    def get_predecessor_objects(self, host: str) -> list[LiveResource]:
         """Return the objects for a host that were made by the Go controller, which pic replaces."""
         return self._predecessors.get(host, [])
 
-    def adoptable(self, host: str, claimants: Iterable[Ingress]) -> list[LiveResource]:
+    def list_adoptable_objects(self, host: str, claimants: Iterable[Ingress]) -> list[LiveResource]:
         """Return the objects for a host that may be taken over by the sources that claim the host.
 
         An object of the earlier stack, the one in `pic:adoptFrom`, need only be in a claimant's
@@ -223,21 +225,25 @@ class Inventory:
             return earlier
         of_predecessor = [
             live
-            for live in self.predecessors_for(host)
+            for live in self.get_predecessor_objects(host)
             if (live.namespace, live.labels[names.UID_LABEL]) in owners
         ]
         return earlier + of_predecessor
 
-    def candidates(self, host: str, claimants: Iterable[Ingress]) -> list[LiveResource]:
+    def list_reserving_objects(self, host: str, claimants: Iterable[Ingress]) -> list[LiveResource]:
         """Return the objects that show which namespace has a host.
 
         Those are ours, those that the `claimants` may take over, and those that are being deleted.
         """
         # An object that is being deleted still reserves its host. Otherwise a deletion would be a
         # way to take the host of another namespace.
-        return [*self.ours_for(host), *self.adoptable(host, claimants), *self.going_for(host)]
+        return [
+            *self.get_own_objects(host),
+            *self.list_adoptable_objects(host, claimants),
+            *self.get_terminating_objects(host),
+        ]
 
-    def taken_over(self, host: str, key: Key) -> list[LiveResource]:
+    def list_adopted_objects(self, host: str, key: Key) -> list[LiveResource]:
         """Return the object that a planned host takes over, as a list; empty if there is none.
 
         It has the planned key, and comes from the stack in `pic:adoptFrom` or from the Go
@@ -247,27 +253,27 @@ class Inventory:
             host: The planned host.
             key: Namespace and name of the planned object.
         """
-        candidates = [*self._earlier.get(host, ()), *self.predecessors_for(host)]
+        candidates = [*self._earlier.get(host, ()), *self.get_predecessor_objects(host)]
         return [live for live in candidates if live.key == key]
 
-    def unadopted_for(self, host: str, adopted: LiveResource | None) -> LiveResource | None:
+    def find_unadopted_object(self, host: str, adopted: LiveResource | None) -> LiveResource | None:
         """Return an object for a host that pic could take over but does not; else None.
 
         It comes from the stack in `pic:adoptFrom`, or from the Go controller if adoption is on.
         `adopted` is the object that the plan does take over.
         """
-        predecessors = self.predecessors_for(host) if self.adopt else []
+        predecessors = self.get_predecessor_objects(host) if self.adopt else []
         candidates = [*self._earlier.get(host, ()), *predecessors]
         return next((live for live in candidates if live != adopted), None)
 
 
-def _sorted_by_key(by_host: Mapping[str, list[LiveResource]]) -> tuple[LiveResource, ...]:
+def _sort_objects_by_key(by_host: Mapping[str, list[LiveResource]]) -> tuple[LiveResource, ...]:
     """Return the objects of all hosts, sorted by namespace and name."""
     lives = (live for same_host in by_host.values() for live in same_host)
     return tuple(sorted(lives, key=_KEY))
 
 
-def live_form(live: LiveResource) -> Resource:
+def make_live_form(live: LiveResource) -> Resource:
     """Return the resource that declares a live object exactly as it is.
 
     Pulumi deletes whatever a program leaves out, so a host that must not change is declared in this
@@ -285,7 +291,7 @@ def live_form(live: LiveResource) -> Resource:
     )
 
 
-def repaired_label_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[Notice]:
+def make_repaired_label_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[Notice]:
     """Return a notice for each object of ours that lost its labels, which the plan sets again."""
     return [
         Notice(
@@ -299,14 +305,14 @@ def repaired_label_notices(inventory: Inventory, plan: Sequence[Resource]) -> li
     ]
 
 
-def left_behind_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[Notice]:
+def make_left_behind_notices(inventory: Inventory, plan: Sequence[Resource]) -> list[Notice]:
     """Return a notice for each object of the stack in `pic:adoptFrom` that is not taken over."""
     planned = {resource.key for resource in plan}
     return [
         Notice(
             Reason.LEFT_BEHIND,
             live.about,
-            f"this host belongs to the stack in {wording.setting('adoptFrom')}, and no Ingress of"
+            f"this host belongs to the stack in {wording.name_setting('adoptFrom')}, and no Ingress of"
             " this stack asks for it. pic leaves it unchanged",
             host=live.host or None,
         )

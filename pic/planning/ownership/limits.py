@@ -33,7 +33,7 @@ class Limits:
         return timedelta() if self._has_one_tenant else _RESERVED
 
     @property
-    def moves(self) -> float:
+    def max_moves(self) -> float:
         """How many hosts may move to another namespace in one run without an approval.
 
         By default, that is any number with a single tenant, and none with several.
@@ -42,15 +42,17 @@ class Limits:
             return self.settings.max_moves
         return math.inf if self._has_one_tenant else 0
 
-    def removals(self, count: int) -> int:
+    def compute_max_removals(self, count: int) -> int:
         """Return how many of `count` hosts pic may remove within `pic:removalWindow`.
 
         That is the share `pic:maxRemovalRatio`, but at least `pic:maxRemovals`. With few hosts, the
         share alone would round down to no removal at all.
         """
-        return max(self.settings.max_removals, _share(self.settings.max_removal_ratio, count))
+        return max(
+            self.settings.max_removals, _compute_share(self.settings.max_removal_ratio, count)
+        )
 
-    def weakened(self, count: int) -> int:
+    def compute_max_weakened(self, count: int) -> int:
         """Return how many of `count` protected hosts may have their access widened in one run.
 
         `pic:maxWeakened` sets that. The default is the same as for removals if one team owns all
@@ -58,11 +60,11 @@ class Limits:
         """
         if self.settings.max_weakened is not None:
             return self.settings.max_weakened
-        return self.removals(count) if self._has_one_tenant else 0
+        return self.compute_max_removals(count) if self._has_one_tenant else 0
 
-    def retargeted(self, count: int) -> int:
+    def compute_max_retargeted(self, count: int) -> int:
         """Return how many of `count` hosts may get other backends in one run."""
-        return max(self.settings.max_retargeted, _share(_RETARGETED_RATIO, count))
+        return max(self.settings.max_retargeted, _compute_share(_RETARGETED_RATIO, count))
 
     def is_ephemeral(self, namespace: str) -> bool:
         """Say whether a namespace is a preview environment, in which no removal counts."""
@@ -83,7 +85,7 @@ class Limits:
         return self.settings.tenants is Tenants.ONE
 
 
-def _share(ratio: float, count: int) -> int:
+def _compute_share(ratio: float, count: int) -> int:
     """Return a ratio of a count, rounded down."""
     # In binary 0.29 x 100 is slightly less than 29. It must count as 29.
     return math.floor(ratio * count + 1e-9)

@@ -15,8 +15,8 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveRecord, Maker, Record, Snapshot, record_id
-from pic.model.register import Register, RegisterStatus, bucket_of
+from pic.model.plan import LiveRecord, Maker, Record, Snapshot, make_record_id
+from pic.model.register import Register, RegisterStatus, choose_bucket
 from pic.planning.ownership.memory import Memory, Ownership, matches_settings
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
@@ -31,7 +31,9 @@ _NAME_LENGTH = 60
 _MOST_NAMED = 3
 
 
-def with_doubts(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple[LiveRecord, ...]:
+def list_records_with_doubts(
+    snapshot: Snapshot, memory: Memory, settings: Settings
+) -> tuple[LiveRecord, ...]:
     """Return the live DNS records, with `doubt` set on those that may not be this stack's.
 
     A marker has only a stack id, and a copied stack file has the same id. So the register or the
@@ -46,7 +48,7 @@ def with_doubts(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple
     registers = snapshot.registers or {}
     entries = memory.register.records
     state = snapshot.state
-    stacks_with_same_id = records_of_same_id(registers, memory.ownership, settings)
+    stacks_with_same_id = find_records_with_same_stack_id(registers, memory.ownership, settings)
     adopted = registers.get(memory.ownership.earlier, Register()).records
     own_record_ids = {it.record for it in (*entries.values(), *adopted.values()) if not it.gone}
     # pic marks an entry as gone before it deletes the record, and the deletion may fail. The state
@@ -59,14 +61,14 @@ def with_doubts(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple
 
     def with_doubt(record: LiveRecord) -> LiveRecord:
         """Return a record with `doubt` set or cleared, by which registers have the record."""
-        name = record_id(record)
+        name = make_record_id(record)
         other_stack = stacks_with_same_id.get(name)
         if other_stack is None:
             # Nearly all records are proven, and a copy of each would take time.
             doubt = "" if name in own_record_ids else UNPROVEN
             return record if doubt == record.doubt else replace(record, doubt=doubt)
         maker = Maker.UNKNOWN if name in own_record_ids else Maker.OTHER_STACK
-        doubt = f"stack {other_stack} has too, with the same {wording.setting('stackId')}"
+        doubt = f"stack {other_stack} has too, with the same {wording.name_setting('stackId')}"
         return replace(record, ours=name in own_record_ids, maker=maker, doubt=doubt)
 
     # A `legacy` marker, which the first release wrote, has no stack id that could be in doubt.
@@ -75,7 +77,7 @@ def with_doubts(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple
     )
 
 
-def records_of_same_id(
+def find_records_with_same_stack_id(
     registers: Mapping[str, Register], ownership: Ownership, settings: Settings
 ) -> dict[str, str]:
     """Return the DNS records of the other stacks with this stack's id: the stack's name by record.
@@ -86,14 +88,14 @@ def records_of_same_id(
     # A marker has only the first characters of the id.
     short_id = settings.stack_id[:_ID_LENGTH]
     stack_by_record = {}
-    for stack, register in _other_registers(registers, ownership.stack):
+    for stack, register in _list_other_registers(registers, ownership.stack):
         # The entries of a stack with another id are not even parsed.
         if not any(it.stack_id[:_ID_LENGTH] == short_id for it in register.buckets.values()):
             continue
         for name, entry in register.records.items():
             if entry.gone:
                 continue
-            bucket = register.buckets.get(bucket_of(entry.host))
+            bucket = register.buckets.get(choose_bucket(entry.host))
             if bucket is None or bucket.stack_id[:_ID_LENGTH] != short_id:
                 continue
             # Releases before 0.2.0 did not store the URL, so an empty one may mean this Pi-hole.
@@ -102,51 +104,59 @@ def records_of_same_id(
     return stack_by_record
 
 
-def notices(live: Iterable[LiveRecord], planned: Iterable[Record], url: str) -> Iterator[Notice]:
+def make_left_record_notices(
+    live: Iterable[LiveRecord], planned: Iterable[Record], url: str
+) -> Iterator[Notice]:
     """Yield notices for the unplanned DNS records that stay because another stack has them too.
 
     The `doubt` of such a record is the end of the message, and names the other stack. Records whose
     doubt is `UNPROVEN` are skipped, since no other stack has them. `url` is the Pi-hole's.
     """
-    wanted = set(map(record_id, planned))
+    wanted = set(map(make_record_id, planned))
     by_doubt = dict[str, set[str]]()
     for record in live:
-        if record.ours and record.doubt not in ("", UNPROVEN) and record_id(record) not in wanted:
-            by_doubt.setdefault(record.doubt, set()).add(record_id(record))
+        if (
+            record.ours
+            and record.doubt not in ("", UNPROVEN)
+            and make_record_id(record) not in wanted
+        ):
+            by_doubt.setdefault(record.doubt, set()).add(make_record_id(record))
     for doubt, names in sorted(by_doubt.items()):
-        message = f"pic does not delete the records with its marker that {doubt}: {listed(names)}"
+        message = f"pic does not delete the records with its marker that {doubt}: {format_name_list(names)}"
         yield Notice(Reason.RECORD_LEFT, Ref("Pi-hole", "", url), message)
 
 
-def listed(names: Iterable[str]) -> str:
+def format_name_list(names: Iterable[str]) -> str:
     """Return the first few names in sorted order, and how many more there are."""
     ordered = sorted(names)
     more = f" and {len(ordered) - _MOST_NAMED} more" if len(ordered) > _MOST_NAMED else ""
     return f"{', '.join(ordered[:_MOST_NAMED])}{more}"
 
 
-def stack_with_same_marker(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> str:
+def find_stack_with_same_marker(
+    snapshot: Snapshot, ownership: Ownership, settings: Settings
+) -> str:
     """Return another stack that marks its resources in Pangolin as this one does; else empty.
 
     A marker has the stack's id and a simplified name, so `a.b` and `a_b` can have the same one.
     """
-    own = _name_in_marker(ownership.stack.removeprefix(f"{PROJECT}."))
+    own = _format_name_for_marker(ownership.stack.removeprefix(f"{PROJECT}."))
     # An operator's objects are in namespaces, and have labels in place of this marker.
     registers = None if snapshot.schema.namespaced else snapshot.registers
-    others = _other_registers(registers or {}, ownership.stack, ownership.earlier)
+    others = _list_other_registers(registers or {}, ownership.stack, ownership.earlier)
     for name, register in others:
         # `known` says which Pangolin, organisation and stack id that register is for.
-        if _name_in_marker(name) == own and matches_settings(register.known, settings):
+        if _format_name_for_marker(name) == own and matches_settings(register.known, settings):
             return name
     return ""
 
 
-def _name_in_marker(name: str) -> str:
+def _format_name_for_marker(name: str) -> str:
     """Return the name of a stack as the identifier of a resource in Pangolin spells it."""
     return re.sub(r"[^A-Za-z0-9]+", "-", name)[:_NAME_LENGTH].strip("-")
 
 
-def _other_registers(
+def _list_other_registers(
     registers: Mapping[str, Register], *labels: str
 ) -> Iterator[tuple[str, Register]]:
     """Yield the name and the register of each stack whose label is not among `labels`.
@@ -157,7 +167,7 @@ def _other_registers(
         yield label.removeprefix(f"{PROJECT}."), registers[label]
 
 
-def is_unclear(record: LiveRecord) -> bool:
+def has_unclear_maker(record: LiveRecord) -> bool:
     """Say whether pic has yet to find out which stack made a DNS record.
 
     The first release, before 0.1.0, gave all stacks of a cluster the same marker. A record with
@@ -166,7 +176,7 @@ def is_unclear(record: LiveRecord) -> bool:
     return record.legacy and record.ours
 
 
-def managed_records(
+def select_managed_records(
     records: Iterable[LiveRecord], planned: Collection[str]
 ) -> Iterator[LiveRecord]:
     """Yield the live DNS records that this stack manages.
@@ -180,6 +190,6 @@ def managed_records(
     """
     for record in records:
         # `UNPROVEN` only says that the register lacks the record. No other stack claims it.
-        is_sure = not is_unclear(record) and record.doubt in ("", UNPROVEN)
-        if record.ours and (is_sure or record_id(record) in planned):
+        is_sure = not has_unclear_maker(record) and record.doubt in ("", UNPROVEN)
+        if record.ours and (is_sure or make_record_id(record) in planned):
             yield record

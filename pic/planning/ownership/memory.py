@@ -38,22 +38,22 @@ from pic.model.register import (
     RecordEntry,
     Register,
     RegisterStatus,
-    bucket_of,
-    expired,
-    moment,
-    timestamp,
+    choose_bucket,
+    format_time,
+    has_expired,
+    parse_time,
 )
-from pic.model.widening import needing_approval, restrict, widenings
-from pic.model.writes import NO_WRITES, Writes, access_to_clear
+from pic.model.widening import find_widenings, find_widenings_to_approve, restrict_policy
+from pic.model.writes import NO_WRITES, Writes, parse_access_to_clear
 from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.other_stacks import (
     Entry,
     OtherStackEntry,
     OtherStacks,
-    lost_conflict,
-    other_stacks_of,
+    find_other_stacks,
+    has_lost_conflict,
 )
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings
 
 # How long pic remembers the protection of a host that is gone.
@@ -115,8 +115,8 @@ class Ownership:
     earlier: str = ""
     stack_id: str = ""
 
-    def of(self, live: LiveResource) -> OwnerKind:
-        """Return who owns an object by its labels alone. `Memory.kind_of` asks the register too."""
+    def classify_by_labels(self, live: LiveResource) -> OwnerKind:
+        """Return who owns an object by its labels alone. `Memory.classify_owner` asks the register too."""
         # `offered` means that `pic:takeOver` names the host. pic then treats the object like one of
         # the earlier stack, which `pic:adoptFrom` names.
         if live.offered:
@@ -124,11 +124,15 @@ class Ownership:
         # The label comes before the field manager, since pic is the manager in every stack.
         label = live.labels.get(names.STACK_LABEL)
         if label is not None:
-            return self._of_stack(label, live.labels.get(names.STACK_ID_LABEL, ""))
+            return self._classify_stack_label(label, live.labels.get(names.STACK_ID_LABEL, ""))
         # Fields that pic wrote, but no stack label, mean that someone has removed the labels.
-        return OwnerKind.STRIPPED if live.has_fields_of_pic else self.without_manager(live)
+        return (
+            OwnerKind.STRIPPED
+            if live.has_fields_of_pic
+            else self.classify_without_stack_label(live)
+        )
 
-    def without_manager(self, live: LiveResource) -> OwnerKind:
+    def classify_without_stack_label(self, live: LiveResource) -> OwnerKind:
         """Return who owns an object that has no stack label, by its other labels alone.
 
         The labels `SEED_LABELS` show pic's predecessor, the Go controller. Without them, another
@@ -156,11 +160,13 @@ class Ownership:
         return (
             live.labels.get(names.STACK_ID_LABEL, "") == self.stack_id
             and bool(uid_label)
-            and (owner is None or names.label_value(owner.uid) == uid_label)
-            and any(live.name == names.object_name(live.namespace, it, live.host) for it in sources)
+            and (owner is None or names.make_label_value(owner.uid) == uid_label)
+            and any(
+                live.name == names.make_object_name(live.namespace, it, live.host) for it in sources
+            )
         )
 
-    def _of_stack(self, label: str, stack_id: str) -> OwnerKind:
+    def _classify_stack_label(self, label: str, stack_id: str) -> OwnerKind:
         """Return who owns an object with some stack label and stack id.
 
         `self.earlier` is the label of the stack in `pic:adoptFrom`. That may be our own label, to
@@ -246,12 +252,12 @@ class Memory:
         unconfirmed = dict(self.writes.unconfirmed)
         for old_name, new_name in new_names.items():
             if old := self.register.hosts.get(old_name):
-                entries[new_name] = _rename_entry(old, new_name)
+                entries[new_name] = _make_renamed_entry(old, new_name)
                 entries[old_name] = replace(old, gone=old.gone or self.now, gone_by=GoneBy.RENAMED)
                 host_by_object[entries[new_name].key] = new_name
             if old_name in unconfirmed:
                 to_clear = unconfirmed.get(new_name, NO_ACCESS)
-                unconfirmed[new_name] = to_clear.filled_from(unconfirmed[old_name])
+                unconfirmed[new_name] = to_clear.with_defaults(unconfirmed[old_name])
         return replace(
             self,
             register=replace(self.register, hosts=entries),
@@ -265,7 +271,7 @@ class Memory:
         # `is_all` says that too many writes were unconfirmed to name their hosts.
         is_in_write_record = self.writes.is_all or host in self.writes.unconfirmed
         # If pic could not store the record of writes, the entry itself has the mark.
-        return not is_in_write_record and self._access_to_clear_in_entry(host) is None
+        return not is_in_write_record and self._find_access_to_clear_in_entry(host) is None
 
     def is_inferred(self, name: str) -> bool:
         """Say whether only its marker in the target shows that a host or record is ours.
@@ -296,24 +302,24 @@ class Memory:
         """Whether `pic:adoptFrom` names this stack, to keep what it made under another id."""
         return bool(self.ownership.earlier) and self.ownership.earlier == self.ownership.stack
 
-    def access_to_clear(self, host: str) -> Access:
+    def find_access_to_clear(self, host: str) -> Access:
         """Return the parts of a host's access that an unconfirmed write was to remove.
 
         Each such part has an empty value, and all other parts are None. The record of writes names
         them, or the host's entry if pic could not store that record.
         """
         by_writes = self.writes.unconfirmed.get(host, NO_ACCESS)
-        by_entry = self._access_to_clear_in_entry(host)
-        return by_writes.filled_from(by_entry) if by_entry else by_writes
+        by_entry = self._find_access_to_clear_in_entry(host)
+        return by_writes.with_defaults(by_entry) if by_entry else by_writes
 
-    def _access_to_clear_in_entry(self, host: str) -> Access | None:
+    def _find_access_to_clear_in_entry(self, host: str) -> Access | None:
         """Return the access that a host's entry says is still to be removed, or None.
 
         If pic cannot store the record of writes, it notes an unconfirmed write in the entry's
         `spec_hash` instead. None means that the entry has no such note.
         """
         entry = self.register.hosts.get(host)
-        return access_to_clear(entry.spec_hash) if entry else None
+        return parse_access_to_clear(entry.spec_hash) if entry else None
 
     @property
     def other_stack_id(self) -> str:
@@ -326,7 +332,7 @@ class Memory:
         ids = {bucket.stack_id for bucket in self.stored.buckets.values()}
         return min(ids - {"", self.ownership.stack_id}, default="")
 
-    def entry(self, host: str) -> HostEntry | None:
+    def find_entry(self, host: str) -> HostEntry | None:
         """Return the entry of a host that exists or is still reserved; else None.
 
         That is the entry of another stack, if that stack had the host last.
@@ -334,25 +340,27 @@ class Memory:
         own = self.register.hosts.get(host)
         if own and not own.gone:
             return own
-        if other := self.inherited(host):
+        if other := self.find_inherited_entry(host):
             # The tunnel, the hash and the move describe what the other stack has deployed.
             return replace(other.entry, tunnel="", spec_hash="", moved_from="")
         return own if own and self.is_unexpired(own) else None
 
-    def last_entry(self, host: str) -> HostEntry | None:
+    def find_last_entry(self, host: str) -> HostEntry | None:
         """Return a host's entry, even an expired one if the host was protected; else None.
 
         With it, the guard notices a host that comes back without its protection. Of several expired
         entries, in any stack, the latest counts. An entry that lost a conflict never does.
         """
-        if entry := self.entry(host):
+        if entry := self.find_entry(host):
             return entry
-        of_other_stacks = self.other_stacks.hosts(host) if self.other_stacks else ()
+        of_other_stacks = self.other_stacks.list_host_entries(host) if self.other_stacks else ()
         entries = (self.register.hosts.get(host), *(it.entry for it in of_other_stacks))
         protected = (
-            it for it in entries if it and not lost_conflict(it) and self.remembers_protection(it)
+            it
+            for it in entries
+            if it and not has_lost_conflict(it) and self.remembers_protection(it)
         )
-        return max(protected, key=_recency, default=None)
+        return max(protected, key=_rank_by_recency, default=None)
 
     def remembers_protection(self, entry: AnyEntry) -> bool:
         """Say whether an entry has a protection that pic still remembers after the removal.
@@ -361,14 +369,14 @@ class Memory:
         """
         return (
             isinstance(entry, HostEntry)
-            and not expired(entry.gone, self.now, _PROTECTION_REMEMBERED_FOR)
+            and not has_expired(entry.gone, self.now, _PROTECTION_REMEMBERED_FOR)
             # A second name waits for the login of a host that may still be live.
             and (bool(entry.second_name_of) or not self.limits.is_of_preview(entry))
             # The host was protected if making it public (`OPEN`) would be a widening, or if its
             # proxy had a filter that the guard would miss.
             and bool(
                 entry.requires_login
-                or widenings(entry.policy, OPEN)
+                or find_widenings(entry.policy, OPEN)
                 or (entry.proxy and entry.proxy.protects)
             )
         )
@@ -380,15 +388,17 @@ class Memory:
         the host leads to, such as a route of another namespace.
         """
         has_approvals = isinstance(entry, HostEntry) and bool(entry.shared)
-        return has_approvals and not expired(entry.gone, self.now, _PROTECTION_REMEMBERED_FOR)
+        return has_approvals and not has_expired(entry.gone, self.now, _PROTECTION_REMEMBERED_FOR)
 
-    def inherited(self, host: str) -> OtherStackEntry[HostEntry] | None:
+    def find_inherited_entry(self, host: str) -> OtherStackEntry[HostEntry] | None:
         """Return the entry of another stack that has a host now or had it last; else None."""
         if self.other_stacks is None:
             return None
-        return self._last_other_owner(self.register.hosts.get(host), self.other_entries(host))
+        return self._find_last_other_owner(
+            self.register.hosts.get(host), self.list_other_stack_entries(host)
+        )
 
-    def _last_other_owner(
+    def _find_last_other_owner(
         self, own: Entry | None, others: Iterable[OtherStackEntry[Entry]]
     ) -> OtherStackEntry[Entry] | None:
         """Return the entry of the other stack that has a host or record, or had it last.
@@ -399,14 +409,19 @@ class Memory:
         if own and not own.gone:
             return None
         owners = (
-            it for it in others if self.is_unexpired(it.entry) and not lost_conflict(it.entry)
+            it for it in others if self.is_unexpired(it.entry) and not has_lost_conflict(it.entry)
         )
-        last = max(owners, key=lambda it: _recency(it.entry), default=None)
-        if last and own and self.is_unexpired(own) and _recency(own) >= _recency(last.entry):
+        last = max(owners, key=lambda it: _rank_by_recency(it.entry), default=None)
+        if (
+            last
+            and own
+            and self.is_unexpired(own)
+            and _rank_by_recency(own) >= _rank_by_recency(last.entry)
+        ):
             return None
         return last
 
-    def other_entries(self, host: str) -> list[OtherStackEntry[HostEntry]]:
+    def list_other_stack_entries(self, host: str) -> list[OtherStackEntry[HostEntry]]:
         """Return the other stacks' entries of a host, the oldest first.
 
         An entry counts until it expires, and also after that if it lost a conflict. A stale copy of
@@ -416,30 +431,30 @@ class Memory:
             return []
         found = [
             it
-            for it in self.other_stacks.hosts(host)
-            if self.is_unexpired(it.entry) or lost_conflict(it.entry)
+            for it in self.other_stacks.list_host_entries(host)
+            if self.is_unexpired(it.entry) or has_lost_conflict(it.entry)
         ]
         own = self.register.hosts.get(host)
         if not own or not self.is_unexpired(own):
             return found
         # After `pic:adoptFrom`, the old stack still has copies of the entries. A copy is dropped
         # only if this stack would see the old stack's resource, in case that exists.
-        would_see = self.other_stacks.lists
+        would_see = self.other_stacks.can_see_resource
         return [it for it in found if not (would_see(it) and _is_stale_copy(own, it.entry))]
 
-    def for_next_register(self, kept: Iterable[str], lost: Iterable[str]) -> "Memory":
+    def copy_for_next_register(self, kept: Iterable[str], lost: Iterable[str]) -> "Memory":
         """Return a copy of this memory, prepared as the start of the next register.
 
         Args:
             kept: The hosts of the plan. If another stack had such a host last, its entry is copied.
                 The digest of a held change depends on that entry's time and serial.
-            lost: The hosts that are removed because another stack had them first (`lost_conflict`).
+            lost: The hosts that are removed because another stack had them first (`has_lost_conflict`).
         """
         if self.other_stacks is None:
             return self
         hosts = dict(self.register.hosts)
         for host in kept:
-            if self.inherited(host) and (entry := self.entry(host)):
+            if self.find_inherited_entry(host) and (entry := self.find_entry(host)):
                 hosts[host] = entry
         for host in lost:
             # A move from its own namespace is how the register notes a lost conflict.
@@ -448,7 +463,7 @@ class Memory:
 
     def is_unexpired(self, entry: AnyEntry) -> bool:
         """Say whether the host or record of an entry exists, or is still reserved."""
-        return not expired(entry.gone, self.now, self.limits.move_after)
+        return not has_expired(entry.gone, self.now, self.limits.move_after)
 
     def is_recent(self, gone: str) -> bool:
         """Say whether a time of removal is so recent that registers still keep the entry.
@@ -457,16 +472,20 @@ class Memory:
         towards the limit (`pic:removalWindow`). An empty `gone` means no removal, and gives False.
         """
         age = max(self.limits.move_after, self.limits.settings.removal_window)
-        return bool(gone) and not expired(gone, self.now, age)
+        return bool(gone) and not has_expired(gone, self.now, age)
 
-    def earlier_name(self, live: LiveResource) -> str:
+    def find_former_stack_name(self, live: LiveResource) -> str:
         """Return the name that this stack may have had when it made a foreign object; else empty.
 
         A renamed stack keeps its id. So the name is that of a stack with our id, found on the
         object's labels or in a register that has the host.
         """
         ours = self.ownership
-        label = self.other_stacks.with_id(ours.stack_id, live.host) if self.other_stacks else ""
+        label = (
+            self.other_stacks.find_label_by_id(ours.stack_id, live.host)
+            if self.other_stacks
+            else ""
+        )
         if ours.stack_id and live.labels.get(names.STACK_ID_LABEL) == ours.stack_id:
             label = live.labels.get(names.STACK_LABEL, "")
         # After a rename, the new stack's register is empty. So a stack that has the host in its
@@ -476,28 +495,30 @@ class Memory:
         # A stack label is `<project>.<stack>`.
         return label.partition(".")[2]
 
-    def record(self, record: str) -> RecordEntry | None:
+    def find_record_entry(self, record: str) -> RecordEntry | None:
         """Return this stack's entry of a DNS record that exists or is still reserved; else None."""
         entry = self.register.records.get(record)
         return entry if entry and self.is_unexpired(entry) else None
 
-    def other_records(self, record: str) -> list[OtherStackEntry[RecordEntry]]:
+    def list_other_stack_records(self, record: str) -> list[OtherStackEntry[RecordEntry]]:
         """Return the entries that other stacks have for a DNS record, the oldest first."""
-        return self.other_stacks.records(record) if self.other_stacks else []
+        return self.other_stacks.list_record_entries(record) if self.other_stacks else []
 
-    def inherited_record(self, record: str) -> OtherStackEntry[RecordEntry] | None:
+    def find_inherited_record(self, record: str) -> OtherStackEntry[RecordEntry] | None:
         """Return the entry of another stack that had a record last and removed it; else None."""
-        last = self._last_other_owner(self.register.records.get(record), self.other_records(record))
+        last = self._find_last_other_owner(
+            self.register.records.get(record), self.list_other_stack_records(record)
+        )
         # While the other stack has the record, pic:piholeTakeOver decides, and not the guard.
         return last if last and last.entry.gone else None
 
-    def last_record(self, record: str) -> RecordEntry | None:
+    def find_last_record_entry(self, record: str) -> RecordEntry | None:
         """Return the entry of a DNS record, or that of another stack that removed it last.
 
         The result is None if no such entry exists or is still reserved.
         """
-        other = self.inherited_record(record)
-        return other.entry if other else self.record(record)
+        other = self.find_inherited_record(record)
+        return other.entry if other else self.find_record_entry(record)
 
     def with_registered_host(self, live: LiveResource) -> LiveResource:
         """Return a live object with its host reset to the one that pic made it for.
@@ -508,14 +529,14 @@ class Memory:
         made_for = self.hosts.get(live.key, live.host)
         return live if made_for == live.host else replace(live, host=made_for)
 
-    def kind_of(self, live: LiveResource) -> OwnerKind:
+    def classify_owner(self, live: LiveResource) -> OwnerKind:
         """Return who owns a live object, by its labels and by what pic remembers.
 
         Tenants can write labels, so the register has to confirm them. An object with unconfirmed
         labels gets the kind `STRANGER`. `EARLIER` means the stack in `pic:adoptFrom`, and
         `STRIPPED` means that pic wrote the object and someone removed its labels.
         """
-        kind = self.ownership.of(live)
+        kind = self.ownership.classify_by_labels(live)
         # An observed resource was read from Pangolin. No tenant writes there, so its marker is
         # proof enough.
         if live.is_observed:
@@ -524,13 +545,17 @@ class Memory:
             return kind if live.key in self.earlier_keys else OwnerKind.STRANGER
         if kind is OwnerKind.STRIPPED:
             # The name of the field manager is the same in every stack, and anyone may use it.
-            return kind if live.key in self.hosts else self.ownership.without_manager(live)
+            return (
+                kind
+                if live.key in self.hosts
+                else self.ownership.classify_without_stack_label(live)
+            )
         # `strict` is false until a register has begun. `hosts` has the objects that pic remembers.
         if kind is not OwnerKind.OURS or not self.strict or live.key in self.hosts:
             return kind
         # The object has our labels, but pic does not remember it. If its host has no entry, it must
         # look like pic's work. Otherwise it must be the object that a move has replaced.
-        entry = self.entry(live.host)
+        entry = self.find_entry(live.host)
         if entry is None:
             is_ours = self.ownership.could_have_made(live)
         else:
@@ -538,7 +563,7 @@ class Memory:
         return OwnerKind.OURS if is_ours else OwnerKind.STRANGER
 
 
-def _rename_entry(old: HostEntry, host: str) -> HostEntry:
+def _make_renamed_entry(old: HostEntry, host: str) -> HostEntry:
     """Return the entry of a renamed resource: its owners, and what pic has set and seen there.
 
     The fields are listed one by one, because a new name must inherit nothing that approves a later
@@ -547,7 +572,7 @@ def _rename_entry(old: HostEntry, host: str) -> HostEntry:
     return HostEntry(
         host=host,
         namespace=old.namespace,
-        name=names.object_name(old.namespace, old.source.partition("/")[2], host),
+        name=names.make_object_name(old.namespace, old.source.partition("/")[2], host),
         source=old.source,
         tunnel=old.tunnel,
         sso=old.sso,
@@ -573,13 +598,13 @@ def _rename_entry(old: HostEntry, host: str) -> HostEntry:
     )
 
 
-def _recency(entry: AnyEntry) -> tuple[bool, bool, datetime, bool, bool]:
+def _rank_by_recency(entry: AnyEntry) -> tuple[bool, bool, datetime, bool, bool]:
     """Return a sort key that is highest for the entry of the stack that had a name last.
 
     In this order, it prefers an entry that is not gone, one that lost no conflict, the later
     removal, a host with a login, and a host with a block.
     """
-    order = not entry.gone, not lost_conflict(entry), moment(entry.gone)
+    order = not entry.gone, not has_lost_conflict(entry), parse_time(entry.gone)
     if isinstance(entry, RecordEntry):
         return *order, False, False
     return *order, entry.policy.has_login, entry.block_access
@@ -595,14 +620,18 @@ def _is_stale_copy(own: HostEntry, other: HostEntry) -> bool:
     return bool(own.gone) and is_newer and (own.key, own.since) == (other.key, other.since)
 
 
-def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memory:
+def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memory:
     """Return the `Memory` of a run, from the registers and the state in its snapshot."""
     registers = snapshot.registers
-    register = _with_awaited(_stored_register(registers, ownership.stack, settings), snapshot)
-    carried = _with_awaited(snapshot.state.carried, snapshot) if snapshot.state else NO_REGISTER
+    register = _with_awaited_entries(
+        _find_stored_register(registers, ownership.stack, settings), snapshot
+    )
+    carried = (
+        _with_awaited_entries(snapshot.state.carried, snapshot) if snapshot.state else NO_REGISTER
+    )
     adopted = (registers or {}).get(ownership.earlier)
     if adopted:
-        adopted = _with_awaited(adopted, snapshot)
+        adopted = _with_awaited_entries(adopted, snapshot)
     # The state fills the gaps of the register. The live hosts show which entries wrongly say
     # "private".
     with_state = _with_state(register, carried, snapshot, ownership)
@@ -629,8 +658,8 @@ def recall(snapshot: Snapshot, ownership: Ownership, settings: Settings) -> Memo
         strict=strict and bool(ownership.stack),
         hosts=host_by_object,
         earlier_keys=frozenset(entry.key for entry in adopted.hosts.values()) if adopted else None,
-        now=timestamp(moment(snapshot.now)) if snapshot.now else "",
-        other_stacks=other_stacks_of(snapshot, (ownership.stack, ownership.earlier), settings),
+        now=format_time(parse_time(snapshot.now)) if snapshot.now else "",
+        other_stacks=find_other_stacks(snapshot, (ownership.stack, ownership.earlier), settings),
         # Pangolin's list lacks details, so entries keep a hash of what was deployed.
         keeps_hashes=snapshot.schema.partial_list,
         # These are the state's copies of the buckets that the register lacks or has in older form.
@@ -653,7 +682,7 @@ def matches_settings(known: Known | None, settings: Settings) -> bool:
     return known is not None and (known.url, known.org, known.stack_id) == place
 
 
-def _stored_register(
+def _find_stored_register(
     registers: Mapping[str, Register] | None, stack: str, settings: Settings
 ) -> Register:
     """Return the register of a stack, or an empty one whose status says why there is none.
@@ -663,11 +692,11 @@ def _stored_register(
     """
     if registers is not None:
         return registers.get(stack, Register(RegisterStatus.ABSENT))
-    configured = bool(register_namespace(settings))
+    configured = bool(choose_register_namespace(settings))
     return Register(RegisterStatus.FORBIDDEN if configured else RegisterStatus.UNSET)
 
 
-def _with_awaited(register: Register, snapshot: Snapshot) -> Register:
+def _with_awaited_entries(register: Register, snapshot: Snapshot) -> Register:
     """Return a register in which each entry that was stored in another cluster is `AWAITED`.
 
     It may come from a backup of the namespace, or from the state. A source that is absent in this
@@ -679,17 +708,21 @@ def _with_awaited(register: Register, snapshot: Snapshot) -> Register:
     if not restored_buckets:
         return register
 
-    def marked(entries: Mapping[str, Entry]) -> dict[str, Entry]:
+    def with_awaited_flags(entries: Mapping[str, Entry]) -> dict[str, Entry]:
         """Return the entries, with `AWAITED` on those in a bucket from another cluster."""
         return {
-            name: _awaited(it) if bucket_of(it.host) in restored_buckets else it
+            name: _with_awaited_flag(it) if choose_bucket(it.host) in restored_buckets else it
             for name, it in entries.items()
         }
 
-    return replace(register, hosts=marked(register.hosts), records=marked(register.records))
+    return replace(
+        register,
+        hosts=with_awaited_flags(register.hosts),
+        records=with_awaited_flags(register.records),
+    )
 
 
-def _awaited(entry: Entry) -> Entry:
+def _with_awaited_flag(entry: Entry) -> Entry:
     """Return an entry with the flag `AWAITED`, which says that its source may still arrive.
 
     The field `held` has an entry's flags. An entry with `INFERRED`, which pic knows only by its
@@ -700,15 +733,15 @@ def _awaited(entry: Entry) -> Entry:
     return replace(entry, held=tuple(sorted({*entry.held, AWAITED})))
 
 
-def _records_known_here(snapshot: Snapshot, stack_id: str) -> set[str]:
+def _find_records_stored_here(snapshot: Snapshot, stack_id: str) -> set[str]:
     """Return the DNS records that a stack has stored in this cluster, under any of its names.
 
     After `pulumi stack rename`, the register still has the old name. The id of the stack stays.
     """
     known = set()
     for stored in (snapshot.registers or {}).values():
-        for name, entry in _with_awaited(stored, snapshot).records.items():
-            bucket = stored.buckets.get(bucket_of(entry.host))
+        for name, entry in _with_awaited_entries(stored, snapshot).records.items():
+            bucket = stored.buckets.get(choose_bucket(entry.host))
             is_own = bucket is not None and bucket.stack_id == stack_id
             has_seen_source = AWAITED not in entry.held and INFERRED not in entry.held
             if is_own and not entry.gone and has_seen_source:
@@ -740,7 +773,7 @@ def _with_state(
     for deployed in state.hosts:
         registered = hosts.get(deployed.host)
         if registered is None:
-            registered = _awaited(deployed) if has_register else deployed
+            registered = _with_awaited_flag(deployed) if has_register else deployed
         if registered.is_blocked_by_guard:
             # pic has blocked this host only for now. The state has that block and any edit from
             # the dashboard, and neither belongs in the entry.
@@ -748,7 +781,7 @@ def _with_state(
         # The entry may be older than the last deployment: its bucket is stale, or pic may not read
         # the register. A run without that permission updates no entries.
         is_stale = (
-            bucket_of(deployed.host) in outdated or register.status is RegisterStatus.FORBIDDEN
+            choose_bucket(deployed.host) in outdated or register.status is RegisterStatus.FORBIDDEN
         )
         if is_stale and registered.key == deployed.key:
             hosts[deployed.host] = _with_later_restrictions(registered, deployed)
@@ -758,14 +791,14 @@ def _with_state(
                 sso=registered.sso or deployed.sso,
                 block_access=registered.block_access
                 or (deployed.block_access and not registered.reopened),
-                access=registered.access.filled_from(deployed.access),
+                access=registered.access.with_defaults(deployed.access),
             )
     records = {**register.records, **carried.records}
     only_in_state = [it for it in state.records if it.record not in records]
-    known_here = _records_known_here(snapshot, ownership.stack_id) if only_in_state else set()
+    known_here = _find_records_stored_here(snapshot, ownership.stack_id) if only_in_state else set()
     for record in only_in_state:
         is_awaited = has_register and record.record not in known_here
-        records[record.record] = _awaited(record) if is_awaited else record
+        records[record.record] = _with_awaited_flag(record) if is_awaited else record
     return replace(register, hosts=hosts, records=records)
 
 
@@ -786,7 +819,11 @@ def _with_public_hosts_corrected(
     to_correct -= {it.host for it in lives if it.pangolin_id.private}
     hosts = dict(register.hosts)
     for live in lives:
-        if live.host in to_correct and live.is_observed and ownership.of(live) is OwnerKind.OURS:
+        if (
+            live.host in to_correct
+            and live.is_observed
+            and ownership.classify_by_labels(live) is OwnerKind.OURS
+        ):
             sso = bool(live.spec.http.sso)
             access = live.spec.access.in_force
             hosts[live.host] = replace(hosts[live.host], sso=sso, access=access)
@@ -805,7 +842,7 @@ def _drop_undone_logins(register: Register, snapshot: Snapshot, ownership: Owner
         if entry is None or not entry.unmanaged.sso or entry.unmanaged.shared:
             continue
         is_off = not (live.spec.http.sso or live.policy.shared or live.read_failure)
-        if is_off and live.is_observed and ownership.of(live) is OwnerKind.OURS:
+        if is_off and live.is_observed and ownership.classify_by_labels(live) is OwnerKind.OURS:
             by_others = replace(entry.unmanaged, sso=False)
             corrected[live.host] = replace(entry, sso=False, unmanaged=by_others)
     return replace(register, hosts={**register.hosts, **corrected}) if corrected else register
@@ -831,7 +868,7 @@ def _with_former_members(register: Register, snapshot: Snapshot) -> Register:
         for host, entry in hosts.items():
             deployed = getattr(entry.access, part)
             if deployed and any(counts[name] != 1 for name in deployed):
-                former = entry.former_members.filled_from(Access(**{part: deployed}))
+                former = entry.former_members.with_defaults(Access(**{part: deployed}))
                 hosts[host] = replace(entry, former_members=former)
     return replace(register, hosts=hosts)
 
@@ -861,10 +898,10 @@ def _with_later_restrictions(stale: HostEntry, deployed: HostEntry) -> HostEntry
     `deployed` that needs an approval is not copied.
     """
     policy = deployed.declared
-    # `needing_approval` lists the widenings, and `restrict` undoes them.
-    if needing_approval(stale.declared, policy):
-        policy = restrict(stale.declared, policy)
-    access = policy.into(stale.access.filled_from(deployed.access)).in_force
+    # `find_widenings_to_approve` lists the widenings, and `restrict` undoes them.
+    if find_widenings_to_approve(stale.declared, policy):
+        policy = restrict_policy(stale.declared, policy)
+    access = policy.to_access(stale.access.with_defaults(deployed.access)).in_force
     role_ids = stale.role_ids if access.roles == stale.access.roles else ()
     return replace(
         stale, sso=policy.sso, block_access=policy.blocked, access=access, role_ids=role_ids

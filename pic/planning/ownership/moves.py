@@ -27,7 +27,7 @@ def changes_owners(entry: HostEntry, resource: Resource) -> bool:
         return False
     if not entry.owners:
         return resource.namespace != entry.namespace
-    return entry.passes_to(resource.tenants or (resource.namespace,))
+    return entry.is_owned_outside(resource.tenants or (resource.namespace,))
 
 
 def is_move(entry: HostEntry, resource: Resource) -> bool:
@@ -38,7 +38,9 @@ def is_move(entry: HostEntry, resource: Resource) -> bool:
     return bool(entry.tenants or resource.tenants) and changes_owners(entry, resource)
 
 
-def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) -> LastMove | None:
+def find_move_to_record(
+    resource: Resource, lives: Sequence[LiveResource], memory: Memory
+) -> LastMove | None:
     """Return the move to note in a host's entry: one that this run begins, or an unfinished one.
 
     Args:
@@ -56,7 +58,9 @@ def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) 
     # pic knows this host only by its identifier in Pangolin, so the owner in its entry is a guess.
     if memory.is_inferred(resource.host):
         entry = None
-    old_backends = tuple(sorted(_backends(live.spec) - _backends(resource.spec)))
+    old_backends = tuple(
+        sorted(_collect_backend_addresses(live.spec) - _collect_backend_addresses(resource.spec))
+    )
     if live.namespace != resource.namespace or (entry and changes_owners(entry, resource)):
         return LastMove(live.namespace, old_backends)
     if entry is None or entry.last_move is None:
@@ -66,7 +70,7 @@ def recorded(resource: Resource, lives: Sequence[LiveResource], memory: Memory) 
     if resource.held:
         return entry.last_move
     # The new namespace may have asked for one of the old backends since.
-    remaining = set(entry.last_move.backends) - _backends(resource.spec)
+    remaining = set(entry.last_move.backends) - _collect_backend_addresses(resource.spec)
     return replace(entry.last_move, backends=tuple(sorted(remaining)))
 
 
@@ -85,17 +89,17 @@ def has_former_backend(entry: HostEntry, live: LiveResource | None) -> bool:
     """Say whether a moved host still leads to a backend of its former namespace."""
     if entry.last_move is None or live is None:
         return False
-    return not _backends(live.spec).isdisjoint(entry.last_move.backends)
+    return not _collect_backend_addresses(live.spec).isdisjoint(entry.last_move.backends)
 
 
-def backends_in_words(spec: Spec) -> str:
+def describe_backends(spec: Spec) -> str:
     """Return the backends of a resource as sorted text, such as `10.0.0.1:80, 10.0.0.2:80`.
 
     The digests with which users approve changes are hashed from this text, so it must not change.
     """
-    return ", ".join(sorted(_backends(spec)))
+    return ", ".join(sorted(_collect_backend_addresses(spec)))
 
 
-def _backends(spec: Spec) -> set[str]:
+def _collect_backend_addresses(spec: Spec) -> set[str]:
     """Return the backends of a resource, each as `address:port`."""
     return {f"{backend.ip}:{backend.port}" for backend in spec.targets}

@@ -18,8 +18,8 @@ from operator import attrgetter
 from pic.model import serialise, unmanaged
 from pic.model.access import NO_ACCESS
 from pic.model.names import GATEWAY
-from pic.model.plan import LiveResource, Plan, Record, Resource, record_id
-from pic.model.policy import OPEN, AccessPolicy, declared
+from pic.model.plan import LiveResource, Plan, Record, Resource, make_record_id
+from pic.model.policy import OPEN, AccessPolicy, make_declared_policy
 from pic.model.register import (
     BUCKETS,
     ORGANISATION,
@@ -31,7 +31,7 @@ from pic.model.register import (
     RecordEntry,
     Register,
     RegisterStatus,
-    bucket_of,
+    choose_bucket,
 )
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import Inventory
@@ -134,7 +134,7 @@ class RegisterBuilder:
     annotations: Mapping[str, AccessAnnotations] = field(default_factory=dict)
     former_annotations: Mapping[str, AccessAnnotations] = field(default_factory=dict)
 
-    def register(
+    def build(
         self,
         resources: Mapping[str, Resource],
         records: Mapping[str, Record],
@@ -152,19 +152,21 @@ class RegisterBuilder:
         if self.memory.stored.status in _UNREAD_STATUSES or not self.memory.ownership.stack:
             return None
         # A removed host may have no entry yet. It gets one that is built from its live object.
-        previous = {**old.hosts, **self._missing_entries(resources)}
+        previous = {**old.hosts, **self._make_missing_entries(resources)}
         # A removed host keeps its protection in its entry, in case it comes back.
         for host in previous.keys() & self.removed_access:
             previous[host] = with_protection_by_others(previous[host], self.removed_access[host])
-        planned = {host: self._host_entry(resource) for host, resource in resources.items()}
+        planned = {host: self._make_host_entry(resource) for host, resource in resources.items()}
         for host, withheld in self.withheld.items():
-            planned[host] = self._withheld_entry(withheld, is_live=host in resources)
+            planned[host] = self._make_withheld_entry(withheld, is_live=host in resources)
         planned.update(self.closed)
         hosts = {
             host: _without_needless_change(self._with_hold_marks(host, entry), previous.get(host))
-            for host, entry in self._next_entries(previous, planned, reasons)
+            for host, entry in self._merge_entries(previous, planned, reasons)
         }
-        next_records = self._next_entries(old.records, dict(self._record_entries(records)), reasons)
+        next_records = self._merge_entries(
+            old.records, dict(self._make_record_entries(records)), reasons
+        )
         record_entries = {name: self._with_hold_marks(name, entry) for name, entry in next_records}
         # A target that did not answer keeps its entries: the stored ones, or the newer copies that
         # are `carried` in Pulumi's state.
@@ -174,7 +176,7 @@ class RegisterBuilder:
             hosts = {**stored.hosts, **carried.hosts}
         if self.keeps_records:
             record_entries = {**stored.records, **carried.records}
-        return self._with_buckets(hosts, record_entries)
+        return self._divide_into_buckets(hosts, record_entries)
 
     def _with_hold_marks(self, name: str, entry: Entry) -> Entry:
         """Return an entry whose field `held` has this run's marks for a host or record.
@@ -184,7 +186,7 @@ class RegisterBuilder:
         marks = self.marks.get(name, ())
         return entry if marks == entry.held else replace(entry, held=marks)
 
-    def _missing_entries(self, resources: Mapping[str, Resource]) -> dict[str, HostEntry]:
+    def _make_missing_entries(self, resources: Mapping[str, Resource]) -> dict[str, HostEntry]:
         """Return entries, built from live objects, for the unplanned hosts that still need one.
 
         These are the hosts that this run removes and that the register lacks, and the held hosts
@@ -194,7 +196,7 @@ class RegisterBuilder:
         entries = {}
         # The register was lost.
         for host in self.removed_access.keys() - registered:
-            entry = entry_of_live(self.inventory.ours_for(host)[0])
+            entry = make_entry_from_live(self.inventory.get_own_objects(host)[0])
             if entry.namespace:
                 entries[host] = entry
         if not self.held:
@@ -202,21 +204,21 @@ class RegisterBuilder:
         # The host is between two namespaces, because its move is held. Without an entry to reserve
         # it, the new namespace would get it in the next run.
         for live in self.inventory.ours:
-            old = self._unexpired(registered.get(live.host))
+            old = self._keep_if_unexpired(registered.get(live.host))
             if old is None and live.host in self.held and live.host not in resources:
-                entries[live.host] = entry_of_live(live)
+                entries[live.host] = make_entry_from_live(live)
         return entries
 
-    def _host_entry(self, resource: Resource) -> HostEntry:
+    def _make_host_entry(self, resource: Resource) -> HostEntry:
         """Return the entry for a planned host, still without its time and its serial."""
         host = resource.host
         spec = resource.spec
         registered = self.memory.register.hosts.get(host)
-        lives = self.inventory.ours_for(host)
+        lives = self.inventory.get_own_objects(host)
         # A held host is declared as it is live, so its old entry has to complete the new one.
         old = registered if resource.held else None
-        sso, block = self._login_and_block(resource, old, lives)
-        source = _first_source(resource)
+        sso, block = self._choose_login_and_block(resource, old, lives)
+        source = _format_first_source(resource)
         # A held resource in Pangolin may name no source. The old entry then supplies it.
         if not source and old and self.memory.keeps_hashes:
             source = old.source
@@ -233,30 +235,30 @@ class RegisterBuilder:
             name=resource.name,
             source=source,
             # The declaration of a held host may lack the tunnel, so the old entry supplies it.
-            tunnel=old.tunnel if old else tunnel_of(resource),
+            tunnel=old.tunnel if old else format_tunnel(resource),
             sso=sso,
             block_access=block,
-            spec_hash=self._spec_hash(resource, registered, lives),
+            spec_hash=self._choose_spec_hash(resource, registered, lives),
             access=spec.access.in_force,
-            tenants=self._tenants(resource, old),
+            tenants=self._choose_tenants(resource, old),
             # After a failed move, the host is still in the namespace that it was to leave.
             moved_from="" if moved_from == resource.namespace else moved_from,
-            role_ids=self._role_ids(host, spec.access.roles or ()),
+            role_ids=self._find_role_ids(host, spec.access.roles or ()),
             former_members=old.former_members if old else NO_ACCESS,
             unmanaged=set_by_others,
-            former_uid=_former_uid(resource, registered, lives),
+            former_uid=_find_former_uid(resource, registered, lives),
             shared=resource.shared,
             proxy=resource.proxy,
             login_by_default=sso and host in self.default_logins,
             gateways=old.gateways if old and old.gateways else gateways,
-            last_move=moves.recorded(resource, lives, self.memory),
+            last_move=moves.find_move_to_record(resource, lives, self.memory),
             requires_login=resource.requires_login,
             reopened=bool(lives) and self._reopens(host),
             annotations=self.annotations.get(host, {}),
             former_annotations=self.former_annotations.get(host, {}),
         )
         # If both entries have a hash and no placeholder, pic can detect edits of the held host.
-        if old and all(serialise.deployed_hash(it.spec_hash) for it in (old, entry)):
+        if old and all(serialise.parse_deployed_hash(it.spec_hash) for it in (old, entry)):
             return self._without_edits(entry, old, resource)
         return entry
 
@@ -267,7 +269,7 @@ class RegisterBuilder:
             return False
         return old.has_temporary_block(is_confirmed=self.memory.is_confirmed(host))
 
-    def _login_and_block(
+    def _choose_login_and_block(
         self, resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]
     ) -> tuple[bool, bool]:
         """Return whether the entry of a planned host has a login, and whether it has a block.
@@ -285,7 +287,7 @@ class RegisterBuilder:
                 block |= bool(live.spec.http.block_access)
         # `keeps_protection` means that the installed CRD has no fields for login and block. The
         # entry then remembers both until the CRD is restored.
-        remembered = self.memory.entry(resource.host) if self.keeps_protection else None
+        remembered = self.memory.find_entry(resource.host) if self.keeps_protection else None
         if remembered and not moves.is_move(remembered, resource):
             return sso or remembered.sso, block or remembered.block_access
         return sso, block
@@ -304,19 +306,21 @@ class RegisterBuilder:
         access = entry.access
         if not resource.owners:
             access = edits.without_added_members(access, old.access)
-        lives = [it for it in self.inventory.ours_for(resource.host) if it.key == resource.key]
+        lives = [
+            it for it in self.inventory.get_own_objects(resource.host) if it.key == resource.key
+        ]
         if any(edits.has_edited_backends(it, old) for it in lives):
-            spec_hash = serialise.deployed_hash(old.spec_hash)
+            spec_hash = serialise.parse_deployed_hash(old.spec_hash)
         elif access != entry.access:
-            spec_hash = serialise.spec_hash(replace(resource.spec, access=access))
+            spec_hash = serialise.hash_spec(replace(resource.spec, access=access))
         else:
             return entry
-        role_ids = self._role_ids(resource.host, access.roles or ())
+        role_ids = self._find_role_ids(resource.host, access.roles or ())
         return replace(
             entry, spec_hash=spec_hash + serialise.EDITED, access=access, role_ids=role_ids
         )
 
-    def _tenants(self, resource: Resource, old: HostEntry | None) -> tuple[str, ...]:
+    def _choose_tenants(self, resource: Resource, old: HostEntry | None) -> tuple[str, ...]:
         """Return the namespaces that own a host behind a Gateway; empty for other hosts.
 
         A held host keeps its former owners, and gains those that this run has approved.
@@ -333,20 +337,22 @@ class RegisterBuilder:
             return ()
         return tuple(sorted({*old.owners, *self.approved_owners.get(resource.host, ())}))
 
-    def _withheld_entry(self, withheld: Withheld, *, is_live: bool) -> HostEntry:
+    def _make_withheld_entry(self, withheld: Withheld, *, is_live: bool) -> HostEntry:
         """Return the entry of a withheld host. It has the approved protection, not the deployed.
 
         `is_live` is true if the host stays published with a block, and false if it is unpublished.
         An unpublished host has no resource, so only the entry's `unmanaged` remembers the
         protection that others had set.
         """
-        entry = self._host_entry(withheld.resource)
+        entry = self._make_host_entry(withheld.resource)
         approved = withheld.approved
-        access = replace(approved.into(entry.access), private=approved.private or None).in_force
+        access = replace(
+            approved.to_access(entry.access), private=approved.private or None
+        ).in_force
         # A login or a block that others had set must still count as theirs, and not as pic's.
-        last = None if is_live else self.memory.last_entry(entry.host)
+        last = None if is_live else self.memory.find_last_entry(entry.host)
         earlier_by_others = last.unmanaged if last else OPEN
-        set_by_pic = declared(
+        set_by_pic = make_declared_policy(
             access,
             sso=approved.sso and not earlier_by_others.sso,
             blocked=approved.blocked and not earlier_by_others.blocked,
@@ -358,13 +364,15 @@ class RegisterBuilder:
             access=access,
             # This hash matches no plan, so each run reads the host again.
             spec_hash=serialise.UNSETTLED if entry.spec_hash else "",
-            role_ids=self._role_ids(entry.host, approved.roles if access.roles else ()),
-            unmanaged=entry.unmanaged if is_live else _set_by_others(approved, own=set_by_pic),
+            role_ids=self._find_role_ids(entry.host, approved.roles if access.roles else ()),
+            unmanaged=entry.unmanaged
+            if is_live
+            else _compute_protection_by_others(approved, own=set_by_pic),
             withheld=True,
             second_name_of=last.second_name_of if last else "",
         )
 
-    def _role_ids(self, host: str, roles: Sequence[str]) -> tuple[int, ...]:
+    def _find_role_ids(self, host: str, roles: Sequence[str]) -> tuple[int, ...]:
         """Return the id of each of a host's roles, or 0 if unknown; empty if all are unknown."""
         if not roles:
             return ()
@@ -373,7 +381,7 @@ class RegisterBuilder:
         ids = tuple(self.role_ids.get(name) or stored_ids.get(name, 0) for name in roles)
         return ids if any(ids) else ()
 
-    def _spec_hash(
+    def _choose_spec_hash(
         self, resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]
     ) -> str:
         """Return the hash of a planned resource, by which a later run can skip reading the host.
@@ -390,9 +398,11 @@ class RegisterBuilder:
         # unknown (`why`), or that has a second resource (`ambiguity`).
         if any(live.policy.shared or live.access.why or live.ambiguity for live in lives):
             return serialise.UNSETTLED
-        return serialise.spec_hash(resource.spec)
+        return serialise.hash_spec(resource.spec)
 
-    def _record_entries(self, records: Mapping[str, Record]) -> Iterator[tuple[str, RecordEntry]]:
+    def _make_record_entries(
+        self, records: Mapping[str, Record]
+    ) -> Iterator[tuple[str, RecordEntry]]:
         """Yield the id and the entry of each planned DNS record, still without time and serial."""
         for name, record in records.items():
             old = self.memory.register.records.get(name)
@@ -413,7 +423,7 @@ class RegisterBuilder:
             )
             yield name, entry
 
-    def _next_entries(
+    def _merge_entries(
         self, old: Mapping[str, Entry], new: Mapping[str, Entry], reasons: Mapping[str, GoneBy]
     ) -> Iterator[tuple[str, Entry]]:
         """Yield the entries of the next register: the planned ones, and the removed ones as gone.
@@ -424,14 +434,14 @@ class RegisterBuilder:
         for name, entry in new.items():
             if name in self.untouched:
                 continue
-            before = self._unexpired(old.get(name))
+            before = self._keep_if_unexpired(old.get(name))
             if name in self.approved:
                 dated = self._with_time_and_serial(before, entry)
                 serial = max(dated.serial, before.serial + 1 if before else 1)
                 yield name, replace(dated, serial=serial)
             elif name in self.held:
                 # The digest that this run prints covers time and serial, so both must stay.
-                last = before or self._expired_entry(entry) or entry
+                last = before or self._find_expired_entry(entry) or entry
                 yield name, replace(entry, since=last.since, serial=last.serial)
             else:
                 yield name, self._with_time_and_serial(before, entry)
@@ -443,16 +453,16 @@ class RegisterBuilder:
                 gone_by = reasons.get(name, GoneBy.PIC)
                 yield name, replace(entry, gone=self.memory.now, gone_by=gone_by)
 
-    def _expired_entry(self, entry: AnyEntry) -> HostEntry | None:
+    def _find_expired_entry(self, entry: AnyEntry) -> HostEntry | None:
         """Return the last entry of a host that comes back after its reservation ended, or None.
 
         `entry` is the planned one. The result is None for a DNS record, and for a host that is
         live.
         """
-        is_back = isinstance(entry, HostEntry) and not self.inventory.ours_for(entry.host)
-        return self.memory.last_entry(entry.host) if is_back else None
+        is_back = isinstance(entry, HostEntry) and not self.inventory.get_own_objects(entry.host)
+        return self.memory.find_last_entry(entry.host) if is_back else None
 
-    def _unexpired(self, entry: Entry | None) -> Entry | None:
+    def _keep_if_unexpired(self, entry: Entry | None) -> Entry | None:
         """Return an entry, or None if its reservation has ended."""
         return entry if entry and self.memory.is_unexpired(entry) else None
 
@@ -471,11 +481,16 @@ class RegisterBuilder:
         # ids.
         content_of = _CONTENT_GETTERS[type(new)]
         is_same = content_of(new) == content_of(old)
-        if is_same and old.since and old.serial and _unversioned(new) == _unversioned(old):
+        if (
+            is_same
+            and old.since
+            and old.serial
+            and _get_unversioned_values(new) == _get_unversioned_values(old)
+        ):
             return old
         return replace(new, since=since, serial=serial if is_same else serial + 1)
 
-    def _with_buckets(
+    def _divide_into_buckets(
         self, hosts: Mapping[str, HostEntry], records: Mapping[str, RecordEntry]
     ) -> Register:
         """Return the register that has the given entries, divided into its buckets.
@@ -485,10 +500,10 @@ class RegisterBuilder:
         out.
         """
         stored = self.memory.stored
-        old_hosts = _by_bucket(stored.hosts)
-        old_records = _by_bucket(stored.records)
-        new_hosts = _by_bucket(hosts)
-        new_records = _by_bucket(records)
+        old_hosts = _group_by_bucket(stored.hosts)
+        old_records = _group_by_bucket(stored.records)
+        new_hosts = _group_by_bucket(hosts)
+        new_records = _group_by_bucket(records)
         kept_hosts: dict[str, HostEntry] = {}
         kept_records: dict[str, RecordEntry] = {}
         buckets: dict[str, Bucket] = {}
@@ -550,7 +565,9 @@ def _without_needless_change(new: HostEntry, old: HostEntry | None) -> HostEntry
     return old if new == cleared else new
 
 
-def _former_uid(resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]) -> str:
+def _find_former_uid(
+    resource: Resource, old: HostEntry | None, lives: Sequence[LiveResource]
+) -> str:
     """Return the uid of the object that a host's new object replaces; empty if there is none.
 
     pic writes the register before a move. From then on the entry names the new object, and only
@@ -563,7 +580,7 @@ def _former_uid(resource: Resource, old: HostEntry | None, lives: Sequence[LiveR
     return old.former_uid if old and old.key == resource.key else ""
 
 
-def _unversioned(entry: AnyEntry) -> object:
+def _get_unversioned_values(entry: AnyEntry) -> object:
     """Return the values of the fields that may change without a new serial, such as role ids."""
     return attrgetter(*_UNVERSIONED)(entry) if isinstance(entry, HostEntry) else entry.proxy
 
@@ -574,7 +591,7 @@ def with_protection_by_others(entry: HostEntry, policy: AccessPolicy) -> HostEnt
     `policy` is all that protected the host. What pic has not set goes into `unmanaged`, so that the
     guard can hold the host if it comes back without it.
     """
-    set_by_others = _set_by_others(policy, own=entry.declared)
+    set_by_others = _compute_protection_by_others(policy, own=entry.declared)
     access = entry.access
     # A hold may have copied a login or rules of others into the entry. They remain theirs.
     copied = entry.unmanaged
@@ -588,24 +605,24 @@ def with_protection_by_others(entry: HostEntry, policy: AccessPolicy) -> HostEnt
     return replace(entry, access=access, unmanaged=OPEN if set_by_others == OPEN else set_by_others)
 
 
-def _set_by_others(policy: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
+def _compute_protection_by_others(policy: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
     """Return the protection in `policy` that pic has not set, including a login and a block.
 
     `policy` is all that protects a host, and `own` is what pic has set.
     """
     return replace(
-        unmanaged.of(policy, own),
+        unmanaged.select_protection(policy, own),
         enabled=policy.enabled,
         sso=policy.sso and not own.sso,
         blocked=policy.blocked and not own.blocked,
     )
 
 
-def _by_bucket(entries: Mapping[str, Entry]) -> dict[str, dict[str, Entry]]:
+def _group_by_bucket(entries: Mapping[str, Entry]) -> dict[str, dict[str, Entry]]:
     """Return entries grouped by the digit of their bucket."""
     buckets: dict[str, dict[str, Entry]] = {digit: {} for digit in BUCKETS}
     for name, entry in entries.items():
-        buckets[bucket_of(entry.host)][name] = entry
+        buckets[choose_bucket(entry.host)][name] = entry
     return buckets
 
 
@@ -617,16 +634,16 @@ def with_records_left(plan: Plan, stored: Register, left: Collection[Record]) ->
     """
     if plan.register is None:
         return plan
-    left_ids = set(map(record_id, left))
+    left_ids = set(map(make_record_id, left))
     kept = {name: stored.records[name] for name in stored.records.keys() & left_ids}
-    digits = {bucket_of(entry.host) for entry in kept.values()}
+    digits = {choose_bucket(entry.host) for entry in kept.values()}
     buckets_of_kept = {digit: stored.buckets[digit] for digit in digits}
     buckets = {**buckets_of_kept, **plan.register.buckets}
     records = {**plan.register.records, **kept}
     return replace(plan, register=replace(plan.register, records=records, buckets=buckets))
 
 
-def changed_buckets(planned: Register | None, stored: Register) -> tuple[str, ...]:
+def list_changed_buckets(planned: Register | None, stored: Register) -> tuple[str, ...]:
     """Return the digits of the buckets that a run has to write or delete.
 
     One more ConfigMap has what pic remembers of Pangolin's organisation, `Register.known`. If that
@@ -640,27 +657,27 @@ def changed_buckets(planned: Register | None, stored: Register) -> tuple[str, ..
     return tuple(changed)
 
 
-def entry_of_live(live: LiveResource) -> HostEntry:
+def make_entry_from_live(live: LiveResource) -> HostEntry:
     """Return what pic would remember of a live object that no register has."""
     http = live.spec.http
     return HostEntry(
         host=live.host,
         namespace=live.namespace,
         name=live.name,
-        source=_first_source(live),
-        tunnel=tunnel_of(live),
+        source=_format_first_source(live),
+        tunnel=format_tunnel(live),
         sso=bool(http.sso),
         block_access=bool(http.block_access),
         access=live.spec.access.in_force,
     )
 
 
-def tunnel_of(resource: Resource | LiveResource) -> str:
+def format_tunnel(resource: Resource | LiveResource) -> str:
     """Return the tunnel of a resource as `namespace/name`; empty if it has none."""
     tunnel = resource.spec.tunnel
     return f"{tunnel.namespace or resource.namespace}/{tunnel.name}" if tunnel else ""
 
 
-def _first_source(resource: Resource | LiveResource) -> str:
+def _format_first_source(resource: Resource | LiveResource) -> str:
     """Return the first source of a resource, such as `Ingress/web`; empty if it has none."""
     return resource.owners[0].entry if resource.owners else ""

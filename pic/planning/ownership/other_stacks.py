@@ -22,8 +22,8 @@ from pic.model.register import (
     HostEntry,
     RecordEntry,
     Register,
-    bucket_of,
-    moment,
+    choose_bucket,
+    parse_time,
 )
 from pic.settings.parse import Settings
 
@@ -48,11 +48,11 @@ class OtherStackEntry(Generic[Entry]):
     @property
     def rank(self) -> tuple[datetime, str]:
         """The sort key of the entry. Of two stacks with one host, the lower rank keeps the host."""
-        return moment(self.entry.since), self.stack
+        return parse_time(self.entry.since), self.stack
 
     def precedes(self, own: Entry, stack: str) -> bool:
         """Say whether this entry wins against the entry `own` of the stack with the given label."""
-        return self.rank < (moment(own.since), stack)
+        return self.rank < (parse_time(own.since), stack)
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +63,7 @@ class OtherStacks:
     cluster_id: str
     settings: Settings
 
-    def hosts(self, host: str) -> list[OtherStackEntry[HostEntry]]:
+    def list_host_entries(self, host: str) -> list[OtherStackEntry[HostEntry]]:
         """Return the other stacks' entries of a host, the oldest first.
 
         Stacks that deploy to another Pangolin or organisation are left out, and so are entries that
@@ -75,8 +75,8 @@ class OtherStacks:
         for stack, register in self.registers:
             entry = register.hosts.get(host)
             organisation = register.known
-            # `_local_bucket` is None for an entry that was restored from another cluster.
-            if not entry or not self._local_bucket(register, host):
+            # `_find_local_bucket` is None for an entry that was restored from another cluster.
+            if not entry or not self._find_local_bucket(register, host):
                 continue
             if (
                 uses_api
@@ -90,20 +90,20 @@ class OtherStacks:
             found.append(OtherStackEntry(stack, entry, is_same_target))
         return sorted(found, key=lambda it: it.rank)
 
-    def records(self, record: str) -> list[OtherStackEntry[RecordEntry]]:
+    def list_record_entries(self, record: str) -> list[OtherStackEntry[RecordEntry]]:
         """Return the other stacks' entries of a DNS record in our Pi-hole, the oldest first."""
         found = []
         for stack, register in self.registers:
             entry = register.records.get(record)
             if entry is None:
                 continue
-            bucket = self._local_bucket(register, entry.host)
+            bucket = self._find_local_bucket(register, entry.host)
             # Releases before 0.2.0 did not store the URL, so an empty one may mean this Pi-hole.
             if bucket and bucket.pihole in ("", self.settings.pihole_url):
                 found.append(OtherStackEntry(stack, entry))
         return sorted(found, key=lambda it: it.rank)
 
-    def with_id(self, stack_id: str, host: str) -> str:
+    def find_label_by_id(self, stack_id: str, host: str) -> str:
         """Return the label of another stack that has a stack id and a host; empty if none has.
 
         A renamed stack keeps its id, so this finds the register that it wrote under its old name.
@@ -112,12 +112,12 @@ class OtherStacks:
             entry = register.hosts.get(host)
             if entry is None or entry.gone:
                 continue
-            bucket = register.buckets.get(bucket_of(host))
+            bucket = register.buckets.get(choose_bucket(host))
             if stack_id and bucket and bucket.stack_id == stack_id:
                 return stack
         return ""
 
-    def lists(self, other: OtherStackEntry[HostEntry]) -> bool:
+    def can_see_resource(self, other: OtherStackEntry[HostEntry]) -> bool:
         """Say whether this stack looks where the resource of another stack's entry would be.
 
         With the Integration API (`direct`), it sees all resources of its organisation. Otherwise it
@@ -127,13 +127,13 @@ class OtherStacks:
         both_use_api = other.is_same_target and self.settings.capabilities.direct
         return both_use_api or not namespaces or other.entry.namespace in namespaces
 
-    def _local_bucket(self, register: Register, host: str) -> Bucket | None:
+    def _find_local_bucket(self, register: Register, host: str) -> Bucket | None:
         """Return the bucket with a host's entry; None if it was restored from another cluster."""
-        bucket = register.buckets.get(bucket_of(host))
+        bucket = register.buckets.get(choose_bucket(host))
         return bucket if bucket and bucket.cluster_id in ("", self.cluster_id) else None
 
 
-def other_stacks_of(
+def find_other_stacks(
     snapshot: Snapshot, own: Collection[str], settings: Settings
 ) -> OtherStacks | None:
     """Return the registers of all stacks whose label is not in `own`; None if there are none."""
@@ -142,7 +142,7 @@ def other_stacks_of(
     return OtherStacks(others, snapshot.cluster_id, settings) if others else None
 
 
-def lost_conflict(entry: AnyEntry) -> bool:
+def has_lost_conflict(entry: AnyEntry) -> bool:
     """Say whether a stack removed a host or a record because another stack had it first.
 
     The register has no field for that, and uses values that occur in no other case. A host is noted

@@ -23,7 +23,7 @@ from pic.settings.parse import Settings
 _ID_LENGTH = 8  # the characters of a stack's id that a marker has
 
 
-def advice(settings: Settings, steps: Sequence[Remedy], *, has_records: bool = True) -> str:
+def format_advice(settings: Settings, steps: Sequence[Remedy], *, has_records: bool = True) -> str:
     """Return a sentence that advises steps for a new cluster, with one for Pi-hole if needed.
 
     The extra step is to set `pic:piholeTakeOver`, so that the stack takes over the DNS records that
@@ -31,10 +31,12 @@ def advice(settings: Settings, steps: Sequence[Remedy], *, has_records: bool = T
     """
     if has_records and settings.capabilities.records and settings.pihole_take_over is TakeOver.NONE:
         steps = [*steps, Set("piholeTakeOver", "pic")]
-    return f"Only if the old cluster is gone for good, {', and '.join(map(wording.step, steps))}"
+    return f"Only if the old cluster is gone for good, {', and '.join(map(wording.advise, steps))}"
 
 
-def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog) -> None:
+def report_rebuilt_cluster(
+    request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
+) -> None:
     """Advise which settings to change if the cluster seems to have been rebuilt.
 
     One sign is that a wanted host or DNS record has the id of a stack that has no register here.
@@ -78,6 +80,6 @@ def report(request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLo
             # The component `pic.Exposure`, which runs in a user's own program, cannot do that.
             steps.append(Adopt(request.stack.partition(".")[2]))
             has_old_records |= bool(plan.records)
-    how = advice(settings, steps, has_records=has_old_records)
+    how = format_advice(settings, steps, has_records=has_old_records)
     message = f"{finding} {how} (docs/state.md#a-new-cluster)"
     notices.put(Notice(Reason.STACK_REBUILT, Ref("Setting", "", setting), message, urgent=True))

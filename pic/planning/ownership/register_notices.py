@@ -15,10 +15,10 @@ from pic.model.register import (
 )
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import OwnerKind, PlanRequest
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import choose_register_namespace
 
 
-def report(request: PlanRequest, notices: NoticeLog) -> None:
+def report_problems(request: PlanRequest, notices: NoticeLog) -> None:
     """Add notices if the register is missing, new, stale or damaged, or the stack has no id.
 
     A bucket is stale if its serial is lower than the one in the state, as after a restored backup.
@@ -27,7 +27,7 @@ def report(request: PlanRequest, notices: NoticeLog) -> None:
     # the API server's time.
     if not request.snapshot.now:
         return
-    notices.put(*_missing_notices(request))
+    notices.put(*_check_register_exists(request))
     stored = request.memory.stored
     state = request.snapshot.state
     serials = state.serials if state else {}
@@ -41,31 +41,31 @@ def report(request: PlanRequest, notices: NoticeLog) -> None:
             f"part {digit} of the register is not what pic last wrote. pic completes it from the"
             " state and the live hosts"
         )
-        notices.put(_notice(Reason.REGISTER_STALE, message))
+        notices.put(_make_register_notice(Reason.REGISTER_STALE, message))
     if not request.settings.stack_id and stored.status is not RegisterStatus.UNSET:
         message = (
             "the stack has no id, so pic cannot tell it from another with its name:"
-            f" {wording.step(Init('stackId'))}"
+            f" {wording.advise(Init('stackId'))}"
         )
         notices.put(Notice(Reason.STACK_ID_MISSING, Ref("Setting", "", "stackId"), message))
 
 
-def _missing_notices(request: PlanRequest) -> Iterator[Notice]:
+def _check_register_exists(request: PlanRequest) -> Iterator[Notice]:
     """Yield a notice if the register is not configured, not readable, missing or new."""
     memory = request.memory
-    namespace = register_namespace(request.settings)
+    namespace = choose_register_namespace(request.settings)
     match memory.stored.status:
         case RegisterStatus.UNSET:
-            advice = f"set {wording.setting('registerNamespace')}"
+            advice = f"set {wording.name_setting('registerNamespace')}"
             if not wording.is_component():
-                advice = f"run {wording.command('init')}, or {advice}"
-            yield _notice(
+                advice = f"run {wording.format_command('init')}, or {advice}"
+            yield _make_register_notice(
                 Reason.REGISTER_MISSING,
                 "no setting names a namespace for the register, so pic cannot remember who owns a"
                 f" host. To fix this, {advice}",
             )
         case RegisterStatus.FORBIDDEN:
-            yield _notice(
+            yield _make_register_notice(
                 Reason.REGISTER_MISSING,
                 f"pic may not list ConfigMaps in namespace {namespace}, so it can neither read nor"
                 " update its record of who owns a host. If the state has a copy, a deployment uses"
@@ -73,27 +73,29 @@ def _missing_notices(request: PlanRequest) -> Iterator[Notice]:
             )
         # Pulumi's state has the buckets in another namespace.
         case RegisterStatus.ABSENT if request.snapshot.state and request.snapshot.state.moving:
-            yield _notice(Reason.REGISTER_BEGUN, f"the register moves to namespace {namespace}")
+            yield _make_register_notice(
+                Reason.REGISTER_BEGUN, f"the register moves to namespace {namespace}"
+            )
         # `strict` means here that live objects bear this stack's id, so there has been a register.
         case RegisterStatus.ABSENT if memory.strict:
-            yield _notice(
+            yield _make_register_notice(
                 Reason.REGISTER_MISSING,
-                f"the register is missing from namespace {namespace}. {wording.deployer()} writes"
+                f"the register is missing from namespace {namespace}. {wording.name_deployer()} writes"
                 " it again from the state and the live hosts",
             )
         # A new stack begins its register with its first host, which is worth no notice.
         case RegisterStatus.ABSENT if any(
-            memory.kind_of(live) is OwnerKind.OURS for live in request.snapshot.live
+            memory.classify_owner(live) is OwnerKind.OURS for live in request.snapshot.live
         ):
-            yield _notice(
+            yield _make_register_notice(
                 Reason.REGISTER_BEGUN,
-                f"{wording.deployer()} creates the register, its record of who owns which host, in"
+                f"{wording.name_deployer()} creates the register, its record of who owns which host, in"
                 f" namespace {namespace}",
             )
         case _:
             return
 
 
-def _notice(reason: Reason, message: str) -> Notice:
+def _make_register_notice(reason: Reason, message: str) -> Notice:
     """Return a notice about the register as a whole."""
     return Notice(reason, Ref("Register", "", "register"), message)

@@ -21,13 +21,13 @@ BY_OTHERS = "set by others"
 UNCONFIRMED = "unconfirmed"
 
 
-def uncleared_access(resource: Resource, live: LiveResource, memory: Memory) -> Access:
+def find_uncleared_access(resource: Resource, live: LiveResource, memory: Memory) -> Access:
     """Return the parts of a host's access that an unconfirmed write has yet to remove.
 
     Each such part has an empty value, and all others are None. A part is left out if the live host
     has lost it already, or the planned resource sets it again.
     """
-    to_clear = memory.access_to_clear(resource.host)
+    to_clear = memory.find_access_to_clear(resource.host)
     if to_clear is NO_ACCESS:
         return to_clear
     already_removed: dict[str, Any] = dict.fromkeys(CREDENTIALS.keys() - live.policy.credentials)
@@ -49,7 +49,7 @@ def with_access_cleared(
     lives = {it.key: it for it in snapshot.live if it.is_observed}
     for resource in resources:
         live = lives.get(resource.key)
-        to_clear = uncleared_access(resource, live, memory) if live else NO_ACCESS
+        to_clear = find_uncleared_access(resource, live, memory) if live else NO_ACCESS
         if to_clear is NO_ACCESS:
             yield resource
             continue
@@ -58,11 +58,11 @@ def with_access_cleared(
         # for which the plan has none.
         if to_clear.checked is not None:
             backends = tuple(it if it.health else replace(it, health=CHECK_OFF) for it in backends)
-        access = resource.spec.access.filled_from(to_clear)
+        access = resource.spec.access.with_defaults(to_clear)
         yield replace(resource, spec=replace(resource.spec, access=access, targets=backends))
 
 
-def unverified_locks(
+def find_unverified_credentials(
     resource: Resource, live: LiveResource, memory: Memory
 ) -> Iterator[tuple[str, str]]:
     """Yield each lock of a host that may not have the value of its Secret, and the reason.

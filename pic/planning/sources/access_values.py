@@ -42,22 +42,22 @@ class UnusableError(ValueError):
     """A value that cannot be used; the text says what it must be."""
 
 
-def names(text: str) -> tuple[str, ...]:
+def parse_names(text: str) -> tuple[str, ...]:
     """Return the names in a list of roles or users."""
-    found = sorted(set(lists.items(text)) - {""})
+    found = sorted(set(lists.split_items(text)) - {""})
     if not found or not all(map(str.isprintable, found)):
         raise UnusableError("names, separated by commas")
     return tuple(found)
 
 
-def roles(text: str) -> tuple[str, ...]:
+def parse_roles(text: str) -> tuple[str, ...]:
     """Return the roles besides that of administrators, who pass every login without being named."""
-    return tuple(name for name in names(text) if name != ADMIN)
+    return tuple(name for name in parse_names(text) if name != ADMIN)
 
 
-def emails(text: str) -> tuple[str, ...]:
+def parse_emails(text: str) -> tuple[str, ...]:
     """Return the email addresses of a whitelist; `*@example.com` stands for a whole domain."""
-    found = tuple(sorted({name.lower() for name in names(text)}))
+    found = tuple(sorted({name.lower() for name in parse_names(text)}))
     for email in found:
         if len(email) > _LONGEST_EMAIL or not _EMAIL.fullmatch(email):
             raise UnusableError(
@@ -69,7 +69,7 @@ def emails(text: str) -> tuple[str, ...]:
 
 
 @lru_cache(maxsize=1024)  # YAML is slow, and a run needs each list before it plans and in each plan
-def rules(text: str) -> tuple[AccessRule, ...]:
+def parse_rules(text: str) -> tuple[AccessRule, ...]:
     """Parse the annotation `rules` into access rules, in their order and without duplicates.
 
     The text is a YAML list, or a string with commas, of rules such as `allow cidr 10.0.0.0/8`.
@@ -81,12 +81,12 @@ def rules(text: str) -> tuple[AccessRule, ...]:
     except (yaml.YAMLError, UnicodeError):
         raise UnusableError(_EXPECTED_LIST) from None
     if isinstance(listed, str):
-        listed = lists.items(text)
+        listed = lists.split_items(text)
     if not isinstance(listed, list):
         raise UnusableError(_EXPECTED_LIST)
     if len(listed) > MOST_RULES:
         raise UnusableError(f"at most {MOST_RULES} rules, not {len(listed)}")
-    return tuple(dict.fromkeys(_rule(at, item) for at, item in enumerate(listed, 1)))
+    return tuple(dict.fromkeys(_parse_rule(at, item) for at, item in enumerate(listed, 1)))
 
 
 def _check_size(text: str) -> None:
@@ -104,7 +104,7 @@ def _check_size(text: str) -> None:
             raise UnusableError(f"at most {MOST_RULES} rules")
 
 
-def _rule(number: int, item: object) -> AccessRule:
+def _parse_rule(number: int, item: object) -> AccessRule:
     """Parse one item of the list of rules: three words, as a string or as a list.
 
     `number` is the item's position, for the `UnusableError` that anything else raises.
@@ -129,10 +129,10 @@ def _rule(number: int, item: object) -> AccessRule:
             f"a list of rules. Rule {number}, {shown!r}, is not three words (an action, what to"
             f" match, and a value){hint}"
         ) from None
-    return _checked(number, action.lower(), match.lower().replace("_", "-"), value)
+    return _build_rule(number, action.lower(), match.lower().replace("_", "-"), value)
 
 
-def _checked(number: int, action: str, match: str, value: str) -> AccessRule:
+def _build_rule(number: int, action: str, match: str, value: str) -> AccessRule:
     """Return an access rule with its value in normal form, or raise an `UnusableError`.
 
     In `allow cidr 10.0.0.0/8`, the words are `action`, `match` and `value`. `number` is the rule's
@@ -140,9 +140,11 @@ def _checked(number: int, action: str, match: str, value: str) -> AccessRule:
     """
     where = f"a list of valid rules. In rule {number}"
     if action not in _ACTIONS:
-        raise UnusableError(f"{where}, {action[:_MOST_SHOWN]!r} is not {_either(_ACTIONS)}")
+        raise UnusableError(f"{where}, {action[:_MOST_SHOWN]!r} is not {_format_choices(_ACTIONS)}")
     if match not in RULE_KINDS:
-        raise UnusableError(f"{where}, {match[:_MOST_SHOWN]!r} is not {_either(tuple(RULE_KINDS))}")
+        raise UnusableError(
+            f"{where}, {match[:_MOST_SHOWN]!r} is not {_format_choices(tuple(RULE_KINDS))}"
+        )
     if match in ("ip", "cidr") and "%" in value:
         raise UnusableError(f"{where}, {value[:_MOST_SHOWN]!r} has an IPv6 zone. Remove the zone")
     try:
@@ -151,12 +153,12 @@ def _checked(number: int, action: str, match: str, value: str) -> AccessRule:
         raise UnusableError(f"{where}, {value[:_MOST_SHOWN]!r} is {error}") from None
 
 
-def _either(choices: tuple[str, ...]) -> str:
+def _format_choices(choices: tuple[str, ...]) -> str:
     """Return words as a choice, such as "a, b or c"."""
     return f"{', '.join(choices[:-1])} or {choices[-1]}"
 
 
-def secret(text: str, namespace: str, inherited: str = "") -> str:
+def parse_secret_name(text: str, namespace: str, inherited: str = "") -> str:
     """Return the Secret that a lock names, as `namespace/name`.
 
     An invalid name raises an `UnusableError`. So does a Secret of another namespace, unless it is
@@ -188,21 +190,21 @@ def is_private(text: str) -> bool:
     return text.lower() == "private"
 
 
-def check_mode(text: str) -> str:
+def parse_health_check_mode(text: str) -> str:
     """Return the mode of a health check."""
     if text.lower() not in ("http", "tcp"):
         raise UnusableError("http or tcp")
     return text.lower()
 
 
-def status(text: str) -> int:
+def parse_status(text: str) -> int:
     """Return the status that a health check expects."""
     if not re.fullmatch(r"[1-5][0-9][0-9]", text):
         raise UnusableError("one HTTP status from 100 to 599")
     return int(text)
 
 
-def typed(text: str, value_type: ValueType) -> Value:
+def parse_typed_value(text: str, value_type: ValueType) -> Value:
     """Parse the value of an annotation that pic passes on to Pangolin, or raise an error."""
     value = value_type.parse(text)
     if value is None:
@@ -210,21 +212,21 @@ def typed(text: str, value_type: ValueType) -> Value:
     return value
 
 
-def path(text: str) -> str:
+def parse_path(text: str) -> str:
     """Return the path of a health check."""
     if not _PATH.fullmatch(text):
         raise UnusableError("a path that begins with /, without spaces and backticks")
     return text
 
 
-def replacement(text: str) -> str:
+def parse_replacement(text: str) -> str:
     """Return what replaces a path, which may name groups of a regular expression."""
     if not _REPLACEMENT.fullmatch(text):
         raise UnusableError("a path without spaces and backticks")
     return text
 
 
-def rewrite_type(text: str) -> RewriteType:
+def parse_rewrite_type(text: str) -> RewriteType:
     """Return the type of a rewrite."""
     for kind in RewriteType:
         if text.lower().replace("-", "") == kind.lower():
@@ -232,17 +234,17 @@ def rewrite_type(text: str) -> RewriteType:
     raise UnusableError(f"one of {', '.join(RewriteType)}")
 
 
-def interval(text: str) -> int:
+def parse_interval(text: str) -> int:
     """Return the seconds between two health checks; a final `s` is allowed."""
-    return _number(text.removesuffix("s"), LONGEST_INTERVAL, "a number of seconds")
+    return _parse_number(text.removesuffix("s"), LONGEST_INTERVAL, "a number of seconds")
 
 
-def port(text: str) -> int:
+def parse_port(text: str) -> int:
     """Return a port."""
-    return _number(text, 65535, "a port")
+    return _parse_number(text, 65535, "a port")
 
 
-def _number(text: str, most: int, expected: str) -> int:
+def _parse_number(text: str, most: int, expected: str) -> int:
     """Return a whole number from 1 to `most`, or raise an error that asks for `expected`."""
     is_number = len(text) <= _LONGEST_NUMBER and text.isascii() and text.isdecimal()
     if not (is_number and 0 < int(text) <= most):

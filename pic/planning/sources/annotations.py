@@ -12,14 +12,14 @@ from functools import partial
 from typing import TypeVar
 
 from pic.core import lists
-from pic.core.text import not_filled_in
+from pic.core.text import describe_unfilled
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access, Rewrite
 from pic.model.backends import ALLOWED_SCHEMES, SCHEME_ALIASES, HealthCheck, RewriteType
 from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
-from pic.model.policy import AccessLevel, declared
+from pic.model.policy import AccessLevel, make_declared_policy
 from pic.planning.sources import access_values
 from pic.planning.sources.foreign import peers
 from pic.planning.sources.keys import (
@@ -140,7 +140,7 @@ class IngressOptions:
     unusable: Problem | None = field(default=None, compare=False)
 
     @property
-    def moves(self) -> bool:
+    def renames_hosts(self) -> bool:
         """Whether `domain-name` or `subdomain` is set, and so may rename the rules' hosts."""
         return bool(self.domain or self.subdomain)
 
@@ -150,7 +150,7 @@ class IngressOptions:
 
         That is so if the access policy that they declare is anything but public.
         """
-        policy = declared(
+        policy = make_declared_policy(
             self.access, sso=self.sso or self.require_login, blocked=self.block_access
         )
         return policy.level is not AccessLevel.PUBLIC
@@ -159,13 +159,15 @@ class IngressOptions:
 NO_OPTIONS = IngressOptions()
 
 
-def listed(items: Sequence[str], most: int = MOST_KEYS) -> str:
+def format_first_names(items: Sequence[str], most: int = MOST_KEYS) -> str:
     """Join the first few keys or other names for a message, and count the rest."""
     rest = f" and {len(items) - most} more" if len(items) > most else ""
     return f"{', '.join(items[:most])}{rest}"
 
 
-def switch(values: Mapping[str, str | None], key: str, *, null: Switch = Switch.ABSENT) -> Switch:
+def parse_switch(
+    values: Mapping[str, str | None], key: str, *, null: Switch = Switch.ABSENT
+) -> Switch:
     """Read a yes-or-no annotation: true/false/yes/no/on/off/1/0, any case, trimmed.
 
     Args:
@@ -208,9 +210,9 @@ def read(
         key.removeprefix(PREFIX): value for key, value in values.items() if key.startswith(PREFIX)
     }
     without_prefix = (LookAlike(key, key, values[key]) for key in sorted(values) if key in NAMES)
-    look_alikes = (*without_prefix, *LOOK_ALIKES.of(values, labels or {}))
+    look_alikes = (*without_prefix, *LOOK_ALIKES.find_all(values, labels or {}))
     return (
-        _Reader(ours, look_alikes).options(namespace, inherited)
+        _Reader(ours, look_alikes).parse_options(namespace, inherited)
         if ours or look_alikes
         else NO_OPTIONS
     )
@@ -219,7 +221,7 @@ def read(
 def asks_for_protection(key: str, value: str | None) -> bool:
     """Say whether an annotation is, or looks like, one of pic's that asks for protection."""
     # The name of pic's annotation that the key is or misspells, such as `sso`.
-    name = LOOK_ALIKES.labelled(key)
+    name = LOOK_ALIKES.resolve_key(key)
     if name is None:
         return False
     alike = LookAlike(key, name, value)
@@ -244,10 +246,14 @@ def resembles_protection(key: str, value: str | None) -> bool:
     """
     near = get_close_matches(key.removeprefix(PREFIX), RESTRICTING, cutoff=_TWO_TYPOS_SIMILARITY)
     # A key that `meant` recognises as a plain typo is handled as that annotation instead.
-    return bool(near) and not LOOK_ALIKES.meant(key) and switch({key: value}, key) is not Switch.OFF
+    return (
+        bool(near)
+        and not LOOK_ALIKES.resolve_typo(key)
+        and parse_switch({key: value}, key) is not Switch.OFF
+    )
 
 
-def with_misplaced(
+def with_misplaced_keys(
     options: IngressOptions, keys: Sequence[Misplaced], place: str
 ) -> IngressOptions:
     """Return `options` with the error that annotations for protection are in the wrong place.
@@ -262,7 +268,7 @@ def with_misplaced(
     )
     problem = Problem(Reason.UNKNOWN_ANNOTATION, message, misplaced=shown)
     problems = (*options.problems, problem)
-    meant = {LOOK_ALIKES.labelled(it.key) for it in keys}
+    meant = {LOOK_ALIKES.resolve_key(it.key) for it in keys}
     return replace(
         options,
         holds=True,
@@ -274,7 +280,7 @@ def with_misplaced(
     )
 
 
-def yaml_problems(ingress: Ingress) -> Iterator[Problem]:
+def find_yaml_problems(ingress: Ingress) -> Iterator[Problem]:
     """Yield the YAML mistakes in a source's annotations: unquoted values and repeated keys."""
     if not_text := ingress.mistakes.not_text:
         keys = ", ".join(key[:MOST_SHOWN] for key in not_text[:MOST_KEYS])
@@ -288,7 +294,7 @@ def yaml_problems(ingress: Ingress) -> Iterator[Problem]:
                 "the key annotations occurs twice, so all annotations under the first key are lost"
             )
             yield Problem(Reason.DUPLICATE_KEY, message)
-        elif LOOK_ALIKES.labelled(key) in SENSITIVE:
+        elif LOOK_ALIKES.resolve_key(key) in SENSITIVE:
             message = f"{key} occurs twice, and only the last value applies"
             yield Problem(Reason.DUPLICATE_KEY, message)
 
@@ -303,28 +309,28 @@ class _Reader:
         # The problems that keep the source's hosts as they are, by annotation.
         self.unreadable: dict[str, Problem] = {}
 
-    def options(self, namespace: str, inherited: Access) -> IngressOptions:
+    def parse_options(self, namespace: str, inherited: Access) -> IngressOptions:
         """Return what all of pic's annotations on the source ask for, with the problems found.
 
         If a value is unreadable, the result has `holds` set, and the source's hosts stay as they
         are. `namespace` is the source's, and `inherited` is the access that a route's Gateway asks
         for.
         """
-        self.report_unknown()
+        self.report_unknown_keys()
         options = IngressOptions(
-            enabled=self.state("enabled"),
-            tunnel=self.value("tunnel-name", lists.with_commas, "the name of a tunnel"),
-            domain=self.value("domain-name", names.public, "a domain"),
-            subdomain=self.value("subdomain", _subdomain, "one or more DNS labels"),
-            sso=self.login(),
-            block_access=self.protection("block-access", "pic blocks all access"),
-            path_regex=self.state("path-regex") is Switch.ON,
-            scheme=self.value("backend-scheme", _scheme, ALLOWED_SCHEMES),
-            access=self.access(namespace, inherited),
-            health=self.health(),
-            rewrite=self.rewrite(),
-            require_login=self.protection(REQUIRE_LOGIN, "it counts as true"),
-            no_sso=switch(self.values, "sso") is Switch.OFF,
+            enabled=self.parse_switch("enabled"),
+            tunnel=self.parse_text("tunnel-name", lists.format_with_commas, "the name of a tunnel"),
+            domain=self.parse_text("domain-name", names.normalise_public_host, "a domain"),
+            subdomain=self.parse_text("subdomain", _parse_subdomain, "one or more DNS labels"),
+            sso=self.parse_login(),
+            block_access=self.parse_protection("block-access", "pic blocks all access"),
+            path_regex=self.parse_switch("path-regex") is Switch.ON,
+            scheme=self.parse_text("backend-scheme", _parse_scheme, ALLOWED_SCHEMES),
+            access=self.parse_access(namespace, inherited),
+            health=self.parse_health_check(),
+            rewrite=self.parse_rewrite(),
+            require_login=self.parse_protection(REQUIRE_LOGIN, "it counts as true"),
+            no_sso=parse_switch(self.values, "sso") is Switch.OFF,
         )
         # The calls above have put the problem of each bad value into `self.unreadable`.
         name_errors = [it for name, it in self.unreadable.items() if name in _HOST_NAME_KEYS]
@@ -338,14 +344,14 @@ class _Reader:
             problems=tuple(self.problems),
         )
 
-    def report_unknown(self) -> None:
+    def report_unknown_keys(self) -> None:
         """Report the misspelt keys, and then the other unknown keys with pic's prefix.
 
         A key that may be meant as a protection also goes into `self.unreadable`, which keeps the
         source's hosts as they are.
         """
         for alike in self.look_alikes:
-            problem = Problem(Reason.UNKNOWN_ANNOTATION, _look_alike_message(alike))
+            problem = Problem(Reason.UNKNOWN_ANNOTATION, _describe_look_alike(alike))
             self.problems.append(problem)
             if _is_risky_typo(alike):
                 self.unreadable[alike.name] = problem
@@ -370,7 +376,7 @@ class _Reader:
                 problem = Problem(Reason.UNKNOWN_ANNOTATION, message)
             self.problems.append(problem)
 
-    def report(self, name: str, allowed: str, effect: str = HOLDS) -> None:
+    def report_invalid_value(self, name: str, allowed: str, effect: str = HOLDS) -> None:
         """Record the problem that the annotation `name` has an unusable value.
 
         `allowed` says what the value must be, and `effect` what pic does until it is corrected. The
@@ -383,7 +389,7 @@ class _Reader:
             # Its author may have written the password itself.
             shown = "a value that pic does not show"
         # The value may be a template variable that no tool has replaced.
-        if variable := not_filled_in((value or "")[:1024]):
+        if variable := describe_unfilled((value or "")[:1024]):
             shown = f"{shown} ({variable})"
         message = (
             f"{PREFIX}{name} is {shown}, but must be {allowed}. Until it is corrected, {effect}"
@@ -393,7 +399,7 @@ class _Reader:
         if effect is HOLDS:
             self.unreadable[name] = problem
 
-    def protection(self, name: str, effect: str) -> bool:
+    def parse_protection(self, name: str, effect: str) -> bool:
         """Say whether the switch `name`, one of `PROTECTING`, is on.
 
         An unreadable value counts as on, and is reported with `effect`, the words for what pic does
@@ -401,12 +407,12 @@ class _Reader:
         """
         # Only a manifest file can have a null: `sso:` without a value. Its author seems to want
         # protection, so the null counts as unreadable, and an unreadable value protects.
-        state = self.state(name, effect, null=Switch.UNREADABLE)
+        state = self.parse_switch(name, effect, null=Switch.UNREADABLE)
         return state in (Switch.ON, Switch.UNREADABLE) or any(
             alike.name == name and _may_mean_on(alike) for alike in self.look_alikes
         )
 
-    def login(self) -> bool:
+    def parse_login(self) -> bool:
         """Say whether the source asks for `sso`, directly or by an annotation that implies it.
 
         `sso-roles`, `sso-users` and `sso-provider` each require a login, even if the key is
@@ -414,14 +420,14 @@ class _Reader:
         except beside a password, a PIN or basic authentication.
         """
         has_credential = not self.values.keys().isdisjoint(SECRET_REFS.values())
-        if has_credential and self.state("sso", null=Switch.UNREADABLE) is Switch.UNREADABLE:
+        if has_credential and self.parse_switch("sso", null=Switch.UNREADABLE) is Switch.UNREADABLE:
             # Pangolin accepts either the lock or the login, so a login would let more people in.
             return False
-        asked = self.protection("sso", "pic requires a login")
+        asked = self.parse_protection("sso", "pic requires a login")
         implying = [name for name in IMPLY_SSO if name in self.values]
-        if implying and switch(self.values, "sso") is Switch.OFF:
+        if implying and parse_switch(self.values, "sso") is Switch.OFF:
             allowed = f"true or absent when {implying[0]} is set"
-            self.report("sso", allowed, "pic requires a login")
+            self.report_invalid_value("sso", allowed, "pic requires a login")
         is_private = (self.values.get(VISIBILITY) or "").strip().lower() == "private"
         return (
             asked
@@ -430,33 +436,33 @@ class _Reader:
             or any(alike.name in IMPLY_SSO and _is_risky_typo(alike) for alike in self.look_alikes)
         )
 
-    def access(self, namespace: str, inherited: Access) -> Access:
+    def parse_access(self, namespace: str, inherited: Access) -> Access:
         """Return the roles, users, rules, locks and pass-through options of the annotations.
 
         A lock may name a Secret of `namespace`, or the Secret that the route's Gateway names for
         the same lock in `inherited`.
         """
 
-        def secret(credential: str) -> str | None:
+        def parse_secret_name(credential: str) -> str | None:
             given = inherited.credentials.get(credential, "")
-            parse = partial(access_values.secret, namespace=namespace, inherited=given)
-            return self.parsed(SECRET_REFS[credential], parse)
+            parse = partial(access_values.parse_secret_name, namespace=namespace, inherited=given)
+            return self.parse_annotation(SECRET_REFS[credential], parse)
 
         access = Access(
-            self.parsed("sso-roles", access_values.roles),
-            self.parsed("sso-users", access_values.names),
-            self.parsed("whitelist-emails", access_values.emails),
-            self.parsed("rules", access_values.rules),
-            OptionValues({option: self.option(option) for option in OPTIONS}),
-            password=secret("password"),
-            pincode=secret("pincode"),
-            basic_auth=secret("basic_auth"),
-            private=self.parsed(VISIBILITY, access_values.is_private) or None,
+            self.parse_annotation("sso-roles", access_values.parse_roles),
+            self.parse_annotation("sso-users", access_values.parse_names),
+            self.parse_annotation("whitelist-emails", access_values.parse_emails),
+            self.parse_annotation("rules", access_values.parse_rules),
+            OptionValues({option: self.parse_pass_through_option(option) for option in OPTIONS}),
+            password=parse_secret_name("password"),
+            pincode=parse_secret_name("pincode"),
+            basic_auth=parse_secret_name("basic_auth"),
+            private=self.parse_annotation(VISIBILITY, access_values.is_private) or None,
         )
         # Later steps compare with `is`, which is fast.
         return NO_ACCESS if access == NO_ACCESS else access
 
-    def option(self, option: Option) -> Value | None:
+    def parse_pass_through_option(self, option: Option) -> Value | None:
         """Return the value of an annotation that pic passes on to Pangolin unchanged.
 
         The result is None if the annotation is absent. An unusable value is reported, and gives
@@ -466,18 +472,20 @@ class _Reader:
         if name not in self.values:
             return None
         if option.type is BOOLEAN:
-            return self.state(name) is Switch.ON
-        return self.parsed(name, partial(access_values.typed, value_type=option.type))
+            return self.parse_switch(name) is Switch.ON
+        return self.parse_annotation(
+            name, partial(access_values.parse_typed_value, value_type=option.type)
+        )
 
-    def health(self) -> HealthCheck | None:
+    def parse_health_check(self) -> HealthCheck | None:
         """Return the health check of the annotations; None if there is none, or it is unusable."""
-        path = self.parsed("health-check-path", access_values.path)
-        interval = self.parsed("health-check-interval", access_values.interval)
-        port = self.parsed("health-check-port", access_values.port)
-        mode = self.parsed("health-check-mode", access_values.check_mode)
-        status = self.parsed("health-check-status", access_values.status)
+        path = self.parse_annotation("health-check-path", access_values.parse_path)
+        interval = self.parse_annotation("health-check-interval", access_values.parse_interval)
+        port = self.parse_annotation("health-check-port", access_values.parse_port)
+        mode = self.parse_annotation("health-check-mode", access_values.parse_health_check_mode)
+        status = self.parse_annotation("health-check-status", access_values.parse_status)
         if mode == "tcp" and (path or status):
-            self.report(
+            self.report_invalid_value(
                 "health-check-mode", f"http when health-check-{'path' if path else 'status'} is set"
             )
             return None
@@ -485,20 +493,22 @@ class _Reader:
             return None
         return HealthCheck(path or "/", interval, port, mode=mode or "http", status=status)
 
-    def rewrite(self) -> Rewrite | None:
+    def parse_rewrite(self) -> Rewrite | None:
         """Return the path rewrite of the annotations; None if there is none, or it is unusable."""
-        path = self.parsed("rewrite-path", access_values.replacement)
-        kind = self.parsed("rewrite-type", access_values.rewrite_type)
+        path = self.parse_annotation("rewrite-path", access_values.parse_replacement)
+        kind = self.parse_annotation("rewrite-type", access_values.parse_rewrite_type)
         # Only the type stripPrefix needs no replacement path.
         if path is None and kind not in (None, RewriteType.STRIP_PREFIX):
-            self.report("rewrite-type", f"{RewriteType.STRIP_PREFIX}, or used with rewrite-path")
+            self.report_invalid_value(
+                "rewrite-type", f"{RewriteType.STRIP_PREFIX}, or used with rewrite-path"
+            )
             return None
         if path and kind != RewriteType.REGEX and not path.startswith("/"):
-            self.report("rewrite-path", "a path that begins with /")
+            self.report_invalid_value("rewrite-path", "a path that begins with /")
             return None
         return Rewrite(path or "/", kind or RewriteType.PREFIX) if path or kind else None
 
-    def parsed(self, name: str, parse: Callable[[str], T]) -> T | None:
+    def parse_annotation(self, name: str, parse: Callable[[str], T]) -> T | None:
         """Return an annotation's value after `parse`; None if absent, or unusable and reported."""
         if name not in self.values or self.is_too_long(name):
             return None
@@ -506,7 +516,7 @@ class _Reader:
             # A manifest file can have a key without a value. That is parsed as an empty text.
             return parse((self.values[name] or "").strip())
         except access_values.UnusableError as error:
-            self.report(name, str(error))
+            self.report_invalid_value(name, str(error))
             return None
 
     def is_too_long(self, name: str) -> bool:
@@ -514,17 +524,19 @@ class _Reader:
         longest = LONGEST_LIST if name in WHO_PASSES else LONGEST_VALUE
         too_long = len(self.values[name] or "") > longest
         if too_long:
-            self.report(name, f"at most {longest} characters long")
+            self.report_invalid_value(name, f"at most {longest} characters long")
         return too_long
 
-    def state(self, name: str, effect: str = HOLDS, *, null: Switch = Switch.ABSENT) -> Switch:
+    def parse_switch(
+        self, name: str, effect: str = HOLDS, *, null: Switch = Switch.ABSENT
+    ) -> Switch:
         """Read a yes-or-no annotation as `switch` does, and report an unreadable value."""
-        state = switch(self.values, name, null=null)
+        state = parse_switch(self.values, name, null=null)
         if state is Switch.UNREADABLE:
-            self.report(name, "true or false", effect)
+            self.report_invalid_value(name, "true or false", effect)
         return state
 
-    def value(self, name: str, parse: Callable[[str], str], allowed: str) -> str | None:
+    def parse_text(self, name: str, parse: Callable[[str], str], allowed: str) -> str | None:
         """Return a parsed text annotation; None if it is absent, or unusable and so reported.
 
         `parse` refuses a value by raising a ValueError or by returning "". `allowed` tells the user
@@ -538,13 +550,15 @@ class _Reader:
         except ValueError:
             value = ""
         if not value:
-            self.report(name, allowed)
+            self.report_invalid_value(name, allowed)
         return value or None
 
 
 def _may_mean_on(alike: LookAlike) -> bool:
     """Say whether a misspelt annotation may be meant as on. Only a clear false rules that out."""
-    return switch({alike.key: alike.value}, alike.key, null=Switch.UNREADABLE) is not Switch.OFF
+    return (
+        parse_switch({alike.key: alike.value}, alike.key, null=Switch.UNREADABLE) is not Switch.OFF
+    )
 
 
 def _is_risky_typo(alike: LookAlike) -> bool:
@@ -559,13 +573,13 @@ def _is_risky_typo(alike: LookAlike) -> bool:
         return False
     # If pic guessed that it means `enabled: "false"`, it would delete a live host.
     if alike.name == "enabled":
-        return switch({alike.key: alike.value}, alike.key) is not Switch.ON
+        return parse_switch({alike.key: alike.value}, alike.key) is not Switch.ON
     if alike.name == VISIBILITY:
         return (alike.value or "").strip().lower() not in ("public", *FALSE)
     return alike.name in WHO_PASSES
 
 
-def _look_alike_message(alike: LookAlike) -> str:
+def _describe_look_alike(alike: LookAlike) -> str:
     """Return the message about a misspelt annotation: the right key, and what pic does now.
 
     `alike.name` is the annotation that is meant, without pic's prefix. pic applies `sso` and
@@ -590,12 +604,12 @@ def _look_alike_message(alike: LookAlike) -> str:
     return f"{message} Until then pic applies it anyway, and {effect}"
 
 
-def _subdomain(value: str) -> str:
+def _parse_subdomain(value: str) -> str:
     """Return a subdomain in its normal form, or raise a ValueError."""
     # A subdomain need not be a host name of its own: "v1.2" would count as an address.
-    return names.normalise(f"{value}.example").removesuffix(".example")
+    return names.normalise_host(f"{value}.example").removesuffix(".example")
 
 
-def _scheme(value: str) -> str:
+def _parse_scheme(value: str) -> str:
     """Return the scheme that a word stands for; "" for an unknown word."""
     return SCHEME_ALIASES.get(value.lower(), "")

@@ -22,7 +22,7 @@ Secrets = Mapping[tuple[str, str], Secret]
 _CREDENTIAL_ANNOTATIONS = frozenset(f"{PREFIX}{name}" for name in SECRET_REFS.values())
 
 
-def needed_secrets(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, str], ...]:
+def list_needed_secrets(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, str], ...]:
     """Return namespace and name of each Secret that a source names for a lock, sorted.
 
     The run has to read these Secrets. There are none without `pic:readSecrets`, or if the target
@@ -31,14 +31,14 @@ def needed_secrets(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, s
     if not (settings.read_secrets and snapshot.schema.access):
         return ()
     found = set()
-    for source in _sources(snapshot, settings):
+    for source in _select_sources(snapshot, settings):
         options = annotations.read(source.annotations, namespace=source.namespace)
         # The first two fields of a stamp are the Secret's namespace and name.
         found |= {Stamp.of(it)[:2] for it in options.access.credentials.values()}
     return tuple(sorted(found))
 
 
-def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
+def _select_sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
     """Yield the sources and Gateways whose Secrets a run may need. A source may occur twice.
 
     A source must name a Secret, and be selected or opt in behind a controller. A route, or the
@@ -48,7 +48,9 @@ def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
     with_credentials = [
         it for it in snapshot.ingresses if not _CREDENTIAL_ANNOTATIONS.isdisjoint(it.annotations)
     ]
-    exposed, _ = selection.select(with_credentials, snapshot.classes, settings, NoticeLog())
+    exposed, _ = selection.select_ingresses(
+        with_credentials, snapshot.classes, settings, NoticeLog()
+    )
     for selected in exposed:
         yield selected.ingress
     # An Ingress that has lost its class can still give a password to the host that it had.
@@ -57,13 +59,13 @@ def _sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]:
     )
     owners = {owner.about for live in our_live_hosts for owner in live.sources}
     for source in with_credentials:
-        opts_in = selection.controller_of(source, settings) and selection.opts_in(source)
+        opts_in = selection.find_controller(source, settings) and selection.opts_in(source)
         if opts_in or ((source.route or source.about in owners) and not selection.opts_out(source)):
             yield source
     yield from (it.source for it in snapshot.gateways if not it.parent)
 
 
-def stamp(credential: str, name: str, secrets: Secrets, before: Access) -> str:
+def make_stamp(credential: str, name: str, secrets: Secrets, before: Access) -> str:
     """Return the stamp of a lock: the text that names its Secret and that Secret's version.
 
     A Secret that the run has not read counts as unchanged, so the lock keeps its stamp from
@@ -83,7 +85,9 @@ def stamp(credential: str, name: str, secrets: Secrets, before: Access) -> str:
     return previous_stamp if Stamp.of(previous_stamp).secret == wanted.secret else name
 
 
-def flaw(credential: str, name: str, secrets: Secrets, settings: Settings) -> Problem | None:
+def check_secret(
+    credential: str, name: str, secrets: Secrets, settings: Settings
+) -> Problem | None:
     """Return why a Secret cannot be used for a lock; None if it can, or if it was not read.
 
     `credential` is `password`, `pincode` or `basic_auth`, and `name` is the Secret's `namespace/name`.
@@ -93,7 +97,7 @@ def flaw(credential: str, name: str, secrets: Secrets, settings: Settings) -> Pr
     if not settings.read_secrets:
         why = (
             f"pic does not read the Secret {name}. The platform team has to set"
-            f" {wording.setting('readSecrets')} to true. The Secret must also exist, with the"
+            f" {wording.name_setting('readSecrets')} to true. The Secret must also exist, with the"
             f" label {LABEL}=true and a value for {' and '.join(KEYS[credential])}"
         )
     else:
@@ -103,7 +107,7 @@ def flaw(credential: str, name: str, secrets: Secrets, settings: Settings) -> Pr
     return Problem(Reason.SECRET_UNUSABLE, f"{key}: {why}", annotation=key) if why else None
 
 
-def warnings(access: Access, secrets: Secrets, host: str) -> Iterator[Problem]:
+def check_invisible_characters(access: Access, secrets: Secrets, host: str) -> Iterator[Problem]:
     """Yield a warning for each lock whose value has an invisible character."""
     for credential, name in access.credentials.items():
         # The first two fields of a stamp are the Secret's namespace and name.

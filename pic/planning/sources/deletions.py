@@ -29,24 +29,26 @@ def is_overdue(deletion: Deletion, now: str) -> bool:
     return datetime.fromisoformat(now) - datetime.fromisoformat(deletion.since) > PATIENCE
 
 
-def description(deletion: Deletion) -> str:
+def describe_deletion(deletion: Deletion) -> str:
     """Return, in brackets, since when an object is being deleted and its finalizers; or ""."""
-    listed = ", ".join(operators.described(deletion.finalizers))
+    listed = ", ".join(operators.describe_finalizers(deletion.finalizers))
     plural = "" if len(deletion.finalizers) == 1 else "s"
     parts = [f"since {deletion.since}"] if deletion.since else []
     parts += [f"finalizer{plural} {listed}"] if listed else []
     return f" ({', '.join(parts)})" if parts else ""
 
 
-def waiting(live: LiveResource, deletion: Deletion) -> str:
+def describe_wait(live: LiveResource, deletion: Deletion) -> str:
     """Return the line that a run prints while Kubernetes deletes a PangolinResource."""
     return (
         f"waiting for Kubernetes to delete {KIND} {'/'.join(live.key)} of"
-        f" {live.host}{description(deletion)}"
+        f" {live.host}{describe_deletion(deletion)}"
     )
 
 
-def source_notice(ingress: Ingress, deletion: Deletion, host: str, effect: str, now: str) -> Notice:
+def make_source_notice(
+    ingress: Ingress, deletion: Deletion, host: str, effect: str, now: str
+) -> Notice:
     """Return the notice about a host whose Ingress is being deleted.
 
     Args:
@@ -56,12 +58,12 @@ def source_notice(ingress: Ingress, deletion: Deletion, host: str, effect: str, 
         effect: What that means for the host.
         now: The time; empty if it does not matter how long the deletion takes.
     """
-    message = f"Kubernetes is deleting the {ingress.kind}{description(deletion)}: {effect}"
+    message = f"Kubernetes is deleting the {ingress.kind}{describe_deletion(deletion)}: {effect}"
     urgent = is_overdue(deletion, now)
     return Notice(Reason.BEING_DELETED, ingress.about, message, host, urgent=urgent)
 
 
-def object_notices(
+def make_finalizer_notices(
     terminating: Sequence[LiveResource], planned: Sequence[Resource], now: str
 ) -> Iterator[Notice]:
     """Yield a notice for each PangolinResource of ours whose deletion waits for a finalizer.
@@ -79,7 +81,7 @@ def object_notices(
                 else "pic forgets the object"
             )
             message = (
-                f"Kubernetes is deleting this object{description(live.going)}. {next_step} once"
+                f"Kubernetes is deleting this object{describe_deletion(live.going)}. {next_step} once"
                 " the deletion is complete"
             )
             about = Ref(KIND, live.namespace, live.name)

@@ -14,11 +14,11 @@ from pic.model.files import (
     FilesRead,
     Unrendered,
     Urgency,
-    kustomize_command,
+    format_kustomize_command,
 )
 from pic.model.names import ASSUMED_SERVICE
 from pic.model.notices import Notice, Problem, Reason, Ref
-from pic.planning.sources.annotations import listed
+from pic.planning.sources.annotations import format_first_names
 from pic.settings.kinds import INGRESS_CLASS, ORGANIZATION, SERVICE, TUNNEL
 
 # What pic does where it cannot look at an object.
@@ -70,7 +70,9 @@ class Absences:
             self._absent.setdefault(kind, set()).add(Ref(kind, namespace, name))
         return self._files.partial
 
-    def doubt(self, reason: Reason, kind: str, namespace: str, name: str) -> Problem | None:
+    def check_assumed_object(
+        self, reason: Reason, kind: str, namespace: str, name: str
+    ) -> Problem | None:
         """Return a warning about an assumed object if the files create its namespace; else None.
 
         Such files most likely have all objects of that namespace, so the name is probably a
@@ -85,44 +87,44 @@ class Absences:
             f" the {kind} exists, unless you pass --complete",
         )
 
-    def notices(self) -> Iterator[Notice]:
+    def make_notices(self) -> Iterator[Notice]:
         """Yield one notice for each kind, about the first absent object of that kind."""
         for kind, absent in sorted(self._absent.items()):
             names = sorted(absent)
             message = (
-                f"{_absent_in_words(kind, names)} not in the files, which have others of this kind,"
+                f"{_describe_absent_objects(kind, names)} not in the files, which have others of this kind,"
                 f" {_ASSUMPTION_BY_KIND[kind]}. Pass --complete if the files hold everything"
             )
             yield Notice(Reason.NOT_IN_FILES, names[0], message)
 
 
-def _absent_in_words(kind: str, names: Sequence[Ref]) -> str:
+def _describe_absent_objects(kind: str, names: Sequence[Ref]) -> str:
     """Return the start of a sentence that counts and names the absent objects of a kind."""
     if kind == INGRESS_CLASS:
         return "the default class is"
     if len(names) == 1:
         return f"1 {kind} that an Ingress needs is"
-    first_few = listed(list(map(str, names)), _NAMED)
+    first_few = format_first_names(list(map(str, names)), _NAMED)
     return f"{len(names)} {kind}s that Ingresses need ({first_few}) are"
 
 
-def notices(files: FilesRead | None) -> Iterator[Notice]:
+def make_notices(files: FilesRead | None) -> Iterator[Notice]:
     """Yield notices on what pic has assumed, left out or not rendered in manifest files."""
     if files is None:
         return
-    yield from _of_counts(files)
-    yield from _skipped(files)
+    yield from _make_count_notices(files)
+    yield from _make_skipped_file_notices(files)
     for it in files.misspelt:
         yield Notice(Reason.MISSPELT_OBJECT, Ref(it.kind, it.namespace, it.name), it.problem)
-    yield from _unreviewed(files)
-    yield from _of_variables(files)
+    yield from _make_unreviewed_notices(files)
+    yield from _make_variable_notices(files)
     if files.has_base:
-        yield from _of_unchanged(files)
+        yield from _make_unchanged_notices(files)
     elif files.kustomizations:
-        yield _not_rendered(files)
+        yield _make_kustomization_notice(files)
 
 
-def _skipped(files: FilesRead) -> Iterator[Notice]:
+def _make_skipped_file_notices(files: FilesRead) -> Iterator[Notice]:
     """Yield the notices about the files that pic could not read, and has left out."""
     if not files.compared:
         about = Ref("Flag", "", "--skip-broken")
@@ -130,12 +132,16 @@ def _skipped(files: FilesRead) -> Iterator[Notice]:
             yield Notice(Reason.FILE_SKIPPED, about, f"{it.where}: {it.problem}", urgent=True)
     elif files.skipped:
         first, *others = files.skipped
-        more = f". It also leaves out {listed([it.where for it in others])}" if others else ""
+        more = (
+            f". It also leaves out {format_first_names([it.where for it in others])}"
+            if others
+            else ""
+        )
         message = f"pic leaves this out, and the branch does not change it: {first.problem}{more}"
         yield Notice(Reason.FILE_SKIPPED, Ref("File", "", first.where), message)
 
 
-def _of_variables(files: FilesRead) -> Iterator[Notice]:
+def _make_variable_notices(files: FilesRead) -> Iterator[Notice]:
     """Yield the notices about Flux variables that lose their quotes or have no value."""
     for about, key in files.unquoted:
         message = (
@@ -153,26 +159,26 @@ def _of_variables(files: FilesRead) -> Iterator[Notice]:
         yield Notice(Reason.NOT_RENDERED, Ref("Variable", "", variable), message, urgent=True)
 
 
-def _unreviewed(files: FilesRead) -> Iterator[Notice]:
+def _make_unreviewed_notices(files: FilesRead) -> Iterator[Notice]:
     """Yield a warning for each change that is not reviewed, and one note for all new charts."""
     charts = [it for it in files.unreviewed if it.urgency is Urgency.CHART_VERSION]
-    yield from (of_unreviewed(it) for it in files.unreviewed if it not in charts)
+    yield from (make_unreviewed_warning(it) for it in files.unreviewed if it not in charts)
     if charts:
-        message = f"the new version of the chart of {listed([it.about.title for it in charts])}"
+        message = f"the new version of the chart of {format_first_names([it.about.title for it in charts])}"
         yield Notice(Reason.NOT_RENDERED, charts[0].about, f"{message} is not rendered")
     if files.render_failure:
         failure = files.render_failure
         yield Notice(Reason.NOT_RENDERED, RENDER_COMMAND, failure, urgent=files.fails_anew)
 
 
-def of_unreviewed(it: Unrendered) -> Notice:
+def make_unreviewed_warning(it: Unrendered) -> Notice:
     """Return the warning about an object or a file whose effect a report does not show."""
     if it.why:
         return Notice(Reason.NOT_RENDERED, it.about, it.why, urgent=True)
     # The change is unknown if there is no base branch to compare with.
     message = "this source is not rendered, so this report does not show its hosts"
     if it.change is not Change.UNKNOWN:
-        what = listed([key[:_LONGEST] for key in it.through]) or "it"
+        what = format_first_names([key[:_LONGEST] for key in it.through]) or "it"
         if it.cause:
             message = f"the branch {_VERBS[it.change]} {what}, and {it.cause}"
             return Notice(Reason.NOT_RENDERED, it.about, message, urgent=True)
@@ -180,24 +186,24 @@ def of_unreviewed(it: Unrendered) -> Notice:
             f"the branch {_VERBS[it.change]} {what}. This is not rendered, so this report does not"
             " show whether hosts are added, are removed or lose their login"
         )
-    message = f"{message}: see {wording.command('help', _RENDERING_HELP)}"
+    message = f"{message}: see {wording.format_command('help', _RENDERING_HELP)}"
     return Notice(Reason.NOT_RENDERED, it.about, message, urgent=True)
 
 
-def _of_unchanged(files: FilesRead) -> Iterator[Notice]:
+def _make_unchanged_notices(files: FilesRead) -> Iterator[Notice]:
     """Yield one note on all that is not rendered, and that the branch leaves alone."""
     names = [it.about.title for it in files.unrendered if it.change is Change.UNCHANGED]
     names += [f"variable {it}" for it in files.unfilled]
     names += [it.title for it in files.transformers]
     if names:
         message = (
-            f"these are not rendered, so hosts may be missing here: {listed(names)};"
-            f" see {wording.command('help', _RENDERING_HELP)}"
+            f"these are not rendered, so hosts may be missing here: {format_first_names(names)};"
+            f" see {wording.format_command('help', _RENDERING_HELP)}"
         )
         yield Notice(Reason.NOT_RENDERED, Ref("Flag", "", "--base"), message)
 
 
-def _of_counts(files: FilesRead) -> Iterator[Notice]:
+def _make_count_notices(files: FilesRead) -> Iterator[Notice]:
     """Yield the notices that objects have no namespace, and that `--exclude` has left files out."""
     if count := files.assumed:
         objects = (
@@ -214,13 +220,13 @@ def _of_counts(files: FilesRead) -> Iterator[Notice]:
         yield Notice(Reason.FILES_EXCLUDED, Ref("Flag", "", "--exclude"), message)
 
 
-def _not_rendered(files: FilesRead) -> Notice:
+def _make_kustomization_notice(files: FilesRead) -> Notice:
     """Return the notice that pic has read a kustomization without rendering it."""
     first, *others = files.kustomizations
     also = f" (and {len(others)} more)" if others else ""
     message = (
         "the files of a kustomization are read as they are, so its namespace, its prefixes and"
         f" its patches are missing{also}. Pass --render kustomize with its folder, or run"
-        f" {kustomize_command(first)}"
+        f" {format_kustomize_command(first)}"
     )
     return Notice(Reason.NOT_RENDERED, Ref("Kustomization", "", first), message, urgent=True)

@@ -6,7 +6,7 @@ from pic.model.backends import SCHEME_ALIASES, RewriteType
 from pic.model.pass_through import BOOLEAN, OPTIONS
 from pic.model.ports import TCP, UDP
 from pic.planning.sources.foreign import peers
-from pic.planning.sources.look_alikes import LookAlikes, is_one_edit, simplified
+from pic.planning.sources.look_alikes import LookAlikes, is_one_edit, simplify_name
 
 PREFIX = "pangolin.ingress.k8s.io/"
 # What an unreadable value does to the hosts of its Ingress, as messages and documentation say it.
@@ -157,7 +157,7 @@ PASSING = {
 WHO_PASSES = (*PASSING.values(), "sso-provider")
 # Those that may take protection away from a host if they are misspelt, or a file has them twice.
 SENSITIVE = ("enabled", "sso", REQUIRE_LOGIN, "block-access", *WHO_PASSES)
-_SENSITIVE_BY_SIMPLIFIED = {simplified(name): name for name in SENSITIVE}
+_SENSITIVE_BY_SIMPLIFIED = {simplify_name(name): name for name in SENSITIVE}
 # Pangolin's own words, which are no typos of the key that is one letter away, and short forms.
 _KNOWN_SPELLINGS = {
     "ssoenabled": "sso",
@@ -167,14 +167,14 @@ _KNOWN_SPELLINGS = {
     "private": VISIBILITY,
     "pinsecretref": SECRET_REFS["pincode"],
     **{
-        simplified(f"{credential}{end}"): name
+        simplify_name(f"{credential}{end}"): name
         for credential, name in SECRET_REFS.items()
         for end in ("secret", "secret-name", "ref")
     },
 }
 
 
-def _meant_annotation(spelling: str) -> str | None:
+def _guess_access_annotation(spelling: str) -> str | None:
     """Return the annotation about access that `spelling` is a typo or a short form of; else None.
 
     `spelling` is a name in lower case without separators, such as `blockacess`. A known word decides
@@ -190,4 +190,4 @@ def _meant_annotation(spelling: str) -> str | None:
 
 # Other prefixes that people write for ours. The last one is that of the labels of our objects.
 _NEIGHBOURS = ("pangolin.kubernetes.io", "pangolin.io", "pic.ingress.k8s.io")
-LOOK_ALIKES = LookAlikes(PREFIX, NAMES, _NEIGHBOURS, _meant_annotation, peers.KEYS)
+LOOK_ALIKES = LookAlikes(PREFIX, NAMES, _NEIGHBOURS, _guess_access_annotation, peers.KEYS)

@@ -12,7 +12,7 @@ from functools import lru_cache
 _SEPARATORS = str.maketrans("", "", "-_. ")
 
 
-def simplified(text: str) -> str:
+def simplify_name(text: str) -> str:
     """Return a text in lower case without separators: `Block-Access` gives `blockaccess`."""
     return text.lower().translate(_SEPARATORS)
 
@@ -72,7 +72,7 @@ class LookAlikes:
             foreign: Keys of other tools, which never count as typos.
         """
         self._prefix = prefix.removesuffix("/")
-        self._name_by_simplified = {simplified(name): name for name in names}
+        self._name_by_simplified = {simplify_name(name): name for name in names}
         self._name_by_right_key = {
             f"{prefix}{name}": name for name in self._name_by_simplified.values()
         }
@@ -80,9 +80,9 @@ class LookAlikes:
         self._first_label = prefix.partition(".")[0]
         self._typo_for = mistakes
         self._foreign = foreign
-        self.meant = lru_cache(maxsize=4096)(self._meant)
+        self.resolve_typo = lru_cache(maxsize=4096)(self._resolve_typo)
 
-    def of(
+    def find_all(
         self, annotations: Mapping[str, str | None], labels: Mapping[str, str]
     ) -> Iterator[LookAlike]:
         """Yield the annotations that misspell a key of pic, and the labels that look like one.
@@ -91,19 +91,19 @@ class LookAlikes:
         sorted by key.
         """
         for key in sorted(annotations):
-            if name := self.meant(key):
+            if name := self.resolve_typo(key):
                 yield LookAlike(key, name, annotations[key])
         for key in sorted(labels):
-            if name := self.labelled(key):
+            if name := self.resolve_key(key):
                 yield LookAlike(key, name, labels[key], is_label=True)
 
-    def labelled(self, key: str) -> str | None:
+    def resolve_key(self, key: str) -> str | None:
         """Return the name of the annotation that a key stands for; None if it is not pic's.
 
         Unlike `meant`, this also accepts a correct key, which is a mistake only in a label. So both
         `PREFIX/sso` and `PREFIX/SSO` give `sso`.
         """
-        return self._name_by_right_key.get(key) or self.meant(key)
+        return self._name_by_right_key.get(key) or self.resolve_typo(key)
 
     def is_near(self, prefix: str) -> bool:
         """Say whether a key's prefix, without its slash, is pic's or may be meant as pic's.
@@ -117,21 +117,21 @@ class LookAlikes:
             is_one_edit(part, self._first_label) for part in parts
         )
 
-    def _meant(self, key: str) -> str | None:
+    def _resolve_typo(self, key: str) -> str | None:
         """Return the annotation that a key misspells; None if the key is right or not pic's."""
         if key in self._name_by_right_key or key in self._foreign:
             return None
         prefix, slash, name = key.strip().rpartition("/")
         if slash:
-            meant = self._intended_name(name)
+            meant = self._resolve_name(name)
             return meant if meant and self.is_near(prefix) else None
         # The slash itself may be missing, or be written as a dot or a colon.
         text = key.lower()
         if not text.startswith(self._prefix):
             return None
-        return self._intended_name(text.removeprefix(self._prefix).lstrip(":"))
+        return self._resolve_name(text.removeprefix(self._prefix).lstrip(":"))
 
-    def _intended_name(self, name: str) -> str | None:
+    def _resolve_name(self, name: str) -> str | None:
         """Return pic's name for a name without prefix, which may have a typo; else None."""
-        simple_name = simplified(name)
+        simple_name = simplify_name(name)
         return self._name_by_simplified.get(simple_name) or self._typo_for(simple_name)

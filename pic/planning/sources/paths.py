@@ -119,19 +119,19 @@ def translate(path: str, kind: PathType, *, regex: bool) -> PangolinMatch:
     _check_text(path)
     is_implementation_specific = kind is PathType.IMPLEMENTATION_SPECIFIC
     if regex and is_implementation_specific and path != "/":
-        return _expression(path)
+        return _translate_expression(path)
     _check_literal(path)
-    syntax = dialect(path, free=is_implementation_specific)
+    syntax = detect_syntax(path, free=is_implementation_specific)
     if kind is PathType.EXACT:
-        return replace(_with_priority(path, MatchType.EXACT, path), dialect=syntax)
+        return replace(_make_ranked_match(path, MatchType.EXACT, path), dialect=syntax)
     # The syntax `BELOW` is a path with a final `/*`.
     stem = path.removesuffix(_SLASH_STAR) if syntax is PathSyntax.BELOW else path.rstrip("/")
-    match = _with_priority(f"^{quote(stem)}(/|$)", MatchType.REGEX, stem) if stem else ROOT
+    match = _make_ranked_match(f"^{quote(stem)}(/|$)", MatchType.REGEX, stem) if stem else ROOT
     # `below` marks a Prefix other than `/`, which a rewrite has to treat specially.
     return replace(match, dialect=syntax, below=bool(stem))
 
 
-def dialect(path: str, *, free: bool) -> PathSyntax:
+def detect_syntax(path: str, *, free: bool) -> PathSyntax:
     """Return which pattern syntax of other controllers a path uses, if any.
 
     `BELOW` is a plain path with a final `/*`, which means all below it. `PATTERN` is any other path
@@ -158,7 +158,7 @@ def quote(text: str) -> str:
     return _QUOTED.sub(r"\\\g<0>", text)
 
 
-def as_written(path: str | None, match: str | None) -> str:
+def format_as_written(path: str | None, match: str | None) -> str:
     """Return the path of a backend as an Ingress writes it, with its type unless it is a Prefix."""
     if path is None:
         return "/"
@@ -167,14 +167,14 @@ def as_written(path: str | None, match: str | None) -> str:
     return path if match in (None, MatchType.PREFIX) else f"{path} ({match})"
 
 
-def shown(path: IngressPath) -> str:
+def describe_path(path: IngressPath) -> str:
     """Return a path for a message, shortened, with its place in the Ingress if that is known."""
     text = path.path or "/"
     text = text if len(text) <= MOST_SHOWN else f"{text[:MOST_SHOWN]}…"
     return f"path {text} ({path.where})" if path.where else f"path {text}"
 
 
-def _with_priority(path: str, match_type: MatchType, bare_path: str) -> PangolinMatch:
+def _make_ranked_match(path: str, match_type: MatchType, bare_path: str) -> PangolinMatch:
     """Return a match whose priority grows with the length of the path.
 
     `path` and `match_type` are what the proxy gets, such as `^/foo(/|$)` and `regex`. The length is
@@ -187,20 +187,20 @@ def _with_priority(path: str, match_type: MatchType, bare_path: str) -> Pangolin
     return PangolinMatch(path, match_type, min(priority, HIGHEST_PRIORITY), len(bare_path), capped)
 
 
-def _expression(text: str) -> PangolinMatch:
+def _translate_expression(text: str) -> PangolinMatch:
     """Return the match for a regular expression, anchored at the start unless it is a free one."""
     if text.startswith(FREE_EXPRESSION) and text != FREE_EXPRESSION:
         free = text.removeprefix(FREE_EXPRESSION)
         _check_syntax(free)
-        return _with_priority(free, MatchType.REGEX, free)
+        return _make_ranked_match(free, MatchType.REGEX, free)
     stem = text.removeprefix("^")
     if not stem.startswith("/"):
         raise UnusablePathError("it must begin with /")
     _check_syntax(f"^{stem}")
-    return _with_priority(f"^{stem}", MatchType.REGEX, stem)
+    return _make_ranked_match(f"^{stem}", MatchType.REGEX, stem)
 
 
-def whole_expression(text: str, rank: int) -> PangolinMatch:
+def translate_route_expression(text: str, rank: int) -> PangolinMatch:
     """Return the match for a RegularExpression path of an HTTPRoute, anchored at both ends.
 
     Each such path of a host takes one of a few priorities, which are below those of every Exact and
@@ -247,10 +247,10 @@ def _check_text(path: str) -> None:
     if len(path) > LONGEST:
         raise UnusablePathError(f"it is longer than {LONGEST} characters")
     if forbidden := _FORBIDDEN.search(path):
-        raise UnusablePathError(f"it contains {_character_name(forbidden[0])}")
+        raise UnusablePathError(f"it contains {_describe_character(forbidden[0])}")
 
 
-def _character_name(character: str) -> str:
+def _describe_character(character: str) -> str:
     """Return how a message names a character that no path may have."""
     if name := _NAMES.get(character):
         return name
@@ -266,7 +266,7 @@ def _check_literal(path: str) -> None:
         raise UnusablePathError(f"it contains {unclear[0]}")
 
 
-def rewritten(backend: Backend, match: PangolinMatch, rewrite: Rewrite | None) -> Backend:
+def with_rewrite(backend: Backend, match: PangolinMatch, rewrite: Rewrite | None) -> Backend:
     """Return a backend with the fields that make Pangolin rewrite the paths of its requests.
 
     A Prefix path (`match.below`) goes to Pangolin as a regular expression. Pangolin then ignores
@@ -321,7 +321,7 @@ _ADDED_GROUP = re.compile(r"\(\?:[0-9a-f]{8}\)\{0\}|\(\?:\\x[0-9a-f{}]+\|([%0-9A
 _INLINE_FLAGS = re.compile(r"\\.|(\(\?[-imsU]+[):])")
 
 
-def router_key(backend: Backend) -> str:
+def compute_router_key(backend: Backend) -> str:
     """Return the start of the name that Pangolin gives a backend's router in its proxy.
 
     Pangolin builds the name from path, match and rewrite, and cuts it short. Of two routers with
@@ -332,7 +332,7 @@ def router_key(backend: Backend) -> str:
     return re.sub("[^a-zA-Z0-9]+", "-", name[:_KEY_LENGTH]).strip("-")
 
 
-def unrewritable(match: PangolinMatch) -> str:
+def describe_rewrite_obstacle(match: PangolinMatch) -> str:
     """Return why Pangolin would drop the route of a path with a rewrite; empty if it keeps it."""
     # Pangolin checks the expression in JavaScript, which cannot read flags such as `(?i)`.
     found = _INLINE_FLAGS.findall(match.path or "") if match.match == MatchType.REGEX else []
@@ -341,12 +341,12 @@ def unrewritable(match: PangolinMatch) -> str:
     return ""
 
 
-def served(backends: Sequence[Backend]) -> list[Backend]:
+def with_servable_paths(backends: Sequence[Backend]) -> list[Backend]:
     """Return a host's backends, with their paths in a form that Pangolin can serve.
 
     Percent escapes and named groups get another spelling. Pangolin makes a router in its proxy for
     each path, and keeps only one of two routers with the same name. So paths whose routers would
-    share a name (`router_key`) are made unique. Each path still matches the same requests.
+    share a name (`compute_router_key`) are made unique. Each path still matches the same requests.
     """
     usable = [*map(_with_usable_path, backends)]
     # A clash needs two backends with a path. One without a path has the empty key to itself.
@@ -354,13 +354,14 @@ def served(backends: Sequence[Backend]) -> list[Backend]:
         return usable
     paths_by_key: defaultdict[str, set[str | None]] = defaultdict(set)
     for backend in usable:
-        paths_by_key[router_key(backend)].add(backend.path)
+        paths_by_key[compute_router_key(backend)].add(backend.path)
     return [
-        _with_unique_router(it) if len(paths_by_key[router_key(it)]) > 1 else it for it in usable
+        _with_unique_router(it) if len(paths_by_key[compute_router_key(it)]) > 1 else it
+        for it in usable
     ]
 
 
-def unmarked(expression: str) -> str:
+def strip_added_groups(expression: str) -> str:
     """Return a path's regular expression without the groups that pic adds for the proxy.
 
     `(?:HASH){0}`, which only makes a router's name unique, is dropped. A group that matches a
@@ -376,25 +377,27 @@ def _with_usable_path(backend: Backend) -> Backend:
     space too. With a rewrite, `(?P<` becomes `(?<`, since Pangolin checks it in JavaScript.
     """
     path = backend.path or ""
-    if "%" in path and _PERCENT_ESCAPES.sub(_decoded, path) != path:
-        backend = _as_expression(backend)
-        backend = replace(backend, path=_PERCENT_ESCAPES.sub(_decoded, backend.path or ""))
+    if "%" in path and _PERCENT_ESCAPES.sub(_make_escapes_expression, path) != path:
+        backend = _with_regex_path(backend)
+        backend = replace(
+            backend, path=_PERCENT_ESCAPES.sub(_make_escapes_expression, backend.path or "")
+        )
     if backend.rewrite and backend.match == MatchType.REGEX:
         named = _NAMED_GROUP.sub(lambda it: it[1] or "(?<", backend.path or "")
         backend = replace(backend, path=named)
     return backend
 
 
-def _decoded(escapes: re.Match[str]) -> str:
+def _make_escapes_expression(escapes: re.Match[str]) -> str:
     """Return an expression for percent escapes such as `%C3%A9`; unchanged if they are no UTF-8."""
     try:
         text = unquote(escapes[0], errors="strict")
     except UnicodeDecodeError:
         return escapes[0]
-    return "".join(map(_character_expression, text))
+    return "".join(map(_make_character_expression, text))
 
 
-def _character_expression(character: str) -> str:
+def _make_character_expression(character: str) -> str:
     """Return a regular expression that matches a character, percent-encoded or not."""
     code = ord(character)
     encoded = "".join(f"%{byte:02X}" for byte in character.encode())
@@ -412,14 +415,14 @@ def _with_unique_router(backend: Backend) -> Backend:
     Pangolin names a router by the start of its path. So the path gets `(?:HASH){0}` in front, which
     is the path's hash repeated zero times.
     """
-    backend = _as_expression(backend)
+    backend = _with_regex_path(backend)
     path = backend.path or ""
     mark = hashlib.sha256(path.encode()).hexdigest()[:8]
     anchor = "^" if path.startswith("^") else ""
     return replace(backend, path=f"{anchor}(?:{mark}){{0}}{path.removeprefix('^')}")
 
 
-def _as_expression(backend: Backend) -> Backend:
+def _with_regex_path(backend: Backend) -> Backend:
     """Return a backend with its exact path as a regular expression; any other one unchanged."""
     if backend.match != MatchType.EXACT:
         return backend
@@ -433,16 +436,16 @@ _BACKSLASH_ESCAPE = re.compile(r"\\(\W)")
 _PLAIN = re.compile(r"/[\w/.~%-]*")
 
 
-def served_path(backends: Iterable[Backend]) -> str:
+def choose_served_path(backends: Iterable[Backend]) -> str:
     """Return a literal path that a host serves: `/` if it can, else the first; "" for none.
 
     A regular expression counts only if pic has made it from a plain path.
     """
-    paths = [_plain_path(backend) for backend in backends]
+    paths = [_extract_literal_path(backend) for backend in backends]
     return "/" if "/" in paths else next(filter(None, paths), "")
 
 
-def _plain_path(backend: Backend) -> str:
+def _extract_literal_path(backend: Backend) -> str:
     """Return the literal path that a backend serves; "" if its path is a real pattern."""
     path = backend.path or "/"
     if backend.match == MatchType.REGEX:
@@ -450,5 +453,7 @@ def _plain_path(backend: Backend) -> str:
         end = next(filter(path.endswith, (_SLASH_OR_END, "$")), None)
         if end is None:
             return ""
-        path = _BACKSLASH_ESCAPE.sub(r"\1", unmarked(path).removeprefix("^").removesuffix(end))
+        path = _BACKSLASH_ESCAPE.sub(
+            r"\1", strip_added_groups(path).removeprefix("^").removesuffix(end)
+        )
     return path if _PLAIN.fullmatch(path) else ""

@@ -16,14 +16,14 @@ _KUSTOMIZE_HASH = re.compile(r"-([bcdfghkmt]{10}|(?=[a-z]*\d)[a-z\d]{10})$")
 _Secrets = Mapping[tuple[str, str], bool | None]
 
 
-def notices(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:
+def make_notices(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:
     """Yield a warning for each planned lock whose Secret a deployment is unlikely to find."""
-    for resource, _, why in flaws(snapshot, plan):
+    for resource, _, why in find_flaws(snapshot, plan):
         if resource.owners:
             yield Notice(Reason.SECRET_UNUSABLE, resource.owners[0].about, why, resource.host)
 
 
-def flaws(snapshot: Snapshot, plan: Plan) -> Iterator[tuple[Resource, Stamp, str]]:
+def find_flaws(snapshot: Snapshot, plan: Plan) -> Iterator[tuple[Resource, Stamp, str]]:
     """Yield the host and the stamp of each such lock, with the cause.
 
     Only manifest files that contain Secrets are checked. They may have the Secret without pic's
@@ -43,7 +43,7 @@ def flaws(snapshot: Snapshot, plan: Plan) -> Iterator[tuple[Resource, Stamp, str
     unused_secrets = {key: it for key, it in files.secrets.items() if key not in named}
     is_complete = not (files.partial or snapshot.cluster_id)
     for resource, stamp in credentials:
-        why = _why_not_found(stamp, files.secrets, unused_secrets)
+        why = _describe_mismatch(stamp, files.secrets, unused_secrets)
         if not why and is_complete and stamp[:2] not in files.secrets:
             why = (
                 f"the files have Secrets, but not {stamp.secret}. Add that Secret, or correct the"
@@ -53,7 +53,7 @@ def flaws(snapshot: Snapshot, plan: Plan) -> Iterator[tuple[Resource, Stamp, str
             yield resource, stamp, why
 
 
-def _why_not_found(stamp: Stamp, secrets: _Secrets, unused_secrets: _Secrets) -> str:
+def _describe_mismatch(stamp: Stamp, secrets: _Secrets, unused_secrets: _Secrets) -> str:
     """Return why pic would not find a lock's Secret although the files have it; else "".
 
     Either it lacks pic's label, or kustomize has added a hash, a prefix or a suffix to its name.

@@ -41,9 +41,9 @@ def is_ours(name: str, settings: Settings) -> bool:
     return any(fnmatchcase(name, pattern) for pattern in settings.ingress_classes if pattern)
 
 
-def controller_of(ingress: Ingress, settings: Settings) -> ControllerEntry | None:
+def find_controller(ingress: Ingress, settings: Settings) -> ControllerEntry | None:
     """Return the entry of `pic:controllers` for the class of an Ingress; None if it has none."""
-    name = class_of(ingress) if ingress.kind == names.INGRESS else ""
+    name = get_class_name(ingress) if ingress.kind == names.INGRESS else ""
     return next((it for it in settings.controllers if it.class_name == name), None)
 
 
@@ -57,15 +57,15 @@ def may_be_ours(name: str, settings: Settings) -> bool:
 
 def opts_in(ingress: Ingress) -> bool:
     """Say whether a source has the annotation `enabled` with any value but false."""
-    return annotations.switch(ingress.annotations, _ENABLED) in (Switch.ON, Switch.UNREADABLE)
+    return annotations.parse_switch(ingress.annotations, _ENABLED) in (Switch.ON, Switch.UNREADABLE)
 
 
 def opts_out(source: Ingress) -> bool:
     """Say whether a source has the annotation `enabled` with the value false."""
-    return annotations.switch(source.annotations, _ENABLED) is Switch.OFF
+    return annotations.parse_switch(source.annotations, _ENABLED) is Switch.OFF
 
 
-def why_other_class(name: str, classes: Classes, settings: Settings) -> Stop:
+def explain_ignored_class(name: str, classes: Classes, settings: Settings) -> Stop:
     """Return why pic ignores the Ingresses of a class. An empty name stands for no class.
 
     The reason is `LOCAL` for a class in `pic:controllers`, whose Ingresses stay in the local
@@ -77,21 +77,21 @@ def why_other_class(name: str, classes: Classes, settings: Settings) -> Stop:
         return Stop(Ignored.NO_CLASS, message)
     if may_be_ours(name, settings):
         return Stop(Ignored.LOCAL, f"its class is {name}, and {_ENABLED} is not true")
-    if near := intended_class(name, classes, settings):
+    if near := guess_intended_class(name, classes, settings):
         return Stop(Ignored.MISSPELT_CLASS, f"class {name}: did you mean {near}?")
     message = f"its class is {name}, and pic exposes only the classes {ours}"
     return Stop(Ignored.OTHER_CLASS, message)
 
 
-def intended_class(name: str, classes: Classes, settings: Settings) -> str:
+def guess_intended_class(name: str, classes: Classes, settings: Settings) -> str:
     """Return the class of pic that a misspelt class seems to mean; "" for none."""
     if any(it.name == name for it in classes or ()):
         return ""  # The cluster has this class, so it is not misspelt.
-    corrected = (_corrected(name, pattern) for pattern in settings.ingress_classes)
+    corrected = (_correct_typo(name, pattern) for pattern in settings.ingress_classes)
     return next(filter(None, corrected), "")
 
 
-def _corrected(name: str, pattern: str) -> str:
+def _correct_typo(name: str, pattern: str) -> str:
     """Return the class `name` with one typo corrected so that it fits `pattern`; else "".
 
     With the pattern `pangolin-*`, `pangolim-edge` becomes `pangolin-edge`. Only the text before the
@@ -152,7 +152,7 @@ class Selected:
     @property
     def problems(self) -> tuple[Problem, ...]:
         """What is wrong with the annotations, in their meaning or in their YAML."""
-        return (*self.options.problems, *annotations.yaml_problems(self.ingress))
+        return (*self.options.problems, *annotations.find_yaml_problems(self.ingress))
 
     @property
     def tunnel_origin(self) -> str:
@@ -160,7 +160,7 @@ class Selected:
         return f"annotation {_TUNNEL}" if self.options.tunnel else self.class_origin
 
 
-def select(
+def select_ingresses(
     ingresses: Iterable[Ingress],
     classes: Classes,
     settings: Settings,
@@ -181,38 +181,44 @@ def select(
         absences: Says whether manifest files may lack the default class; None for a cluster.
     """
     # Looking up a missing default class gives a notice, so wait until an Ingress needs it.
-    our_class = cache(partial(_our_class, classes, settings, absences or Absences()))
-    why_ignored = cache(partial(why_other_class, classes=classes, settings=settings))
+    our_class = cache(partial(_resolve_our_class, classes, settings, absences or Absences()))
+    why_ignored = cache(partial(explain_ignored_class, classes=classes, settings=settings))
     exposed = []
     left_out = {}
     options_cache: dict[object, IngressOptions] = {}
     for ingress in (it for it in ingresses if not it.route):
-        class_name = our_class(class_of(ingress))
+        class_name = our_class(get_class_name(ingress))
         if not class_name:
             # An Ingress that opts in behind a controller is selected later, so it is not left out.
-            if not (settings.controllers and opts_in(ingress) and controller_of(ingress, settings)):
-                left_out[ingress.key] = why_ignored(class_of(ingress))
+            if not (
+                settings.controllers and opts_in(ingress) and find_controller(ingress, settings)
+            ):
+                left_out[ingress.key] = why_ignored(get_class_name(ingress))
             continue
-        cache_key = _cache_key(ingress)
+        cache_key = _make_cache_key(ingress)
         options = options_cache.get(cache_key) or options_cache.setdefault(
-            cache_key, options_of(ingress, settings)
+            cache_key, parse_options(ingress, settings)
         )
         if options.enabled is Switch.OFF:
             left_out[ingress.key] = DISABLED
             continue
-        if reason := ignored(ingress):
+        if reason := find_reason_to_ignore(ingress):
             left_out[ingress.key] = Stop(reason, WHY_IGNORED[reason])
             notices.add(ingress, Problem(reason, WHY_IGNORED[reason]))
             continue
-        tunnel, origin = _class_tunnel(class_name, settings)
+        tunnel, origin = _choose_class_tunnel(class_name, settings)
         selected = Selected(ingress, options, tunnel, class_name, origin)
-        notices.add(ingress, *selected.problems, *_stale_address(ingress, class_name, settings))
-        notices.keep(ingress.key, selected)
+        notices.add(
+            ingress, *selected.problems, *_check_stale_address(ingress, class_name, settings)
+        )
+        notices.record_decision(ingress.key, selected)
         exposed.append(selected)
     return exposed, left_out
 
 
-def _stale_address(ingress: Ingress, class_name: str, settings: Settings) -> Iterator[Problem]:
+def _check_stale_address(
+    ingress: Ingress, class_name: str, settings: Settings
+) -> Iterator[Problem]:
     """Yield a problem if an Ingress's status has an address that pic has not written.
 
     `settings.ingress_status` is the address that pic writes into statuses, if any.
@@ -234,10 +240,10 @@ def _stale_address(ingress: Ingress, class_name: str, settings: Settings) -> Ite
     yield Problem(Reason.STALE_ADDRESS, message)
 
 
-def _cache_key(ingress: Ingress) -> object:
+def _make_cache_key(ingress: Ingress) -> object:
     """Return a key that is equal for Ingresses whose annotations parse to the same options.
 
-    It has every field that `options_of` reads. Many Ingresses of a namespace are alike, so they are
+    It has every field that `parse_options` reads. Many Ingresses of a namespace are alike, so they are
     parsed only once.
     """
     written = tuple(ingress.annotations.items()), tuple(ingress.labels.items())
@@ -245,7 +251,7 @@ def _cache_key(ingress: Ingress) -> object:
     return ingress.kind, ingress.namespace, written, elsewhere
 
 
-def options_of(
+def parse_options(
     ingress: Ingress, settings: Settings, inherited: Access = NO_ACCESS
 ) -> IngressOptions:
     """Return what the annotations of a source ask for, with their problems.
@@ -264,28 +270,36 @@ def options_of(
     """
     options = annotations.read(ingress.annotations, ingress.labels, ingress.namespace, inherited)
     if outside_annotations := ingress.mistakes.outside_annotations:
-        options = annotations.with_misplaced(
+        options = annotations.with_misplaced_keys(
             options, outside_annotations, "in metadata.annotations"
         )
     if not (ingress.annotations or ingress.misplaced or ingress.foreign_protections):
         return options
-    if ingress.misplaced and not foreign_annotations.is_decided(options, ingress.annotations):
-        options = annotations.with_misplaced(options, ingress.misplaced, f"on the {ingress.kind}")
+    if ingress.misplaced and not foreign_annotations.is_access_decided(
+        options, ingress.annotations
+    ):
+        options = annotations.with_misplaced_keys(
+            options, ingress.misplaced, f"on the {ingress.kind}"
+        )
     foreign = foreign_annotations.read(ingress.annotations)
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
     lost_protections = (
-        () if ignoring else foreign_annotations.lost_protections(ingress, options, foreign)
+        () if ignoring else foreign_annotations.find_lost_protections(ingress, options, foreign)
     )
     # The remark skips the lost protections on the source itself, which get a warning later. `it.on`
     # is set only for a protection on another object.
-    problem = foreign_annotations.without_effect(
+    problem = foreign_annotations.make_no_effect_remark(
         foreign, [it.key for it in lost_protections if not it.on]
     )
-    problems = (*options.problems, *([problem] if problem else []), *_misplaced_ports(ingress))
+    problems = (
+        *options.problems,
+        *([problem] if problem else []),
+        *_check_misplaced_ports(ingress),
+    )
     return replace(options, foreign_protection=lost_protections, problems=problems)
 
 
-def _misplaced_ports(source: Ingress) -> Iterator[Problem]:
+def _check_misplaced_ports(source: Ingress) -> Iterator[Problem]:
     """Yield a problem for each annotation for ports on an object that is no Service."""
     for key in _PORTS:
         if key in source.annotations and source.kind != names.SERVICE:
@@ -293,12 +307,12 @@ def _misplaced_ports(source: Ingress) -> Iterator[Problem]:
             yield Problem(Reason.UNKNOWN_ANNOTATION, message, annotation=key)
 
 
-def class_of(ingress: Ingress) -> str:
+def get_class_name(ingress: Ingress) -> str:
     """Return the class of an Ingress; an empty string if it has none."""
     return ingress.class_name or ingress.annotations.get(LEGACY_CLASS) or ""
 
 
-def class_origin(ingress: Ingress) -> str:
+def describe_class_origin(ingress: Ingress) -> str:
     """Return, for an explanation, which field or annotation gives an Ingress its class."""
     if ingress.class_name:
         return "spec.ingressClassName"
@@ -306,17 +320,19 @@ def class_origin(ingress: Ingress) -> str:
     return f"annotation {LEGACY_CLASS}" if annotated else "default class"
 
 
-def any_ours(ingresses: Iterable[Ingress], classes: Classes, settings: Settings) -> bool:
+def has_source_for_pic(ingresses: Iterable[Ingress], classes: Classes, settings: Settings) -> bool:
     """Say whether any source in manifest files is a Service or has a class that pic exposes."""
     # Files may lack the default IngressClass, so its absence proves nothing.
-    our_class = cache(partial(_our_class, classes, settings, Absences(FilesRead(partial=True))))
+    our_class = cache(
+        partial(_resolve_our_class, classes, settings, Absences(FilesRead(partial=True)))
+    )
     return any(
-        it.kind == names.SERVICE or our_class(class_of(it)) or controller_of(it, settings)
+        it.kind == names.SERVICE or our_class(get_class_name(it)) or find_controller(it, settings)
         for it in ingresses
     )
 
 
-def _our_class(classes: Classes, settings: Settings, absences: Absences, name: str) -> str:
+def _resolve_our_class(classes: Classes, settings: Settings, absences: Absences, name: str) -> str:
     """Return the class of pic for an Ingress that names the class `name`; "" if it is not pic's.
 
     Ingresses without a class count only if `pic:ingressClasses` has the empty name. They get the
@@ -336,7 +352,7 @@ def _our_class(classes: Classes, settings: Settings, absences: Absences, name: s
     return next((it for it in defaults if is_ours(it, settings)), "")
 
 
-def _class_tunnel(name: str, settings: Settings) -> tuple[str, str]:
+def _choose_class_tunnel(name: str, settings: Settings) -> tuple[str, str]:
     """Return the tunnel of an ingress class, and the setting or class that names the tunnel.
 
     The class `pangolin-edge` has the tunnel that `pic:tunnelClassMapping` gives for `edge`, or else
@@ -344,9 +360,9 @@ def _class_tunnel(name: str, settings: Settings) -> tuple[str, str]:
     """
     suffix = name.removeprefix(f"{OWN_CLASS}-")
     if suffix == name:
-        return settings.default_tunnel, wording.setting("defaultTunnel")
+        return settings.default_tunnel, wording.name_setting("defaultTunnel")
     if suffix in settings.tunnel_class_mapping:
-        return settings.tunnel_class_mapping[suffix], wording.setting("tunnelClassMapping")
+        return settings.tunnel_class_mapping[suffix], wording.name_setting("tunnelClassMapping")
     return suffix, f"class {name}"
 
 
@@ -360,12 +376,12 @@ WHY_IGNORED = {
 }
 
 
-def ignored(ingress: Ingress) -> Reason | None:
+def find_reason_to_ignore(ingress: Ingress) -> Reason | None:
     """Return why an Ingress of any class never owns a host; None if it may own one."""
     if _is_solver(ingress):
         return Reason.SOLVER_IGNORED
     # As in ingress-nginx, an unreadable value does not make a canary.
-    if annotations.switch(ingress.annotations, annotations.CANARY) is Switch.ON:
+    if annotations.parse_switch(ingress.annotations, annotations.CANARY) is Switch.ON:
         return Reason.CANARY_IGNORED
     return None
 
@@ -388,7 +404,7 @@ def _is_solver(ingress: Ingress) -> bool:
     return any(rule.paths for rule in ingress.rules) and ingress.default_backend is None
 
 
-def policy_refusal(host: str, namespace: str, settings: Settings) -> Problem | None:
+def check_host_policy(host: str, namespace: str, settings: Settings) -> Problem | None:
     """Return why `pic:hostPolicy` forbids a namespace to use a host; None if it does not."""
     if settings.host_policy is None:
         return None
@@ -398,7 +414,7 @@ def policy_refusal(host: str, namespace: str, settings: Settings) -> Problem | N
     if host in patterns or any(fnmatchcase(host, pattern) for pattern in patterns):
         return None
     message = (
-        f"{host} is not allowed in namespace {namespace}, where {wording.setting('hostPolicy')}"
+        f"{host} is not allowed in namespace {namespace}, where {wording.name_setting('hostPolicy')}"
         f" allows {', '.join(patterns) or 'no hosts'}."
         " The platform team can extend the policy"
     )

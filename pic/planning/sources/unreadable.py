@@ -17,7 +17,7 @@ from pic.settings.kinds import (
     INGRESS,
     LISTENER_SET,
     POLICY,
-    optional_kinds,
+    select_optional_kinds,
 )
 from pic.settings.parse import ForeignProtection, Settings
 
@@ -35,17 +35,17 @@ def with_sources_only(snapshot: Snapshot, settings: Settings) -> Snapshot:
     def is_only_for_proxy(kind: str, namespace: str) -> bool:
         """Say whether objects of this kind and namespace were read only to check a proxy."""
         if kind in (INGRESS, HTTP_ROUTE):
-            return not settings.reads(kind)
+            return not settings.reads_kind(kind)
         if kind in (GATEWAY, LISTENER_SET) and BY_NAME[kind].wanted(settings):
             # Among the needed namespaces, "" stands for all of them.
-            return {"", namespace}.isdisjoint(BY_NAME[kind].needed_namespaces(settings))
+            return {"", namespace}.isdisjoint(BY_NAME[kind].list_needed_namespaces(settings))
         return False
 
-    unchosen = (it for it in snapshot.ingresses if not settings.reads(it.kind))
+    unchosen = (it for it in snapshot.ingresses if not settings.reads_kind(it.kind))
     broken = (it for it in snapshot.unreadable if is_only_for_proxy(it.kind, it.namespace))
     return replace(
         snapshot,
-        ingresses=tuple(it for it in snapshot.ingresses if settings.reads(it.kind)),
+        ingresses=tuple(it for it in snapshot.ingresses if settings.reads_kind(it.kind)),
         unchosen=(*snapshot.unchosen, *unchosen),
         unreadable=tuple(
             it for it in snapshot.unreadable if not is_only_for_proxy(it.kind, it.namespace)
@@ -68,14 +68,14 @@ def _without_our_keys(gateway: Gateway) -> Gateway:
     return gateway._replace(source=replace(gateway.source, annotations=others))
 
 
-def notices(snapshot: Snapshot, settings: Settings, plan: Plan) -> Iterator[Notice]:
+def make_notices(snapshot: Snapshot, settings: Settings, plan: Plan) -> Iterator[Notice]:
     """Yield a notice for each object that pic cannot parse, and for the kinds that it cannot list.
 
     An item named `UNLISTED` stands for a whole kind. Some kinds are optional: pic reads them only
     if it has the permission. They share one notice, which is given only if they may hide a
     protection.
     """
-    optional = {it.name for it in optional_kinds(settings)}
+    optional = {it.name for it in select_optional_kinds(settings)}
     for it in snapshot.unreadable:
         if it.name != UNLISTED or (it.problem and it.kind not in optional):
             yield Notice(Reason.INVALID_OBJECT, Ref(it.kind, it.namespace, it.name), it.problem)
@@ -85,7 +85,7 @@ def notices(snapshot: Snapshot, settings: Settings, plan: Plan) -> Iterator[Noti
     kinds = {it.kind for it in unlisted_optional}
     if kinds and _may_hide_protection(kinds, settings, plan):
         about = Ref(POLICY if POLICY in kinds else min(kinds), "", UNLISTED)
-        yield Notice(Reason.POLICIES_UNREAD, about, _message(unlisted_optional))
+        yield Notice(Reason.POLICIES_UNREAD, about, _describe_unlisted_kinds(unlisted_optional))
 
 
 def _may_hide_protection(kinds: set[str], settings: Settings, plan: Plan) -> bool:
@@ -104,17 +104,17 @@ def _may_hide_protection(kinds: set[str], settings: Settings, plan: Plan) -> boo
     return any(owner.kind == HTTP_ROUTE for it in plan.resources for owner in it.owners)
 
 
-def _message(unread: list[Unreadable]) -> str:
+def _describe_unlisted_kinds(unread: list[Unreadable]) -> str:
     """Return the message that names the unlisted kinds, and how to let pic read them."""
     sentences = ["pic cannot see everything that may protect a host in the cluster"]
     # A kind has a `problem` if a snapshot file lacks it, and none if listing was forbidden.
     forbidden = [BY_NAME[it.kind] for it in unread if not it.problem]
     if resources := sorted(f"{it.plural}.{group}" for it in forbidden for group in it.groups):
         sentences.append(
-            f"Grant list on {', '.join(resources)} ({wording.command('help')} permissions)"
+            f"Grant list on {', '.join(resources)} ({wording.format_command('help')} permissions)"
         )
     if lacking := sorted(BY_NAME[it.kind].plural for it in unread if it.problem):
         sentences.append(
-            f"The snapshot file lacks {', '.join(lacking)}. Run {wording.command('snapshot')} again"
+            f"The snapshot file lacks {', '.join(lacking)}. Run {wording.format_command('snapshot')} again"
         )
     return ". ".join(sentences)

@@ -27,8 +27,8 @@ from pic.planning.sources.annotations import (
     NAMES,
     PREFIX,
     Switch,
-    listed,
-    switch,
+    format_first_names,
+    parse_switch,
 )
 from pic.settings.kinds import INGRESS_CLASS
 from pic.settings.parse import Settings
@@ -39,19 +39,19 @@ _PORT_ROUTE_KINDS = ("TLSRoute", "TCPRoute", "UDPRoute", "IngressRouteTCP", "Ing
 _ENABLED = f"{PREFIX}enabled"
 
 
-def missing_namespaces(snapshot: Snapshot, settings: Settings) -> Iterator[Notice]:
+def check_namespaces_exist(snapshot: Snapshot, settings: Settings) -> Iterator[Notice]:
     """Yield a notice for each namespace of `pic:namespaces` that the cluster does not have."""
     for namespace in snapshot.namespaces or ():
         # The register's namespace may be missing too, but the guard reports that.
         if not namespace.exists and namespace.name in settings.namespaces:
             message = (
-                f"{wording.setting('namespaces')} lists this namespace, but the cluster does not"
+                f"{wording.name_setting('namespaces')} lists this namespace, but the cluster does not"
                 " have it"
             )
             yield Notice(Reason.NAMESPACE_NOT_FOUND, Ref("Namespace", "", namespace.name), message)
 
 
-def report(
+def report_unused_objects(
     snapshot: Snapshot, settings: Settings, ignored: Mapping[Key, Stop], log: NoticeLog
 ) -> None:
     """Log a notice for each object that seems meant for pic, but that this stack does not use.
@@ -66,16 +66,16 @@ def report(
         ignored: Why sources do not count, by their key.
         log: Gets the notices.
     """
-    log.put(*_unknown_default_class(snapshot, ignored))
+    log.put(*_check_unknown_default_class(snapshot, ignored))
     sources: Sequence[Ingress] = snapshot.ingresses
     # `is_chosen` means that a user's program has named the sources, through the component.
     if snapshot.is_chosen and settings.capabilities.hosts:
         # The component has its own warning for an ignored Ingress, which a notice would suppress.
         sources = [it for it in sources if it.route or it.key not in ignored]
-    for notice in _of_ignored(sources, ignored, settings):
-        log.put_unless(notice, [notice.about])
-    for it in _unused_objects(snapshot, settings):
-        if why_meant := _why_meant_for_pic(it, settings):
+    for notice in _check_ignored_sources(sources, ignored, settings):
+        log.put_unless_reported(notice, [notice.about])
+    for it in _list_unused_objects(snapshot, settings):
+        if why_meant := _explain_meant_for_pic(it, settings):
             # A protecting annotation on a Service or a Namespace may already have been reported as
             # misplaced, in a notice about the source that it was meant for.
             skip_if_reported: list[object] = [(it.about, key) for key in it.keys]
@@ -83,22 +83,25 @@ def report(
                 skip_if_reported.append((it.about, Reason.UNKNOWN_ANNOTATION))
             # A stack with other settings may read it.
             may_be_for_other_stack = it.about.kind in (INGRESS, HTTP_ROUTE, GATEWAY)
-            message = f"{why_meant}, but {_why_unused(it, settings)}"
+            message = f"{why_meant}, but {_explain_unused(it, settings)}"
             notice = Notice(
                 Reason.OBJECT_IGNORED, it.about, message, urgent=not may_be_for_other_stack
             )
-            log.put_unless(notice, skip_if_reported)
-    log.put(*_misspelt_opt_ins(snapshot.ingresses, ignored), *_without_target(sources, settings))
-    if settings.gateways and not settings.reads(HTTP_ROUTE):
+            log.put_unless_reported(notice, skip_if_reported)
+    log.put(
+        *_check_misspelt_opt_ins(snapshot.ingresses, ignored),
+        *_check_missing_targets(sources, settings),
+    )
+    if settings.gateways and not settings.reads_kind(HTTP_ROUTE):
         message = (
-            f"this stack ignores the routes of the Gateways in {wording.setting('gateways')}. To"
-            f" expose all those routes, add httproute to {wording.setting('sources')}. Otherwise"
-            f" remove {wording.setting('gateways')}"
+            f"this stack ignores the routes of the Gateways in {wording.name_setting('gateways')}. To"
+            f" expose all those routes, add httproute to {wording.name_setting('sources')}. Otherwise"
+            f" remove {wording.name_setting('gateways')}"
         )
         log.put(Notice(Reason.OBJECT_IGNORED, Ref("Setting", "", "gateways"), message, urgent=True))
 
 
-def _of_ignored(
+def _check_ignored_sources(
     sources: Sequence[Ingress], ignored: Mapping[Key, Stop], settings: Settings
 ) -> Iterator[Notice]:
     """Yield a notice for each ignored source that seems to be meant for pic.
@@ -114,31 +117,33 @@ def _of_ignored(
             cause = "this object has pic's annotations, but this stack ignores it"
             if stop.reason is Ignored.NO_CLASS:
                 cause = "the Ingress has no class, so pic ignores it despite its annotations"
-            message = f"{cause}. To expose it, {way_to_expose(source, settings)}"
+            message = f"{cause}. To expose it, {describe_how_to_expose(source, settings)}"
             # A forgotten class is far more likely than another stack for the default class.
             is_urgent = stop.reason is Ignored.NO_CLASS
             yield Notice(Reason.OBJECT_IGNORED, source.about, message, urgent=is_urgent)
 
 
-def way_to_expose(source: Ingress, settings: Settings) -> str:
+def describe_how_to_expose(source: Ingress, settings: Settings) -> str:
     """Return advice on how to expose one ignored source, but not the others of its class.
 
     A route needs a listed Gateway. An Ingress can opt in behind its own controller, or take a class
     of pic. If its class begins with `pangolin`, only the second way is offered.
     """
     if source.route:
-        return f"attach it to a Gateway of {wording.setting('gateways')}"
+        return f"attach it to a Gateway of {wording.name_setting('gateways')}"
     ours = ", ".join(filter(None, settings.ingress_classes)) or selection.OWN_CLASS
     directly = f"give it a class of pic ({ours})"
-    class_name = selection.class_of(source)
+    class_name = selection.get_class_name(source)
     if class_name.startswith(selection.OWN_CLASS):
         return directly
     behind_controller = (
         f"add the controller of the class {class_name[:MOST_SHOWN]} to"
-        f" {wording.setting('controllers')}"
+        f" {wording.name_setting('controllers')}"
     )
     if not class_name:
-        behind_controller = f"give it the class of a controller in {wording.setting('controllers')}"
+        behind_controller = (
+            f"give it the class of a controller in {wording.name_setting('controllers')}"
+        )
     if not selection.opts_in(source):
         behind_controller += f' and set {_ENABLED} to "true"'
     if not class_name:
@@ -149,7 +154,9 @@ def way_to_expose(source: Ingress, settings: Settings) -> str:
     return f"{behind_controller}. Or {directly}, so that no controller stands in front of it"
 
 
-def _unknown_default_class(snapshot: Snapshot, ignored: Mapping[Key, Stop]) -> Iterator[Notice]:
+def _check_unknown_default_class(
+    snapshot: Snapshot, ignored: Mapping[Key, Stop]
+) -> Iterator[Notice]:
     """Yield a warning for each new Ingress that an unread default class may expose.
 
     This concerns reviews of manifest files. An Ingress without a class counts as ignored there, but
@@ -181,7 +188,9 @@ def _unknown_default_class(snapshot: Snapshot, ignored: Mapping[Key, Stop]) -> I
             yield Notice(Reason.OBJECT_IGNORED, source.about, message, urgent=True)
 
 
-def _misspelt_opt_ins(sources: Sequence[Ingress], ignored: Mapping[Key, Stop]) -> Iterator[Notice]:
+def _check_misspelt_opt_ins(
+    sources: Sequence[Ingress], ignored: Mapping[Key, Stop]
+) -> Iterator[Notice]:
     """Yield a warning for each Ingress of a controller that misspells the annotation `enabled`."""
     for source in sources:
         stop = ignored.get(source.key, NO_STOP)
@@ -189,7 +198,7 @@ def _misspelt_opt_ins(sources: Sequence[Ingress], ignored: Mapping[Key, Stop]) -
         if stop.reason is not Ignored.LOCAL or _ENABLED in source.annotations:
             continue
         typos = [key[:MOST_SHOWN] for key in source.annotations if _reads_like_opt_in(key)]
-        labels = (it for it in source.labels if LOOK_ALIKES.labelled(it) == "enabled")
+        labels = (it for it in source.labels if LOOK_ALIKES.resolve_key(it) == "enabled")
         typos += [f"the label {key[:MOST_SHOWN]}" for key in labels]
         if typos:
             message = (
@@ -203,26 +212,26 @@ def _reads_like_opt_in(key: str) -> bool:
     """Say whether an annotation key may be meant as `enabled`."""
     if key == "enabled":
         return True
-    if meant := LOOK_ALIKES.meant(key):
+    if meant := LOOK_ALIKES.resolve_typo(key):
         return meant == "enabled"
     # Any unknown word below the prefix may be meant as one, such as `enable` or `expose`.
     return key.startswith(PREFIX) and key.removeprefix(PREFIX) not in NAMES
 
 
-def rows(snapshot: Snapshot, settings: Settings) -> Iterator[SourceAccount]:
+def build_source_accounts(snapshot: Snapshot, settings: Settings) -> Iterator[SourceAccount]:
     """Yield a row for the report of all sources about each object that pic takes no hosts from.
 
     An object gets a row, with the reason, if it routes hosts or seems meant for pic. A Service that
     is a source of ports is left out.
     """
     port_services = {it.about for it in snapshot.ingresses if it.kind == SERVICE}
-    for it in _unused_objects(snapshot, settings):
-        if it.about not in port_services and (it.is_route or _why_meant_for_pic(it, settings)):
-            stop = Stop(Reason.OBJECT_IGNORED, _why_unused(it, settings))
+    for it in _list_unused_objects(snapshot, settings):
+        if it.about not in port_services and (it.is_route or _explain_meant_for_pic(it, settings)):
+            stop = Stop(Reason.OBJECT_IGNORED, _explain_unused(it, settings))
             yield SourceAccount(it.about, Ending.IGNORED, stop, origin=it.origin)
 
 
-def _unused_objects(snapshot: Snapshot, settings: Settings) -> list[Unused]:
+def _list_unused_objects(snapshot: Snapshot, settings: Settings) -> list[Unused]:
     """Return the objects in this stack's namespaces of a kind that pic takes no hosts from."""
     # `is_chosen` means that a user's program has named the sources, so other objects do not matter.
     in_cluster = () if snapshot.is_chosen else snapshot.unused
@@ -236,7 +245,7 @@ def _unused_objects(snapshot: Snapshot, settings: Settings) -> list[Unused]:
     ]
 
 
-def _why_meant_for_pic(unused: Unused, settings: Settings) -> str:
+def _explain_meant_for_pic(unused: Unused, settings: Settings) -> str:
     """Return why an unused object seems meant for pic, such as "this object has …"; else "".
 
     It has pic's annotations (`keys`) or a class of pic, or is a route on a Gateway in
@@ -247,7 +256,7 @@ def _why_meant_for_pic(unused: Unused, settings: Settings) -> str:
         return ""
     if unused.keys:
         keys = [key[:MOST_SHOWN] for key in unused.keys]
-        return f"this object has {listed(keys, _MOST_KEYS)}"
+        return f"this object has {format_first_names(keys, _MOST_KEYS)}"
     if unused.class_name and selection.is_ours(unused.class_name, settings):
         return f"this object has the class {unused.class_name[:MOST_SHOWN]}"
     gateways = (f"{ref.namespace}/{ref.name}" for ref in unused.parents if ref.kind == GATEWAY)
@@ -259,22 +268,26 @@ def _why_meant_for_pic(unused: Unused, settings: Settings) -> str:
 
 def _is_listed(gateway: str, settings: Settings) -> bool:
     """Say whether this stack reads routes and `pic:gateways` matches the Gateway `NS/NAME`."""
-    entries = settings.gateways if settings.reads(HTTP_ROUTE) else ()
+    entries = settings.gateways if settings.reads_kind(HTTP_ROUTE) else ()
     return any(fnmatchcase(gateway, entry.gateway) for entry in entries)
 
 
-def _why_unused(unused: Unused, settings: Settings) -> str:
+def _explain_unused(unused: Unused, settings: Settings) -> str:
     """Return why pic does not use an object, and what to write in its place."""
     kind = unused.about.kind
     if kind in (INGRESS, HTTP_ROUTE):
-        return f"this stack reads no {kind}. Add {kind.lower()} to {wording.setting('sources')}"
+        return (
+            f"this stack reads no {kind}. Add {kind.lower()} to {wording.name_setting('sources')}"
+        )
     if kind == GATEWAY:
         also = (
-            "" if settings.reads(HTTP_ROUTE) else f", and httproute to {wording.setting('sources')}"
+            ""
+            if settings.reads_kind(HTTP_ROUTE)
+            else f", and httproute to {wording.name_setting('sources')}"
         )
         return (
             "this stack does not use the Gateway. To expose all its routes, add it to"
-            f" {wording.setting('gateways')}{also}. To expose only some, first set {_ENABLED} to"
+            f" {wording.name_setting('gateways')}{also}. To expose only some, first set {_ENABLED} to"
             ' "false" on the Gateway, and to "true" on those routes'
         )
     advice_for_ports = f"write {PREFIX}tcp-ports or {PREFIX}udp-ports on"
@@ -304,21 +317,21 @@ def _has_pic_annotations(source: Ingress) -> bool:
 
 def _wants_dns_record(source: Ingress) -> bool:
     """Say whether a source asks Pi-hole for DNS records, with `pihole.io/register`."""
-    is_on = switch(source.annotations, f"{_DNS}register") is Switch.ON
+    is_on = parse_switch(source.annotations, f"{_DNS}register") is Switch.ON
     return is_on and source.kind != SERVICE
 
 
-def _without_target(sources: Sequence[Ingress], settings: Settings) -> Iterator[Notice]:
+def _check_missing_targets(sources: Sequence[Ingress], settings: Settings) -> Iterator[Notice]:
     """Yield one notice for all sources that ask for a target which the stack does not have."""
     # The sources, by the words that say what they ask for and the stack lacks.
     asking_for: dict[str, list[Ingress]] = {}
-    targets = wording.setting("targets")
+    targets = wording.name_setting("targets")
     if not settings.capabilities.records:
         asking_for[f"a DNS record, but {targets} lacks {PIHOLE}"] = list(
             filter(_wants_dns_record, sources)
         )
     if not settings.capabilities.hosts:
-        ours = (it for it in sources if selection.is_ours(selection.class_of(it), settings))
+        ours = (it for it in sources if selection.is_ours(selection.get_class_name(it), settings))
         asking_for[f"Pangolin, but {targets} has only Pi-hole"] = [
             it for it in ours if not _wants_dns_record(it)
         ]

@@ -15,19 +15,19 @@ _MORE: Mapping[int, str] = {
 _IGNORED = "troubleshooting#nothing-is-exposed-at-all"
 
 
-def address(topic: str) -> str:
+def format_address(topic: str) -> str:
     """Return where to read `page#anchor`: in the repository, or without one in `pic help`."""
     if not origin.REPOSITORY:
-        return f"{wording.command('help')} {topic}"
+        return f"{wording.format_command('help')} {topic}"
     return f"{origin.REPOSITORY}/blob/main/docs/{topic.replace('#', '.md#')}"
 
 
-def of_reason(reason: Reason) -> str:
+def format_help_command(reason: Reason) -> str:
     """Return the command that explains a reason, with its cause and its remedy."""
-    return f"{wording.command('help')} {reason.value}"
+    return f"{wording.format_command('help')} {reason.value}"
 
 
-def topic_of_stop(reason: str) -> str:
+def find_stop_topic(reason: str) -> str:
     """Return the section on a verdict, or on why pic ignores an Ingress; empty for other words."""
     if reason in {it.value for it in Verdict}:
         return _MORE[HELD]
@@ -36,23 +36,23 @@ def topic_of_stop(reason: str) -> str:
     return ""
 
 
-def of_stop(reason: str) -> str:
+def find_stop_page(reason: str) -> str:
     """Return the page that explains what stopped a host.
 
     Args:
         reason: A `Reason`, a `Verdict` of the guard, or why pic ignores an Ingress.
     """
     if reason in {it.value for it in Reason}:
-        return of_reason(Reason(reason))
-    return address(topic_of_stop(reason) or _IGNORED)
+        return format_help_command(Reason(reason))
+    return format_address(find_stop_topic(reason) or _IGNORED)
 
 
-def lines(reasons: Iterable[str]) -> list[str]:
+def list_reason_pages(reasons: Iterable[str]) -> list[str]:
     """Return a line for each reason with the page that explains it, each of them once."""
-    return [f"{reason}: {of_stop(reason)}" for reason in dict.fromkeys(reasons)]
+    return [f"{reason}: {find_stop_page(reason)}" for reason in dict.fromkeys(reasons)]
 
 
-def of_exit_code(code: int) -> tuple[str, ...]:
+def list_exit_code_pages(code: int) -> tuple[str, ...]:
     """Return the pages that explain an exit code, such as 130."""
-    more = [address(_MORE[code])] if code in _MORE else []
-    return (*more, address(f"commands#exit-code-{code}"))
+    more = [format_address(_MORE[code])] if code in _MORE else []
+    return (*more, format_address(f"commands#exit-code-{code}"))

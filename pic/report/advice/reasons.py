@@ -11,7 +11,7 @@ IGNORED_ADVICE: Mapping[Ignored, Advice] = {
     Ignored.OTHER_CLASS: Advice(
         "The class of the Ingress is not one of pic:ingressClasses.",
         lambda: (
-            f"To expose it through its controller, add that to {wording.setting('controllers')},"
+            f"To expose it through its controller, add that to {wording.name_setting('controllers')},"
             " and set the annotation pangolin.ingress.k8s.io/enabled to true. To bypass the"
             " controller, give the Ingress a class of pic."
         ),
@@ -27,7 +27,7 @@ IGNORED_ADVICE: Mapping[Ignored, Advice] = {
     ),
     Ignored.NO_CLASS: Advice(
         "The Ingress has no class, and the cluster's default class is not one of pic's.",
-        lambda: f"Set spec.ingressClassName to one of {wording.setting('ingressClasses')}.",
+        lambda: f"Set spec.ingressClassName to one of {wording.name_setting('ingressClasses')}.",
     ),
     Ignored.OTHER_GATEWAY: Advice(
         "The route names no Gateway of pic:gateways.",
@@ -48,7 +48,7 @@ IGNORED_ADVICE: Mapping[Ignored, Advice] = {
 }
 
 
-def advice_on(reason: str) -> Advice:
+def find_advice(reason: str) -> Advice:
     """Return the advice on whatever stopped an Ingress or a host.
 
     Args:

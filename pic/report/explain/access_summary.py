@@ -10,7 +10,15 @@ from typing import TYPE_CHECKING
 from pic.model.access import ALLOW, CREDENTIALS, DENY, AccessRule
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource
-from pic.model.policy import MEMBERS, OPEN, PART_LABELS, AccessPolicy, Part, is_exhaustive, reached
+from pic.model.policy import (
+    MEMBERS,
+    OPEN,
+    PART_LABELS,
+    AccessPolicy,
+    Part,
+    is_exhaustive,
+    select_reachable_rules,
+)
 from pic.model.proxies import FilterKind
 from pic.model.serialise import Json
 from pic.planning.explain import readings
@@ -41,7 +49,7 @@ class AccessMethods:
     _knowledge: Mapping[Part, Knowledge] = field(init=False, compare=False)
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "_knowledge", readings.of_access(self.live))
+        object.__setattr__(self, "_knowledge", readings.map_access_knowledge(self.live))
 
     @classmethod
     def of(cls, explained: "Explanation") -> "AccessMethods | None":
@@ -65,40 +73,48 @@ class AccessMethods:
         """Who gets in."""
         return self.live.policy
 
-    def _parts(self, basis: Basis) -> dict[str, Knowledge]:
+    def _select_parts(self, basis: Basis) -> dict[str, Knowledge]:
         """Return the parts that pic knows in one way, by words such as `share links`."""
         parts = self._knowledge.items()
         return {_PART_LABELS.get(part, part.value): it for part, it in parts if it.basis is basis}
 
     @property
-    def _is_whole(self) -> bool:
-        return not (self._parts(Basis.REMEMBERED) or self._parts(Basis.UNKNOWN))
+    def _is_fully_read(self) -> bool:
+        return not (self._select_parts(Basis.REMEMBERED) or self._select_parts(Basis.UNKNOWN))
 
     @property
     def sentence(self) -> str:
         """Who gets in, and what pic has not read."""
         if why := self.live.ambiguity or self.live.access.why:
             return f"pic does not know who gets in: {why}."
-        closed = self._closed()
-        sentences = [closed] if closed else [self._open(), *self._at_proxy(), *self._gaps()]
-        if when := readings.age(self._parts(Basis.READ).values(), self.now):
+        closed = self._describe_overriding_state()
+        sentences = (
+            [closed]
+            if closed
+            else [
+                self._describe_admission(),
+                *self._describe_proxy_filters(),
+                *self._describe_unread_parts(),
+            ]
+        )
+        if when := readings.describe_age(self._select_parts(Basis.READ).values(), self.now):
             sentences.append(f"pic read this {when}")
         text = ". ".join(sentences)
         return f"{text[0].upper()}{text[1:]}."
 
-    def _gaps(self) -> Iterator[str]:
-        if remembered := self._parts(Basis.REMEMBERED):
-            labels = _joined(list(remembered))
-            when = readings.age(remembered.values(), self.now)
+    def _describe_unread_parts(self) -> Iterator[str]:
+        if remembered := self._select_parts(Basis.REMEMBERED):
+            labels = _join_with_and(list(remembered))
+            when = readings.describe_age(remembered.values(), self.now)
             compared = f", and last compared its own settings {when}" if when else ""
             yield f"pic has not read the {labels}{compared}"
         by_reason: dict[str, list[str]] = {}
-        for part, knowledge in sorted(self._parts(Basis.UNKNOWN).items()):
+        for part, knowledge in sorted(self._select_parts(Basis.UNKNOWN).items()):
             by_reason.setdefault(knowledge.why, []).append(part)
         for why, parts in by_reason.items():
-            yield f"pic could not read the {_joined(parts)} ({why})"
+            yield f"pic could not read the {_join_with_and(parts)} ({why})"
 
-    def _at_proxy(self) -> list[str]:
+    def _describe_proxy_filters(self) -> list[str]:
         """Return what may still stop a visitor whom Pangolin has let through."""
         virtual_host = self.virtual_host
         if virtual_host is None:
@@ -123,7 +139,7 @@ class AccessMethods:
                 found.append(f"has the filter {name}, whose effect pic does not know")
         return [f"The {virtual_host.proxy.noun} {it}" for it in dict.fromkeys(found)]
 
-    def _closed(self) -> str:
+    def _describe_overriding_state(self) -> str:
         """Return what makes rules and logins irrelevant; empty for nothing."""
         if not self.policy.enabled:
             return "nobody gets in, because the host is disabled in Pangolin"
@@ -136,41 +152,43 @@ class AccessMethods:
         if self.policy.blocked and not self.policy.is_read(Part.BLOCKED):
             return "the host should be blocked, but pic has not read whether it is"
         if self.policy.blocked:
-            mark = self._mark(is_own=self.own.blocked)
+            mark = self._format_foreign_mark(is_own=self.own.blocked)
             return f"nobody gets in, because the host is blocked{mark}"
         return ""
 
-    def _open(self) -> str:
+    def _describe_admission(self) -> str:
         if self.policy.private:
-            who = self._only(f"the Pangolin clients of {_joined([*self._members()])}")
+            who = self._qualify_visitors(
+                f"the Pangolin clients of {_join_with_and([*self._describe_members()])}"
+            )
             text = f"the host is private, and admits {who}"
         else:
-            text = self._by_rules()
+            text = self._describe_rules_and_login()
         if self.policy.certificate:
             text = f"of those who have a client certificate{FOREIGN}, {text}"
         if self.policy.shared:
             text = f"under shared policy {self.policy.shared}{FOREIGN}, {text}"
         return text
 
-    def _only(self, who: str) -> str:
+    def _qualify_visitors(self, who: str) -> str:
         """Claim that nobody else gets in only if every way in was read."""
-        return f"only {who}" if self._is_whole else f"{who} (and perhaps others)"
+        return f"only {who}" if self._is_fully_read else f"{who} (and perhaps others)"
 
-    def _by_rules(self) -> str:
-        methods = list(self._methods())
+    def _describe_rules_and_login(self) -> str:
+        methods = list(self._describe_login_methods())
         # Without a login, Pangolin does not look at a link.
         if methods and (count := self.policy.links):
             links = "the share link" if count == 1 else f"one of {count} share links"
-            methods.append(f"whoever has {links}{self._mark(is_own=False)}")
-        login = f"{self._only(_joined(methods))} can log in" if methods else ""
-        rules = reached(self.policy.rules)
+            methods.append(f"whoever has {links}{self._format_foreign_mark(is_own=False)}")
+        login = f"{self._qualify_visitors(_join_with_and(methods))} can log in" if methods else ""
+        rules = select_reachable_rules(self.policy.rules)
         if methods and not rules:
-            return f"{self._only(_joined(methods))} can get in"
+            return f"{self._qualify_visitors(_join_with_and(methods))} can get in"
         if not rules:
             is_sure = self.policy.is_read(Part.RULES) and self.policy.is_read(Part.BLOCKED)
-            is_last = not self._at_proxy()
+            is_last = not self._describe_proxy_filters()
             return "anyone gets in" if is_sure and is_last else "Pangolin asks for no login"
-        told = [self._rule(it, has_login=bool(methods)) for it in rules]
+        told = [self._describe_rule(it, has_login=bool(methods)) for it in rules]
         if len(told) > MOST_NAMED + 1:
             rest = rules[MOST_NAMED:-1]
             allowing = sum(it.action == ALLOW for it in rest)
@@ -183,44 +201,44 @@ class AccessMethods:
             f"; {login}" if login and asks else ""
         )
 
-    def _rule(self, rule: AccessRule, *, has_login: bool) -> str:
+    def _describe_rule(self, rule: AccessRule, *, has_login: bool) -> str:
         subject = f"requests that match {rule.match} {rule.value} (which pic does not know)"
         if rule.kind:
             subject = f"requests {rule.kind.phrase} {rule.value}"
         outcomes = {ALLOW: "get in without a login" if has_login else "get in", DENY: "are refused"}
         outcome = outcomes.get(rule.action, "must log in" if has_login else "get in")
-        mark = self._mark(is_own=rule in self.own.rules)
+        mark = self._format_foreign_mark(is_own=rule in self.own.rules)
         return f"{'all remaining requests' if rule.is_total else subject} {outcome}{mark}"
 
-    def _methods(self) -> Iterator[str]:
+    def _describe_login_methods(self) -> Iterator[str]:
         """Yield who passes the login; nothing if there is none."""
         policy = self.policy
         if policy.sso:
-            yield from self._members()
-        yield from self._named("whoever reads the mail of", "emails")
+            yield from self._describe_members()
+        yield from self._describe_names("whoever reads the mail of", "emails")
         if policy.emails == ():
             which = "whitelist" if not policy.is_read(Part.EMAILS) else "empty whitelist"
-            yield f"whoever is on its {which}{self._mark(is_own=False)}"
+            yield f"whoever is on its {which}{self._format_foreign_mark(is_own=False)}"
         for credential in policy.credentials:
-            yield f"whoever has the {CREDENTIALS[credential]}{self._mark(is_own=credential in self.own.credentials)}"
+            yield f"whoever has the {CREDENTIALS[credential]}{self._format_foreign_mark(is_own=credential in self.own.credentials)}"
 
-    def _members(self) -> Iterator[str]:
-        yield f"administrators{self._mark(is_own=self.own.sso)}"
-        yield from self._named("role", "roles")
-        yield from self._named("user", "users")
+    def _describe_members(self) -> Iterator[str]:
+        yield f"administrators{self._format_foreign_mark(is_own=self.own.sso)}"
+        yield from self._describe_names("role", "roles")
+        yield from self._describe_names("user", "users")
         if count := self.policy.clients:
-            yield f"{count} machine client{'' if count == 1 else 's'}{self._mark(is_own=False)}"
+            yield f"{count} machine client{'' if count == 1 else 's'}{self._format_foreign_mark(is_own=False)}"
 
-    def _named(self, noun: str, part: str) -> Iterator[str]:
+    def _describe_names(self, noun: str, part: str) -> Iterator[str]:
         own = {it.lower() for it in getattr(self.own, part) or ()}
         # If some have to be left out, then those that a reader finds in the annotations.
         values = sorted(getattr(self.policy, part) or (), key=lambda it: it.lower() in own)
         for value in values[:MOST_NAMED]:
-            yield f"{noun} {value}{self._mark(is_own=value.lower() in own)}"
+            yield f"{noun} {value}{self._format_foreign_mark(is_own=value.lower() in own)}"
         if rest := values[MOST_NAMED:]:
             yield f"{len(rest)} more of its {part}"
 
-    def _mark(self, *, is_own: bool) -> str:
+    def _format_foreign_mark(self, *, is_own: bool) -> str:
         # A policy is marked as a whole.
         return "" if is_own or self.policy.shared else FOREIGN
 
@@ -228,25 +246,25 @@ class AccessMethods:
         """Return the sentence with all of its parts; one that was not read is null."""
         policy = self.policy
 
-        def listed(part: Part) -> list[str] | None:
+        def list_values(part: Part) -> list[str] | None:
             counts = policy.sso or part not in MEMBERS
             values = [*map(str, getattr(policy, part) or ())] if counts else []
             return None if counts and not policy.is_read(part) and not values else values
 
         return {
             "sentence": self.sentence,
-            "read": not self._parts(Basis.REMEMBERED),
+            "read": not self._select_parts(Basis.REMEMBERED),
             "enabled": policy.enabled,
             "block": policy.blocked,
             "sso": policy.sso,
             "policy": policy.shared or None,
-            **{part.value: listed(part) for part in (Part.RULES, *MEMBERS, Part.EMAILS)},
+            **{part.value: list_values(part) for part in (Part.RULES, *MEMBERS, Part.EMAILS)},
             "locks": [CREDENTIALS[credential] for credential in policy.credentials],
             "clientCertificate": policy.certificate,
             "shareLinks": None if not policy.is_read(Part.LINKS) else policy.links,
-            "unread": {part: it.why for part, it in self._parts(Basis.UNKNOWN).items()},
+            "unread": {part: it.why for part, it in self._select_parts(Basis.UNKNOWN).items()},
         }
 
 
-def _joined(phrases: Sequence[str]) -> str:
+def _join_with_and(phrases: Sequence[str]) -> str:
     return f"{', '.join(phrases[:-1])} and {phrases[-1]}" if len(phrases) > 1 else phrases[0]

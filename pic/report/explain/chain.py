@@ -5,28 +5,28 @@ from collections.abc import Iterator, Sequence
 from pic.model.notices import Stop
 from pic.model.problems import State
 from pic.model.serialise import Json
-from pic.planning.explain.steps import LinkResult, cause
-from pic.report.advice.reasons import advice_on
+from pic.planning.explain.steps import LinkResult, find_failure_cause
+from pic.report.advice.reasons import find_advice
 
 Entry = tuple[str, str]
 
 
-def lead(chain: Sequence[LinkResult]) -> Iterator[Entry]:
+def describe_cause(chain: Sequence[LinkResult]) -> Iterator[Entry]:
     """Yield the first broken link with its remedy; nothing if pic has found none."""
-    first = cause(chain)
+    first = find_failure_cause(chain)
     if first is None:
         return
     name = "stopped by" if first.reason and first.state is State.BROKEN else first.state.value
     yield name, f"{Stop(first.reason).name}: {first.message}" if first.reason else first.message
-    if fix := _fix(first):
+    if fix := _find_remedy(first):
         yield "fix", fix
 
 
-def links(chain: Sequence[LinkResult]) -> Iterator[Entry]:
+def describe_links(chain: Sequence[LinkResult]) -> Iterator[Entry]:
     """Yield every link with its state."""
-    first = cause(chain)
+    first = find_failure_cause(chain)
     if len(chain) == 1:
-        return  # `lead` has shown the only link
+        return  # `describe_cause` has shown the only link
     if chain and all(it.state is State.NOT_CHECKED and it.repeats for it in chain):
         # pic has not followed the request at all, so every link has the same explanation.
         yield "not checked", f"{', '.join(it.link for it in chain)} ({chain[0].message})"
@@ -35,35 +35,38 @@ def links(chain: Sequence[LinkResult]) -> Iterator[Entry]:
         text = step.message
         if step is first:
             text = "a possible cause, see above" if step.state is State.REMARK else "see above"
-        elif fix := _fix(step):
+        elif fix := _find_remedy(step):
             text = f"{text}. {fix}"
         yield step.link.value, f"{step.state.replace('-', ' '):<12} {text}"
 
 
-def troubles(chain: Sequence[LinkResult]) -> Iterator[str]:
+def describe_broken_links(chain: Sequence[LinkResult]) -> Iterator[str]:
     """Yield the broken links that no notice names."""
     for step in chain:
         if step.state is State.BROKEN and not step.reason:
             yield step.message
 
 
-def _fix(step: LinkResult) -> str:
+def _find_remedy(step: LinkResult) -> str:
     if step.advice or not step.reason:
         return step.advice
-    return advice_on(step.reason).remedy
+    return find_advice(step.reason).remedy
 
 
 def as_json(chain: Sequence[LinkResult]) -> Json:
     """Return the keys `cause` and `chain` of a host."""
-    first = cause(chain)
-    return {"cause": _json(first) if first else None, "chain": [_json(it) for it in chain]}
+    first = find_failure_cause(chain)
+    return {
+        "cause": _serialise_step(first) if first else None,
+        "chain": [_serialise_step(it) for it in chain],
+    }
 
 
-def _json(step: LinkResult) -> Json:
+def _serialise_step(step: LinkResult) -> Json:
     return {
         "link": step.link.value,
         "state": step.state.value,
         "message": step.message,
         "reason": step.reason or None,
-        "remedy": _fix(step) or None,
+        "remedy": _find_remedy(step) or None,
     }

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pic.core import wording
 from pic.core.remedies import Deploy
-from pic.core.text import visible
+from pic.core.text import make_visible
 from pic.model import serialise
 from pic.model.backends import Backend
 from pic.model.knowledge import Basis
@@ -15,7 +15,7 @@ from pic.model.policy import UNKNOWN
 from pic.model.problems import HostProblem, Link, State
 from pic.model.proxies import FilterKind
 from pic.model.register import HostEntry
-from pic.model.serialise import Json, held_json, notice, place_json, spec
+from pic.model.serialise import Json, dump_held, dump_key, dump_notice, dump_spec
 from pic.planning.explain import readings
 from pic.planning.explain.explanation import (
     CREATED,
@@ -29,13 +29,13 @@ from pic.planning.explain.explanation import (
 from pic.planning.explain.past import LEFT, REASONS
 from pic.planning.explain.steps import LinkResult, is_down, is_shown
 from pic.planning.sources import paths
-from pic.report.advice.reasons import advice_on
+from pic.report.advice.reasons import find_advice
 from pic.report.explain import chain
 from pic.report.explain.access_summary import AccessMethods
 from pic.report.explain.chain import Entry
 from pic.report.layout import groups
 from pic.report.plans import accounts, ingress_words, tables
-from pic.report.plans.text import notice_line
+from pic.report.plans.text import format_notice_line
 
 VERSION = 1
 _WIDTH = 12
@@ -44,62 +44,64 @@ WHO = "who gets in"
 _RARE = frozenset({"block-access", "path-regex"})
 
 
-def remedy(explained: Explanation | SourceAccount) -> str:
+def find_remedy(explained: Explanation | SourceAccount) -> str:
     """Return what would change what stopped something; empty if pic does not know."""
-    return advice_on(explained.stop.reason).remedy if explained.stop.reason else ""
+    return find_advice(explained.stop.reason).remedy if explained.stop.reason else ""
 
 
 def render_source(source: SourceAccount, absent: Mapping[str, str] = accounts.ALL_LIVE) -> str:
-    """Return what became of an Ingress, in a few lines; `absent` is as in `accounts.left_out`."""
-    headline = f"{source.about.title} is {accounts.state_of(source, absent)}"
-    return _rendered(headline, _of_source(source, absent))
+    """Return what became of an Ingress, in a few lines; `absent` is as in `accounts.describe_left_out`."""
+    headline = f"{source.about.title} is {accounts.describe_source_state(source, absent)}"
+    return _render_entries(headline, _list_source_entries(source, absent))
 
 
 def render(explained: Explanation, steps: Sequence[LinkResult] = ()) -> str:
     """Return the explanation of a host as text, with the steps of a request to it."""
-    return _rendered(_headline(explained, steps), entries(explained, steps))
+    return _render_entries(_format_headline(explained, steps), list_entries(explained, steps))
 
 
-def _rendered(headline: str, parts: Iterable[Entry]) -> str:
-    return visible_lines([headline, *(f"  {name:<{_WIDTH}} {text}" for name, text in parts)])
+def _render_entries(headline: str, parts: Iterable[Entry]) -> str:
+    return join_visible_lines([headline, *(f"  {name:<{_WIDTH}} {text}" for name, text in parts)])
 
 
-def visible_lines(lines: Sequence[str]) -> str:
+def join_visible_lines(lines: Sequence[str]) -> str:
     """Return lines without characters that could control a terminal or start another line."""
-    return "\n".join(visible(line).rstrip() for line in lines)
+    return "\n".join(make_visible(line).rstrip() for line in lines)
 
 
-def entries(explained: Explanation, steps: Sequence[LinkResult] = ()) -> Iterator[Entry]:
+def list_entries(explained: Explanation, steps: Sequence[LinkResult] = ()) -> Iterator[Entry]:
     """Yield the explanation of a host: what each entry is about, and what it says."""
-    yield from chain.lead(steps)
+    yield from chain.describe_cause(steps)
     if summary := AccessMethods.of(explained):
         yield WHO, summary.sentence
-    yield from _plan(explained, steps)
-    yield from chain.links(steps)
-    yield from _paths(explained, steps)
-    yield from (("record", _record(record)) for record in explained.records)
+    yield from _list_plan_entries(explained, steps)
+    yield from chain.describe_links(steps)
+    yield from _list_path_entries(explained, steps)
+    yield from (("record", _describe_record(record)) for record in explained.records)
     if explained.unserved_dns_sources:
-        yield "record", _unmanaged_record(explained)
+        yield "record", _describe_unmanaged_record(explained)
     for claimant in explained.claimants:
-        yield "source", _source(claimant, explained)
-        yield from map(_fact, claimant.facts)
+        yield "source", _describe_claimant(claimant, explained)
+        yield from map(_make_fact_entry, claimant.facts)
     for fact in explained.facts:
         if fact.origin != DEFAULT or fact.name not in _RARE:
-            yield _fact(fact)
+            yield _make_fact_entry(fact)
     if explained.kind.object_kind and (shown := explained.live or explained.resource):
         yield "object", f"{explained.kind.object_kind} {'/'.join(shown.key)}"
     # The register calls a host removed that has left pic, and is still in Pangolin.
     if explained.entry and not explained.is_foreign:
-        yield "since", _since(explained.entry)
-    yield from (("notice", notice_line(it)) for it in _other_notices(explained, steps))
+        yield "since", _describe_lifetime(explained.entry)
+    yield from (
+        ("notice", format_notice_line(it)) for it in _select_other_notices(explained, steps)
+    )
 
 
-def _other_notices(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Notice]:
+def _select_other_notices(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Notice]:
     """Yield the notices that no other entry repeats."""
     has_logins = (
         explained.virtual_host and explained.virtual_host.logins and AccessMethods.of(explained)
     )
-    for told in groups.besides(explained.held, explained.notices):
+    for told in groups.omit_hold_notices(explained.held, explained.notices):
         if told.stop == explained.stop or is_shown(told.stop, steps):
             continue
         if told.reason is Reason.UNKNOWN_FILTER and steps and _only_lacks_filters(explained):
@@ -114,25 +116,25 @@ def _only_lacks_filters(explained: Explanation) -> bool:
     if virtual_host is None or not virtual_host.missing_middlewares:
         return False
     unknown = (
-        *virtual_host.of_kind(FilterKind.UNKNOWN),
-        *virtual_host.of_kind(FilterKind.UNLISTED),
+        *virtual_host.select_filters(FilterKind.UNKNOWN),
+        *virtual_host.select_filters(FilterKind.UNLISTED),
     )
     return all(it.filter.name in virtual_host.missing_middlewares.values() for it in unknown)
 
 
-def _of_source(source: SourceAccount, absent: Mapping[str, str]) -> Iterator[Entry]:
+def _list_source_entries(source: SourceAccount, absent: Mapping[str, str]) -> Iterator[Entry]:
     if source.origin:
         yield "file", source.origin
     if source.ending is Ending.IGNORED:
-        yield from _stop(source)
+        yield from _list_stop_entries(source)
     for at, outcome in enumerate(source.hosts):
         yield (
             "" if at else "host",
-            f"{outcome.host or '(no host)'} {accounts.state(outcome, absent)}",
+            f"{outcome.host or '(no host)'} {accounts.describe_host_state(outcome, absent)}",
         )
 
 
-def _headline(explained: Explanation, steps: Sequence[LinkResult]) -> str:
+def _format_headline(explained: Explanation, steps: Sequence[LinkResult]) -> str:
     """Say what is live. What a deployment would make of it follows as an entry."""
     host = explained.host
     ending = explained.ending
@@ -141,22 +143,22 @@ def _headline(explained: Explanation, steps: Sequence[LinkResult]) -> str:
         return f"{host} may or may not be exposed"
     if not explained.observed and ending is Ending.EXPOSED:
         return f"{host} would be exposed{f': {resource.policy.label}' if resource else ''}"
-    if fault := _fault(explained, steps):
+    if fault := _describe_fault(explained, steps):
         return f"{host} is {fault}"
     label = accounts.KEPT if explained.is_kept else ending
-    if now := _live_access(explained):
+    if now := _describe_live_access(explained):
         state = "is kept as it is" if explained.is_kept else "has a held change"
         text = f"{state} (access now: {now})" if ending is Ending.HELD else f"is exposed: {now}"
         return f"{host} {text}"
     if ending is Ending.EXPOSED:
-        return f"{host} {_without_object(explained)}"
+        return f"{host} {_describe_host_without_object(explained)}"
     # A refused host has the conflict as its cause.
     if explained.is_foreign and ending is not Ending.REFUSED:
-        label = f"in Pangolin, but pic does not manage it. See {wording.command('import')}"
-    return f"{host} is {label or _unasked(explained)}"
+        label = f"in Pangolin, but pic does not manage it. See {wording.format_command('import')}"
+    return f"{host} is {label or _describe_unrequested_host(explained)}"
 
 
-def _fault(explained: Explanation, steps: Sequence[LinkResult]) -> str:
+def _describe_fault(explained: Explanation, steps: Sequence[LinkResult]) -> str:
     """Return the state of a live host with a broken link; empty for any other host."""
     live = explained.live
     # A host whose protection is not in force still answers.
@@ -166,10 +168,10 @@ def _fault(explained: Explanation, steps: Sequence[LinkResult]) -> str:
     if live.is_bare or not live.policy.enabled:
         return "down"
     state = "down" if is_down(steps) else "broken"
-    return f"{state} (access: {_live_access(explained)})"
+    return f"{state} (access: {_describe_live_access(explained)})"
 
 
-def _unasked(explained: Explanation) -> str:
+def _describe_unrequested_host(explained: Explanation) -> str:
     """Say that no Ingress asks for a host, as far as this stack reads the cluster."""
     if explained.unserved_dns_sources:
         return "requested only as a DNS record"
@@ -178,13 +180,13 @@ def _unasked(explained: Explanation) -> str:
     entry = explained.entry
     if entry and entry.namespace not in explained.namespaces:
         return (
-            f"not part of this stack, because {wording.setting('namespaces')} does not list"
+            f"not part of this stack, because {wording.name_setting('namespaces')} does not list"
             f" {entry.namespace}"
         )
-    return f"not requested by any Ingress in {wording.setting('namespaces')}"
+    return f"not requested by any Ingress in {wording.name_setting('namespaces')}"
 
 
-def _without_object(explained: Explanation) -> str:
+def _describe_host_without_object(explained: Explanation) -> str:
     if explained.is_unknown:
         return "may or may not have a DNS record, because pic has not read Pi-hole"
     if not explained.resource and any(it.change != CREATED for it in explained.records):
@@ -197,7 +199,7 @@ def _without_object(explained: Explanation) -> str:
     return "is not exposed" if was_deployed else "is not exposed yet"
 
 
-def _live_access(explained: Explanation) -> str:
+def _describe_live_access(explained: Explanation) -> str:
     """Return who can open a host now; empty without a live object."""
     live = explained.live
     if live is None or live.is_bare or explained.change == CREATED:
@@ -205,33 +207,33 @@ def _live_access(explained: Explanation) -> str:
     return UNKNOWN if live.access.why else live.policy.label
 
 
-def access_after(explained: Explanation, resource: Resource) -> str:
+def describe_planned_access(explained: Explanation, resource: Resource) -> str:
     """Return who can open a host after a deployment, which leaves what others have set."""
     live = explained.live
     is_unchanged = live and live.is_observed and not explained.change.action
     return (live if live and is_unchanged else resource).policy.label
 
 
-def _plan(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entry]:
+def _list_plan_entries(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entry]:
     """Yield what stands between the host and what its sources ask for, unless a step says it."""
     if explained.failure and not steps and not any(it.error for it in explained.records):
         yield "failed", " ".join(explained.failure.split())
-    if text := _next_deployment(explained, steps):
+    if text := _describe_next_deployment(explained, steps):
         yield "plan", text
     if explained.is_kept and explained.live:
         yield "kept", "pic leaves its paths and backends as they are until the problem is solved"
     for held in explained.held:
         if not is_shown(held.stop, steps):
-            yield "held", f"{held.reason} ({held.verdict}). {explained.approval(held)}"
+            yield "held", f"{held.reason} ({held.verdict}). {explained.describe_approval(held)}"
     stop = explained.stop
     is_hold = any(it.stop == stop for it in explained.held)
     is_step = bool(stop.reason) and any(it.reason == stop.reason for it in steps)
     if not (is_hold or is_step or is_shown(stop, steps)):
-        yield from _stop(explained)
+        yield from _list_stop_entries(explained)
 
 
-def _next_deployment(explained: Explanation, steps: Sequence[LinkResult]) -> str:
-    now = _live_access(explained)
+def _describe_next_deployment(explained: Explanation, steps: Sequence[LinkResult]) -> str:
+    now = _describe_live_access(explained)
     resource = explained.resource
     if resource is None:
         return explained.change.text or ("pic does not expose this host" if now else "")
@@ -241,26 +243,26 @@ def _next_deployment(explained: Explanation, steps: Sequence[LinkResult]) -> str
     if any(isinstance(it, HostProblem) and it.remedy == Deploy("--full") for it in steps):
         run = "a full deployment"
     # What it does to the host, in the words of its Ingress.
-    names = dict.fromkeys(map(ingress_words.name_of, explained.change.fields))
+    names = dict.fromkeys(map(ingress_words.format_field_name, explained.change.fields))
     text = f"{run} changes {', '.join(names)}" if names else explained.change.text
-    after = access_after(explained, resource)
+    after = describe_planned_access(explained, resource)
     return text if after == now else f"{text}, and sets the access to {after}"
 
 
-def _stop(explained: Explanation | SourceAccount) -> Iterator[Entry]:
+def _list_stop_entries(explained: Explanation | SourceAccount) -> Iterator[Entry]:
     stop = explained.stop
     if stop.message:
         reason = f"{stop.name}: " if stop.reason else ""
         yield "stopped by", f"{reason}{stop.message}"
-    if text := remedy(explained):
+    if text := find_remedy(explained):
         yield "fix", text
 
 
-def _source(claimant: Claimant, explained: Explanation) -> str:
+def _describe_claimant(claimant: Claimant, explained: Explanation) -> str:
     source = claimant.source
     host_outcome = claimant.outcome
     origin = f" ({source.origin})" if source.origin else ""
-    state = accounts.state(host_outcome, accounts.ALL_LIVE)
+    state = accounts.describe_host_state(host_outcome, accounts.ALL_LIVE)
     outcome = (
         "" if host_outcome.ending is explained.ending else f": {state}, {host_outcome.stop.message}"
     )
@@ -268,17 +270,20 @@ def _source(claimant: Claimant, explained: Explanation) -> str:
     return f"{source.about.title}{origin}, {noun} {claimant.rule}{outcome}"
 
 
-def _fact(fact: Fact) -> Entry:
+def _make_fact_entry(fact: Fact) -> Entry:
     return fact.name, f"{fact.value} ({fact.origin})"
 
 
-def _paths(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entry]:
+def _list_path_entries(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entry]:
     """Yield the paths that are in force, and those of the sources where they differ."""
     name = "port" if explained.port else "path"
     asked = [it.backend for it in explained.paths if it.backend]
-    in_force = [_route(it, explained) for it in _in_force(explained.live) or ()]
+    in_force = [_format_route(it, explained) for it in _get_live_backends(explained.live) or ()]
     # For Pangolin itself, pic respells some paths.
-    forms = [{_route(it, explained) for it in form} for form in (asked, paths.served(asked))]
+    forms = [
+        {_format_route(it, explained) for it in form}
+        for form in (asked, paths.with_servable_paths(asked))
+    ]
     if explained.live and set(in_force) not in forms:
         yield from ((name, f"{it} (in force)") for it in dict.fromkeys(in_force))
         name = f"{name} wanted"
@@ -288,38 +293,38 @@ def _paths(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entr
             if not steps:
                 yield name, f"{path.problem} ({path.ingress.title})"
         elif path.scheme_origin in ("", DEFAULT):
-            yield name, _route(path.backend, explained)
+            yield name, _format_route(path.backend, explained)
         else:
-            yield name, f"{_route(path.backend, explained)} (scheme: {path.scheme_origin})"
+            yield name, f"{_format_route(path.backend, explained)} (scheme: {path.scheme_origin})"
 
 
-def _in_force(live: LiveResource | None) -> Sequence[Backend] | None:
+def _get_live_backends(live: LiveResource | None) -> Sequence[Backend] | None:
     """Return the targets of a live host; None if pic has not read them."""
     return live.spec.targets if live and live.routing.is_read else None
 
 
-def _route(backend: Backend, explained: Explanation) -> str:
-    return f"{explained.host if explained.port else ingress_words.path(backend)} → {_url(backend)}"
+def _format_route(backend: Backend, explained: Explanation) -> str:
+    return f"{explained.host if explained.port else ingress_words.format_path(backend)} → {_format_url(backend)}"
 
 
-def _url(backend: Backend) -> str:
-    return f"{tables.scheme(backend)}{backend.ip}:{backend.port}"
+def _format_url(backend: Backend) -> str:
+    return f"{tables.format_scheme(backend)}{backend.ip}:{backend.port}"
 
 
-def _record(record: RecordFact) -> str:
+def _describe_record(record: RecordFact) -> str:
     state = "stays as it is" if record.held else record.change.text or "as planned"
     return f"{record.family} {record.ip}, {record.error or state}"
 
 
-def _unmanaged_record(explained: Explanation) -> str:
-    sources = groups.listed([it.title for it in explained.unserved_dns_sources])
+def _describe_unmanaged_record(explained: Explanation) -> str:
+    sources = groups.format_first_names([it.title for it in explained.unserved_dns_sources])
     return (
         f"{DNS_REGISTER} of {sources} asks for a DNS record, but this stack does not manage"
-        f" Pi-hole. Unless another stack does, add pihole to {wording.setting('targets')}"
+        f" Pi-hole. Unless another stack does, add pihole to {wording.name_setting('targets')}"
     )
 
 
-def _since(entry: HostEntry) -> str:
+def _describe_lifetime(entry: HostEntry) -> str:
     if entry.gone:
         why = f", because {REASONS[entry.gone_by]}" if entry.gone_by else ""
         end = f"removed at {entry.gone}{why}"
@@ -343,31 +348,37 @@ def as_json(
     return {
         "host": explained.host,
         "ending": explained.ending,
-        "stoppedBy": _json_stop(explained),
+        "stoppedBy": _serialise_stop(explained),
         **chain.as_json(steps),
-        "access": (_live_access(explained) or None) if explained.observed else planned,
+        "access": (_describe_live_access(explained) or None) if explained.observed else planned,
         "plannedAccess": planned,
         **({"whoGetsIn": summary.as_json()} if summary else {}),
         "failure": explained.failure or None,
         "sources": [
             {
-                **serialise.source(claimant.source.about),
+                **serialise.dump_source(claimant.source.about),
                 "file": claimant.source.origin or None,
                 "rule": claimant.rule,
-                **accounts.ending_json(claimant.outcome),
-                "settings": list(map(_json_fact, claimant.facts)),
+                **accounts.serialise_ending(claimant.outcome),
+                "settings": list(map(_serialise_fact, claimant.facts)),
             }
             for claimant in explained.claimants
         ],
-        "settings": list(map(_json_fact, explained.facts)),
-        "paths": list(map(_json_path, explained.paths)),
-        "pathsInForce": _json_in_force(live),
-        "knowledge": _json_knowledge(live, explained.now) if live and live.is_observed else None,
-        "records": list(map(_json_record, explained.records)),
-        "recordProblem": _unmanaged_record(explained) if explained.unserved_dns_sources else None,
-        "held": [held_json(held) for held in explained.held],
-        "planned": {**place_json(resource.key), "spec": spec(resource.spec)} if resource else None,
-        "live": {**place_json(live.key), "change": explained.change.text or None} if live else None,
+        "settings": list(map(_serialise_fact, explained.facts)),
+        "paths": list(map(_serialise_path, explained.paths)),
+        "pathsInForce": _serialise_live_paths(live),
+        "knowledge": _serialise_knowledge(live, explained.now)
+        if live and live.is_observed
+        else None,
+        "records": list(map(_serialise_record, explained.records)),
+        "recordProblem": _describe_unmanaged_record(explained)
+        if explained.unserved_dns_sources
+        else None,
+        "held": [dump_held(held) for held in explained.held],
+        "planned": {**dump_key(resource.key), "spec": dump_spec(resource.spec)}
+        if resource
+        else None,
+        "live": {**dump_key(live.key), "change": explained.change.text or None} if live else None,
         "operator": operator,
         "register": {
             "namespace": entry.namespace,
@@ -377,49 +388,49 @@ def as_json(
         }
         if entry
         else None,
-        "notices": [notice(told) for told in explained.notices],
+        "notices": [dump_notice(told) for told in explained.notices],
     }
 
 
-def _json_stop(explained: Explanation | SourceAccount) -> Json | None:
+def _serialise_stop(explained: Explanation | SourceAccount) -> Json | None:
     stop = explained.stop
     if not (stop.reason or stop.message):
         return None
     return {
         "reason": stop.reason or None,
         "message": stop.message,
-        "remedy": remedy(explained) or None,
+        "remedy": find_remedy(explained) or None,
     }
 
 
-def _json_fact(fact: Fact) -> Json:
+def _serialise_fact(fact: Fact) -> Json:
     return {"name": fact.name, "value": fact.value, "origin": fact.origin}
 
 
-def _json_path(path: PathFact) -> Json:
+def _serialise_path(path: PathFact) -> Json:
     return {
         "path": path.written or None,
         "ingress": path.ingress.short,
-        "backend": _url(path.backend) if path.backend else None,
+        "backend": _format_url(path.backend) if path.backend else None,
         "schemeOrigin": path.scheme_origin or None,
         "problem": path.problem or None,
     }
 
 
-def _json_in_force(live: LiveResource | None) -> list[Json] | None:
-    backends = _in_force(live)
+def _serialise_live_paths(live: LiveResource | None) -> list[Json] | None:
+    backends = _get_live_backends(live)
     if live is None or backends is None:
         return None
     return [
-        {"path": None if live.port else ingress_words.path(it), "backend": _url(it)}
+        {"path": None if live.port else ingress_words.format_path(it), "backend": _format_url(it)}
         for it in backends
     ]
 
 
-def _json_knowledge(live: LiveResource, now: str) -> list[Json]:
+def _serialise_knowledge(live: LiveResource, now: str) -> list[Json]:
     """Return how pic knows the parts of a host. Parts that it knows alike share one entry."""
     alike = {live.routing: ["paths"]}
-    for part, knowledge in readings.of_access(live).items():
+    for part, knowledge in readings.map_access_knowledge(live).items():
         alike.setdefault(knowledge, []).append(part.value)
     entries: list[Json] = []
     for it, parts in alike.items():
@@ -430,7 +441,7 @@ def _json_knowledge(live: LiveResource, now: str) -> list[Json]:
     return entries
 
 
-def _json_record(record: RecordFact) -> Json:
+def _serialise_record(record: RecordFact) -> Json:
     return {
         "type": record.family.value,
         "ip": record.ip,
@@ -440,14 +451,14 @@ def _json_record(record: RecordFact) -> Json:
     }
 
 
-def document(hosts: Sequence[Json], source: SourceAccount | None) -> Json:
+def build_document(hosts: Sequence[Json], source: SourceAccount | None) -> Json:
     """Return the JSON of all hosts that a user asks about, with the Ingress if it is about one."""
     about = None
     if source:
         about = {
-            **serialise.source(source.about),
+            **serialise.dump_source(source.about),
             "file": source.origin or None,
             "ending": source.ending,
-            "stoppedBy": _json_stop(source),
+            "stoppedBy": _serialise_stop(source),
         }
     return {"version": VERSION, "ingress": about, "hosts": list(hosts)}

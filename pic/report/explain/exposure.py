@@ -10,12 +10,12 @@ from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from enum import StrEnum
 
-from pic.core.remedies import offered
-from pic.core.text import visible
+from pic.core.remedies import get_offered_digest
+from pic.core.text import make_visible
 from pic.model.notices import Ending, Level, Notice, SourceAccount, Verdict
-from pic.model.plan import LiveResource, ReadFailure, Resource, hosts_unread
+from pic.model.plan import LiveResource, ReadFailure, Resource, are_hosts_unread
 from pic.model.policy import AccessLevel
-from pic.model.register import moment
+from pic.model.register import parse_time
 from pic.planning.classification import Action
 from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explainer, Explanation
 from pic.planning.explain.past import HostHistory, What
@@ -23,7 +23,7 @@ from pic.planning.explain.steps import LinkResult
 from pic.report.explain import chain, explanation
 from pic.report.explain.access_summary import AccessMethods
 from pic.report.explain.chain import Entry
-from pic.report.explain.explanation import access_after
+from pic.report.explain.explanation import describe_planned_access
 from pic.report.layout import blocks, groups
 from pic.report.plans import accounts, ingress_words, notice_blocks, summary, tables
 
@@ -174,7 +174,7 @@ StatusLookup = Callable[[Explanation], tuple[str, Sequence[LinkResult]]]
 SILENT: tuple[str, Sequence[LinkResult]] = ("", ())
 
 
-def rows(
+def build_rows(
     explainer: Explainer, says: StatusLookup = lambda _: SILENT, *, everything: bool = False
 ) -> tuple[HostRow, ...]:
     """Return a row for each host, by its name.
@@ -184,11 +184,11 @@ def rows(
         says: What is said about the object of a host.
         everything: Whether to show also hosts of ignored Ingresses, and those that are gone.
     """
-    made = (row(explainer.explain(host), says) for host in sorted(explainer.hosts))
+    made = (build_row(explainer.explain(host), says) for host in sorted(explainer.hosts))
     return tuple(it for it in made if everything or it.state not in ASIDE)
 
 
-def live_first(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
+def with_live_access(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
     """Return the rows of a page of what is: their access is the live one, and the plan follows."""
     return tuple(
         replace(it, access=it.before, before="", after=it.access) if it.before or it.is_new else it
@@ -196,30 +196,32 @@ def live_first(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
     )
 
 
-def changed_first(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
+def sort_by_change(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
     """Return the rows of a review: what is held and what goes, other changes, then the rest."""
     return tuple(sorted(shown, key=lambda it: _CHANGES.index(it.change)))
 
 
-def unplaced(notices: Iterable[Notice], shown: Iterable[HostRow]) -> tuple[Notice, ...]:
+def select_unplaced_notices(
+    notices: Iterable[Notice], shown: Iterable[HostRow]
+) -> tuple[Notice, ...]:
     """Return the notices that no row shows."""
     hosts = {it.host for it in shown}
     return tuple(it for it in notices if hosts.isdisjoint(it.named_hosts))
 
 
-def row(explained: Explanation, says: StatusLookup = lambda _: SILENT) -> HostRow:
+def build_row(explained: Explanation, says: StatusLookup = lambda _: SILENT) -> HostRow:
     """Return the row of a host."""
     readiness, steps = says(explained)
-    errors = list(chain.troubles(steps)) if readiness == HostState.ERROR else []
+    errors = list(chain.describe_broken_links(steps)) if readiness == HostState.ERROR else []
     shown = explained.resource or explained.live
-    namespace = _namespace(explained, shown)
+    namespace = _find_namespace(explained, shown)
     # The state says that a change is held.
-    notices = groups.besides(explained.held, explained.notices)
+    notices = groups.omit_hold_notices(explained.held, explained.notices)
     reasons = dict.fromkeys(notice.reason.value for notice in notices)
     # The row shows who gets in already.
     story = (
-        (name, _clipped(text, LONGEST_ENTRY))
-        for name, text in explanation.entries(explained, steps)
+        (name, _clip_text(text, LONGEST_ENTRY))
+        for name, text in explanation.list_entries(explained, steps)
         if name != explanation.WHO
     )
     waiting = accounts.find_waiting(
@@ -227,51 +229,53 @@ def row(explained: Explanation, says: StatusLookup = lambda _: SILENT) -> HostRo
         (held for held in explained.held if held.digest not in explained.unoffered),
     )
     return HostRow(
-        _clipped(explained.host),
-        _state(explained, readiness),
-        _access(explained, shown),
-        _before(explained),
-        _change(explained),
-        _clipped(_tunnel(explained, shown)),
-        _some(_backends(shown)),
-        _some(_source(claimant, namespace) for claimant in explained.claimants),
+        _clip_text(explained.host),
+        _choose_state(explained, readiness),
+        _describe_access(explained, shown),
+        _describe_previous_access(explained),
+        _describe_change(explained),
+        _clip_text(_find_tunnel(explained, shown)),
+        _shorten_list(_describe_backends(shown)),
+        _shorten_list(_format_source(claimant, namespace) for claimant in explained.claimants),
         namespace,
-        _since(explained),
+        _get_register_time(explained),
         tuple(reasons),
         any(notice.level is Level.WARNING for notice in explained.notices),
         tuple(story),
         explained.change == CREATED,
-        who=_clipped(access.sentence, LONGEST_SENTENCE)
+        who=_clip_text(access.sentence, LONGEST_SENTENCE)
         if (access := AccessMethods.of(explained))
         else "",
-        concerns=tuple(_concerns(explained, errors)),
+        concerns=tuple(_list_concerns(explained, errors)),
         readiness=readiness,
         waiting=waiting.get(explained.host, ""),
     )
 
 
-def _concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern]:
+def _list_concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern]:
     for held in explained.held:
-        [block] = notice_blocks.of_held([held])
+        [block] = notice_blocks.build_held_blocks([held])
         text = " ".join(block.details)
         # The reason of such a change says who would get in, which the label would only repeat.
         if block.label != notice_blocks.WOULD[Verdict.WEAKENED]:
             text = f"This {'DNS record' if '/' in held.host else 'host'} {block.label}. {text}"
         digest = "" if held.digest in explained.unoffered else held.approval
-        yield Concern(_clipped(text, LONGEST_SENTENCE), digest)
+        yield Concern(_clip_text(text, LONGEST_SENTENCE), digest)
     texts = [f"The last deployment failed. {explained.failure}"] if explained.failure else []
     texts += errors
     if explained.ending is Ending.REFUSED:
         texts.append(explained.stop.message)
     is_offer = dict.fromkeys(filter(None, texts), False)
-    for notice in groups.besides(explained.held, explained.notices):
+    for notice in groups.omit_hold_notices(explained.held, explained.notices):
         if notice.level is Level.WARNING:
-            is_offer[notice.message] = bool(offered(notice.remedy))
+            is_offer[notice.message] = bool(get_offered_digest(notice.remedy))
     for text, ends_with_command in is_offer.items():
         line = " ".join(text.split())
         # A reader copies the command at the end of an offer, so no full stop may follow it.
         yield Concern(
-            _clipped(line if ends_with_command else blocks.sentence(line), LONGEST_SENTENCE)
+            _clip_text(
+                line if ends_with_command else blocks.format_sentence(line), LONGEST_SENTENCE
+            )
         )
 
 
@@ -292,13 +296,13 @@ _TROUBLED = (HostState.HELD, HostState.FAILED, HostState.ERROR, HostState.REFUSE
 _URGENCY = (HostState.HELD, AccessLevel.PUBLIC, *_TROUBLED[1:], "warning")
 
 
-def attention(shown: Iterable[HostRow]) -> list[Attention]:
+def list_hosts_needing_attention(shown: Iterable[HostRow]) -> list[Attention]:
     """Return the hosts that need attention: held ones, those that become public, then the rest."""
-    found = filter(None, (_attention(it) for it in shown if it.state not in ASIDE))
+    found = filter(None, (_build_attention(it) for it in shown if it.state not in ASIDE))
     return sorted(found, key=lambda it: _URGENCY.index(it.label))
 
 
-def _attention(shown: HostRow) -> Attention | None:
+def _build_attention(shown: HostRow) -> Attention | None:
     concerns = shown.concerns
     label = shown.state.value if shown.state in _TROUBLED else "warning" if concerns else ""
     if shown.after == AccessLevel.PUBLIC:
@@ -309,19 +313,19 @@ def _attention(shown: HostRow) -> Attention | None:
     return Attention(shown.host, label, concerns) if label else None
 
 
-def _state(explained: Explanation, readiness: str) -> HostState:
+def _choose_state(explained: Explanation, readiness: str) -> HostState:
     if explained.failure:
         return HostState.FAILED
     if explained.ending is None:
-        leaves = Action.REMOVE in (explained.change.action, _record_change(explained))
+        leaves = Action.REMOVE in (explained.change.action, _find_dns_action(explained))
         return HostState.LEAVING if leaves else HostState.GONE
     if explained.is_kept:
         return HostState.KEPT
     is_exposed = explained.ending is Ending.EXPOSED
-    return _exposed(explained, readiness) if is_exposed else _STATES[explained.ending]
+    return _choose_exposed_state(explained, readiness) if is_exposed else _STATES[explained.ending]
 
 
-def _exposed(explained: Explanation, readiness: str) -> HostState:
+def _choose_exposed_state(explained: Explanation, readiness: str) -> HostState:
     if readiness:
         return HostState(readiness)
     if explained.is_unknown:
@@ -331,49 +335,49 @@ def _exposed(explained: Explanation, readiness: str) -> HostState:
     return HostState.LIVE if is_live else HostState.PLANNED
 
 
-def _record_change(explained: Explanation) -> str:
+def _find_dns_action(explained: Explanation) -> str:
     """Return what a deployment does to the first DNS record of a host that it changes."""
     return next((it.change.action for it in explained.records if it.change.action), "")
 
 
-def _access(explained: Explanation, shown: Resource | LiveResource | None) -> str:
+def _describe_access(explained: Explanation, shown: Resource | LiveResource | None) -> str:
     if isinstance(shown, Resource):
-        return access_after(explained, shown)
+        return describe_planned_access(explained, shown)
     if shown:
         return shown.policy.label
     return DNS_ONLY if explained.records else ""
 
 
-def _before(explained: Explanation) -> str:
+def _describe_previous_access(explained: Explanation) -> str:
     """Return who could open a host, where a deployment changes that."""
     live = explained.live
     resource = explained.resource
     if not (live and resource and explained.change.action):
         return ""
     before = live.policy.label
-    return "" if before == access_after(explained, resource) else before
+    return "" if before == describe_planned_access(explained, resource) else before
 
 
-def _change(explained: Explanation) -> str:
+def _describe_change(explained: Explanation) -> str:
     held = "held" if explained.held else ""
-    return explained.change.action or held or _record_change(explained)
+    return explained.change.action or held or _find_dns_action(explained)
 
 
-def _backends(shown: Resource | LiveResource | None) -> Sequence[str]:
+def _describe_backends(shown: Resource | LiveResource | None) -> Sequence[str]:
     if isinstance(shown, Resource):
-        return ingress_words.routes(shown)
-    return tables.backends(shown) if shown else ()
+        return ingress_words.format_routes(shown)
+    return tables.format_backends(shown) if shown else ()
 
 
-def _tunnel(explained: Explanation, shown: Resource | LiveResource | None) -> str:
+def _find_tunnel(explained: Explanation, shown: Resource | LiveResource | None) -> str:
     if shown:
-        return tables.tunnel(shown)
+        return tables.format_tunnel(shown)
     named = next((fact.value for fact in explained.facts if fact.name == "tunnel"), "")
     # As for a host with an object, so that the filter has each tunnel once.
-    return named.removeprefix(f"{_namespace(explained, shown)}/")
+    return named.removeprefix(f"{_find_namespace(explained, shown)}/")
 
 
-def _namespace(explained: Explanation, shown: Resource | LiveResource | None) -> str:
+def _find_namespace(explained: Explanation, shown: Resource | LiveResource | None) -> str:
     if shown:
         return shown.namespace
     if explained.claimants:
@@ -381,35 +385,38 @@ def _namespace(explained: Explanation, shown: Resource | LiveResource | None) ->
     return explained.entry.namespace if explained.entry else ""
 
 
-def _source(claimant: Claimant, namespace: str) -> str:
+def _format_source(claimant: Claimant, namespace: str) -> str:
     about = claimant.source.about
     return about.key[1] if about.namespace == namespace else about.short
 
 
-def _since(explained: Explanation) -> str:
+def _get_register_time(explained: Explanation) -> str:
     entry = explained.entry
     return (entry.gone or entry.since) if entry else ""
 
 
-def _some(texts: Iterable[str]) -> tuple[str, ...]:
+def _shorten_list(texts: Iterable[str]) -> tuple[str, ...]:
     """Return the first texts, and how many more there are."""
     every = list(texts)
     more = len(every) - MOST_IN_CELL
     rest = (f"and {more:,} more",) if more > 0 else ()
-    return (*map(_clipped, every[:MOST_IN_CELL]), *rest)
+    return (*map(_clip_text, every[:MOST_IN_CELL]), *rest)
 
 
-def _clipped(text: str, longest: int = LONGEST_CELL) -> str:
-    shown = visible(text[: longest + 1])
+def _clip_text(text: str, longest: int = LONGEST_CELL) -> str:
+    shown = make_visible(text[: longest + 1])
     return shown if len(shown) <= longest else f"{shown[: longest - 1]}…"
 
 
-def counts(exposure: ExposureReport) -> str:
+def format_counts(exposure: ExposureReport) -> str:
     """Return the page in one line: the hosts, those that are public, and what changed lately."""
     rows = [it for it in exposure.rows if it.state not in ASIDE]
     # A host can be held and in error at once.
     states = Counter(state for host in rows for state in {host.state, host.readiness, host.waiting})
-    parts = [*summary.incomplete(exposure.unread), *_sizes(rows, exposure.unread)]
+    parts = [
+        *summary.describe_unread_targets(exposure.unread),
+        *_describe_host_counts(rows, exposure.unread),
+    ]
     told = (
         HostState.FAILED,
         HostState.UNKNOWN,
@@ -422,19 +429,23 @@ def counts(exposure: ExposureReport) -> str:
     aside = len(exposure.rows) - len(rows)
     others = "1 other host is" if aside == 1 else f"{aside:,} other hosts are"
     more = [f"{others} ignored or no longer exposed"] if aside else []
-    return ". ".join([", ".join(parts), *more, *_lately(exposure, {it.host for it in rows})])
+    return ". ".join(
+        [", ".join(parts), *more, *_describe_recent_changes(exposure, {it.host for it in rows})]
+    )
 
 
 _STATE_LABELS = {HostState.ERROR: "in error"}
 
 
-def _sizes(shown: Sequence[HostRow], read_failures: Sequence[ReadFailure]) -> Iterator[str]:
+def _describe_host_counts(
+    shown: Sequence[HostRow], read_failures: Sequence[ReadFailure]
+) -> Iterator[str]:
     """Yield how many hosts there are, and how many of them have no login, as far as it is known."""
     hosts = f"{len(shown):,} {'host' if len(shown) == 1 else 'hosts'}"
     if shown or not read_failures:
         yield f"at least {hosts}" if read_failures else hosts
     kinds = Counter(it.access for it in shown)
-    if hosts_unread(read_failures):
+    if are_hosts_unread(read_failures):
         yield "access unknown"
     elif kinds[AccessLevel.PUBLIC] or not read_failures:
         yield f"{kinds[AccessLevel.PUBLIC]:,} public"
@@ -442,17 +453,17 @@ def _sizes(shown: Sequence[HostRow], read_failures: Sequence[ReadFailure]) -> It
         yield f"{kinds[AccessLevel.RULES_ONLY]:,} {AccessLevel.RULES_ONLY}"
 
 
-def _lately(exposure: ExposureReport, hosts: set[str]) -> Iterator[str]:
+def _describe_recent_changes(exposure: ExposureReport, hosts: set[str]) -> Iterator[str]:
     """Yield how many of the hosts changed within a week, and how many others were removed."""
     past = exposure.past
     now = exposure.now
     if past is None or not now or not (past.deployments or past.happenings):
         return
-    first = moment(now) - LATELY
-    recent = [it for it in past.happenings if it.time and moment(it.time) >= first]
+    first = parse_time(now) - LATELY
+    recent = [it for it in past.happenings if it.time and parse_time(it.time) >= first]
     changed = len({it.host for it in recent} & hosts)
     removed = len({it.host for it in recent if it.what is What.REMOVED} - hosts)
-    at_least = "at least " if exposure.cut and moment(past.since) > first else ""
+    at_least = "at least " if exposure.cut and parse_time(past.since) > first else ""
     others = "1 other host was" if removed == 1 else f"{removed:,} other hosts were"
     end = f", and {at_least}{others} removed" if removed else ""
     yield f"In the last week, {at_least}{changed:,} of the listed hosts changed{end}"

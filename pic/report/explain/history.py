@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby
 
-from pic.core.text import table, visible
+from pic.core.text import make_visible, render_table
 from pic.model.plan import FieldChange
 from pic.model.policy import AccessLevel
 from pic.model.register import GoneBy
@@ -33,8 +33,13 @@ def render(past: HostHistory, width: int = 0) -> str:
     """Return the past as a table, the latest line first, and how far back it goes."""
     has_public = any(it.access == AccessLevel.PUBLIC for it in past.happenings)
     caveat = _ONLY_OF_PIC if has_public else ""
-    parts = [table(list(rows(past.happenings)), width), *past.remarks, caveat, horizon(past)]
-    return "\n\n".join(visible_lines(part) for part in parts if part)
+    parts = [
+        render_table(list(build_rows(past.happenings)), width),
+        *past.remarks,
+        caveat,
+        describe_horizon(past),
+    ]
+    return "\n\n".join(make_lines_visible(part) for part in parts if part)
 
 
 def without_object(happening: Happening) -> Happening:
@@ -43,12 +48,12 @@ def without_object(happening: Happening) -> Happening:
     return replace(happening, place=place or happening.place)
 
 
-def visible_lines(block: str) -> str:
+def make_lines_visible(block: str) -> str:
     """Return a text of several lines without other control characters."""
-    return "\n".join(map(visible, block.split("\n")))
+    return "\n".join(map(make_visible, block.split("\n")))
 
 
-def horizon(past: HostHistory) -> str:
+def describe_horizon(past: HostHistory) -> str:
     """Say how far back the past goes."""
     if not past.deployments and past.older:
         return (
@@ -69,24 +74,24 @@ def horizon(past: HostHistory) -> str:
     )
 
 
-def rows(happenings: Sequence[Happening]) -> Iterator[dict[str, str]]:
+def build_rows(happenings: Sequence[Happening]) -> Iterator[dict[str, str]]:
     """Yield a line for each happening, and one for each run that was given a digest.
 
     Nothing records which host a digest approved, so the line of a host never shows one.
     """
     for made, did in groupby(happenings, key=lambda it: it.deployment):
-        yield from map(row, did)
+        yield from map(build_row, did)
         if made and made.acknowledged:
             yield {
                 "TIME": made.time or "earlier",
                 "HOST": ABSENT,
                 "WHAT": "digest given",
-                "BY": _run(made) or ABSENT,
+                "BY": _describe_run(made) or ABSENT,
                 "DETAILS": f"the run had --acknowledge {made.acknowledged}",
             }
 
 
-def row(happening: Happening) -> dict[str, str]:
+def build_row(happening: Happening) -> dict[str, str]:
     """Return the cells of one line, by the titles of their columns."""
     what = f"{happening.what} ({happening.access})" if happening.access else happening.what.value
     if happening.has_left:
@@ -95,13 +100,13 @@ def row(happening: Happening) -> dict[str, str]:
         "TIME": happening.time or "earlier",
         "HOST": f"{happening.host} (DNS)" if happening.is_record else happening.host,
         "WHAT": what,
-        "BY": _by(happening) or ABSENT,
-        "DETAILS": "; ".join(_details(happening)) or ABSENT,
+        "BY": _describe_actor(happening) or ABSENT,
+        "DETAILS": "; ".join(_list_details(happening)) or ABSENT,
     }
 
 
-def _by(happening: Happening) -> str:
-    run = _run(happening.deployment) if happening.deployment else ""
+def _describe_actor(happening: Happening) -> str:
+    run = _describe_run(happening.deployment) if happening.deployment else ""
     if happening.has_left:
         return f"noticed by {run}" if run else ""
     if happening.gone_by is GoneBy.KUBERNETES:
@@ -110,16 +115,18 @@ def _by(happening: Happening) -> str:
     return "; ".join(filter(None, (run, happening.remark if happening.is_after_gap else "")))
 
 
-def _run(made: Deployment) -> str:
+def _describe_run(made: Deployment) -> str:
     commit = f"commit {made.commit[:COMMIT_LENGTH]}" if made.commit else ""
     failed = f"the run {made.result}" if made.has_failed else ""
     actor = f"perhaps {made.actor} (the last committer)" if made.inferred else made.actor
     return ", ".join(filter(None, (actor, commit, made.pipeline, failed)))
 
 
-def _details(happening: Happening) -> list[str]:
+def _list_details(happening: Happening) -> list[str]:
     changes = happening.fields if happening.shown is None else happening.shown
-    fields = [ingress_words.named(_plain(it)) for it in changes[: text.MAX_FIELDS]]
+    fields = [
+        ingress_words.format_named_change(_join_name_lists(it)) for it in changes[: text.MAX_FIELDS]
+    ]
     if more := len(changes) - len(fields):
         fields.append(f"and {more} more")
     if happening.what is What.CHANGED and happening.shown == ():
@@ -128,7 +135,7 @@ def _details(happening: Happening) -> list[str]:
     return list(filter(None, (happening.place, *fields, remark)))
 
 
-def _plain(change: FieldChange) -> FieldChange:
+def _join_name_lists(change: FieldChange) -> FieldChange:
     """Return a change whose lists of names are separated by commas, and not written as JSON."""
     old, new = (
         ", ".join(it)
@@ -147,11 +154,11 @@ def as_json(past: HostHistory) -> Json:
         **({"failed": past.failed} if past.failed else {}),
         "since": past.since or None,
         "remarks": list(past.remarks),
-        "history": list(map(_json, past.happenings)),
+        "history": list(map(_serialise_happening, past.happenings)),
     }
 
 
-def _json(happening: Happening) -> Json:
+def _serialise_happening(happening: Happening) -> Json:
     return {
         "time": happening.time or None,
         "host": happening.host,
@@ -160,12 +167,12 @@ def _json(happening: Happening) -> Json:
         "place": happening.place or None,
         "access": happening.access or None,
         "fields": [{"path": it.path, "old": it.old, "new": it.new} for it in happening.fields],
-        "deployment": _deployment(happening.deployment) if happening.deployment else None,
+        "deployment": _serialise_deployment(happening.deployment) if happening.deployment else None,
         "remark": happening.remark or None,
     }
 
 
-def _deployment(made: Deployment) -> Json:
+def _serialise_deployment(made: Deployment) -> Json:
     return {
         "number": made.number,
         "time": made.time or None,
@@ -183,23 +190,23 @@ def as_csv(past: HostHistory) -> str:
     out = io.StringIO()
     writer = csv.writer(out, lineterminator="\n")
     writer.writerow(COLUMNS)
-    writer.writerows(map(_cells, past.happenings))
+    writer.writerows(map(_list_csv_cells, past.happenings))
     return out.getvalue()
 
 
-def _cells(happening: Happening) -> Sequence[str]:
+def _list_csv_cells(happening: Happening) -> Sequence[str]:
     made = happening.deployment or Deployment(0)
     cells = (
         *(happening.time, happening.host, "true" if happening.is_record else "false"),
         *(happening.what.value, happening.place, happening.access),
-        "; ".join(map(ingress_words.field, happening.fields)),
+        "; ".join(map(ingress_words.format_field_change, happening.fields)),
         *(made.actor, made.commit, made.pipeline, made.acknowledged, made.result),
         happening.remark,
         "true" if made.inferred else "false",
     )
-    return [_harmless(cell) for cell in cells]
+    return [_escape_formula(cell) for cell in cells]
 
 
-def _harmless(cell: str) -> str:
-    shown = visible(cell)
+def _escape_formula(cell: str) -> str:
+    shown = make_visible(cell)
     return f"'{shown}" if shown.startswith(_FORMULA) else shown

@@ -4,13 +4,13 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from pic.core import wording
-from pic.core.text import visible
+from pic.core.text import make_visible
 from pic.model.names import HTTP_ROUTE, INGRESS, SERVICE
 from pic.planning.explain.moving import Migration, Moves, is_pattern
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign.foreign_annotations import ForeignAnnotation
 from pic.planning.sources.foreign.table import AnnotationEffect
-from pic.report.layout.markup import code
+from pic.report.layout.markup import format_code
 
 _PLURALS = {INGRESS: "Ingresses", HTTP_ROUTE: "HTTPRoutes", SERVICE: "Services"}
 _UNCHANGED = {INGRESS: "nothing but its class changes"}
@@ -24,46 +24,51 @@ _LABELS = {
 
 def render_text(moves: Moves) -> str:
     """Return the moves as plain text, one paragraph for each Ingress, and a summary."""
-    return "\n\n".join([*map(_paragraph, moves.moves), "\n".join(_summary(moves))])
+    return "\n\n".join([*map(_format_paragraph, moves.moves), "\n".join(_summarise_moves(moves))])
 
 
 def render_markdown(moves: Moves) -> str:
     """Return the moves as Markdown. Texts that users choose are printed as code."""
-    summary = (f"- {line}" for line in _summary(moves))
+    summary = (f"- {line}" for line in _summarise_moves(moves))
     lines = [f"### Moving from {moves.controller.title}", "", *summary]
     for move in moves.moves:
         kind = "" if move.kind == INGRESS else f"{move.kind} "
-        lines += ["", f"#### {kind}{code(f'{move.namespace}/{move.name}')}", "", *_bullets(move)]
+        lines += [
+            "",
+            f"#### {kind}{format_code(f'{move.namespace}/{move.name}')}",
+            "",
+            *_format_bullets(move),
+        ]
     return "\n".join([*lines, ""])
 
 
-def _paragraph(move: Migration) -> str:
+def _format_paragraph(move: Migration) -> str:
     hosts = ", ".join(move.hosts) or "no hosts"
     of_class = f" (class {move.class_name or 'none'})" if move.kind == INGRESS else ""
     head = f"{move.kind} {move.namespace}/{move.name}{of_class}: {hosts}"
-    return "\n".join(visible(line) for line in (head, *_lines(move)))
+    return "\n".join(make_visible(line) for line in (head, *_format_text_lines(move)))
 
 
-def _lines(move: Migration) -> Iterator[str]:
+def _format_text_lines(move: Migration) -> Iterator[str]:
     if move.exposes:
         yield "  ! its hosts would become public"
     for found in move.found:
-        sign = "!" if _protects(found) else "-"
-        yield f"  {sign} {found.key}{_there(found)}"
-        yield f"      {_said(move, found)}"
+        sign = "!" if _is_protection(found) else "-"
+        yield f"  {sign} {found.key}{_format_purpose(found)}"
+        yield f"      {_describe_effect(move, found)}"
     for pattern in move.patterns:
-        yield f"  - {pattern} {_about_pattern(pattern)}"
+        yield f"  - {pattern} {_format_pattern_advice(pattern)}"
     for doubt in move.doubts:
         yield f"  ! {doubt}"
     if not (move.found or move.patterns or move.doubts):
         yield f"  {_UNCHANGED.get(move.kind, _NOTHING_LOST)}"
 
 
-def _there(found: ForeignAnnotation) -> str:
+def _format_purpose(found: ForeignAnnotation) -> str:
     return f" ({found.row.purpose})" if found.row.purpose else ""
 
 
-def _about_pattern(pattern: str) -> str:
+def _format_pattern_advice(pattern: str) -> str:
     # Kong marks a regular expression with /~.
     mark = ", and leave out /~" if pattern.startswith("path /~") else ""
     return (
@@ -72,52 +77,56 @@ def _about_pattern(pattern: str) -> str:
     )
 
 
-def _said(move: Migration, found: ForeignAnnotation) -> str:
-    if _protects(found) and move.safeguard:
+def _describe_effect(move: Migration, found: ForeignAnnotation) -> str:
+    if _is_protection(found) and move.safeguard:
         is_unexposed = move.kind == SERVICE and not move.hosts
-        return f"{move.safeguard}: {move.advice(found)}" if is_unexposed else move.safeguard
+        return (
+            f"{move.safeguard}: {move.describe_replacement(found)}"
+            if is_unexposed
+            else move.safeguard
+        )
     if found.effect is AnnotationEffect.NONE and found.row.effect is not AnnotationEffect.NONE:
         return "nothing to do, because this value has no effect"
-    return f"{_LABELS[found.effect]}: {move.advice(found)}"
+    return f"{_LABELS[found.effect]}: {move.describe_replacement(found)}"
 
 
-def _bullets(move: Migration) -> Iterator[str]:
-    of_class = f", class: {code(move.class_name)}" if move.kind == INGRESS else ""
-    yield f"Hosts: {code(', '.join(move.hosts))}{of_class}"
+def _format_bullets(move: Migration) -> Iterator[str]:
+    of_class = f", class: {format_code(move.class_name)}" if move.kind == INGRESS else ""
+    yield f"Hosts: {format_code(', '.join(move.hosts))}{of_class}"
     yield ""
     if move.exposes:
         yield "- **Its hosts would become public.**"
     for found in move.found:
-        yield f"- {code(found.key)}{_there(found)}: {_said(move, found)}"
+        yield f"- {format_code(found.key)}{_format_purpose(found)}: {_describe_effect(move, found)}"
     for pattern in move.patterns:
-        yield f"- {code(pattern)} {_about_pattern(pattern)}"
+        yield f"- {format_code(pattern)} {_format_pattern_advice(pattern)}"
     for doubt in move.doubts:
-        yield f"- {code(doubt)}"
+        yield f"- {format_code(doubt)}"
     if not (move.found or move.patterns or move.doubts):
         yield f"- {_UNCHANGED.get(move.kind, _NOTHING_LOST).capitalize()}."
 
 
-def _summary(moves: Moves) -> Iterator[str]:
+def _summarise_moves(moves: Moves) -> Iterator[str]:
     controller = moves.controller
     kinds = {move.kind for move in moves.moves}
     exposed = [move for move in moves.moves if move.exposes]
     losing = [
         move for move in moves.moves if any(it.effect is AnnotationEffect.LOST for it in move.found)
     ]
-    count = _many(moves.moves) or f"0 {_PLURALS[controller.kinds[0]]}"
+    count = _format_kind_counts(moves.moves) or f"0 {_PLURALS[controller.kinds[0]]}"
     yield f"Found {count} of {controller.title}, and {moves.others} of other controllers"
     if exposed:
-        tools = {it.controller for move in exposed for it in move.found if _protects(it)}
+        tools = {it.controller for move in exposed for it in move.found if _is_protection(it)}
         tool = controller.title if tools == {controller} else "another tool"
-        yield f"{_many(exposed)} would make hosts public that {tool} protects"
+        yield f"{_format_kind_counts(exposed)} would make hosts public that {tool} protects"
     if losing:
-        yield f"{_many(losing)} with annotations that have no effect with pic"
+        yield f"{_format_kind_counts(losing)} with annotations that have no effect with pic"
     matching = "a class that matches " if is_pattern(moves.own_class) else ""
     steps = {
         INGRESS: f"set spec.ingressClassName to {matching}{moves.own_class}",
         HTTP_ROUTE: (
-            f"list httproute in {wording.setting('sources')} and the Gateways of the routes in"
-            f" {wording.setting('gateways')}, which exposes every route of those Gateways"
+            f"list httproute in {wording.name_setting('sources')} and the Gateways of the routes in"
+            f" {wording.name_setting('gateways')}, which exposes every route of those Gateways"
         ),
     }
     how = ", and ".join(step for kind, step in steps.items() if kind in kinds)
@@ -127,11 +136,11 @@ def _summary(moves: Moves) -> Iterator[str]:
         yield f"The annotations of {controller.title} are documented at {controller.source}"
 
 
-def _protects(found: ForeignAnnotation) -> bool:
+def _is_protection(found: ForeignAnnotation) -> bool:
     return found.effect is AnnotationEffect.PROTECTS
 
 
-def _many(moves: Sequence[Migration]) -> str:
+def _format_kind_counts(moves: Sequence[Migration]) -> str:
     counts = Counter(move.kind for move in moves)
     kinds = (kind for kind in _PLURALS if counts[kind])
     return " and ".join(f"{counts[it]} {it if counts[it] == 1 else _PLURALS[it]}" for it in kinds)

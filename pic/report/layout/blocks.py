@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from pic.core.remedies import Remedy
-from pic.core.text import visible
+from pic.core.text import make_visible
 
 # A section with more blocks than this says once what several of them have in common.
 MANY = 20
@@ -36,7 +36,9 @@ class Block:
     remedy: Remedy | None = None
 
 
-def section(title: str, blocks: Sequence[Block], *, most: int = 0, whole: bool = False) -> str:
+def format_section(
+    title: str, blocks: Sequence[Block], *, most: int = 0, whole: bool = False
+) -> str:
     """Return blocks below their title; empty without blocks.
 
     Args:
@@ -47,22 +49,22 @@ def section(title: str, blocks: Sequence[Block], *, most: int = 0, whole: bool =
     """
     if not blocks:
         return ""
-    runs = [[it] for it in blocks] if whole or len(blocks) <= MANY else _alike(blocks)
+    runs = [[it] for it in blocks] if whole or len(blocks) <= MANY else _group_alike_blocks(blocks)
     names = max((len(it.name) for it in blocks if len(it.name) <= _WIDEST_NAME), default=0)
     labels = max((len(it.label) for it in blocks if it.source), default=0)
     # The texts come from the cluster, and a control character could move the cursor.
-    lines = (visible(line) for run in runs for line in _lines(run, names, labels, most))
+    lines = (make_visible(line) for run in runs for line in _format_group(run, names, labels, most))
     return "\n".join([title, "", *lines])
 
 
-def _alike(blocks: Sequence[Block]) -> list[list[Block]]:
+def _group_alike_blocks(blocks: Sequence[Block]) -> list[list[Block]]:
     runs: dict[tuple[str, tuple[str, ...], bool], list[Block]] = {}
     for block in blocks:
         runs.setdefault((block.sign, block.details, block.routine), []).append(block)
     return list(runs.values())
 
 
-def _lines(run: Sequence[Block], names: int, labels: int, most: int) -> Iterator[str]:
+def _format_group(run: Sequence[Block], names: int, labels: int, most: int) -> Iterator[str]:
     first = run[0]
     shown = run[:most] if most and first.routine else run
     for block in shown:
@@ -75,7 +77,7 @@ def _lines(run: Sequence[Block], names: int, labels: int, most: int) -> Iterator
     yield from (_DETAIL + line for line in first.details)
 
 
-def sentence(text: str) -> str:
+def format_sentence(text: str) -> str:
     """Return a clause as a sentence. A name at its start keeps its case."""
     first = text.partition(" ")[0]
     if first.isalpha() and first.islower() and first not in ("pic", "picctl", "kubectl"):
@@ -83,6 +85,6 @@ def sentence(text: str) -> str:
     return text if text.endswith((".", "?")) else f"{text}."
 
 
-def counted(count: int, noun: str) -> str:
+def format_count(count: int, noun: str) -> str:
     """Return a number with its noun, such as `2 hosts`."""
     return f"{count:,} {noun}" if count == 1 else f"{count:,} {noun}s"

@@ -24,23 +24,23 @@ class Group:
     @property
     def objects(self) -> str:
         """The first objects, and how many more there are."""
-        return listed(list(dict.fromkeys(map(subject, self.notices))))
+        return format_first_names(list(dict.fromkeys(map(describe_subject, self.notices))))
 
 
-def listed(names: Sequence[str]) -> str:
+def format_first_names(names: Sequence[str]) -> str:
     """Return the first names, and how many more there are."""
     more = len(names) - FIRST
     return ", ".join(names[:FIRST]) + (f" and {more:,} more" if more > 0 else "")
 
 
-def besides(held: Sequence[Held], notices: Iterable[Notice]) -> Iterator[Notice]:
+def omit_hold_notices(held: Sequence[Held], notices: Iterable[Notice]) -> Iterator[Notice]:
     """Yield the notices without those about held changes, for a report that lists these itself."""
     hosts = {it.host for it in held}
     reasons = (Reason.HELD, Reason.LEFT_OUTSIDE)
     return (it for it in notices if it.reason not in reasons or it.host not in hosts)
 
 
-def subject(notice: Notice) -> str:
+def describe_subject(notice: Notice) -> str:
     """Return what a notice is about. A stack has one register, which needs no name."""
     if (notice.about.kind, notice.about.name) == ("Flag", "--base"):
         # JSON keeps this name for what is not rendered on both sides, but no flag is at fault.
@@ -48,7 +48,7 @@ def subject(notice: Notice) -> str:
     return "the register" if notice.about.kind == "Register" else notice.about.title
 
 
-def grouped(notices: Sequence[Notice]) -> list[Group]:
+def group_by_reason(notices: Sequence[Notice]) -> list[Group]:
     """Return the notices by level, warnings first, and by reason."""
     by_kind: dict[tuple[Level, Reason], list[Notice]] = {}
     for notice in notices:
@@ -57,17 +57,17 @@ def grouped(notices: Sequence[Notice]) -> list[Group]:
     return sorted(groups, key=lambda it: (it.level is not Level.WARNING, it.reason))
 
 
-def by_cause(notices: Sequence[Notice]) -> list[Group]:
+def group_by_cause(notices: Sequence[Notice]) -> list[Group]:
     """Return the groups of `grouped`, split so that the first notice of each speaks for all.
 
     One reason may have many causes. Notices have the same one if they blame the same annotation,
     and if their messages differ in few words, such as the name of a Service.
     """
     found = []
-    for group in grouped(notices):
+    for group in group_by_reason(notices):
         causes: list[tuple[str, set[str], list[Notice]]] = []
         for notice in group.notices:
-            words = _words(notice)
+            words = _extract_words(notice)
             for annotation, first_words, members in causes:
                 is_alike = len(words & first_words) >= _ALIKE * len(words | first_words)
                 if is_alike and annotation == notice.annotation:
@@ -79,7 +79,7 @@ def by_cause(notices: Sequence[Notice]) -> list[Group]:
     return found
 
 
-def _words(notice: Notice) -> set[str]:
+def _extract_words(notice: Notice) -> set[str]:
     """Return the plain words of a message. Paths, hosts, keys and numbers are none."""
     words = {it.rstrip(".,:;") for it in notice.message.split()}
     return {it for it in words if it.isalpha()} - {notice.about.namespace, notice.about.name}
@@ -89,5 +89,5 @@ def as_json(notices: Sequence[Notice]) -> list[Json]:
     """Return how many notices each reason has, warnings first."""
     return [
         {"level": it.level.value, "reason": it.reason.value, "count": len(it.notices)}
-        for it in grouped(notices)
+        for it in group_by_reason(notices)
     ]

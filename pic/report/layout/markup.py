@@ -7,7 +7,7 @@ printed as code, where they are neither markup nor a mention, and cannot end the
 import re
 from collections.abc import Sequence
 
-from pic.core.text import last_words, visible
+from pic.core.text import make_visible, take_last_words
 
 # An annotation may be 256 KiB long.
 MAX_TEXT = 400
@@ -23,68 +23,68 @@ _PIECE = re.compile(r'\["[^\[\]]*"\]\S*|\S+')
 _WORD = re.compile(r"[A-Za-z0-9][A-Za-z0-9',-]*|→")
 
 
-def code(text: str, limit: int = MAX_TEXT) -> str:
+def format_code(text: str, limit: int = MAX_TEXT) -> str:
     """Return a text as code that is safe in a paragraph, a list and a table.
 
     Args:
         text: Any text.
         limit: How many characters of it to show.
     """
-    shown = visible(text)
+    shown = make_visible(text)
     if not _TAME.fullmatch(shown):
         # Each character may become an entity of up to 18 characters.
         limit = MAX_TEXT
-    shown = _shortened(shown, limit)
+    shown = _shorten_middle(shown, limit)
     if _TAME.fullmatch(shown):
         return f"`{shown}`"
-    return f"<code>{''.join(map(_entity, shown))}</code>" if shown else ABSENT
+    return f"<code>{''.join(map(_escape_character, shown))}</code>" if shown else ABSENT
 
 
-def _entity(char: str) -> str:
+def _escape_character(char: str) -> str:
     if char == "@":
         # GitHub turns an e-mail address into a link even in code, unless the @ has its own element.
         return "<span>&#64;</span>"
     return char if _PLAIN.match(char) else f"&#{ord(char)};"
 
 
-def _shortened(text: str, limit: int) -> str:
+def _shorten_middle(text: str, limit: int) -> str:
     if len(text) <= limit:
         return text
     # The end of a message says what to do.
-    end = last_words(text, _LONGEST_END)
+    end = take_last_words(text, _LONGEST_END)
     return f"{text[: limit - len(end)]}… ({len(text):,} characters){end}"
 
 
-def prose(text: str, limit: int = MAX_TEXT) -> str:
+def format_prose(text: str, limit: int = MAX_TEXT) -> str:
     """Return a text as words, in which only names, paths and the like are code.
 
     Args:
         text: Any text.
         limit: How many characters of it to show.
     """
-    words = _PIECE.findall(_shortened(visible(text), limit))
+    words = _PIECE.findall(_shorten_middle(make_visible(text), limit))
     # Neighbours, such as a flag and its value, become one piece of code.
-    shown = " ".join(_word(it, limit) for it in words).replace("` `", " ")
+    shown = " ".join(_format_word(it, limit) for it in words).replace("` `", " ")
     if len(shown) > 2 * limit:
         # Such a text is mostly markup, and its entities would fill the comment.
-        return code(text, limit)
+        return format_code(text, limit)
     return shown or ABSENT
 
 
-def _word(word: str, limit: int) -> str:
+def _format_word(word: str, limit: int) -> str:
     core = word.lstrip("(").rstrip(".,:;?)")
     if not core or "(" in core:
-        return code(word, limit)
+        return format_code(word, limit)
     if _WORD.fullmatch(core) and not REFERENCE.search(core):
         return word
-    return word.replace(core, code(core, limit), 1)
+    return word.replace(core, format_code(core, limit), 1)
 
 
-def header(titles: Sequence[str]) -> str:
+def format_header(titles: Sequence[str]) -> str:
     """Return the two lines that begin a table."""
-    return f"{row(titles)}\n{row(['---'] * len(titles))}"
+    return f"{format_row(titles)}\n{format_row(['---'] * len(titles))}"
 
 
-def row(cells: Sequence[str]) -> str:
+def format_row(cells: Sequence[str]) -> str:
     """Return a line of a table."""
     return f"| {' | '.join(cells)} |"

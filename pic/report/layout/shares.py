@@ -11,7 +11,7 @@ from typing import TypeVar
 T = TypeVar("T")
 
 
-def in_turns(items: Iterable[T], namespace: Callable[[T], str]) -> Iterator[T]:
+def interleave_namespaces(items: Iterable[T], namespace: Callable[[T], str]) -> Iterator[T]:
     """Yield the items in turns of their namespaces, which are in the order of their names.
 
     Args:
@@ -32,7 +32,7 @@ def in_turns(items: Iterable[T], namespace: Callable[[T], str]) -> Iterator[T]:
                 queues.append(queue)
 
 
-def shared_out(items: Iterable[T], limit: int, namespace: Callable[[T], str]) -> list[T]:
+def select_fair_share(items: Iterable[T], limit: int, namespace: Callable[[T], str]) -> list[T]:
     """Return at most `limit` items, in their order. The namespaces take turns.
 
     Args:
@@ -40,5 +40,5 @@ def shared_out(items: Iterable[T], limit: int, namespace: Callable[[T], str]) ->
         limit: How many items to return at most.
         namespace: Returns the namespace of an item.
     """
-    turns = in_turns(enumerate(items), lambda numbered: namespace(numbered[1]))
+    turns = interleave_namespaces(enumerate(items), lambda numbered: namespace(numbered[1]))
     return [item for _, item in sorted(islice(turns, limit), key=lambda numbered: numbered[0])]

@@ -18,16 +18,16 @@ _HEAD = re.compile(r"  [-+~!=*] ")
 _BELOW_HEAD = 6
 
 
-def of_message(message: str, width: int) -> str:
+def wrap_message(message: str, width: int) -> str:
     """Return a message with its prose wrapped; unchanged if `width` is 0."""
     rows: list[str] = []
     for line in message.split("\n"):
         # Two spaces indent a line that users copy, or separate the columns of a table.
-        rows += [line] if "  " in line else wrapped(line, width)
+        rows += [line] if "  " in line else wrap_line(line, width)
     return "\n".join(rows)
 
 
-def wrapped(line: str, width: int) -> list[str]:
+def wrap_line(line: str, width: int) -> list[str]:
     """Return the rows of a line, indented like the line; one row if `width` is 0."""
     if not width or len(line) <= width:
         return [line]

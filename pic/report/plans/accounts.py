@@ -6,7 +6,7 @@ from types import MappingProxyType
 
 from pic.core import wording
 from pic.core.remedies import Deploy
-from pic.core.text import visible
+from pic.core.text import make_visible
 from pic.model import serialise
 from pic.model.names import INGRESS
 from pic.model.notices import (
@@ -17,12 +17,12 @@ from pic.model.notices import (
     Reason,
     SourceAccount,
     Stop,
-    counts,
+    count_endings,
 )
 from pic.model.plan import Plan
 from pic.model.serialise import Json
 from pic.planning.changes import Changes
-from pic.report.layout.blocks import counted
+from pic.report.layout.blocks import format_count
 from pic.report.layout.sections import Column, Section
 
 ABSENT = "-"
@@ -48,16 +48,18 @@ _STATES = (
 _NOT_LIVE = (FAILED, Ending.REFUSED, UNKNOWN, PLANNED)
 
 
-def state(outcome: HostOutcome, absent: Mapping[str, str]) -> str:
+def describe_host_state(outcome: HostOutcome, absent: Mapping[str, str]) -> str:
     """Return the ending of a host, or its word if it is exposed only in the plan."""
     state = KEPT if outcome.is_kept else outcome.ending.value
     return absent.get(outcome.host, state) if outcome.ending is Ending.EXPOSED else state
 
 
-def state_of(source: SourceAccount, absent: Mapping[str, str]) -> str:
+def describe_source_state(source: SourceAccount, absent: Mapping[str, str]) -> str:
     """Return the same for an Ingress, which is as its best host is."""
     states = [
-        state(outcome, absent) for outcome in source.hosts if outcome.ending is Ending.EXPOSED
+        describe_host_state(outcome, absent)
+        for outcome in source.hosts
+        if outcome.ending is Ending.EXPOSED
     ]
     held = [outcome.is_kept for outcome in source.hosts if outcome.ending is Ending.HELD]
     ending = KEPT if held and all(held) else source.ending.value
@@ -70,12 +72,14 @@ def find_waiting(outcomes: Iterable[HostOutcome], held: Iterable[Held]) -> dict[
     return states | {outcome.host: KEPT for outcome in outcomes if outcome.is_kept}
 
 
-def left_out(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE) -> str:
+def describe_left_out(
+    sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE
+) -> str:
     """Return how many hosts are not exposed, and how many sources are ignored; empty for none.
 
     Args:
         sources: What became of each Ingress.
-        absent: What `absent_hosts` returns, for a report of what is and not of a plan.
+        absent: What `find_absent_hosts` returns, for a report of what is and not of a plan.
     """
     by_host: dict[object, str] = {}
     for source in sources:
@@ -83,24 +87,24 @@ def left_out(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_L
             key = outcome.host or source.about
             # A host that several sources ask for counts once, as that of a source which gets it.
             if by_host.get(key) in (None, Ending.IGNORED, Ending.REFUSED):
-                by_host[key] = state(outcome, absent)
+                by_host[key] = describe_host_state(outcome, absent)
     hosts = Counter(by_host.values())
-    parts = [f"{counted(hosts[state], 'host')} {state}" for state in _NOT_LIVE if hosts[state]]
+    parts = [f"{format_count(hosts[state], 'host')} {state}" for state in _NOT_LIVE if hosts[state]]
     ignored = Counter(it.about.kind for it in sources if it.ending is Ending.IGNORED)
     if ingresses := ignored.pop(INGRESS, 0):
         parts.append(f"{ingresses:,} {INGRESS if ingresses == 1 else 'Ingresses'} ignored")
     if ignored:
-        parts.append(f"{counted(ignored.total(), 'other object')} ignored")
+        parts.append(f"{format_count(ignored.total(), 'other object')} ignored")
     return ", ".join(parts)
 
 
-def _near(sources: Sequence[SourceAccount]) -> list[str]:
+def _describe_misspelt_classes(sources: Sequence[SourceAccount]) -> list[str]:
     """Return what to say about each class that seems to mean one of ours, each of them once."""
     messages = (it.stop.message for it in sources if it.stop.reason == Ignored.MISSPELT_CLASS)
-    return [visible(message) for message in dict.fromkeys(messages)]
+    return [make_visible(message) for message in dict.fromkeys(messages)]
 
 
-def section(sources: Sequence[SourceAccount]) -> Section:
+def build_section(sources: Sequence[SourceAccount]) -> Section:
     """Return a row for each Ingress, those first that a user should look at."""
     columns = (
         Column("Ingress"),
@@ -109,55 +113,59 @@ def section(sources: Sequence[SourceAccount]) -> Section:
         Column("Reason", literal=False),
         Column("Why"),
     )
-    ordered = sorted(sources, key=_order)
+    ordered = sorted(sources, key=_rank_source)
     return Section(
         "Ingresses",
         columns,
-        tuple(map(_row, ordered)),
+        tuple(map(_build_row, ordered)),
         tuple(source.about.namespace for source in ordered),
     )
 
 
-def _order(source: SourceAccount) -> tuple[int, bool, tuple[str, str]]:
+def _rank_source(source: SourceAccount) -> tuple[int, bool, tuple[str, str]]:
     misspelt = source.stop.reason == Ignored.MISSPELT_CLASS
     about = source.about
     return list(Ending).index(source.ending), not misspelt, (about.namespace, about.name)
 
 
-def _row(source: SourceAccount) -> tuple[str | None, ...]:
+def _build_row(source: SourceAccount) -> tuple[str | None, ...]:
     hosts = ", ".join(outcome.host for outcome in source.hosts if outcome.host)
     name = f"{source.about.short} ({source.origin})" if source.origin else source.about.short
     stop = source.stop
     return (
         name,
-        state_of(source, ALL_LIVE),
+        describe_source_state(source, ALL_LIVE),
         hosts or None,
         stop.name or None,
         stop.message or None,
     )
 
 
-def table(rows: Section) -> list[dict[str, str]]:
+def build_plain_rows(rows: Section) -> list[dict[str, str]]:
     """Return a section as rows of a plain table, in which no character moves the cursor."""
     titles = [column.title.upper() for column in rows.columns]
     return [
-        dict(zip(titles, (visible(cell) if cell else ABSENT for cell in row), strict=True))
+        dict(zip(titles, (make_visible(cell) if cell else ABSENT for cell in row), strict=True))
         for row in rows.rows
     ]
 
 
-def unexposed(plan: Plan, changes: Changes) -> Iterator[Json]:
+def serialise_unexposed_hosts(plan: Plan, changes: Changes) -> Iterator[Json]:
     """Yield the hosts that Ingresses ask for, and that failed, are held, refused or not live."""
     failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
-    states = {**absent_hosts(plan, changes), **dict.fromkeys(failures, FAILED)}
+    states = {**find_absent_hosts(plan, changes), **dict.fromkeys(failures, FAILED)}
     outcomes = [
-        (outcome.ending.value if outcome.is_kept else state(outcome, states), source, outcome)
+        (
+            outcome.ending.value if outcome.is_kept else describe_host_state(outcome, states),
+            source,
+            outcome,
+        )
         for source in plan.sources
         for outcome in source.hosts
     ]
     for state, source, outcome in sorted(outcomes, key=lambda it: _STATES.index(it[0])):
         if state not in (Ending.EXPOSED, Ending.IGNORED):
-            stop = _stops().get(state, outcome.stop)
+            stop = _make_stops_by_state().get(state, outcome.stop)
             if state == FAILED:
                 stop = Stop(Reason.HOST_FAILED, failures[outcome.host])
             yield {
@@ -180,16 +188,16 @@ def unexposed(plan: Plan, changes: Changes) -> Iterator[Json]:
         }
 
 
-def dns_only(plan: Plan) -> set[str]:
+def find_dns_only_hosts(plan: Plan) -> set[str]:
     """Return the names that have a DNS record and that pic does not expose."""
     return {it.host for it in plan.records} - {it.host for it in plan.resources}
 
 
-def absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:
+def find_absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:
     """Return the hosts that a plan exposes and that pic has not seen live, each with a word."""
     new = {it.key for it in changes.records.created}
     # A host with an object is exposed by that, and one record is enough for a name to resolve.
-    named = dns_only(plan)
+    named = find_dns_only_hosts(plan)
     missing = named - {it.host for it in plan.records if it.key not in new}
     missing |= {it.host for it in changes.created}
     missing |= {it.resource.host for it in changes.updated if it.live.is_bare}
@@ -198,10 +206,15 @@ def absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:
     return {**{host: FAILED if host in failed else PLANNED for host in missing}, **unknown}
 
 
-def none_exposed(sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE) -> str:
+def describe_none_exposed(
+    sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE
+) -> str:
     """Return the line for a stack in which hosts are asked for and none is exposed; else empty."""
     tally = Counter(
-        state(outcome, absent) for it in sources for outcome in it.hosts if outcome.host
+        describe_host_state(outcome, absent)
+        for it in sources
+        for outcome in it.hosts
+        if outcome.host
     )
     count = tally[Ending.REFUSED] + tally[PLANNED] + tally[FAILED]
     if not count or tally[Ending.EXPOSED] or tally[Ending.HELD] or tally[KEPT] or tally[UNKNOWN]:
@@ -211,26 +224,26 @@ def none_exposed(sources: Sequence[SourceAccount], absent: Mapping[str, str] = A
 
 def as_json(sources: Sequence[SourceAccount], *, rows: bool) -> Json:
     """Return the counts as JSON, and the rows if they are asked for."""
-    listed = [_json_row(source) for source in sorted(sources, key=_order)]
+    listed = [_serialise_source(source) for source in sorted(sources, key=_rank_source)]
     return {
-        "counts": {ending.value: count for ending, count in counts(sources).items()},
-        "near": _near(sources),
+        "counts": {ending.value: count for ending, count in count_endings(sources).items()},
+        "near": _describe_misspelt_classes(sources),
         **({"rows": listed} if rows else {}),
     }
 
 
-def _json_row(source: SourceAccount) -> Json:
+def _serialise_source(source: SourceAccount) -> Json:
     return {
-        **serialise.source(source.about),
+        **serialise.dump_source(source.about),
         "file": source.origin or None,
-        **ending_json(source),
+        **serialise_ending(source),
         "hosts": [
-            {"host": outcome.host or None, **ending_json(outcome)} for outcome in source.hosts
+            {"host": outcome.host or None, **serialise_ending(outcome)} for outcome in source.hosts
         ],
     }
 
 
-def ending_json(account: SourceAccount | HostOutcome) -> Json:
+def serialise_ending(account: SourceAccount | HostOutcome) -> Json:
     """Return what became of an Ingress or of one of its hosts, and why, as JSON."""
     return {
         "ending": account.ending.value,
@@ -239,8 +252,8 @@ def ending_json(account: SourceAccount | HostOutcome) -> Json:
     }
 
 
-def _stops() -> dict[str, Stop]:
+def _make_stops_by_state() -> dict[str, Stop]:
     return {
-        PLANNED: Stop("", f"it is not deployed yet: {wording.step(Deploy())}"),
+        PLANNED: Stop("", f"it is not deployed yet: {wording.advise(Deploy())}"),
         UNKNOWN: Stop(Reason.PIHOLE_UNREADABLE, "Pi-hole was not read"),
     }

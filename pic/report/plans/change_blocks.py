@@ -6,9 +6,9 @@ from dataclasses import dataclass, field
 from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource
 from pic.model.policy import AccessLevel
 from pic.planning.changes import Changes, Update
-from pic.planning.classification import Action, HostChange, classify, opens_outside
+from pic.planning.classification import Action, HostChange, classify_changes, opens_outside_host
 from pic.report.layout import blocks
-from pic.report.layout.blocks import Block, sentence
+from pic.report.layout.blocks import Block, format_sentence
 from pic.report.plans import ingress_words, tables
 
 DNS = "DNS"
@@ -32,14 +32,14 @@ class ChangeBlocks:
     verbose: bool = False
     objects: bool = False
 
-    def blocks(self) -> list[Block]:
+    def build_blocks(self) -> list[Block]:
         """Return the blocks: first the risks, then removals and moves, then the other changes."""
         risks = []
         removals = []
         moves = []
         others = []
-        for change in sorted(classify(self.changes), key=_openings_first):
-            block = self._block(change)
+        for change in sorted(classify_changes(self.changes), key=_rank_openings_first):
+            block = self._build_host_block(change)
             if change.opens or change.lost:
                 risks.append(block)
             elif change.action is Action.REMOVE:
@@ -50,46 +50,46 @@ class ChangeBlocks:
                 others.append(block)
         return [
             *risks,
-            *map(_outside, self.outside),
+            *map(_build_outside_block, self.outside),
             *removals,
-            *self._collected(),
+            *self._build_collected_blocks(),
             *moves,
-            *self._removed_records(),
+            *self._build_removed_record_blocks(),
             *others,
-            *self._written_records(),
+            *self._build_written_record_blocks(),
         ]
 
-    def _block(self, change: HostChange) -> Block:
+    def _build_host_block(self, change: HostChange) -> Block:
         host = change.subject
         live = change.live
         label = host.policy.label
-        source = ingress_words.source(host)
+        source = ingress_words.describe_source(host)
         if isinstance(host, LiveResource):
             why = "removed while its move is held" if change.awaits_move else change.why or source
             losses = self.changes.deletion_losses.get(host.host, ())
-            lines = (*(f"loses: {loss}" for loss in losses), *self._object(host))
-            return Block("-", host.host or tables.place(host), label, why, lines)
+            lines = (*(f"loses: {loss}" for loss in losses), *self._describe_object(host))
+            return Block("-", host.host or tables.format_place(host), label, why, lines)
         if change.action is Action.KEEP:
-            return Block("!", host.host, details=tuple(_losses(change)))
+            return Block("!", host.host, details=tuple(_describe_losses(change)))
 
         is_risk = change.opens or bool(change.lost)
         sign = "!" if is_risk else "~"
         is_routine = not is_risk
         if live is None:
             sign = "+"
-            details = self._created(host)
+            details = self._describe_new_host(host)
         elif change.update:
-            details = self._updated(change.update)
+            details = self._describe_update(change.update)
             is_routine = is_routine and not live.offered
         else:
-            details = self._moved(host, live)
+            details = self._describe_move(host, live)
             is_routine = False
         if change.opens:
             label = host.policy.level.upper()
-        lines = (*self._access(change), *details, *self._object(host))
+        lines = (*self._describe_access_change(change), *details, *self._describe_object(host))
         return Block(sign, host.host, label, source, lines, is_routine)
 
-    def _access(self, change: HostChange) -> Iterator[str]:
+    def _describe_access_change(self, change: HostChange) -> Iterator[str]:
         """Yield how the access of a host changes, and why."""
         if change.before not in (None, change.after):
             before, after = str(change.before), str(change.after)
@@ -98,53 +98,58 @@ class ChangeBlocks:
             if change.subject.policy.unseen_login:
                 after = change.subject.policy.label
             yield f"access: {before} → {after}"
-        yield from _losses(change)
+        yield from _describe_losses(change)
         if change.why:
-            yield sentence(change.why)
+            yield format_sentence(change.why)
         if remark := self.remarks.get(change.host):
-            yield sentence(remark)
+            yield format_sentence(remark)
 
-    def _created(self, host: Resource) -> Iterator[str]:
+    def _describe_new_host(self, host: Resource) -> Iterator[str]:
         if self.verbose or len(self.changes.created) <= blocks.MANY:
-            yield from ingress_words.routes(host)
-            yield from ingress_words.ways_in(host)
+            yield from ingress_words.format_routes(host)
+            yield from ingress_words.describe_ways_in(host)
         if host.held:
-            yield f"access: {tables.access_of(host)}"
+            yield f"access: {tables.describe_access(host)}"
 
-    def _updated(self, update: Update) -> Iterator[str]:
+    def _describe_update(self, update: Update) -> Iterator[str]:
         if update.live.offered:
             number = update.live.pangolin_id
             yield f"pic takes over this host, which has the id {number} in Pangolin."
         yield from (f"loses: {it}" for it in update.resource.losses)
         if self.verbose:
             yield from [f"source: {update.source_move}"] if update.source_move else []
-            yield from map(ingress_words.field, tables.all_fields(update))
+            yield from map(ingress_words.format_field_change, tables.list_field_changes(update))
         else:
-            yield from ingress_words.differences(update)
+            yield from ingress_words.describe_differences(update)
 
-    def _moved(self, host: Resource, live: LiveResource) -> Iterator[str]:
+    def _describe_move(self, host: Resource, live: LiveResource) -> Iterator[str]:
         old, new = live.namespace, host.namespace
         yield (
             f"namespace: {old} → {new}" if old != new else "The host is deleted and created again."
         )
-        yield from ingress_words.routes(host)
-        yield from (f"old {it}" for it in self._object(live))
+        yield from ingress_words.format_routes(host)
+        yield from (f"old {it}" for it in self._describe_object(live))
 
-    def _object(self, host: Resource | LiveResource) -> tuple[str, ...]:
-        return (f"object: {tables.place(host)}",) if self.objects else ()
+    def _describe_object(self, host: Resource | LiveResource) -> tuple[str, ...]:
+        return (f"object: {tables.format_place(host)}",) if self.objects else ()
 
-    def _collected(self) -> Iterator[Block]:
+    def _build_collected_blocks(self) -> Iterator[Block]:
         for entry in self.changes.collected:
-            yield Block("-", entry.host, "deleted", details=(sentence(tables.collected(entry)),))
+            yield Block(
+                "-",
+                entry.host,
+                "deleted",
+                details=(format_sentence(tables.describe_collected_host(entry)),),
+            )
 
-    def _removed_records(self) -> Iterator[Block]:
+    def _build_removed_record_blocks(self) -> Iterator[Block]:
         for record in self.changes.records.removed:
             why = self.changes.removal_reasons.get(record.key, "")
             yield Block("-", record.host, DNS, f"{record.ip}   {why}".rstrip())
 
-    def _written_records(self) -> Iterator[Block]:
+    def _build_written_record_blocks(self) -> Iterator[Block]:
         for record in self.changes.records.created:
-            what = f"{record.ip}   {ingress_words.sources(record.owners)}".rstrip()
+            what = f"{record.ip}   {ingress_words.describe_owners(record.owners)}".rstrip()
             yield Block("+", record.host, DNS, what, routine=True)
         for it in self.changes.records.updated:
             what = f"{it.live.ip} → {it.record.ip}"
@@ -153,14 +158,14 @@ class ChangeBlocks:
             yield Block("~", it.record.host, DNS, what)
 
 
-def _openings_first(change: HostChange) -> int:
+def _rank_openings_first(change: HostChange) -> int:
     """Return a sort key that puts new ports first, and then the hosts that open."""
     if not change.opens:
         return 2
     return 0 if change.subject.port else 1
 
 
-def _losses(change: HostChange) -> Iterator[str]:
+def _describe_losses(change: HostChange) -> Iterator[str]:
     """Yield a line for each protection that a host loses."""
     for lost in change.lost:
         if lost not in _LOSSES:
@@ -170,17 +175,17 @@ def _losses(change: HostChange) -> Iterator[str]:
             yield _LOSSES[lost]
 
 
-def _outside(exposure: OutsideExposure) -> Block:
+def _build_outside_block(exposure: OutsideExposure) -> Block:
     """Return the block of a PangolinResource that the branch itself writes."""
-    label = tables.level_of(exposure.resource)
-    before = tables.level_of(exposure.before)
-    opens = opens_outside(exposure)
+    label = tables.describe_access_level(exposure.resource)
+    before = tables.describe_access_level(exposure.before)
+    opens = opens_outside_host(exposure)
     stays_public = label == AccessLevel.PUBLIC and not opens
     details = [f"This PangolinResource is {exposure.change} outside pic."]
     if exposure.change is OutsideChange.CHANGED and not stays_public:
         details.append(f"access: {before} → {label}")
     if exposure.remark:
-        details.append(sentence(exposure.remark))
+        details.append(format_sentence(exposure.remark))
     if opens and label == AccessLevel.PUBLIC:
         label = label.upper()
     sign = "-" if exposure.change is OutsideChange.REMOVED else "!"

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from pic.model.notices import Level, Notice
-from pic.planning.classification import Action, newly_public
+from pic.planning.classification import Action, find_newly_public_hosts
 from pic.report.layout import groups
 from pic.report.layout.blocks import Block
 from pic.report.plans import change_blocks, notice_blocks, text
@@ -33,52 +33,52 @@ class BlockList:
     folded: bool = False
 
 
-def lists(review: Review) -> list[BlockList]:
+def build_lists(review: Review) -> list[BlockList]:
     """Return the warnings, the changes, what is kept, and the notes; none of them is empty."""
     warnings = [it for it in review.notices if it.level is Level.WARNING]
     found = (
-        *notices(review, Level.WARNING),
-        *_changes(review, warnings if len(warnings) <= groups.FEW else ()),
-        kept(review),
-        *notices(review, Level.NORMAL),
+        *build_notice_lists(review, Level.WARNING),
+        *_build_change_lists(review, warnings if len(warnings) <= groups.FEW else ()),
+        build_kept_list(review),
+        *build_notice_lists(review, Level.NORMAL),
     )
     return [it for it in found if it.items]
 
 
-def kept(review: Review) -> BlockList:
+def build_kept_list(review: Review) -> BlockList:
     """Return the DNS records that stay, because their source cannot be understood."""
     items = [("", Block("=", it.host, change_blocks.DNS, it.ip)) for it in review.held_records]
     return BlockList("Kept as they are", items)
 
 
-def notices(review: Review, level: Level) -> list[BlockList]:
+def build_notice_lists(review: Review, level: Level) -> list[BlockList]:
     """Return the notices of a level as one list. Many are listed by reason, and then one by one."""
     chosen = [it for it in review.further_notices if it.level is level]
-    opened = newly_public(review.hosts)
+    opened = find_newly_public_hosts(review.hosts)
     if level is not Level.WARNING:
-        return list(_notices(text.NOTES, chosen, opened, ()))
+        return list(_arrange_notices(text.NOTES, chosen, opened, ()))
     served = [("", _STILL_SERVED)] if review.is_still_served else []
-    return list(_notices(text.WARNINGS, chosen, opened, served))
+    return list(_arrange_notices(text.WARNINGS, chosen, opened, served))
 
 
-def _notices(
+def _arrange_notices(
     title: str, notices: Sequence[Notice], opened: Collection[str], more: Sequence[Item]
 ) -> Iterator[BlockList]:
-    blocks = notice_blocks.of_notices(notices, opened, each=True)
+    blocks = notice_blocks.build_notice_blocks(notices, opened, each=True)
     each = [(it.about.namespace, block) for it, block in zip(notices, blocks, strict=True)]
     if len(notices) <= groups.FEW:
         yield BlockList(title, [*each, *more])
         return
-    reasons = [("", it) for it in notice_blocks.of_notices(notices, opened, each=False)]
+    reasons = [("", it) for it in notice_blocks.build_notice_blocks(notices, opened, each=False)]
     yield BlockList(f"{title} by reason", [*reasons, *more])
     yield BlockList(f"All {title.lower()}", each, folded=True)
 
 
-def _changes(review: Review, shown: Sequence[Notice]) -> Iterator[BlockList]:
+def _build_change_lists(review: Review, shown: Sequence[Notice]) -> Iterator[BlockList]:
     """Yield the changes. Many harmless ones are folded, and a risk or a removal never is."""
-    remarks = review.remarks_besides(shown)
-    namespaces = _namespaces(review)
-    blocks = change_blocks.ChangeBlocks(review.changes, remarks, review.outside).blocks()
+    remarks = review.select_unshown_remarks(shown)
+    namespaces = _find_namespaces(review)
+    blocks = change_blocks.ChangeBlocks(review.changes, remarks, review.outside).build_blocks()
     items = [(namespaces.get(it.name, ""), it) for it in blocks]
     routine = [it for it in items if it[1].routine]
     if len(routine) <= groups.FEW:
@@ -88,7 +88,7 @@ def _changes(review: Review, shown: Sequence[Notice]) -> Iterator[BlockList]:
     yield BlockList("Changes that make nothing public", routine, signed=True, folded=True)
 
 
-def _namespaces(review: Review) -> Mapping[str, str]:
+def _find_namespaces(review: Review) -> Mapping[str, str]:
     """Return the namespace of each host and DNS record that changes, as far as it is known."""
     changes = review.changes
     changed = [it for it in review.hosts if it.action is not Action.KEEP]

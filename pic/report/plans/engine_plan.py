@@ -25,21 +25,23 @@ def render(review: Review, title: str, *, may_skip: bool = False, details: bool 
         may_skip: Whether the engine may leave out some of the changes.
         details: Whether to show paths, backends and other values of the sources.
     """
-    listed = change_blocks.ChangeBlocks(review.changes).blocks()
+    listed = change_blocks.ChangeBlocks(review.changes).build_blocks()
     if not listed:
         return ""
     losing = {host for host, losses in review.changes.deletion_losses.items() if losses}
-    shown = list(_first_of_each_kind(listed, losing))
+    shown = list(_limit_blocks_per_kind(listed, losing))
     if not details:
         shown = [replace(it, details=()) for it in shown]
-    parts = [blocks.section(title, shown)]
+    parts = [blocks.format_section(title, shown)]
     if len(shown) < len(listed):
         # The verbs know a component only as it was last deployed.
-        command = "pulumi preview --diff" if wording.is_component() else wording.command("diff")
+        command = (
+            "pulumi preview --diff" if wording.is_component() else wording.format_command("diff")
+        )
         parts.append(f"  and {len(listed) - len(shown):,} more ({command} shows them)")
     if review.is_still_served:
         parts.append(text.render_warnings((), still_served=True))
-    parts.append(summary.totals(review))
+    parts.append(summary.format_totals(review))
     if any(update.live.former_host for update in review.changes.rewritten):
         parts.append(_RENAMED)
     if may_skip:
@@ -47,7 +49,7 @@ def render(review: Review, title: str, *, may_skip: bool = False, details: bool 
     return "\n\n".join(parts)
 
 
-def _first_of_each_kind(listed: Sequence[Block], losing: set[str]) -> Iterator[Block]:
+def _limit_blocks_per_kind(listed: Sequence[Block], losing: set[str]) -> Iterator[Block]:
     """Yield a few blocks of each kind, so that many new hosts hide no lost login and no removal."""
     seen = Counter[tuple[str, bool, bool]]()
     for block in listed:

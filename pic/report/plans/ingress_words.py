@@ -2,16 +2,16 @@
 
 from collections.abc import Iterator, Sequence
 
-from pic.core.text import visible
+from pic.core.text import make_visible
 from pic.model import field_paths
 from pic.model.access import CREDENTIALS
 from pic.model.backends import UNKNOWN_PORT, Backend, MatchType
-from pic.model.ingress import Owner, services_at
+from pic.model.ingress import Owner, parse_service_addresses
 from pic.model.pass_through import OPTIONS
 from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
 from pic.model.policy import AccessLevel
-from pic.planning.changes import Update, paired
-from pic.planning.sources.paths import as_written
+from pic.planning.changes import Update, align_backends
+from pic.planning.sources.paths import format_as_written
 from pic.report.layout import groups
 from pic.report.plans import tables
 
@@ -23,12 +23,15 @@ _NAMES = {
     field_paths.DOMAIN: "domain",
     field_paths.SITE_NAME: "tunnel",
     field_paths.SITE_NAMESPACE: "namespace of the tunnel",
-    field_paths.of_access("emails"): "whitelist",
-    field_paths.of_access("responseHeaders"): "response headers",
-    field_paths.of_access("healthChecks"): "health checks",
+    field_paths.make_access_path("emails"): "whitelist",
+    field_paths.make_access_path("responseHeaders"): "response headers",
+    field_paths.make_access_path("healthChecks"): "health checks",
     field_paths.MADE_BY: "managed by",
-    **{field_paths.of_lock(credential): label for credential, label in CREDENTIALS.items()},
-    **{field_paths.of_access(it.key): it.annotation for it in OPTIONS},
+    **{
+        field_paths.make_credential_path(credential): label
+        for credential, label in CREDENTIALS.items()
+    },
+    **{field_paths.make_access_path(it.key): it.annotation for it in OPTIONS},
 }
 _BACKEND_FIELD_NAMES = {
     "ip": "backend address",
@@ -42,43 +45,43 @@ _BACKEND_FIELD_NAMES = {
 }
 
 
-def source(host: Resource | LiveResource) -> str:
+def describe_source(host: Resource | LiveResource) -> str:
     """Return what a host comes from, such as `Ingress apps/shop`; else its namespace."""
-    owners = host.owners or Owner.of_labels(host.namespace, host.labels)
-    return sources(owners) or (host.namespace and f"namespace {host.namespace}")
+    owners = host.owners or Owner.from_labels(host.namespace, host.labels)
+    return describe_owners(owners) or (host.namespace and f"namespace {host.namespace}")
 
 
-def sources(owners: Sequence[Owner]) -> str:
+def describe_owners(owners: Sequence[Owner]) -> str:
     """Return the first owners, and how many more there are."""
-    return groups.listed([it.about.title for it in owners])
+    return groups.format_first_names([it.about.title for it in owners])
 
 
-def path(backend: Backend) -> str:
+def format_path(backend: Backend) -> str:
     """Return the path of a backend as an Ingress writes it, with its type unless it is a Prefix."""
-    return as_written(backend.path, backend.match)
+    return format_as_written(backend.path, backend.match)
 
 
-def address(backend: Backend, namespace: str) -> str:
+def format_address(backend: Backend, namespace: str) -> str:
     """Return the Service and the port of a backend, as seen from a namespace."""
     name = backend.ip
-    for it in services_at([name]):
+    for it in parse_service_addresses([name]):
         name = it.service if it.namespace == namespace else f"{it.service}.{it.namespace}"
-    scheme = "" if backend.method == "http" else tables.scheme(backend)
+    scheme = "" if backend.method == "http" else tables.format_scheme(backend)
     port = "?" if backend.port == UNKNOWN_PORT else backend.port
     return f"{scheme}{name}:{port}"
 
 
-def routes(host: Resource) -> list[str]:
+def format_routes(host: Resource) -> list[str]:
     """Return each path of a host with its backend, such as `/ → shop:80`."""
-    return [_route(it, host) for it in host.spec.targets]
+    return [_format_route(it, host) for it in host.spec.targets]
 
 
-def _route(backend: Backend, host: Resource) -> str:
-    line = f"{'' if host.port else f'{path(backend)} '}→ {address(backend, host.namespace)}"
+def _format_route(backend: Backend, host: Resource) -> str:
+    line = f"{'' if host.port else f'{format_path(backend)} '}→ {format_address(backend, host.namespace)}"
     if backend.rewrite or backend.rewrite_type:
         new = backend.rewrite or "/"
         # For a Prefix, pic itself has added the group that keeps the rest of the path.
-        if not path(backend).endswith("(regex)"):
+        if not format_path(backend).endswith("(regex)"):
             new = new.removesuffix("$1") or "/"
         line += f", rewritten to {new}"
     if (check := backend.health) and check.enabled:
@@ -86,7 +89,7 @@ def _route(backend: Backend, host: Resource) -> str:
     return line
 
 
-def ways_in(host: Resource) -> Iterator[str]:
+def describe_ways_in(host: Resource) -> Iterator[str]:
     """Yield how visitors log in at a host, and who may, where its access alone does not say it."""
     access = host.spec.access
     if host.port:
@@ -104,30 +107,30 @@ def ways_in(host: Resource) -> Iterator[str]:
         ("whitelist", access.emails),
     ):
         if values:
-            yield f"{title}: {groups.listed(values)}"
+            yield f"{title}: {groups.format_first_names(values)}"
     if access.rules:
-        yield f"rules: {groups.listed([str(it) for it in access.rules])}"
+        yield f"rules: {groups.format_first_names([str(it) for it in access.rules])}"
 
 
-def name_of(path: str) -> str:
+def format_field_name(path: str) -> str:
     """Return the path of a field as the author of an Ingress knows it, such as `block-access`."""
-    backend = field_paths.backend_field(path)
+    backend = field_paths.parse_backend_field(path)
     if backend is None:
-        return _NAMES.get(path) or field_paths.short(path)
+        return _NAMES.get(path) or field_paths.strip_section(path)
     if backend.key is None:
         return "backends"
     if backend.position:
-        return f"{_of_backend(backend.key)} (backend {backend.position + 1})"
-    return _of_backend(backend.key)
+        return f"{_format_backend_field(backend.key)} (backend {backend.position + 1})"
+    return _format_backend_field(backend.key)
 
 
-def _of_backend(key: str) -> str:
+def _format_backend_field(key: str) -> str:
     return _BACKEND_FIELD_NAMES.get(key) or key.replace("healthCheck", "health check").replace(
         ".", " "
     )
 
 
-def _implied(update: Update) -> Iterator[str]:
+def _list_implied_fields(update: Update) -> Iterator[str]:
     """Yield the fields whose change follows from the old and the new access of a host."""
     sides = (update.live.policy, update.resource.policy)
     levels = {it.level for it in sides}
@@ -138,111 +141,121 @@ def _implied(update: Update) -> Iterator[str]:
         yield field_paths.BLOCK_ACCESS
 
 
-def differences(update: Update) -> list[str]:
+def describe_differences(update: Update) -> list[str]:
     """Return a line for each thing that changes about a host, besides its access."""
-    implied = set(_implied(update))
-    fields = [it for it in tables.all_fields(update) if it.path not in implied]
+    implied = set(_list_implied_fields(update))
+    fields = [it for it in tables.list_field_changes(update) if it.path not in implied]
     of_backends = [it for it in fields if field_paths.is_backend(it.path)]
     of_object = [it for it in fields if field_paths.is_metadata(it.path)]
     others = [it for it in fields if it not in of_backends and it not in of_object]
     return [
-        *([_new_source(update)] if of_object or update.source_move else []),
-        *map(named, others),
+        *([_describe_source_change(update)] if of_object or update.source_move else []),
+        *map(format_named_change, others),
         # A difference that the short form hides, such as a priority, is shown as it is.
-        *(list(_backends(update, of_backends)) or map(field, of_backends)),
+        *(
+            list(_describe_backend_changes(update, of_backends))
+            or map(format_field_change, of_backends)
+        ),
     ]
 
 
-def _new_source(update: Update) -> str:
-    old, new = source(update.live), source(update.resource)
+def _describe_source_change(update: Update) -> str:
+    old, new = describe_source(update.live), describe_source(update.resource)
     if update.source_move or old != new:
         return f"source: {update.source_move or f'{old} → {new}'}"
     return "The labels or owner references of this host are updated."
 
 
-def named(change: FieldChange) -> str:
+def format_named_change(change: FieldChange) -> str:
     """Return a field that changed, by the name that the author of an Ingress knows."""
-    return field(change, name_of(change.path))
+    return format_field_change(change, format_field_name(change.path))
 
 
-def _backends(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
+def _describe_backend_changes(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:
     host = update.resource
     old = update.live.spec.targets
     new = update.resource.spec.targets
-    parts = [(found, it) for it in fields if (found := field_paths.backend_field(it.path))]
+    parts = [(found, it) for it in fields if (found := field_paths.parse_backend_field(it.path))]
     if not parts:
         return
     if not update.live.routing.is_read:
         # The list of Pangolin shows only addresses, so the old paths are unknown.
-        before, after = (", ".join(_bare(it, host) for it in side) or ABSENT for side in (old, new))
+        before, after = (
+            ", ".join(_format_bare_address(it, host) for it in side) or ABSENT
+            for side in (old, new)
+        )
         yield f"backend: {before} → {after}"
         return
-    yield from _narrowed_prefixes(old, new)
+    yield from _describe_narrowed_prefixes(old, new)
     if len(old) != len(new) or any(found.key is None for found, _ in parts):
-        yield from _replaced(host, old, new)
-        if paired(new, old) != old:
+        yield from _describe_replaced_routes(host, old, new)
+        if align_backends(new, old) != old:
             yield "The backends are put in another order."
     else:
-        old = paired(new, old)
+        old = align_backends(new, old)
         for index in dict.fromkeys(found.position for found, _ in parts):
-            yield from _rerouted(host, old[index], new[index])
+            yield from _describe_route_change(host, old[index], new[index])
         for found, change in parts:
             if found.key and found.key not in _ROUTING:
-                name = _of_backend(found.key) + _of(host, new[found.position])
-                yield field(FieldChange(name, change.old, change.new))
+                name = _format_backend_field(found.key) + _format_path_suffix(
+                    host, new[found.position]
+                )
+                yield format_field_change(FieldChange(name, change.old, change.new))
 
 
-def _narrowed_prefixes(old: Sequence[Backend], new: Sequence[Backend]) -> Iterator[str]:
+def _describe_narrowed_prefixes(old: Sequence[Backend], new: Sequence[Backend]) -> Iterator[str]:
     """Yield a line for each prefix of Pangolin's that becomes the Prefix of an Ingress.
 
     Both are shown as `/api`, but only Pangolin's also matches `/apix`.
     """
     prefixes = {it.path for it in old if it.match == MatchType.PREFIX}
-    for shown in dict.fromkeys(path(it) for it in new if it.match == MatchType.REGEX):
+    for shown in dict.fromkeys(format_path(it) for it in new if it.match == MatchType.REGEX):
         if shown in prefixes and not shown.endswith("/"):
             yield f"path {shown} no longer matches paths such as {shown}x"
 
 
-def _bare(backend: Backend, host: Resource) -> str:
-    return address(Backend(backend.ip, backend.port), host.namespace)
+def _format_bare_address(backend: Backend, host: Resource) -> str:
+    return format_address(Backend(backend.ip, backend.port), host.namespace)
 
 
-def _of(host: Resource, backend: Backend) -> str:
-    return f" of {path(backend)}" if len(host.spec.targets) > 1 and not host.port else ""
+def _format_path_suffix(host: Resource, backend: Backend) -> str:
+    return f" of {format_path(backend)}" if len(host.spec.targets) > 1 and not host.port else ""
 
 
-def _replaced(host: Resource, old: Sequence[Backend], new: Sequence[Backend]) -> Iterator[str]:
-    before, after = ([_route(it, host) for it in side] for side in (old, new))
+def _describe_replaced_routes(
+    host: Resource, old: Sequence[Backend], new: Sequence[Backend]
+) -> Iterator[str]:
+    before, after = ([_format_route(it, host) for it in side] for side in (old, new))
     yield from (f"removed: {it}" for it in before if it not in after)
     yield from (f"added: {it}" for it in after if it not in before)
 
 
-def _rerouted(host: Resource, old: Backend, new: Backend) -> Iterator[str]:
-    before, after = address(old, host.namespace), address(new, host.namespace)
-    if old.ip != new.ip and not services_at([old.ip]):
+def _describe_route_change(host: Resource, old: Backend, new: Backend) -> Iterator[str]:
+    before, after = format_address(old, host.namespace), format_address(new, host.namespace)
+    if old.ip != new.ip and not parse_service_addresses([old.ip]):
         # Beside another address, the short name of a Service would read as a bare host name.
-        after = after.replace(_bare(new, host), f"{new.ip}:{new.port}")
-    if path(old) != path(new) and before != after:
-        yield from _replaced(host, [old], [new])
-    elif path(old) != path(new):
-        yield f"path: {path(old)} → {path(new)}"
+        after = after.replace(_format_bare_address(new, host), f"{new.ip}:{new.port}")
+    if format_path(old) != format_path(new) and before != after:
+        yield from _describe_replaced_routes(host, [old], [new])
+    elif format_path(old) != format_path(new):
+        yield f"path: {format_path(old)} → {format_path(new)}"
     elif before != after:
-        yield f"backend{_of(host, new)}: {before} → {after}"
+        yield f"backend{_format_path_suffix(host, new)}: {before} → {after}"
     elif old.ip != new.ip:
-        yield f"backend{_of(host, new)}: {old.ip} → {new.ip}"
+        yield f"backend{_format_path_suffix(host, new)}: {old.ip} → {new.ip}"
 
 
-def field(field: FieldChange, title: str = "") -> str:
+def format_field_change(field: FieldChange, title: str = "") -> str:
     """Return a field that changed with both of its values. A title stands for its path."""
     if field == UNKNOWN_ACCESS:
         return "pic could not read who may open this host, so it cannot tell whether that changes"
-    name, old, new = tables.worded(field)
+    name, old, new = tables.describe_field_change(field)
     if title and name == field.path:
         name = title
-    return f"{name}: {shown_value(old)} → {shown_value(new)}"
+    return f"{name}: {format_visible_value(old)} → {format_visible_value(new)}"
 
 
-def shown_value(field: object) -> str:
+def format_visible_value(field: object) -> str:
     """Return the value of a field as one safe line."""
-    value = tables.value(field)
-    return ABSENT if value is None else visible(value)
+    value = tables.format_value(field)
+    return ABSENT if value is None else make_visible(value)

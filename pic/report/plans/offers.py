@@ -22,22 +22,22 @@ class Offer:
     namespace: str = ""
 
 
-def offers_of(notices: Iterable[Notice]) -> list[Offer]:
+def list_offers(notices: Iterable[Notice]) -> list[Offer]:
     """Return an offer for each digest, in the order of the notices."""
     found: dict[str, Offer] = {}
     hosts_by_digest: dict[str, list[str]] = {}
     for notice in notices:
         if isinstance(remedy := notice.remedy, Approve):
-            offer = Offer(remedy.digest, _what(notice), notice.about.namespace)
+            offer = Offer(remedy.digest, _describe_offer(notice), notice.about.namespace)
             found.setdefault(remedy.digest, offer)
             if remedy.for_all:
                 hosts_by_digest.setdefault(remedy.for_all, []).append(notice.host or "")
     for digest, hosts in hosts_by_digest.items():
-        found[digest] = Offer(digest, f"the same at all of {groups.listed(hosts)}")
+        found[digest] = Offer(digest, f"the same at all of {groups.format_first_names(hosts)}")
     return list(found.values())
 
 
-def _what(notice: Notice) -> str:
+def _describe_offer(notice: Notice) -> str:
     if notice.reason is Reason.HOST_CONFLICT:
         return f"the request of {notice.about.namespace} for {notice.host}"
     if notice.reason is Reason.PROXY_LOGIN_LOST:

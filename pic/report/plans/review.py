@@ -20,14 +20,14 @@ from pic.model.plan import (
     OutsideExposure,
     Plan,
     Record,
-    hosts_unread,
-    read_failures_json,
-    record_id,
+    are_hosts_unread,
+    make_record_id,
+    serialise_read_failures,
 )
 from pic.model.policy import AccessLevel
-from pic.model.serialise import Json, held_json, place_json
+from pic.model.serialise import Json, dump_held, dump_key
 from pic.planning.changes import Changes, RecordChanges, Update
-from pic.planning.classification import HostChange, classify
+from pic.planning.classification import HostChange, classify_changes
 from pic.planning.guard.refusals import Refusal
 from pic.report.layout import groups
 from pic.settings.parse import Settings
@@ -120,9 +120,9 @@ class Review:
         """The warnings about hosts that lose their proxy's login, which no deployment does."""
         return [it for it in self.notices if it.reason is Reason.PROXY_LOGIN_LOST]
 
-    def remarks_besides(self, shown: Iterable[Notice]) -> dict[str, str]:
+    def select_unshown_remarks(self, shown: Iterable[Notice]) -> dict[str, str]:
         """Return the remarks on hosts that open, except for hosts whose warning is shown anyway."""
-        hosts = {it.host for it in self.openings} - _remarks(shown).keys()
+        hosts = {it.host for it in self.openings} - _collect_protection_remarks(shown).keys()
         return {host: self.remarks.get(host, "") for host in hosts}
 
     @property
@@ -145,14 +145,14 @@ class Review:
         """Whether the stack has DNS records; without Pi-hole a report does not mention them."""
         return self.changes.records != RecordChanges()
 
-    def approval(self, digest: str) -> str:
+    def format_approval(self, digest: str) -> str:
         """Return the command that approves a digest. It names the stack, since others read it."""
-        return wording.current().for_stack(self.stack).approval(digest)
+        return wording.get_renderer().with_stack(self.stack).format_approval(digest)
 
     @property
     def held_command(self) -> str:
         """The command that lets everything through that is held."""
-        return self.approval(self.changes.acknowledge_all)
+        return self.format_approval(self.changes.acknowledge_all)
 
     @property
     def acknowledgeable(self) -> bool:
@@ -162,7 +162,7 @@ class Review:
     @property
     def command(self) -> str:
         """The command that lets exactly these changes through."""
-        return self.approval(self.changes.digest)
+        return self.format_approval(self.changes.digest)
 
     @property
     def variable(self) -> str:
@@ -199,23 +199,25 @@ def build(
         ref.project,
         ref.stack,
         changes,
-        hosts=classify(changes),
-        remarks=_remarks(plan.notices),
-        notices=tuple(sorted(groups.besides(changes.held, plan.notices), key=_warnings_first)),
+        hosts=classify_changes(changes),
+        remarks=_collect_protection_remarks(plan.notices),
+        notices=tuple(
+            sorted(groups.omit_hold_notices(changes.held, plan.notices), key=_rank_warnings_first)
+        ),
         refusals=tuple(refusals),
-        stale_acknowledgement=_stale(acknowledgement, changes, refusals),
-        held_records=tuple(_unresolved(plan)),
+        stale_acknowledgement=_find_stale_acknowledgement(acknowledgement, changes, refusals),
+        held_records=tuple(_select_kept_records(plan)),
         sources=plan.sources,
         partial=any(notice.reason in _PARTIAL for notice in plan.notices),
     )
 
 
-def of_stack(review: Review, settings: Settings) -> Review:
+def with_host_kind(review: Review, settings: Settings) -> Review:
     """Return a review that knows how the stack reaches Pangolin."""
     return replace(review, kind=settings.capabilities.host_kind)
 
 
-def with_account(review: Review, files: FilesRead) -> Review:
+def with_unreviewed_changes(review: Review, files: FilesRead) -> Review:
     """Return the review of a branch with what was not reviewed. What concerns hosts comes first."""
     unreviewed = files.unreviewed
     first = {it.about for it in unreviewed if it.urgency is Urgency.ROUTING}
@@ -232,10 +234,10 @@ def with_account(review: Review, files: FilesRead) -> Review:
     )
 
 
-def _unresolved(plan: Plan) -> Iterator[Record]:
+def _select_kept_records(plan: Plan) -> Iterator[Record]:
     """Yield the held records, without those that wait for an acknowledgement."""
     waiting = {held.host for held in plan.held}
-    return (it for it in plan.records if it.held and record_id(it) not in waiting)
+    return (it for it in plan.records if it.held and make_record_id(it) not in waiting)
 
 
 def hide_notices(review: Review, base_notices: Collection[Notice]) -> Review:
@@ -247,18 +249,20 @@ def hide_notices(review: Review, base_notices: Collection[Notice]) -> Review:
     return replace(review, notices=notices, hidden_notices=hidden)
 
 
-def _warnings_first(notice: Notice) -> tuple[bool, tuple[Ref, str, str, str]]:
+def _rank_warnings_first(notice: Notice) -> tuple[bool, tuple[Ref, str, str, str]]:
     return notice.level is not Level.WARNING, notice.order
 
 
-def _stale(acknowledgement: str, changes: Changes, refusals: Sequence[Refusal]) -> str:
+def _find_stale_acknowledgement(
+    acknowledgement: str, changes: Changes, refusals: Sequence[Refusal]
+) -> str:
     """Return the acknowledgement if it is for other changes and a new one would help."""
     # No digest lets a refusal such as a wrong cluster through, so a new one would not help there.
     helps = bool(refusals) and all(refusal.acknowledgeable for refusal in refusals)
     return acknowledgement if helps and acknowledgement != changes.digest else ""
 
 
-def _remarks(notices: Iterable[Notice]) -> dict[str, str]:
+def _collect_protection_remarks(notices: Iterable[Notice]) -> dict[str, str]:
     """Return the message of each notice about another controller's protection, by host."""
     return {it.host or "": it.message for it in notices if it.reason is Reason.FOREIGN_PROTECTION}
 
@@ -298,8 +302,8 @@ def as_json(review: Review) -> Json:
       of the resource in `takenOver`. `loses` names the dashboard's settings that an update deletes.
     """
     changes = review.changes
-    gone = [{"host": entry.host, **place_json(entry.key)} for entry in changes.collected]
-    unrendered = list(map(_json_unrendered, review.unrendered))
+    gone = [{"host": entry.host, **dump_key(entry.key)} for entry in changes.collected]
+    unrendered = list(map(_serialise_unrendered, review.unrendered))
     return {
         **({"renderFailure": review.render_failure} if review.render_failure else {}),
         "version": VERSION,
@@ -308,11 +312,11 @@ def as_json(review: Review) -> Json:
         "cluster": changes.cluster_id,
         "digest": "" if review.offline else changes.digest,
         **({"offline": True, "caveat": review.caveat} if review.offline else {}),
-        **read_failures_json(changes.unread),
-        "counts": _json_counts(review),
-        "refusal": _json_refusal(review),
-        "held": [held_json(held) for held in changes.held],
-        "heldCommand": _json_command(review, changes.acknowledge_all)
+        **serialise_read_failures(changes.unread),
+        "counts": _serialise_counts(review),
+        "refusal": _serialise_refusal(review),
+        "held": [dump_held(held) for held in changes.held],
+        "heldCommand": _format_script_approval(review, changes.acknowledge_all)
         if changes.acknowledge_all
         else None,
         "public": [
@@ -333,36 +337,36 @@ def as_json(review: Review) -> Json:
             }
             for loss in review.losses
         ],
-        "outside": list(map(_json_outside, review.outside)),
+        "outside": list(map(_serialise_outside, review.outside)),
         **({"unrendered": unrendered} if unrendered else {}),
-        "removed": [_json_removal(live, changes) for live in changes.removed],
+        "removed": [_serialise_removal(live, changes) for live in changes.removed],
         **({"perhapsRemoved": list(review.perhaps_removed)} if review.perhaps_removed else {}),
         **({"gone": gone} if gone else {}),
         "moved": [
             {
                 "host": move.resource.host,
-                "from": place_json(move.live.key),
-                "to": place_json(move.resource.key),
+                "from": dump_key(move.live.key),
+                "to": dump_key(move.resource.key),
             }
             for move in changes.moved
         ],
-        "created": [serialise.resource(resource) for resource in changes.created],
-        "updated": [_json_update(update) for update in changes.updated],
-        **({"records": _json_records(review)} if review.has_records else {}),
+        "created": [serialise.dump_resource(resource) for resource in changes.created],
+        "updated": [_serialise_update(update) for update in changes.updated],
+        **({"records": _serialise_records(review)} if review.has_records else {}),
         "noticeReasons": groups.as_json(review.notices),
-        "notices": [serialise.notice(notice) for notice in review.notices],
+        "notices": [serialise.dump_notice(notice) for notice in review.notices],
     }
 
 
-def _json_command(review: Review, digest: str) -> str:
+def _format_script_approval(review: Review, digest: str) -> str:
     """Return what approves a digest. Scripts read it, so it is a command even for a schedule."""
-    renderer = wording.current().for_stack(review.stack)
+    renderer = wording.get_renderer().with_stack(review.stack)
     if renderer.is_scheduled:
-        return wording.Renderer.command(renderer, "up", f"--acknowledge {digest}")
-    return renderer.approval(digest)
+        return wording.Renderer.format_command(renderer, "up", f"--acknowledge {digest}")
+    return renderer.format_approval(digest)
 
 
-def _json_outside(exposure: OutsideExposure) -> Json:
+def _serialise_outside(exposure: OutsideExposure) -> Json:
     """Return an object past pic; what cannot be read is null."""
     resource = exposure.resource
     before = exposure.before
@@ -379,32 +383,34 @@ def _json_outside(exposure: OutsideExposure) -> Json:
     }
 
 
-def _json_unrendered(it: Unrendered) -> Json:
-    place = place_json((it.about.namespace, it.about.name))
+def _serialise_unrendered(it: Unrendered) -> Json:
+    place = dump_key((it.about.namespace, it.about.name))
     return {"change": it.change, "kind": it.about.kind, **place, "inputs": list(it.through)}
 
 
-def _json_records(review: Review) -> Json:
+def _serialise_records(review: Review) -> Json:
     """Return the DNS records; `compared` is false if Pi-hole was not read."""
     changes = review.changes.records
     return {
         "live": changes.live_count if changes.compared else None,
         "planned": changes.planned_count,
         "compared": changes.compared,
-        "removed": [_json_removed_record(record, review.changes) for record in changes.removed],
+        "removed": [
+            _serialise_removed_record(record, review.changes) for record in changes.removed
+        ],
         "updated": [
             {"host": update.record.host, "old": update.live.ip, "new": update.record.ip}
             for update in changes.updated
         ],
         "created": [
-            {**_json_record(record), "owners": serialise.owners(record.owners)}
+            {**_serialise_record(record), "owners": serialise.dump_owners(record.owners)}
             for record in changes.created
         ],
-        "held": [_json_record(record) for record in review.held_records],
+        "held": [_serialise_record(record) for record in review.held_records],
     }
 
 
-def _json_counts(review: Review) -> Mapping[str, int | None]:
+def _serialise_counts(review: Review) -> Mapping[str, int | None]:
     changes = review.changes
     levels = Counter(notice.level for notice in review.notices)
     counts: dict[str, int | None] = {
@@ -425,48 +431,50 @@ def _json_counts(review: Review) -> Mapping[str, int | None]:
         "remarks": levels[Level.NORMAL],
         "knownNotices": review.hidden_notices,
     }
-    return counts | _unknown_counts(changes)
+    return counts | _find_unknown_counts(changes)
 
 
-def _json_refusal(review: Review) -> Json | None:
+def _serialise_refusal(review: Review) -> Json | None:
     if not review.refusals:
         return None
     return {
         "reasons": [refusal.message for refusal in review.refusals],
         "staleAcknowledgement": review.stale_acknowledgement or None,
-        "command": _json_command(review, review.changes.digest) if review.acknowledgeable else None,
+        "command": _format_script_approval(review, review.changes.digest)
+        if review.acknowledgeable
+        else None,
         "variable": review.variable if review.acknowledgeable else None,
     }
 
 
-def _json_removal(live: LiveResource, changes: Changes) -> Json:
+def _serialise_removal(live: LiveResource, changes: Changes) -> Json:
     """Return a host that is removed."""
     why = changes.removal_reasons.get(live.key)
     losses = changes.deletion_losses.get(live.host)
     return {
         "host": live.host or None,
-        **place_json(live.key),
+        **dump_key(live.key),
         **({"why": why} if why else {}),
         **({"loses": list(losses)} if losses else {}),
     }
 
 
-def _json_removed_record(record: LiveRecord, changes: Changes) -> Json:
+def _serialise_removed_record(record: LiveRecord, changes: Changes) -> Json:
     """Return a DNS record that is removed."""
     why = changes.removal_reasons.get(record.key)
-    return {**_json_record(record), **({"why": why} if why else {})}
+    return {**_serialise_record(record), **({"why": why} if why else {})}
 
 
-def _json_record(record: Record | LiveRecord) -> Json:
+def _serialise_record(record: Record | LiveRecord) -> Json:
     """Return a DNS record."""
     return {"host": record.host, "ip": record.ip}
 
 
-def _json_update(update: Update) -> Json:
+def _serialise_update(update: Update) -> Json:
     """Return the fields of a host that change."""
     return {
         "host": update.resource.host,
-        **place_json(update.resource.key),
+        **dump_key(update.resource.key),
         **({"sourceMoves": update.source_move} if update.source_move else {}),
         **({"takenOver": update.live.pangolin_id} if update.live.offered else {}),
         **({"loses": list(update.resource.losses)} if update.resource.losses else {}),
@@ -476,11 +484,11 @@ def _json_update(update: Update) -> Json:
     }
 
 
-def _unknown_counts(changes: Changes) -> dict[str, int | None]:
+def _find_unknown_counts(changes: Changes) -> dict[str, int | None]:
     """Return null for each count that would make an unread target look empty."""
     is_blank = bool(changes.unread) and not (changes.live_count or changes.planned_count)
     counts = ("live", "planned", "public", "weakened", "removed", "moved", "created", "updated")
-    unknown = [*counts] if is_blank or hosts_unread(changes.unread) else []
+    unknown = [*counts] if is_blank or are_hosts_unread(changes.unread) else []
     if not changes.held and not all(read_failure.partly for read_failure in changes.unread):
         unknown.append("held")
     return dict.fromkeys(unknown)

@@ -11,9 +11,9 @@ from pic.model.notices import Level
 from pic.model.plan import ReadFailure
 from pic.model.policy import AccessLevel
 from pic.report.layout import groups
-from pic.report.layout.blocks import sentence
+from pic.report.layout.blocks import format_sentence
 from pic.report.plans import accounts
-from pic.report.plans.notice_blocks import OPENS, would
+from pic.report.plans.notice_blocks import OPENS, describe_effect
 from pic.report.plans.review import Review
 
 _RECORDS_UNREAD = "the DNS records were not compared"
@@ -21,103 +21,113 @@ RENDERER_FAILED = "The renderer has failed, so this review is incomplete"
 STAYS_HELD = "What is held stays held. Once the refusal is lifted, pic says how to approve it."
 
 
-def totals(review: Review) -> str:
+def format_totals(review: Review) -> str:
     """Return the last line of a review, such as `1 to add, 1 held`, and what opens."""
-    sentences = [", ".join(counts(review)), *_risks(review), uncompared(review)]
+    sentences = [
+        ", ".join(format_counts(review)),
+        *_format_risk_counts(review),
+        describe_uncompared_records(review),
+    ]
     # Between two commits, the line is only about what the branch changes.
     if not review.offline:
-        sentences.append(accounts.left_out(review.sources))
-    return " ".join(map(sentence, filter(None, sentences)))
+        sentences.append(accounts.describe_left_out(review.sources))
+    return " ".join(map(format_sentence, filter(None, sentences)))
 
 
-def counts(review: Review) -> list[str]:
+def format_counts(review: Review) -> list[str]:
     """Return how much a review has of each kind, such as `1 to add` and `1 held`."""
-    found = [*unknowns(review), *work(review)]
+    found = [*describe_unknowns(review), *format_change_counts(review)]
     # Between two commits, a held change is a change of the branch.
     if not (found or (review.offline and review.changes.held)):
-        found = [no_changes(review)]
-    return [*found, *concerns(review)]
+        found = [describe_no_changes(review)]
+    return [*found, *format_concern_counts(review)]
 
 
-def work(review: Review) -> list[str]:
+def format_change_counts(review: Review) -> list[str]:
     """Return how many hosts and DNS records would change, for each kind of change."""
     changes = review.changes
     records = review.changes.records
     parts = [
-        _many(len(changes.created), "to add"),
-        _many(len(changes.updated), "to change"),
-        _many(len(changes.moved), "to move"),
-        _many(len(changes.removed), "to remove"),
-        _many(len(changes.collected), "already deleted"),
-        _many(len(records.created), "DNS record to add", "DNS records to add"),
-        _many(len(records.updated), "DNS record to change", "DNS records to change"),
-        _many(len(records.removed), "DNS record to remove", "DNS records to remove"),
-        _many(len(review.outside), "change outside pic", "changes outside pic"),
-        _many(len(review.lost_logins), "lost filter at the proxy", "lost filters at the proxy"),
+        _format_count(len(changes.created), "to add"),
+        _format_count(len(changes.updated), "to change"),
+        _format_count(len(changes.moved), "to move"),
+        _format_count(len(changes.removed), "to remove"),
+        _format_count(len(changes.collected), "already deleted"),
+        _format_count(len(records.created), "DNS record to add", "DNS records to add"),
+        _format_count(len(records.updated), "DNS record to change", "DNS records to change"),
+        _format_count(len(records.removed), "DNS record to remove", "DNS records to remove"),
+        _format_count(len(review.outside), "change outside pic", "changes outside pic"),
+        _format_count(
+            len(review.lost_logins), "lost filter at the proxy", "lost filters at the proxy"
+        ),
     ]
     return list(filter(None, parts))
 
 
-def concerns(review: Review) -> list[str]:
+def format_concern_counts(review: Review) -> list[str]:
     """Return how many changes are held, hosts are newly refused, and warnings there are."""
     # The warnings about what was not read are shown even if the target branch has them too.
     new = "" if review.hidden_notices is None or review.partial else "new "
     warnings = sum(it.level is Level.WARNING for it in review.notices) + review.is_still_served
     parts = [
-        _many(len(review.changes.held), "held"),
-        _many(len(review.newly_refused), "host refused", "hosts refused"),
-        _many(warnings, f"{new}warning", f"{new}warnings"),
+        _format_count(len(review.changes.held), "held"),
+        _format_count(len(review.newly_refused), "host refused", "hosts refused"),
+        _format_count(warnings, f"{new}warning", f"{new}warnings"),
     ]
     return list(filter(None, parts))
 
 
-def unknowns(review: Review) -> list[str]:
+def describe_unknowns(review: Review) -> list[str]:
     """Return what a review cannot judge: unread targets, unrendered objects, and settings."""
-    found = [*incomplete(review.changes.unread), _unreviewed(review)]
-    found.append(_many(len(review.perhaps_removed), "host may be removed", "hosts may be removed"))
+    found = [*describe_unread_targets(review.changes.unread), _describe_unreviewed(review)]
+    found.append(
+        _format_count(len(review.perhaps_removed), "host may be removed", "hosts may be removed")
+    )
     if review.changes_settings:
         found.append("settings change with an unknown effect")
     return list(filter(None, found))
 
 
-def uncompared(review: Review) -> str:
+def describe_uncompared_records(review: Review) -> str:
     """Return the words for DNS records whose changes are unknown; else nothing."""
     return _RECORDS_UNREAD if review.has_records and not review.changes.records.compared else ""
 
 
-def perhaps_removed(review: Review) -> str:
+def describe_possible_removals(review: Review) -> str:
     """Return the line that names the hosts that a deployment may remove; empty for none."""
     hosts = review.perhaps_removed
     if not hosts:
         return ""
     it = "it" if len(hosts) == 1 else "them"
     return (
-        f"The branch no longer asks for {groups.listed(hosts)}, which pic refuses on the base."
+        f"The branch no longer asks for {groups.format_first_names(hosts)}, which pic refuses on the base."
         f" If an earlier commit has published {it}, a deployment removes {it}."
     )
 
 
-def later_approval(review: Review) -> str:
+def describe_later_approval(review: Review) -> str:
     """Return what an offline review says in place of a way to approve."""
-    changes = _many(len(review.changes.held), "change", "changes")
+    changes = _format_count(len(review.changes.held), "change", "changes")
     return f"The deployment will hold {changes}, and ask for approval."
 
 
-def _risks(review: Review) -> Iterator[str]:
+def _format_risk_counts(review: Review) -> Iterator[str]:
     """Yield the counts that a reader must see, even if the blocks have left the screen."""
     opened = Counter(it.after for it in review.openings if not it.subject.port)
     weakened = [it for it in review.losses if not it.opens]
-    yield _many(len(review.openings) - opened.total(), "port becomes PUBLIC", "ports become PUBLIC")
-    yield _many(opened[AccessLevel.PUBLIC], "host becomes PUBLIC", "hosts become PUBLIC")
-    yield _many(
+    yield _format_count(
+        len(review.openings) - opened.total(), "port becomes PUBLIC", "ports become PUBLIC"
+    )
+    yield _format_count(opened[AccessLevel.PUBLIC], "host becomes PUBLIC", "hosts become PUBLIC")
+    yield _format_count(
         opened[AccessLevel.RULES_ONLY], "host becomes RULES-ONLY", "hosts become RULES-ONLY"
     )
-    yield _many(len(weakened), "host loses protection", "hosts lose protection")
-    waiting = {it.host for it in review.changes.held if would(it) == OPENS}
-    yield _many(len(waiting), f"host {OPENS} if approved", f"hosts {OPENS} if approved")
+    yield _format_count(len(weakened), "host loses protection", "hosts lose protection")
+    waiting = {it.host for it in review.changes.held if describe_effect(it) == OPENS}
+    yield _format_count(len(waiting), f"host {OPENS} if approved", f"hosts {OPENS} if approved")
 
 
-def no_changes(review: Review) -> str:
+def describe_no_changes(review: Review) -> str:
     """Return the words for a review without changes, which claim no more than was read."""
     if review.unrendered:
         return "the effect of what is not reviewed is unknown"
@@ -125,18 +135,18 @@ def no_changes(review: Review) -> str:
     return f"{nothing} in what was read" if review.partial else nothing
 
 
-def _unreviewed(review: Review) -> str:
+def _describe_unreviewed(review: Review) -> str:
     """Return how many changes are not reviewed, and the first of them."""
     found = review.unrendered
     # Without the files of the target branch, pic cannot tell whether anything changes.
     if any(it.change is Change.UNKNOWN for it in found):
         missing = "reviewed" if any(change.why for change in found) else "rendered"
-        return _many(len(found), f"object not {missing}", f"objects not {missing}")
-    count = _many(len(found), "change not reviewed", "changes not reviewed")
-    return count and f"{count} ({groups.listed([it.about.title for it in found])})"
+        return _format_count(len(found), f"object not {missing}", f"objects not {missing}")
+    count = _format_count(len(found), "change not reviewed", "changes not reviewed")
+    return count and f"{count} ({groups.format_first_names([it.about.title for it in found])})"
 
 
-def incomplete(read_failures: Sequence[ReadFailure]) -> list[str]:
+def describe_unread_targets(read_failures: Sequence[ReadFailure]) -> list[str]:
     """Return what a line of counts begins with if targets were not read; else nothing."""
     return (
         [f"incomplete without {' and '.join(it.target for it in read_failures)}"]
@@ -145,31 +155,35 @@ def incomplete(read_failures: Sequence[ReadFailure]) -> list[str]:
     )
 
 
-def footer(review: Review) -> str:
+def format_footer(review: Review) -> str:
     """Return the digest and the cluster of a review, and how many notices it hides."""
     # It names only removals, moves and weakenings, so without them it is the same for all reviews.
     changes = review.changes
     is_telling = changes.removed or changes.moved or changes.weakened or changes.records.removed
     has_digest = (is_telling or review.refusals) and not review.offline
     parts = [f"digest {changes.digest}"] if has_digest else []
-    return " · ".join((*parts, *circumstances(review)))
+    return " · ".join((*parts, *describe_circumstances(review)))
 
 
-def circumstances(review: Review) -> list[str]:
+def describe_circumstances(review: Review) -> list[str]:
     """Return the cluster of a review and how many notices it hides, as far as it has them."""
     cluster = "" if review.offline else review.changes.cluster_id
-    return list(filter(None, (cluster and f"planned for cluster {cluster}", hidden(review))))
+    return list(
+        filter(
+            None, (cluster and f"planned for cluster {cluster}", describe_hidden_notices(review))
+        )
+    )
 
 
-def hidden(review: Review) -> str:
+def describe_hidden_notices(review: Review) -> str:
     """Return how many notices a review of a branch leaves out; empty for none."""
-    return _many(
+    return _format_count(
         review.hidden_notices or 0,
         "notice is not shown, because it exists without the branch too",
         "notices are not shown, because they exist without the branch too",
     )
 
 
-def _many(count: int, one: str, many: str = "") -> str:
+def _format_count(count: int, one: str, many: str = "") -> str:
     """Return the count with its words; empty if it is zero."""
     return f"{count:,} {one if count == 1 else many or one}" if count else ""

@@ -18,7 +18,7 @@ from pic.model.plan import (
     Plan,
     Record,
     Resource,
-    record_id,
+    make_record_id,
 )
 from pic.model.register import HostEntry
 from pic.model.secrets import Stamp
@@ -29,35 +29,35 @@ from pic.report.layout.sections import Column, Row, Section
 
 BY_HAND = "(not set by pic)"
 _CREDENTIAL_FIELDS = {
-    field_paths.of_lock(credential): label for credential, label in CREDENTIALS.items()
+    field_paths.make_credential_path(credential): label for credential, label in CREDENTIALS.items()
 }
 
 
-def waiting(plan: Plan) -> frozenset[str]:
+def list_waiting_names(plan: Plan) -> frozenset[str]:
     """Return the hosts, and the ids of the DNS records, that wait for an acknowledgement."""
     return frozenset(held.host for held in plan.held)
 
 
-def stays(item: Resource | Record, waits: Collection[str]) -> str:
+def describe_hold(item: Resource | Record, waits: Collection[str]) -> str:
     """Return the word for what stays as it is: held if it is among `waits`, else kept."""
-    name = record_id(item) if isinstance(item, Record) else item.host
+    name = make_record_id(item) if isinstance(item, Record) else item.host
     return "held" if name in waits else "kept"
 
 
-def access_of(resource: Resource, waits: Collection[str] = ()) -> str:
+def describe_access(resource: Resource, waits: Collection[str] = ()) -> str:
     """Return who can open a host, and whether the host is held or kept."""
     level = resource.policy.label
-    extra = ", ".join(_limits(resource))
+    extra = ", ".join(_describe_access_limits(resource))
     shown = f"{level} ({extra})" if extra else level
-    return f"{shown} ({stays(resource, waits)})" if resource.held else shown
+    return f"{shown} ({describe_hold(resource, waits)})" if resource.held else shown
 
 
-def level_of(resource: LiveResource | None) -> str:
+def describe_access_level(resource: LiveResource | None) -> str:
     """Return the access level of a resource outside pic; `unknown` if pic cannot read it."""
     return resource.policy.level if resource else "unknown"
 
 
-def _limits(resource: Resource) -> Iterator[str]:
+def _describe_access_limits(resource: Resource) -> Iterator[str]:
     """Yield how many values of access as code a host has, as what it needs few words."""
     parts = resource.spec.access
     if resource.port:
@@ -77,22 +77,22 @@ def _limits(resource: Resource) -> Iterator[str]:
             yield f"{len(values)} {noun}{'' if len(values) == 1 else 's'}"
 
 
-def backends(resource: Resource | LiveResource) -> list[str]:
+def format_backends(resource: Resource | LiveResource) -> list[str]:
     """Return each path of a host with the backend that serves it."""
     if resource.port:
         return [f"{backend.ip}:{backend.port}" for backend in resource.spec.targets]
     return [
-        f"{backend.path or '/'} → {scheme(backend)}{backend.ip}:{backend.port}"
+        f"{backend.path or '/'} → {format_scheme(backend)}{backend.ip}:{backend.port}"
         for backend in resource.spec.targets
     ]
 
 
-def scheme(backend: Backend) -> str:
+def format_scheme(backend: Backend) -> str:
     """Return the scheme of a backend with its separator; empty if a live object does not say it."""
     return f"{backend.method}://" if backend.method else ""
 
 
-def tunnel(resource: Resource | LiveResource) -> str:
+def format_tunnel(resource: Resource | LiveResource) -> str:
     """Return the tunnel of a host; empty if the host has none."""
     ref = resource.spec.tunnel
     if ref is None:
@@ -100,7 +100,9 @@ def tunnel(resource: Resource | LiveResource) -> str:
     return f"{ref.namespace}/{ref.name}" if ref.namespace else ", ".join(ref.sites)
 
 
-def _section(title: str, columns: tuple[Column, ...], rows: Iterable[tuple[str, Row]]) -> Section:
+def _build_section(
+    title: str, columns: tuple[Column, ...], rows: Iterable[tuple[str, Row]]
+) -> Section:
     """Return a section.
 
     Args:
@@ -117,54 +119,59 @@ def _section(title: str, columns: tuple[Column, ...], rows: Iterable[tuple[str, 
 _LEVEL_AND_REASON = (Column("Level", literal=False), Column("Reason", literal=False))
 
 
-def collected(entry: HostEntry) -> str:
+def describe_collected_host(entry: HostEntry) -> str:
     """Say how a host went that Kubernetes has deleted."""
     kind, _, name = entry.source.partition("/")
     source = f"{kind} {entry.namespace}/{name}" if name else "its Ingress"
     return f"Kubernetes deleted its object together with {source}"
 
 
-def plan_sections(plan: Plan) -> list[Section]:
+def build_plan_sections(plan: Plan) -> list[Section]:
     """Return the tables of a plan that have rows."""
-    waits = waiting(plan)
+    waits = list_waiting_names(plan)
     sections = (
-        folding(_resources(plan.resources, waits)),
-        folding(_records(plan.records, waits)),
-        *notice_sections("Notices", plan.notices),
+        fold_long_section(_build_hosts_section(plan.resources, waits)),
+        fold_long_section(_build_records_section(plan.records, waits)),
+        *build_notice_sections("Notices", plan.notices),
     )
     return [section for section in sections if section.rows]
 
 
-def folding(section: Section) -> Section:
+def fold_long_section(section: Section) -> Section:
     """Return a section that is folded if it is long. What takes something away never is."""
     return replace(section, folded=len(section.rows) > groups.FEW)
 
 
-def all_fields(update: Update) -> Sequence[FieldChange]:
+def list_field_changes(update: Update) -> Sequence[FieldChange]:
     """Return the fields of an update, in which a lock that others have set is not absent."""
-    had = {field_paths.of_lock(credential) for credential in update.live.policy.credentials}
+    had = {
+        field_paths.make_credential_path(credential)
+        for credential in update.live.policy.credentials
+    }
     return [
         replace(it, old=BY_HAND) if it.path in had and not it.old else it for it in update.fields
     ]
 
 
-def _records(records: Sequence[Record], waits: Collection[str]) -> Section:
-    rows = ((_record_namespace(it), (it.host, address(it, waits))) for it in records)
-    return _section("DNS records", (Column("Host"), Column("Address")), rows)
+def _build_records_section(records: Sequence[Record], waits: Collection[str]) -> Section:
+    rows = (
+        (_get_record_namespace(it), (it.host, format_record_address(it, waits))) for it in records
+    )
+    return _build_section("DNS records", (Column("Host"), Column("Address")), rows)
 
 
-def _record_namespace(record: Record) -> str:
+def _get_record_namespace(record: Record) -> str:
     """Return the namespace of a record; empty if pic does not know its Ingress any more."""
     return record.owners[0].namespace if record.owners else ""
 
 
-def address(record: Record, waits: Collection[str] = ()) -> str:
+def format_record_address(record: Record, waits: Collection[str] = ()) -> str:
     """Return the address of a record, and whether the record is held or kept."""
-    return f"{record.ip} ({stays(record, waits)})" if record.held else record.ip
+    return f"{record.ip} ({describe_hold(record, waits)})" if record.held else record.ip
 
 
-def _resources(resources: Sequence[Resource], waits: Collection[str]) -> Section:
-    return _section(
+def _build_hosts_section(resources: Sequence[Resource], waits: Collection[str]) -> Section:
+    return _build_section(
         "Hosts",
         (
             Column("Host"),
@@ -178,10 +185,10 @@ def _resources(resources: Sequence[Resource], waits: Collection[str]) -> Section
                 resource.namespace,
                 (
                     resource.host,
-                    groups.listed([it.about.title for it in resource.owners]) or None,
-                    tunnel(resource) or None,
-                    access_of(resource, waits),
-                    ", ".join(backends(resource)) or None,
+                    groups.format_first_names([it.about.title for it in resource.owners]) or None,
+                    format_tunnel(resource) or None,
+                    describe_access(resource, waits),
+                    ", ".join(format_backends(resource)) or None,
                 ),
             )
             for resource in resources
@@ -189,22 +196,22 @@ def _resources(resources: Sequence[Resource], waits: Collection[str]) -> Section
     )
 
 
-def notice_sections(title: str, notices: Sequence[Notice]) -> Iterator[Section]:
+def build_notice_sections(title: str, notices: Sequence[Notice]) -> Iterator[Section]:
     """Yield the table of notices, if there are any; of many, first how many each reason has."""
     if len(notices) > groups.FEW:
         columns = (*_LEVEL_AND_REASON, Column("Notices", literal=False), Column("Objects"))
         rows = (
             (it.level.value, it.reason.value, f"{len(it.notices):,}", it.objects)
-            for it in groups.grouped(notices)
+            for it in groups.group_by_reason(notices)
         )
-        yield _section(f"{title} by reason", columns, (("", row) for row in rows))
+        yield _build_section(f"{title} by reason", columns, (("", row) for row in rows))
     if notices:
-        yield folding(_each_notice(title, notices))
+        yield fold_long_section(_build_full_notice_section(title, notices))
 
 
-def _each_notice(title: str, notices: Sequence[Notice]) -> Section:
+def _build_full_notice_section(title: str, notices: Sequence[Notice]) -> Section:
     columns = (*_LEVEL_AND_REASON, Column("Object"), Column("Message"))
-    return _section(
+    return _build_section(
         title,
         columns,
         (
@@ -213,7 +220,7 @@ def _each_notice(title: str, notices: Sequence[Notice]) -> Section:
                 (
                     notice.level.value,
                     notice.reason.value,
-                    groups.subject(notice),
+                    groups.describe_subject(notice),
                     notice.text,
                 ),
             )
@@ -222,17 +229,17 @@ def _each_notice(title: str, notices: Sequence[Notice]) -> Section:
     )
 
 
-def place(resource: Resource | LiveResource) -> str:
+def format_place(resource: Resource | LiveResource) -> str:
     """Return the namespace and the name of an object."""
     return "/".join(resource.key)
 
 
-def worded(field: FieldChange) -> tuple[str, str | None, str | None]:
+def describe_field_change(field: FieldChange) -> tuple[str, str | None, str | None]:
     """Return the name of a field and both of its values; a lock is shown by its Secret."""
     if field == UNKNOWN_ACCESS:
         return field.path, "(not read)", "as asked; no difference is known"
     if (label := _CREDENTIAL_FIELDS.get(field.path)) is None:
-        return field.path, value(field.old), value(field.new)
+        return field.path, format_value(field.old), format_value(field.new)
     old, new = (Stamp.of(str(it)).title if it else None for it in (field.old, field.new))
     if field.old == BY_HAND:
         old = BY_HAND
@@ -246,7 +253,7 @@ def worded(field: FieldChange) -> tuple[str, str | None, str | None]:
     return label, old, new
 
 
-def value(field: object) -> str | None:
+def format_value(field: object) -> str | None:
     """Return the value of a field as text; None if the field is absent."""
     # JSON shows an empty string as "", so that it differs from an absent value.
     if field is None or (isinstance(field, str) and field):

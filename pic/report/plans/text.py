@@ -5,12 +5,12 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from pic.core import wording
-from pic.core.text import table, visible
+from pic.core.text import make_visible, render_table
 from pic.model.host_kinds import OF_OPERATOR, HostKind
-from pic.model.notices import Held, Level, Notice, Reason, SourceAccount, acknowledging
-from pic.model.plan import OutsideExposure, Plan, ReadFailure, Record, Resource, hosts_unread
+from pic.model.notices import Held, Level, Notice, Reason, SourceAccount, format_approval_digests
+from pic.model.plan import OutsideExposure, Plan, ReadFailure, Record, Resource, are_hosts_unread
 from pic.planning.changes import Changes
-from pic.planning.classification import newly_public
+from pic.planning.classification import find_newly_public_hosts
 from pic.report.advice import pages
 from pic.report.layout import blocks, groups
 from pic.report.layout.blocks import Block
@@ -67,22 +67,22 @@ USUAL = View()
 def render_plan(plan: Plan, view: View = USUAL) -> str:
     """Return a plan as tables, then its notices, then its counts."""
     # A terminal shows the end of a long text, so what needs attention comes last.
-    return _joined(
-        _hosts(plan, view),
-        table(list(_records(plan)), view.width),
-        sources(plan.sources, view),
-        render_notices(_besides_read_failures(plan.notices, plan.unread), view),
-        unread(plan.unread),
-        counts(plan),
+    return _join_sections(
+        _render_hosts(plan, view),
+        render_table(list(_build_record_rows(plan)), view.width),
+        render_sources(plan.sources, view),
+        render_notices(_shorten_pihole_notices(plan.notices, plan.unread), view),
+        render_read_failures(plan.unread),
+        format_counts(plan),
     )
 
 
-def unread(read_failures: Sequence[ReadFailure]) -> str:
+def render_read_failures(read_failures: Sequence[ReadFailure]) -> str:
     """Return a line for each target that was not read; empty if all were."""
-    return "\n".join(visible(str(read_failure)) for read_failure in read_failures)
+    return "\n".join(make_visible(str(read_failure)) for read_failure in read_failures)
 
 
-def _besides_read_failures(
+def _shorten_pihole_notices(
     notices: Sequence[Notice], read_failures: Sequence[ReadFailure]
 ) -> tuple[Notice, ...]:
     """Return the notices for a report that says itself why Pi-hole was not read."""
@@ -95,90 +95,95 @@ def _besides_read_failures(
     )
 
 
-def sources(rows: Sequence[SourceAccount], view: View) -> str:
+def render_sources(rows: Sequence[SourceAccount], view: View) -> str:
     """Return what became of each Ingress as a table; empty unless a reader wants to see it."""
     if not view.sources:
         return ""
-    return table(accounts.table(accounts.section(rows)), view.width)
+    return render_table(accounts.build_plain_rows(accounts.build_section(rows)), view.width)
 
 
-def counts(plan: Plan) -> str:
+def format_counts(plan: Plan) -> str:
     """Return the counts of a plan in one line."""
     levels = Counter(notice.level for notice in plan.notices)
-    resources = blocks.counted(len(plan.resources), "resource")
-    if hosts_unread(plan.unread):
+    resources = blocks.format_count(len(plan.resources), "resource")
+    if are_hosts_unread(plan.unread):
         resources = "resources unknown"
-    parts = [*summary.incomplete(plan.unread), resources]
-    parts += _held_count(plan.resources, plan)
+    parts = [*summary.describe_unread_targets(plan.unread), resources]
+    parts += _format_held_counts(plan.resources, plan)
     if plan.records:
-        parts += [blocks.counted(len(plan.records), "DNS record"), *_held_count(plan.records, plan)]
-    parts.append(blocks.counted(levels[Level.WARNING], "warning"))
-    parts.append(blocks.counted(levels[Level.NORMAL], "remark"))
-    return ", ".join(filter(None, [*parts, accounts.left_out(plan.sources)]))
+        parts += [
+            blocks.format_count(len(plan.records), "DNS record"),
+            *_format_held_counts(plan.records, plan),
+        ]
+    parts.append(blocks.format_count(levels[Level.WARNING], "warning"))
+    parts.append(blocks.format_count(levels[Level.NORMAL], "remark"))
+    return ", ".join(filter(None, [*parts, accounts.describe_left_out(plan.sources)]))
 
 
-def _held_count(items: Sequence[Resource | Record], plan: Plan) -> list[str]:
-    waits = tables.waiting(plan)
-    tally = Counter(tables.stays(item, waits) for item in items if item.held)
+def _format_held_counts(items: Sequence[Resource | Record], plan: Plan) -> list[str]:
+    waits = tables.list_waiting_names(plan)
+    tally = Counter(tables.describe_hold(item, waits) for item in items if item.held)
     return [f"{count} of them {label}" for label, count in sorted(tally.items())]
 
 
-def _hosts(plan: Plan, view: View) -> str:
+def _render_hosts(plan: Plan, view: View) -> str:
     """Return the hosts of a plan as a table, or as blocks if a table would break its words."""
-    waits = tables.waiting(plan)
+    waits = tables.list_waiting_names(plan)
     rows = [
         {
             "HOST": resource.host,
-            "SOURCE": ingress_words.source(resource),
-            **({"OBJECT": tables.place(resource)} if view.objects else {}),
-            "TUNNEL": tables.tunnel(resource),
-            "ACCESS": tables.access_of(resource, waits),
-            "BACKENDS": "\n".join(ingress_words.routes(resource)),
+            "SOURCE": ingress_words.describe_source(resource),
+            **({"OBJECT": tables.format_place(resource)} if view.objects else {}),
+            "TUNNEL": tables.format_tunnel(resource),
+            "ACCESS": tables.describe_access(resource, waits),
+            "BACKENDS": "\n".join(ingress_words.format_routes(resource)),
         }
         for resource in plan.resources
     ]
-    text = table(rows)
+    text = render_table(rows)
     if not view.width or all(len(line) <= view.width for line in text.splitlines()):
         return text
-    return blocks.section("Hosts", list(map(_row_as_block, rows)), whole=True)
+    return blocks.format_section("Hosts", list(map(_build_host_block, rows)), whole=True)
 
 
-def _row_as_block(row: Mapping[str, str]) -> Block:
+def _build_host_block(row: Mapping[str, str]) -> Block:
     others = (f"{it.lower()}: {row[it]}" for it in ("TUNNEL", "OBJECT") if row.get(it))
     details = (*row["BACKENDS"].splitlines(), *others)
     return Block("*", row["HOST"], row["ACCESS"], row["SOURCE"], details)
 
 
-def _records(plan: Plan) -> Iterator[dict[str, str]]:
-    waits = tables.waiting(plan)
+def _build_record_rows(plan: Plan) -> Iterator[dict[str, str]]:
+    waits = tables.list_waiting_names(plan)
     for record in plan.records:
-        yield {"HOST": record.host, "ADDRESS": tables.address(record, waits)}
+        yield {"HOST": record.host, "ADDRESS": tables.format_record_address(record, waits)}
 
 
 def render_notices(notices: Sequence[Notice], view: View, opened: Collection[str] = ()) -> str:
     """Return the sections of warnings and of notes; empty without notices."""
     warnings = render_warnings(notices, view, opened)
-    return _joined(warnings, _notes(notices, view), _further(notices, view))
+    return _join_sections(
+        warnings, _render_notes(notices, view), _render_further_reading(notices, view)
+    )
 
 
-def more_notices(count: int) -> str:
+def describe_omitted_notices(count: int) -> str:
     """Return the line for notices that a log leaves out."""
-    return f"and {count} more notices: see {wording.command('plan')}"
+    return f"and {count} more notices: see {wording.format_command('plan')}"
 
 
-def notice_line(notice: Notice) -> str:
+def format_notice_line(notice: Notice) -> str:
     """Return a notice in one line, with its level."""
-    return f"{notice.level.value}: {notice_text(notice)}"
+    return f"{notice.level.value}: {format_notice_text(notice)}"
 
 
-def notice_text(notice: Notice) -> str:
+def format_notice_text(notice: Notice) -> str:
     """Return a notice in one line without its level, for a log that has levels of its own."""
     # A message quotes texts from the cluster, whose control characters could move the cursor.
-    about = groups.subject(notice)
-    return visible(f"{notice.reason.value}: {about}: {notice.text}")
+    about = groups.describe_subject(notice)
+    return make_visible(f"{notice.reason.value}: {about}: {notice.text}")
 
 
-def _joined(*parts: str) -> str:
+def _join_sections(*parts: str) -> str:
     return "\n\n".join(filter(None, parts))
 
 
@@ -186,11 +191,11 @@ def _is_each_shown(notices: Sequence[Notice], view: View) -> bool:
     return view.verbose or len(notices) <= groups.FEW
 
 
-def _of_level(
+def _build_level_blocks(
     level: Level, notices: Sequence[Notice], view: View, opened: Collection[str] = ()
 ) -> list[Block]:
     chosen = [it for it in notices if it.level is level]
-    return notice_blocks.of_notices(chosen, opened, each=_is_each_shown(chosen, view))
+    return notice_blocks.build_notice_blocks(chosen, opened, each=_is_each_shown(chosen, view))
 
 
 def render_warnings(
@@ -208,18 +213,20 @@ def render_warnings(
         opened: The hosts that become public.
         still_served: Whether Pangolin may keep serving hosts that are removed.
     """
-    found = _of_level(Level.WARNING, notices, view, opened)
-    return blocks.section(WARNINGS, found + [_STILL_SERVED] * still_served, whole=True)
+    found = _build_level_blocks(Level.WARNING, notices, view, opened)
+    return blocks.format_section(WARNINGS, found + [_STILL_SERVED] * still_served, whole=True)
 
 
-def _notes(notices: Sequence[Notice], view: View) -> str:
-    return blocks.section(NOTES, _of_level(Level.NORMAL, notices, view), whole=True)
+def _render_notes(notices: Sequence[Notice], view: View) -> str:
+    return blocks.format_section(
+        NOTES, _build_level_blocks(Level.NORMAL, notices, view), whole=True
+    )
 
 
-def _further(notices: Sequence[Notice], view: View) -> str:
+def _render_further_reading(notices: Sequence[Notice], view: View) -> str:
     """Return where to read more: the page of each reason, or the flag that shows each notice."""
     if view.verbose:
-        return "\n".join(pages.lines(it.reason.value for it in notices))
+        return "\n".join(pages.list_reason_pages(it.reason.value for it in notices))
     is_grouped = any(count > groups.FEW for count in Counter(it.level for it in notices).values())
     return f"--verbose shows each of the {len(notices):,} notices." if is_grouped else ""
 
@@ -242,86 +249,90 @@ def render_changes(
         changes, remarks or {}, outside, view.verbose, view.objects
     )
     most = groups.FEW if view.width and not view.verbose else 0
-    return blocks.section(CHANGES, listing.blocks(), most=most, whole=view.verbose)
+    return blocks.format_section(CHANGES, listing.build_blocks(), most=most, whole=view.verbose)
 
 
 def render_review(review: Review, view: View = USUAL) -> str:
     """Return a review: a refusal, what is held, warnings, changes, notes, and the counts."""
-    notices = _besides_read_failures(review.further_notices, review.changes.unread)
-    return _joined(
-        visible(review.render_failure),
-        unread(review.changes.unread),
-        _refusal(review) if review.refusals else "",
-        _held(review),
-        _warnings_and_changes(replace(review, notices=notices), view),
-        _kept(review.held_records),
-        _notes(review.further_notices, view),
-        _further(review.further_notices, view),
-        sources(review.sources, view),
+    notices = _shorten_pihole_notices(review.further_notices, review.changes.unread)
+    return _join_sections(
+        make_visible(review.render_failure),
+        render_read_failures(review.changes.unread),
+        _render_refusal(review) if review.refusals else "",
+        _render_review_holds(review),
+        _render_warnings_and_changes(replace(review, notices=notices), view),
+        _render_kept_records(review.held_records),
+        _render_notes(review.further_notices, view),
+        _render_further_reading(review.further_notices, view),
+        render_sources(review.sources, view),
         "\n".join(
             filter(
                 None,
                 (
-                    summary.footer(review) if view.verbose else summary.hidden(review),
-                    visible(review.caveat),
-                    visible(summary.perhaps_removed(review)),
-                    summary.totals(review),
+                    summary.format_footer(review)
+                    if view.verbose
+                    else summary.describe_hidden_notices(review),
+                    make_visible(review.caveat),
+                    make_visible(summary.describe_possible_removals(review)),
+                    summary.format_totals(review),
                 ),
             )
         ),
     )
 
 
-def _held(review: Review) -> str:
+def _render_review_holds(review: Review) -> str:
     held = review.changes.held
     if review.offline:
-        return blocks.section(HELD_LATER, notice_blocks.of_held(held))
-    return render_held(held, wording.current().for_stack(review.stack).how_to_approve)
+        return blocks.format_section(HELD_LATER, notice_blocks.build_held_blocks(held))
+    return render_held(held, wording.get_renderer().with_stack(review.stack).advise_approval)
 
 
 def render_proposal(review: Review, view: View, doubts: Sequence[Notice] = ()) -> str:
     """Return what a user reads before a question: holds, warnings, changes, doubts and counts."""
-    return _joined(
+    return _join_sections(
         render_held(review.changes.held),
-        _warnings_and_changes(review, view),
-        _notes(doubts, view),
-        summary.totals(review),
+        _render_warnings_and_changes(review, view),
+        _render_notes(doubts, view),
+        summary.format_totals(review),
     )
 
 
-def _warnings_and_changes(review: Review, view: View) -> str:
+def _render_warnings_and_changes(review: Review, view: View) -> str:
     warnings = [it for it in review.notices if it.level is Level.WARNING]
     shown = warnings if _is_each_shown(warnings, view) else ()
-    opened = newly_public(review.hosts)
-    return _joined(
+    opened = find_newly_public_hosts(review.hosts)
+    return _join_sections(
         render_warnings(warnings, view, opened, still_served=review.is_still_served),
-        render_changes(review.changes, review.remarks_besides(shown), review.outside, view),
+        render_changes(review.changes, review.select_unshown_remarks(shown), review.outside, view),
     )
 
 
-def render_held(held: Sequence[Held], approval: Callable[[str], str] = wording.approval) -> str:
+def render_held(
+    held: Sequence[Held], approval: Callable[[str], str] = wording.advise_approval
+) -> str:
     """Return the section of held changes, with the commands that approve them.
 
     Args:
         held: What waits; the text is empty for nothing.
         approval: Returns the command that approves a digest.
     """
-    text = blocks.section(HELD, notice_blocks.of_held(held, approval))
+    text = blocks.format_section(HELD, notice_blocks.build_held_blocks(held, approval))
     if len(held) <= 1:
         return text
-    text += f"\n\n  To approve all {len(held):,}: {approval(acknowledging(held))}"
+    text += f"\n\n  To approve all {len(held):,}: {approval(format_approval_digests(held))}"
     if len(held) > blocks.MANY:
         text += "\n  To approve one change, use the digest in its line instead."
     return text
 
 
-def _refusal(review: Review) -> str:
-    lines = [REFUSED, "", *(f"  ! {visible(refusal.message)}" for refusal in review.refusals)]
+def _render_refusal(review: Review) -> str:
+    lines = [REFUSED, "", *(f"  ! {make_visible(refusal.message)}" for refusal in review.refusals)]
     if review.stale_acknowledgement:
-        stale = visible(review.stale_acknowledgement)
+        stale = make_visible(review.stale_acknowledgement)
         lines.append(f"      The digest {stale} approves other changes.")
     if review.acknowledgeable:
-        if step := wording.current().passing_check(review.changes.digest):
+        if step := wording.get_renderer().advise_passing_check(review.changes.digest):
             lines.append(f"      If this is intended, {step}.")
             lines.append(f"      Then deploy with: {review.command}")
         else:
@@ -329,6 +340,6 @@ def _refusal(review: Review) -> str:
     return "\n".join(lines)
 
 
-def _kept(records: Sequence[Record]) -> str:
+def _render_kept_records(records: Sequence[Record]) -> str:
     kept = [Block("=", it.host, change_blocks.DNS, it.ip) for it in records]
-    return blocks.section("Kept as they are", kept)
+    return blocks.format_section("Kept as they are", kept)

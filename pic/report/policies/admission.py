@@ -54,7 +54,7 @@ class Validation(NamedTuple):
     message_expression: str = ""
 
 
-def policies(settings: Settings, stack: str, action: ValidationAction) -> list[Object]:
+def build_policies(settings: Settings, stack: str, action: ValidationAction) -> list[Object]:
     """Return the policies and bindings for what a stack deploys.
 
     Args:
@@ -64,24 +64,24 @@ def policies(settings: Settings, stack: str, action: ValidationAction) -> list[O
     """
     made: list[Object] = []
     for wanted, part, variables, rules in (
-        (settings.capabilities.hosts, "hosts", _host_variables, _host_rules),
-        (settings.capabilities.records, "records", _record_variables, _record_rules),
+        (settings.capabilities.hosts, "hosts", _build_host_variables, _build_host_rules),
+        (settings.capabilities.records, "records", _build_record_variables, _build_record_rules),
         (
             settings.capabilities.ports and settings.port_policy,
             "ports",
-            _port_variables,
-            _port_rules,
+            _build_port_variables,
+            _build_port_rules,
         ),
     ):
         if wanted:
-            name = names.name_of_stack(stack, part)
+            name = names.make_stack_object_name(stack, part)
             plural = "services" if part == "ports" else "ingresses"
-            made.append(_policy(name, variables(settings), rules(settings), plural))
-            made.append(_binding(name, settings, action))
+            made.append(_build_policy(name, variables(settings), rules(settings), plural))
+            made.append(_build_binding(name, settings, action))
     return made
 
 
-def _policy(
+def _build_policy(
     name: str, variables: Mapping[str, str], rules: Sequence[Validation], plural: str
 ) -> Object:
     return {
@@ -103,12 +103,12 @@ def _policy(
             "variables": [
                 {"name": key, "expression": expression} for key, expression in variables.items()
             ],
-            "validations": [_validation(rule) for rule in rules],
+            "validations": [_serialise_validation(rule) for rule in rules],
         },
     }
 
 
-def _validation(rule: Validation) -> Object:
+def _serialise_validation(rule: Validation) -> Object:
     said = {"messageExpression": rule.message_expression} if rule.message_expression else {}
     return {
         "expression": f"!variables.judged || {rule.expression}",
@@ -118,7 +118,7 @@ def _validation(rule: Validation) -> Object:
     }
 
 
-def _binding(name: str, settings: Settings, action: ValidationAction) -> Object:
+def _build_binding(name: str, settings: Settings, action: ValidationAction) -> Object:
     spec: Object = {"policyName": name, "validationActions": [action.capitalize()]}
     if settings.namespaces:
         label = {
@@ -138,12 +138,12 @@ def _binding(name: str, settings: Settings, action: ValidationAction) -> Object:
 # Variables
 
 
-def _common() -> Iterator[tuple[str, str]]:
+def _build_common_variables() -> Iterator[tuple[str, str]]:
     """Yield what both policies know of an Ingress."""
-    yield "annotations", _map_of("object", "annotations")
-    yield "labels", _map_of("object", "labels")
-    yield "before", f"oldObject == null ? {{}} : {_map_of('oldObject', 'annotations')}"
-    keys = cel.texts(_read_keys())
+    yield "annotations", _format_metadata_map("object", "annotations")
+    yield "labels", _format_metadata_map("object", "labels")
+    yield "before", f"oldObject == null ? {{}} : {_format_metadata_map('oldObject', 'annotations')}"
+    keys = cel.format_list(_list_annotation_keys())
     yield (
         "unchanged",
         "oldObject != null && object.spec == oldObject.spec"
@@ -155,40 +155,43 @@ def _common() -> Iterator[tuple[str, str]]:
         "paths",
         "variables.rules.map(rule, has(rule.http) ? rule.http.paths.map(path, path) : [])",
     )
-    yield "ignored", f"{_solver_label()} || {_solver_paths()} || {_is(annotations.CANARY, _TRUE)}"
+    yield (
+        "ignored",
+        f"{_format_solver_label_test()} || {_format_solver_only_test()} || {_format_value_test(annotations.CANARY, _TRUE)}",
+    )
 
 
-def _host_variables(settings: Settings) -> dict[str, str]:
+def _build_host_variables(settings: Settings) -> dict[str, str]:
     domain, subdomain = (PREFIX + it for it in ("domain-name", "subdomain"))
-    legacy = cel.text(annotations.LEGACY_CLASS)
-    suffixless = cel.text(f"{selection.OWN_CLASS}-")
-    ours = cel.matching(filter(None, settings.ingress_classes))
+    legacy = cel.quote(annotations.LEGACY_CLASS)
+    suffixless = cel.quote(f"{selection.OWN_CLASS}-")
+    ours = cel.format_globs(filter(None, settings.ingress_classes))
     is_ours = f"variables.class.matches({ours})"
     if settings.controllers:
-        opts_in = f"{cel.text(f'{PREFIX}enabled')} in variables.annotations"
-        is_ours = f"({is_ours} || {_of_controller(settings)} && {opts_in})"
+        opts_in = f"{cel.quote(f'{PREFIX}enabled')} in variables.annotations"
+        is_ours = f"({is_ours} || {_format_controller_test(settings)} && {opts_in})"
     return {
-        **dict(_common()),
+        **dict(_build_common_variables()),
         "class": "has(object.spec.ingressClassName) && object.spec.ingressClassName != ''"
         f" ? object.spec.ingressClassName : variables.annotations[?{legacy}].orValue('')",
         "judged": "!has(object.metadata.deletionTimestamp) && !variables.unchanged"
         f" && !variables.ignored && variables.class != {suffixless} && variables.class != ''"
-        f" && {is_ours} && !({_is(f'{PREFIX}enabled', _FALSE)})",
-        "domain": _name_in(domain, cel.DOMAIN),
-        "subdomain": _name_in(subdomain, cel.LABELS),
-        "names": _rule_hosts(),
-        "moved": f"{cel.text(domain)} in variables.annotations",
-        "renamed": f"{cel.text(subdomain)} in variables.annotations",
-        "hosts": _public_hosts(),
-        **_refused(settings),
+        f" && {is_ours} && !({_format_value_test(f'{PREFIX}enabled', _FALSE)})",
+        "domain": _format_normalised_name(domain, cel.DOMAIN),
+        "subdomain": _format_normalised_name(subdomain, cel.LABELS),
+        "names": _format_rule_hosts(),
+        "moved": f"{cel.quote(domain)} in variables.annotations",
+        "renamed": f"{cel.quote(subdomain)} in variables.annotations",
+        "hosts": _format_public_hosts(),
+        **_build_host_policy_variables(settings),
     }
 
 
-def _of_controller(settings: Settings) -> str:
-    return f"variables.class in {cel.texts(it.class_name for it in settings.controllers)}"
+def _format_controller_test(settings: Settings) -> str:
+    return f"variables.class in {cel.format_list(it.class_name for it in settings.controllers)}"
 
 
-def _public_hosts() -> str:
+def _format_public_hosts() -> str:
     """Return the public hosts of an Ingress, without those that only pic can know.
 
     An annotation may move a host below another domain. Which part of the host stays then depends on
@@ -204,34 +207,34 @@ def _public_hosts() -> str:
     )
 
 
-def _record_variables(settings: Settings) -> dict[str, str]:
-    listed = cel.text(dns_requests.HOSTS)
-    written = cel.whole(rf"{cel.LABELS}\.?")
+def _build_record_variables(settings: Settings) -> dict[str, str]:
+    listed = cel.quote(dns_requests.HOSTS)
+    written = cel.format_full_match(rf"{cel.LABELS}\.?")
     usable = (
-        f"name.matches({cel.whole(cel.LABELS)}) && !name.matches({cel.text(cel.LIKE_ADDRESS)})"
-        f" && size(name) <= {_LONGEST} && !name.matches({cel.text(cel.BEYOND_ASCII)})"
+        f"name.matches({cel.format_full_match(cel.LABELS)}) && !name.matches({cel.quote(cel.LIKE_ADDRESS)})"
+        f" && size(name) <= {_LONGEST} && !name.matches({cel.quote(cel.BEYOND_ASCII)})"
     )
     return {
-        **dict(_common()),
+        **dict(_build_common_variables()),
         "judged": "!has(object.metadata.deletionTimestamp) && !variables.unchanged",
-        "requested": f"!variables.ignored && {_is(dns_requests.REGISTER, _TRUE)}",
+        "requested": f"!variables.ignored && {_format_value_test(dns_requests.REGISTER, _TRUE)}",
         "names": f"{listed} in variables.annotations"
         f" ? variables.annotations[{listed}].split(',').map(name, name.trim().matches({written})"
-        f" ? name.find({cel.text(cel.NAME)}).lowerAscii() : '')"
+        f" ? name.find({cel.quote(cel.NAME)}).lowerAscii() : '')"
         " : variables.rules.map(rule, has(rule.host) ? rule.host : '')",
         "hosts": f"!variables.requested ? [] : variables.names.filter(name, {usable})",
-        **_refused(settings),
+        **_build_host_policy_variables(settings),
     }
 
 
-def _port_variables(settings: Settings) -> dict[str, str]:
+def _build_port_variables(settings: Settings) -> dict[str, str]:
     """Return the ports that `pic:portPolicy` refuses, of a list with nothing but commas."""
     keys = {protocol: f"{PREFIX}{protocol}-ports" for protocol in (TCP, UDP)}
-    plain = cel.whole("[-a-z0-9:, ]*")
-    entry = cel.whole("[0-9]{1,5}(?:-[0-9]{1,5})?(?::[-a-z0-9]+)?")
+    plain = cel.format_full_match("[-a-z0-9:, ]*")
+    entry = cel.format_full_match("[0-9]{1,5}(?:-[0-9]{1,5})?(?::[-a-z0-9]+)?")
     # A range is refused if one of its ends is outside the policy.
     refused = (
-        f"(!{_value(key)}.matches({plain}) ? [] : {_value(key)}.split(',').map(it, it.trim())"
+        f"(!{_format_value(key)}.matches({plain}) ? [] : {_format_value(key)}.split(',').map(it, it.trim())"
         f".filter(it, it.matches({entry})).map(it, it.split(':')[0])"
         ".filter(ports, ports.split('-').exists(port,"
         " !variables.spans[?request.namespace].orValue([]).exists(span,"
@@ -239,32 +242,34 @@ def _port_variables(settings: Settings) -> dict[str, str]:
         f".map(ports, '{protocol}:' + ports))"
         for kind, (protocol, key) in enumerate(keys.items())
     )
-    read = cel.texts([*keys.values(), f"{PREFIX}enabled"])
+    read = cel.format_list([*keys.values(), f"{PREFIX}enabled"])
     return {
-        "annotations": _map_of("object", "annotations"),
-        "before": f"oldObject == null ? {{}} : {_map_of('oldObject', 'annotations')}",
+        "annotations": _format_metadata_map("object", "annotations"),
+        "before": f"oldObject == null ? {{}} : {_format_metadata_map('oldObject', 'annotations')}",
         "judged": f"{read}.exists(key, variables.annotations[?key] != variables.before[?key])"
-        f" && !({_is(f'{PREFIX}enabled', _FALSE)})",
-        "spans": _cel_map(settings.port_policy, lambda it: f"[{', '.join(map(_span, it))}]"),
+        f" && !({_format_value_test(f'{PREFIX}enabled', _FALSE)})",
+        "spans": _format_cel_map(
+            settings.port_policy, lambda it: f"[{', '.join(map(_format_port_span, it))}]"
+        ),
         "refused": " + ".join(refused),
     }
 
 
-def _span(text: str) -> str:
+def _format_port_span(text: str) -> str:
     """Return a range of `pic:portPolicy` as numbers: 0 for TCP or 1 for UDP, first and last."""
     protocol, _, ports = text.partition(":")
     first, _, last = ports.partition("-")
     return f"[{int(protocol == UDP)}, {first}, {last or first}]"
 
 
-def _refused(settings: Settings) -> dict[str, str]:
+def _build_host_policy_variables(settings: Settings) -> dict[str, str]:
     """Return the hosts that `pic:hostPolicy` refuses; no variable without the setting."""
     if settings.host_policy is None:
         return {}
     policy = {namespace: it for namespace, it in settings.host_policy.items() if it}
     return {
-        "allowed": _cel_map(policy, cel.matching),
-        "shown": _cel_map(policy, lambda patterns: cel.text(", ".join(patterns))),
+        "allowed": _format_cel_map(policy, cel.format_globs),
+        "shown": _format_cel_map(policy, lambda patterns: cel.quote(", ".join(patterns))),
         "refused": "variables.hosts.filter(host, !(request.namespace in variables.allowed)"
         " || !host.matches(variables.allowed[request.namespace]))",
     }
@@ -273,94 +278,96 @@ def _refused(settings: Settings) -> dict[str, str]:
 # Rules
 
 
-def _host_rules(settings: Settings) -> list[Validation]:
-    grammar = (_annotation(PREFIX + name, *row) for name, *row in _GRAMMAR)
+def _build_host_rules(settings: Settings) -> list[Validation]:
+    grammar = (_build_annotation_rule(PREFIX + name, *row) for name, *row in _GRAMMAR)
     subdomain = f"{PREFIX}subdomain"
     one_host = Validation(
-        f"{_is_absent(subdomain)} || variables.names.all(name, name == variables.names[0])",
+        f"{_format_absence_test(subdomain)} || variables.names.all(name, name == variables.names[0])",
         f"{subdomain} needs an Ingress with one host",
     )
     reserved = (
         Validation(
-            f"!({_of_controller(settings)}) || !({cel.text(key)} in variables.annotations)",
+            f"!({_format_controller_test(settings)}) || !({cel.quote(key)} in variables.annotations)",
             f"{key} could reach another host at the ingress controller",
         )
         for key in (sorted(proxy_service.RESERVED) if settings.controllers else ())
     )
-    return [*_policy_rules(settings), *grammar, one_host, *reserved]
+    return [*_build_host_policy_rules(settings), *grammar, one_host, *reserved]
 
 
-def _record_rules(settings: Settings) -> list[Validation]:
+def _build_record_rules(settings: Settings) -> list[Validation]:
     # A list may begin with a dash, a bracket, a quote or a comment.
-    address = cel.whole(rf"""(?:[-\["',\s]|#.*\n)*{cel.IPV4}(?:[^0-9A-Za-z.](?s:.*))?""")
+    address = cel.format_full_match(
+        rf"""(?:[-\["',\s]|#.*\n)*{cel.IPV4}(?:[^0-9A-Za-z.](?s:.*))?"""
+    )
     key = dns_requests.TARGET_IP
     return [
-        *_policy_rules(settings),
-        _annotation(dns_requests.REGISTER, _IS_SWITCH, "true or false"),
+        *_build_host_policy_rules(settings),
+        _build_annotation_rule(dns_requests.REGISTER, _IS_SWITCH, "true or false"),
         Validation(
-            f"!variables.requested || {_is_absent(key)} || {_value(key)}.matches({address})",
+            f"!variables.requested || {_format_absence_test(key)} || {_format_value(key)}.matches({address})",
             f"{key} must be an IPv4 address, optionally a comma and an IPv6 address",
         ),
     ]
 
 
-def _policy_rules(settings: Settings) -> Iterator[Validation]:
+def _build_host_policy_rules(settings: Settings) -> Iterator[Validation]:
     if settings.host_policy is None:
         return
     yield Validation(
         "size(variables.refused) == 0",
-        f"{wording.setting('hostPolicy')} does not allow a host in this namespace",
+        f"{wording.name_setting('hostPolicy')} does not allow a host in this namespace",
         "variables.refused[0] + ' is not allowed in namespace ' + request.namespace + ':"
-        f" {wording.setting('hostPolicy')} allows ' +"
+        f" {wording.name_setting('hostPolicy')} allows ' +"
         " variables.shown[?request.namespace].orValue('no hosts') + ' there'",
     )
 
 
-def _annotation(key: str, condition: str, allowed: str) -> Validation:
+def _build_annotation_rule(key: str, condition: str, allowed: str) -> Validation:
     """Return the rule that an annotation, if there is one, fulfils a condition on `{}`."""
-    fulfilled = condition.replace("{}", _value(key))
-    return Validation(f"{_is_absent(key)} || {fulfilled}", f"{key} must be {allowed}")
+    fulfilled = condition.replace("{}", _format_value(key))
+    return Validation(f"{_format_absence_test(key)} || {fulfilled}", f"{key} must be {allowed}")
 
 
-def _is_absent(key: str) -> str:
-    return f"!({cel.text(key)} in variables.annotations)"
+def _format_absence_test(key: str) -> str:
+    return f"!({cel.quote(key)} in variables.annotations)"
 
 
-def _named(pattern: str, longest: int, also: str = "true") -> str:
+def _format_name_test(pattern: str, longest: int, also: str = "true") -> str:
     """Return the condition that a value is a name, unless only IDNA can judge it."""
     return (
-        f"({{}}.matches({cel.text(cel.BEYOND_ASCII)}) || {{}}.matches({cel.whole(pattern)})"
-        f" && size({{}}.find({cel.text(cel.NAME)})) <= {longest} && {also})"
+        f"({{}}.matches({cel.quote(cel.BEYOND_ASCII)}) || {{}}.matches({cel.format_full_match(pattern)})"
+        f" && size({{}}.find({cel.quote(cel.NAME)})) <= {longest} && {also})"
     )
 
 
-def _matching(pattern: str) -> str:
+def _format_pattern_test(pattern: str) -> str:
     # A brace of the pattern is none of the place of the value, which is `{}`.
-    return f"{{}}.matches({cel.whole(pattern)})"
+    return f"{{}}.matches({cel.format_full_match(pattern)})"
 
 
 _SOME_NAME = "{}.matches('[^,[:space:]]')"
 _OWN_SECRET = (
-    f"({_matching(f'(?:[-a-z0-9.]+/)?{HOST_PATTERN}'.replace('A-Z', ''))}"
+    f"({_format_pattern_test(f'(?:[-a-z0-9.]+/)?{HOST_PATTERN}'.replace('A-Z', ''))}"
     " && (!{}.contains('/') || {}.startsWith(request.namespace + '/')))"
 )
-_IS_SWITCH = f"{{}}.lowerAscii() in {cel.texts(sorted(_TRUE | _FALSE))}"
-_NO_ADDRESS = f"!{{}}.matches({cel.text(cel.LIKE_ADDRESS)})"
+_IS_SWITCH = f"{{}}.lowerAscii() in {cel.format_list(sorted(_TRUE | _FALSE))}"
+_NO_ADDRESS = f"!{{}}.matches({cel.quote(cel.LIKE_ADDRESS)})"
 
 # The grammar of `pic.planning.sources.annotations`: name, condition on the value, and what is
 # allowed.
 _GRAMMAR = (
     ("enabled", _IS_SWITCH, "true or false"),
     ("tunnel-name", "{} != ''", "the name of a tunnel"),
-    ("domain-name", _named(cel.DOMAIN, _LONGEST, _NO_ADDRESS), "a domain"),
-    ("subdomain", _named(cel.LABELS, _LONGEST - _BELOW), "one or more DNS labels"),
+    ("domain-name", _format_name_test(cel.DOMAIN, _LONGEST, _NO_ADDRESS), "a domain"),
+    ("subdomain", _format_name_test(cel.LABELS, _LONGEST - _BELOW), "one or more DNS labels"),
     ("sso", _IS_SWITCH, "true or false"),
     ("require-login", _IS_SWITCH, "true or false"),
     ("block-access", _IS_SWITCH, "true or false"),
     ("path-regex", _IS_SWITCH, "true or false"),
     (
         "backend-scheme",
-        f"{{}}.lowerAscii() in {cel.texts(sorted(SCHEME_ALIASES))}",
+        f"{{}}.lowerAscii() in {cel.format_list(sorted(SCHEME_ALIASES))}",
         ALLOWED_SCHEMES,
     ),
     # Of access as code, it judges what a regular expression can.
@@ -376,20 +383,20 @@ _GRAMMAR = (
     *(
         (
             it.annotation,
-            _IS_SWITCH if it.type is BOOLEAN else _matching(it.type.pattern),
+            _IS_SWITCH if it.type is BOOLEAN else _format_pattern_test(it.type.pattern),
             it.type.allowed,
         )
         for it in OPTIONS
     ),
-    ("health-check-path", _matching("/[!-_a-~]*"), "a path that begins with /"),
-    ("health-check-interval", _matching("[0-9]{1,5}s?"), "a number of seconds"),
-    ("health-check-port", _matching("[0-9]{1,5}"), "a port"),
+    ("health-check-path", _format_pattern_test("/[!-_a-~]*"), "a path that begins with /"),
+    ("health-check-interval", _format_pattern_test("[0-9]{1,5}s?"), "a number of seconds"),
+    ("health-check-port", _format_pattern_test("[0-9]{1,5}"), "a port"),
     ("health-check-mode", "{}.lowerAscii() in ['http', 'tcp']", "http or tcp"),
-    ("health-check-status", _matching("[1-5][0-9][0-9]"), "one HTTP status"),
-    ("rewrite-path", _matching("[!-_a-~]+"), "a path without spaces and backticks"),
+    ("health-check-status", _format_pattern_test("[1-5][0-9][0-9]"), "one HTTP status"),
+    ("rewrite-path", _format_pattern_test("[!-_a-~]+"), "a path without spaces and backticks"),
     (
         "rewrite-type",
-        f"{{}}.lowerAscii().replace('-', '') in {cel.texts([it.lower() for it in RewriteType])}",
+        f"{{}}.lowerAscii().replace('-', '') in {cel.format_list([it.lower() for it in RewriteType])}",
         f"one of {', '.join(RewriteType)}",
     ),
 )
@@ -398,56 +405,58 @@ _GRAMMAR = (
 # Parts of expressions
 
 
-def _read_keys() -> list[str]:
+def _list_annotation_keys() -> list[str]:
     ours = [PREFIX + name for name in annotations.NAMES]
     records = [dns_requests.REGISTER, dns_requests.HOSTS, dns_requests.TARGET_IP]
     return [*ours, *records, annotations.LEGACY_CLASS, annotations.CANARY]
 
 
-def _map_of(thing: str, field: str) -> str:
+def _format_metadata_map(thing: str, field: str) -> str:
     return f"has({thing}.metadata.{field}) ? {thing}.metadata.{field} : {{}}"
 
 
-def _value(key: str) -> str:
+def _format_value(key: str) -> str:
     """Return the value of an annotation without the spaces around it; empty if it is absent."""
-    return f"variables.annotations[?{cel.text(key)}].orValue('').trim()"
+    return f"variables.annotations[?{cel.quote(key)}].orValue('').trim()"
 
 
-def _is(key: str, values: Iterable[str]) -> str:
-    return f"{_value(key)}.lowerAscii() in {cel.texts(sorted(values))}"
+def _format_value_test(key: str, values: Iterable[str]) -> str:
+    return f"{_format_value(key)}.lowerAscii() in {cel.format_list(sorted(values))}"
 
 
-def _name_in(key: str, pattern: str) -> str:
+def _format_normalised_name(key: str, pattern: str) -> str:
     """Return the normal form of the name in an annotation; empty if only pic can read it."""
-    plain = f"!{_value(key)}.matches({cel.text(cel.BEYOND_ASCII)})"
-    readable = f"{_value(key)}.matches({cel.whole(pattern)}) && {plain}"
-    return f"{readable} ? {_value(key)}.find({cel.text(cel.NAME)}).lowerAscii() : ''"
+    plain = f"!{_format_value(key)}.matches({cel.quote(cel.BEYOND_ASCII)})"
+    readable = f"{_format_value(key)}.matches({cel.format_full_match(pattern)}) && {plain}"
+    return f"{readable} ? {_format_value(key)}.find({cel.quote(cel.NAME)}).lowerAscii() : ''"
 
 
-def _solver_label() -> str:
-    return f"variables.labels[?{cel.text(selection.SOLVER_LABEL)}].orValue('') == 'true'"
+def _format_solver_label_test() -> str:
+    return f"variables.labels[?{cel.quote(selection.SOLVER_LABEL)}].orValue('') == 'true'"
 
 
-def _is_solver_path(path: str) -> str:
-    service = cel.text(selection.SOLVER_SERVICE)
+def _format_solver_path_test(path: str) -> str:
+    service = cel.quote(selection.SOLVER_SERVICE)
     return f"(has({path}.backend.service) && {path}.backend.service.name.startsWith({service}))"
 
 
-def _solver_paths() -> str:
+def _format_solver_only_test() -> str:
     """Return whether an Ingress has only paths of a challenge of cert-manager."""
-    challenge = cel.text(selection.CHALLENGE)
-    each = f"{_is_solver_path('path')} || has(path.path) && path.path.startsWith({challenge})"
+    challenge = cel.quote(selection.CHALLENGE)
+    each = (
+        f"{_format_solver_path_test('path')} || has(path.path) && path.path.startsWith({challenge})"
+    )
     return (
         "(!has(object.spec.defaultBackend) && variables.paths.exists(paths, size(paths) > 0)"
         f" && variables.paths.all(paths, paths.all(path, {each})))"
     )
 
 
-def _rule_hosts() -> str:
+def _format_rule_hosts() -> str:
     """Return the hosts of the rules that can be public, without those of challenges alone."""
     solving = (
         "has(rule.http) && size(rule.http.paths) > 0 &&"
-        f" rule.http.paths.all(path, {_is_solver_path('path')})"
+        f" rule.http.paths.all(path, {_format_solver_path_test('path')})"
     )
     return (
         "variables.rules.filter(rule, has(rule.host) && rule.host.contains('.')"
@@ -455,18 +464,20 @@ def _rule_hosts() -> str:
     )
 
 
-def _cel_map(policy: Mapping[str, Sequence[str]], value: Callable[[Sequence[str]], str]) -> str:
+def _format_cel_map(
+    policy: Mapping[str, Sequence[str]], value: Callable[[Sequence[str]], str]
+) -> str:
     """Return a CEL map from each namespace of a policy to what `value` makes of its entry."""
-    entries = (f"{cel.text(it)}: {value(policy[it])}" for it in sorted(policy))
+    entries = (f"{cel.quote(it)}: {value(policy[it])}" for it in sorted(policy))
     return "{" + ", ".join(entries) + "}"
 
 
-def _port_rules(_: Settings) -> list[Validation]:
+def _build_port_rules(_: Settings) -> list[Validation]:
     return [
         Validation(
             "size(variables.refused) == 0",
-            f"{wording.setting('portPolicy')} does not allow a port in this namespace",
+            f"{wording.name_setting('portPolicy')} does not allow a port in this namespace",
             "variables.refused[0] + ' is not allowed in namespace ' + request.namespace + ': a port"
-            f" has no login, so {wording.setting('portPolicy')} has to list it'",
+            f" has no login, so {wording.name_setting('portPolicy')} has to list it'",
         )
     ]

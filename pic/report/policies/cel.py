@@ -21,27 +21,27 @@ BEYOND_ASCII = r"[^\x00-\x7f]|[xX][nN]--"
 LIKE_ADDRESS = r"(?:^|\.)[0-9]+\.?$"
 
 
-def text(value: str) -> str:
+def quote(value: str) -> str:
     """Return a CEL literal of a text."""
     escaped = value.replace("\\", "\\\\").replace("'", "\\'").replace("\n", "\\n")
     return f"'{escaped}'"
 
 
-def texts(values: Iterable[str]) -> str:
+def format_list(values: Iterable[str]) -> str:
     """Return a CEL list of texts."""
-    return f"[{', '.join(map(text, values))}]"
+    return f"[{', '.join(map(quote, values))}]"
 
 
-def whole(pattern: str) -> str:
+def format_full_match(pattern: str) -> str:
     """Return a CEL literal of a pattern that has to match a whole text."""
-    return text(f"^(?:{pattern})$")
+    return quote(f"^(?:{pattern})$")
 
 
-def matching(patterns: Iterable[str]) -> str:
+def format_globs(patterns: Iterable[str]) -> str:
     """Return a CEL literal of a pattern for what `fnmatch` matches with one of some patterns.
 
     Args:
         patterns: They have no special characters but `*` and `?`, as `pic.settings` reads them.
     """
     either = "|".join(re.escape(it).replace(r"\*", ".*").replace(r"\?", ".") for it in patterns)
-    return text(f"(?s)^(?:{either})$")
+    return quote(f"(?s)^(?:{either})$")

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from pic.model.notices import Ending, Reason, acknowledging
+from pic.model.notices import Ending, Reason, format_approval_digests
 from pic.model.plan import LiveRecord, Plan, Resource, Snapshot
 from pic.model.register import Register, RegisterStatus
 from pic.planning.decision_log import FullDecisionLog
@@ -24,18 +24,20 @@ class Baseline:
         self._config = config
         self._snapshot = snapshot
         self._settings = config.settings
-        # `deployed_in` reads the plan, so an empty plan gives a snapshot in which nothing is live.
+        # `build_deployed_snapshot` reads the plan, so an empty plan gives a snapshot in which nothing is live.
         self.plan = Plan()
-        self._deploy()
+        self._simulate_deployment()
 
-    def _deploy(self) -> None:
+    def _simulate_deployment(self) -> None:
         """Plan the files on top of the present plan, and again with all holds approved."""
         config = self._config
-        deployed = self.deployed_in(config, self._snapshot)
-        self.plan = plan_steps.plan_for(config, deployed, FullDecisionLog())
+        deployed = self.build_deployed_snapshot(config, self._snapshot)
+        self.plan = plan_steps.build_plan(config, deployed, FullDecisionLog())
         if self.plan.held:
-            approving = replace(config.settings, acknowledge=acknowledging(self.plan.held))
-            self.plan = plan_steps.plan_for(
+            approving = replace(
+                config.settings, acknowledge=format_approval_digests(self.plan.held)
+            )
+            self.plan = plan_steps.build_plan(
                 replace(config, settings=approving), deployed, FullDecisionLog()
             )
 
@@ -43,9 +45,9 @@ class Baseline:
     def refused(self) -> set[str]:
         """The hosts that a source asks for, and that get no resource."""
         exposed = {it.host for it in self.plan.resources}
-        return _hosts_with_ending(self.plan, Ending.REFUSED) - exposed
+        return _select_hosts_by_ending(self.plan, Ending.REFUSED) - exposed
 
-    def perhaps_live(self) -> list[Resource]:
+    def find_possibly_live_hosts(self) -> list[Resource]:
         """Return the hosts that an unset `pic:foreignProtection` refuses only if they are new.
 
         Files do not show whether the stack has such a host from before it relied on another
@@ -62,26 +64,30 @@ class Baseline:
     def assume_live(self, resources: Sequence[Resource]) -> None:
         """Deploy the base again, to a stack that also has these hosts."""
         self.plan = replace(self.plan, resources=(*self.plan.resources, *resources))
-        self._deploy()
+        self._simulate_deployment()
 
-    def refused_and_dropped(self, branch: Plan) -> tuple[str, ...]:
+    def list_dropped_refused_hosts(self, branch: Plan) -> tuple[str, ...]:
         """Return the hosts that the base refuses, and that the branch no longer asks for.
 
         A stack may have kept such a host from an earlier commit, and would then remove it.
         """
-        asked = _hosts_with_ending(branch, Ending.REFUSED, Ending.HELD, Ending.EXPOSED)
+        asked = _select_hosts_by_ending(branch, Ending.REFUSED, Ending.HELD, Ending.EXPOSED)
         return tuple(sorted(self.refused - asked))
 
-    def newly_refused(self, branch: Plan) -> tuple[str, ...]:
+    def list_newly_refused_hosts(self, branch: Plan) -> tuple[str, ...]:
         """Return the hosts that the branch asks for in vain, unless the base refuses them too."""
-        served = _hosts_with_ending(branch, Ending.HELD, Ending.EXPOSED)
-        return tuple(sorted(_hosts_with_ending(branch, Ending.REFUSED) - served - self.refused))
+        served = _select_hosts_by_ending(branch, Ending.HELD, Ending.EXPOSED)
+        return tuple(
+            sorted(_select_hosts_by_ending(branch, Ending.REFUSED) - served - self.refused)
+        )
 
-    def deployed_in(self, config: StackConfig, snapshot: Snapshot) -> Snapshot:
+    def build_deployed_snapshot(self, config: StackConfig, snapshot: Snapshot) -> Snapshot:
         """Return the snapshot as if the base were deployed, with hosts, records and register."""
         register = replace(self.plan.register or Register(), status=RegisterStatus.READ)
         hosts = [
-            registry.of_hosts(self._settings).as_deployed(resource, number, self._settings)
+            registry.load_host_target(self._settings).predict_live_resource(
+                resource, number, self._settings
+            )
             for number, resource in enumerate(self.plan.resources, 1)
         ]
         # `is_observed` is true for a host of the Integration API, and false for an operator's
@@ -97,7 +103,7 @@ class Baseline:
         return replace(snapshot, live=live, records=records)
 
 
-def _hosts_with_ending(plan: Plan, *endings: Ending) -> set[str]:
+def _select_hosts_by_ending(plan: Plan, *endings: Ending) -> set[str]:
     """Return the hosts whose planning had one of the given results, such as refused or held."""
     outcomes = (outcome for source in plan.sources for outcome in source.hosts)
     return {it.host for it in outcomes if it.host and it.ending in endings}

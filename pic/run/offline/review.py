@@ -10,7 +10,7 @@ from pic.model.notices import Notice, Reason
 from pic.model.plan import Plan, Snapshot
 from pic.model.secrets import Secret
 from pic.planning.changes import Changes
-from pic.planning.classification import Action, classify
+from pic.planning.classification import Action, classify_changes
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.effective_access import is_replaced
 from pic.planning.sources import files as file_notices
@@ -23,7 +23,7 @@ from pic.run.offline import unseen
 from pic.run.offline.baseline import Baseline
 from pic.run.offline.side_settings import SideSettings
 from pic.run.readers import Reading
-from pic.run.run_context import RunContext, gather
+from pic.run.run_context import RunContext, gather_context
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.snapshot import assemble
@@ -43,11 +43,11 @@ _NOTHING_SURVIVES = "If the stack has no other {}, a deployment needs an approva
 class WithoutDigests(wording.Renderer):
     """Words the advice of a review whose digests no deployment would accept."""
 
-    def step(self, remedy: Remedy) -> str:
+    def advise(self, remedy: Remedy) -> str:
         """Return the next step in words. For an approval, point to the deployment's digest."""
         if isinstance(remedy, Approve):
             return "approve the digest that the deployment shows"
-        return super().step(remedy)
+        return super().advise(remedy)
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,28 +64,30 @@ class Compared:
     newly_refused: tuple[str, ...]
 
 
-def compare(applied: Applied, settings: SideSettings) -> Compared:
+def compare_sides(applied: Applied, settings: SideSettings) -> Compared:
     """Return the branch's plan, made as if the base commit were deployed.
 
     `applied` has the objects without the branch (`before`) and with it (`after`).
     """
-    base = _config(settings, settings.base)
-    branch = _config(settings, settings.branch)
+    base = _build_side_config(settings, settings.base)
+    branch = _build_side_config(settings, settings.branch)
     missing_secrets = dict.fromkeys(
         applied.new_secrets, Secret(problem="only the branch has the Secret")
     )
-    before = replace(assemble.snapshot(applied.before), secrets=missing_secrets)
+    before = replace(assemble.build_snapshot(applied.before), secrets=missing_secrets)
     before = _with_unusable_secrets(base, before)
     baseline = Baseline(base, before)
-    branch_files = assemble.snapshot(applied.after)
-    if perhaps_live := baseline.perhaps_live():
+    branch_files = assemble.build_snapshot(applied.after)
+    if perhaps_live := baseline.find_possibly_live_hosts():
         # Such a host counts as live, so that the review calls no host refused that may be online.
         # It counts as new if the branch ends its refusal, since the branch may be what exposes it.
         still_refused = Baseline(branch, _with_unusable_secrets(branch, branch_files)).refused
         baseline.assume_live([it for it in perhaps_live if it.host in still_refused])
-    after = baseline.deployed_in(branch, branch_files)
+    after = baseline.build_deployed_snapshot(branch, branch_files)
     after = _with_unusable_secrets(branch, after)
-    context = _without_digests(gather(branch, Reading(after, observed=True), FullDecisionLog))
+    context = _without_digests(
+        gather_context(branch, Reading(after, observed=True), FullDecisionLog)
+    )
     context = _with_unseen_changes(context, applied, settings, baseline.plan, before)
     # The review hides the notices that the base has too.
     base_notices = set(map(_without_remedy, baseline.plan.notices))
@@ -93,7 +95,7 @@ def compare(applied: Applied, settings: SideSettings) -> Compared:
     if any(it.host and it not in base_notices for it in about_untouched):
         # A notice about an untouched object looks new, perhaps only because its wording differs for
         # a live host. So also collect the notices that the base has once it is deployed.
-        again = plan_steps.plan_for(base, baseline.deployed_in(base, before))
+        again = plan_steps.build_plan(base, baseline.build_deployed_snapshot(base, before))
         base_notices.update(map(_without_remedy, again.notices))
     # Old notices about objects that the branch touches stay visible, because they may explain why
     # its change has no effect.
@@ -103,8 +105,8 @@ def compare(applied: Applied, settings: SideSettings) -> Compared:
     comparison = Comparison(settings.stack, context, hidden, applied.outside)
     return Compared(
         comparison,
-        perhaps_removed=baseline.refused_and_dropped(plan),
-        newly_refused=baseline.newly_refused(plan),
+        perhaps_removed=baseline.list_dropped_refused_hosts(plan),
+        newly_refused=baseline.list_newly_refused_hosts(plan),
     )
 
 
@@ -112,7 +114,7 @@ def _with_unusable_secrets(config: StackConfig, snapshot: Snapshot) -> Snapshot:
     """Return a snapshot in which a Secret that the files show to be wrong serves no lock."""
     if not (config.settings.read_secrets and snapshot.files and snapshot.files.secrets):
         return snapshot
-    flaws = secret_names.flaws(snapshot, plan_steps.plan_for(config, snapshot))
+    flaws = secret_names.find_flaws(snapshot, plan_steps.build_plan(config, snapshot))
     unusable = {(stamp.namespace, stamp.name): Secret(problem=why) for _, stamp, why in flaws}
     return replace(snapshot, secrets={**snapshot.secrets, **unusable})
 
@@ -125,7 +127,7 @@ def _with_unseen_changes(
     plan = context.plan
     found: list[Unrendered] = []
     if not settings.has_file:
-        found += unseen.for_lack_of_settings(applied.base_files, files, settings.branch)
+        found += unseen.find_ignored_changes(applied.base_files, files, settings.branch)
     if settings.is_unread:
         listed = {it.about for it in (*found, *files.unreviewed)}
         others = (it for it in files.changed.items() if it[0] not in listed)
@@ -136,14 +138,17 @@ def _with_unseen_changes(
     files = replace(files, unrendered=(*files.unrendered, *found))
     hidden = list(find_hidden_changes(files, context, base))
     files = replace(files, unrendered=(*files.unrendered, *hidden))
-    hosts = {it.host for it in classify(context.changes) if it.action is not Action.KEEP}
+    hosts = {it.host for it in classify_changes(context.changes) if it.action is not Action.KEEP}
     hosts.update(it.host for it in context.changes.held)
     hosts.update(it.host or "" for it in plan.notices if it.reason is Reason.PROXY_LOGIN_LOST)
-    proxied = unseen.open_routes(before, settings.base, base)
-    proxied |= unseen.open_routes(context.snapshot, settings.branch, plan)
-    unshown = list(unseen.Unseen(files, base, plan, hosts, proxied).changes())
+    proxied = unseen.find_open_routes(before, settings.base, base)
+    proxied |= unseen.find_open_routes(context.snapshot, settings.branch, plan)
+    unshown = list(unseen.Unseen(files, base, plan, hosts, proxied).find_changes())
     files = replace(files, unrendered=(*files.unrendered, *unshown))
-    notices = (*plan.notices, *map(file_notices.of_unreviewed, (*found, *hidden, *unshown)))
+    notices = (
+        *plan.notices,
+        *map(file_notices.make_unreviewed_warning, (*found, *hidden, *unshown)),
+    )
     return replace(
         context,
         snapshot=replace(context.snapshot, files=files),
@@ -151,7 +156,7 @@ def _with_unseen_changes(
     )
 
 
-def review_of(compared: Compared, settings: SideSettings) -> Review:
+def build_review(compared: Compared, settings: SideSettings) -> Review:
     """Return the review of a comparison of files, with a caveat on what files cannot show.
 
     It has no refusals, because a refusal depends on the whole stack.
@@ -162,7 +167,7 @@ def review_of(compared: Compared, settings: SideSettings) -> Review:
     return replace(
         review,
         offline=True,
-        caveat=" ".join(_caveat(review.changes, settings)),
+        caveat=" ".join(_list_caveats(review.changes, settings)),
         changes=replace(review.changes, register=()),
         refusals=(),
         perhaps_removed=compared.perhaps_removed,
@@ -172,11 +177,11 @@ def review_of(compared: Compared, settings: SideSettings) -> Review:
     )
 
 
-def _config(sides: SideSettings, settings: Settings) -> StackConfig:
+def _build_side_config(sides: SideSettings, settings: Settings) -> StackConfig:
     """Return the configuration with which to plan the base or the branch."""
     # Base and branch are one stack, and no digest of a real cluster approves anything here.
     settings = replace(settings, stack_id=sides.branch.stack_id, acknowledge="")
-    return stack_config.of(sides.stack, settings)
+    return stack_config.build(sides.stack, settings)
 
 
 def _without_empty_lists(changes: Changes) -> Changes:
@@ -202,7 +207,7 @@ def _without_remedy(notice: Notice) -> Notice:
     return replace(notice, remedy=None)
 
 
-def _caveat(changes: Changes, settings: SideSettings) -> Iterator[str]:
+def _list_caveats(changes: Changes, settings: SideSettings) -> Iterator[str]:
     """Yield the sentences that say what an offline review assumes and cannot know."""
     yield _UNKNOWN
     if settings.assumption:

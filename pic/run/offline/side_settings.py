@@ -13,11 +13,11 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.run import stack_config
 from pic.settings.fields import FIELDS
 from pic.settings.parse import Settings, parse
-from pic.settings.stack_file import StackFile, short_name, stacks
+from pic.settings.stack_file import StackFile, list_stacks, shorten_stack_name
 from pic.settings.targets import TargetName
 from pic.snapshot.files import settings_file
 from pic.snapshot.files.sides import Sides
-from pic.snapshot.loose import ref_of
+from pic.snapshot.loose import make_ref
 
 # These choose servers, take over what others made, or let changes pass the guard. What they do to
 # hosts depends on more than the files.
@@ -84,24 +84,26 @@ def load(sides: Sides, choice: Choice) -> SideSettings:
     Raises:
         SettingsError: A file is wrong, or it is not clear which stack the user means.
     """
-    stack, base_file, branch_file = _settings_files(sides, choice)
+    stack, base_file, branch_file = _find_settings_files(sides, choice)
     if branch_file is None:
-        return _of_releases(stack, choice)
+        return _load_from_releases(stack, choice)
     if base_file and os.path.lexists(base_file) and not os.path.lexists(branch_file):
-        settings = _of_base(base_file, choice)
-        return SideSettings(stack, settings, settings, (_only_on("base", base_file),))
-    branch = _parsed(settings_file.read(branch_file, choice.variables or None), choice)
+        settings = _read_base_settings(base_file, choice)
+        return SideSettings(stack, settings, settings, (_make_one_sided_notice("base", base_file),))
+    branch = _parse_with_overrides(
+        settings_file.read(branch_file, choice.variables or None), choice
+    )
     if base_file is None or base_file.resolve() == branch_file.resolve():
         return SideSettings(
             stack, branch, branch, assumption=f"Both sides use one {branch_file.name}."
         )
     if not os.path.lexists(base_file) and not choice.base_file:
-        return SideSettings(stack, branch, branch, (_only_on("branch", branch_file),))
-    base = _of_base(base_file, choice)
-    return SideSettings(stack, base, branch, tuple(_changed(base, branch)))
+        return SideSettings(stack, branch, branch, (_make_one_sided_notice("branch", branch_file),))
+    base = _read_base_settings(base_file, choice)
+    return SideSettings(stack, base, branch, tuple(_make_change_notices(base, branch)))
 
 
-def _of_releases(stack: str, choice: Choice) -> SideSettings:
+def _load_from_releases(stack: str, choice: Choice) -> SideSettings:
     """Return the settings of pic's one release in the files, or else the defaults.
 
     Raises:
@@ -110,23 +112,30 @@ def _of_releases(stack: str, choice: Choice) -> SideSettings:
     olds = choice.base_releases()
     news = choice.releases()
     if not (olds or news):
-        return _defaults(stack, choice)
+        return _build_defaults(stack, choice)
     if (count := max(len(olds), len(news))) > 1:
-        return _defaults(stack, choice, f"the files have {count} releases of pic. Pass --settings")
+        return _build_defaults(
+            stack, choice, f"the files have {count} releases of pic. Pass --settings"
+        )
     old, new = (olds or news)[0], (news or olds)[0]
-    title = ref_of(new).title
+    title = make_ref(new).title
     try:
-        base = _parsed(settings_file.of_chart([old], choice.base_variables or None, title), choice)
+        base = _parse_with_overrides(
+            settings_file.extract_chart_settings([old], choice.base_variables or None, title),
+            choice,
+        )
     except SettingsError as error:
-        return _defaults(stack, choice, error.problems[0])
-    branch = _parsed(settings_file.of_chart([new], choice.variables or None, title), choice)
+        return _build_defaults(stack, choice, error.problems[0])
+    branch = _parse_with_overrides(
+        settings_file.extract_chart_settings([new], choice.variables or None, title), choice
+    )
     assumption = f"It uses the settings of {title}."
-    return SideSettings(stack, base, branch, tuple(_changed(base, branch)), assumption)
+    return SideSettings(stack, base, branch, tuple(_make_change_notices(base, branch)), assumption)
 
 
-def _defaults(stack: str, choice: Choice, problem: str = "") -> SideSettings:
+def _build_defaults(stack: str, choice: Choice, problem: str = "") -> SideSettings:
     """Return the default settings. `problem` says why pic cannot use those in the files."""
-    settings = _parsed({"targets": TargetName.PANGOLIN_API}, choice)
+    settings = _parse_with_overrides({"targets": TargetName.PANGOLIN_API}, choice)
     assumed = settings.capabilities.host_kind.target
     assumption = f"It has no file with settings, and assumes {assumed}."
     if problem:
@@ -136,43 +145,43 @@ def _defaults(stack: str, choice: Choice, problem: str = "") -> SideSettings:
     )
 
 
-def _settings_files(sides: Sides, choice: Choice) -> tuple[str, Path | None, Path | None]:
+def _find_settings_files(sides: Sides, choice: Choice) -> tuple[str, Path | None, Path | None]:
     """Return the stack's name, and the paths of the base's and the branch's settings, if known.
 
     A file that the flags name comes first. Otherwise the stack file is looked up in the project
     folders, and both paths are None if there are no such folders.
     """
-    stack = short_name(choice.stack) or stack_config.OFFLINE_STACK
+    stack = shorten_stack_name(choice.stack) or stack_config.OFFLINE_STACK
     if choice.file:
         new = Path(choice.file)
-        return stack, Path(choice.base_file) if choice.base_file else sides.on_base(new), new
-    projects = _project_folders(sides)
+        return stack, Path(choice.base_file) if choice.base_file else sides.find_base_path(new), new
+    projects = _find_project_folders(sides)
     if projects is None:
         return stack, None, None
     base, branch = projects
-    with_stacks = branch if stacks(branch) else base
-    stack = choice.stack or stack_config.only_stack(with_stacks, choice.environment)
+    with_stacks = branch if list_stacks(branch) else base
+    stack = choice.stack or stack_config.find_only_stack(with_stacks, choice.environment)
     base_file = StackFile(base, stack)
     branch_file = StackFile(branch, stack)
     if not base_file.path.exists() and not branch_file.path.exists():
-        names = ", ".join(stacks(with_stacks))
+        names = ", ".join(list_stacks(with_stacks))
         raise SettingsError([f"neither side has {branch_file.display_path}. Use one of: {names}"])
     branch_file.refuse_other_sources()
-    return short_name(stack), base_file.path, Path(os.path.relpath(branch_file.path))
+    return shorten_stack_name(stack), base_file.path, Path(os.path.relpath(branch_file.path))
 
 
-def _project_folders(sides: Sides) -> tuple[Path, Path] | None:
+def _find_project_folders(sides: Sides) -> tuple[Path, Path] | None:
     """Return the project folders of the base and the branch; None if neither has stack files.
 
     The search goes upwards from the branch's manifests, and then tries the working directory.
     """
     start = Path(sides.branch[0]).resolve() if sides.branch else sides.branch_root
-    for folder in (*_upwards(start), Path.cwd()):
+    for folder in (*_walk_up_checkout(start), Path.cwd()):
         # The folder of the base that corresponds to this folder of the branch.
-        on_base = sides.on_base(folder)
-        if on_base and stacks(on_base):
+        on_base = sides.find_base_path(folder)
+        if on_base and list_stacks(on_base):
             return on_base, folder
-        if not stacks(folder):
+        if not list_stacks(folder):
             continue
         # Only the branch has stack files here. The base's folder still counts if the base has the
         # same layout: it is a commit or a checkout, or this is the folder of the manifests.
@@ -181,11 +190,11 @@ def _project_folders(sides: Sides) -> tuple[Path, Path] | None:
             return on_base, folder
         # The base may be a copy of the manifests alone, or a renamed folder. So look for stack
         # files above it, and fall back to the branch's folder.
-        return next(filter(stacks, _upwards(sides.base_root)), folder), folder
+        return next(filter(list_stacks, _walk_up_checkout(sides.base_root)), folder), folder
     return None
 
 
-def _upwards(path: Path) -> Iterator[Path]:
+def _walk_up_checkout(path: Path) -> Iterator[Path]:
     """Yield a path and its parents, up to the top of its checkout."""
     for folder in (path, *path.parents):
         yield folder
@@ -193,23 +202,23 @@ def _upwards(path: Path) -> Iterator[Path]:
             return
 
 
-def _of_base(path: Path, choice: Choice) -> Settings:
+def _read_base_settings(path: Path, choice: Choice) -> Settings:
     """Return the settings in the base's file. An error says that the problem is in the base."""
     try:
         values = settings_file.read(path, choice.base_variables or None, path.name)
-        return _parsed(values, choice)
+        return _parse_with_overrides(values, choice)
     except SettingsError as error:
         problems = [f"in the base: {it}" for it in error.problems]
         advice = f"To review a repair of {path.name}, pass it as --settings and as --base-settings"
         raise SettingsError([*problems, advice]) from error
 
 
-def _parsed(values: Mapping[str, object], choice: Choice) -> Settings:
+def _parse_with_overrides(values: Mapping[str, object], choice: Choice) -> Settings:
     """Parse the settings of a file, overridden by the `KEY=VALUE` flags."""
-    return parse({**values, **stack_config.overrides(choice.pairs)}, choice.environment)[0]
+    return parse({**values, **stack_config.parse_overrides(choice.pairs)}, choice.environment)[0]
 
 
-def _only_on(side: str, path: Path) -> Notice:
+def _make_one_sided_notice(side: str, path: Path) -> Notice:
     """Return the notice that only the base, or only the branch, has the file with settings."""
     message = (
         f"only the {side} has this file, so pic uses its settings for both sides, and cannot show"
@@ -218,7 +227,7 @@ def _only_on(side: str, path: Path) -> Notice:
     return Notice(Reason.SETTING_CHANGED, Ref("File", "", path.name), message, urgent=True)
 
 
-def _changed(base: Settings, branch: Settings) -> Iterator[Notice]:
+def _make_change_notices(base: Settings, branch: Settings) -> Iterator[Notice]:
     """Yield a notice for each setting that the branch changes.
 
     The notice is a warning if a review of files cannot show the full effect of the change, as with
@@ -229,7 +238,7 @@ def _changed(base: Settings, branch: Settings) -> Iterator[Notice]:
         if old == new:
             continue
         reaches_beyond_files = row.key in _BEYOND_FILES
-        message = f"the branch changes {wording.setting(row.key)}"
+        message = f"the branch changes {wording.name_setting(row.key)}"
         # Other values may be long, or not meant for a comment.
         if isinstance(new, int | float | Enum):
             message += f" to {str(new).lower()}"

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterator, Mapping
 
 from pic.core import wording
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.model import names
 from pic.model.files import Change, FilesRead, Unrendered
 from pic.model.notices import Ending, Ref
@@ -46,12 +46,14 @@ class Unseen:
         changed_hosts: Collection[str],
         proxied: Mapping[Ref, str],
     ) -> None:
-        """`proxied` has what `open_routes` finds on either side."""
+        """`proxied` has what `find_open_routes` finds on either side."""
         self._proxied = {about: it for about, it in proxied.items() if it not in changed_hosts}
         self._files = files
-        self._mentioned = account.mentioned(files)
+        self._mentioned = account.collect_producer_texts(files)
         # A host that the base refuses is not live, so the branch's plan cannot keep it.
-        self._refused = sorted(_refused(base) & _refused(plan), key=lambda it: it.title)
+        self._refused = sorted(
+            _find_refused_sources(base) & _find_refused_sources(plan), key=lambda it: it.title
+        )
         self._shown = {
             source.about
             for source in (*base.sources, *plan.sources)
@@ -69,21 +71,21 @@ class Unseen:
         others = (it for it in self._missing if it.kind not in _RELEASES)
         self._transformers = () if files.is_rendered else (*files.transformers, *others)
 
-    def changes(self) -> Iterator[Unrendered]:
+    def find_changes(self) -> Iterator[Unrendered]:
         """Yield the changes that are not reviewed."""
         listed = {it.about for it in self._files.unreviewed}
         for about, change in self._files.changed.items():
-            if about not in listed and (why := self._why(about, change)):
+            if about not in listed and (why := self._explain_unseen_effect(about, change)):
                 yield Unrendered(about, change, why=why)
 
-    def _why(self, about: Ref, change: Change) -> str:
+    def _explain_unseen_effect(self, about: Ref, change: Change) -> str:
         if about.kind == RESOURCE or (about.kind, change) == (NAMESPACE, Change.ADDED):
             return ""
         if about in self._refused:
             return _REFUSED.format("a host of it")
         if about in self._proxied:
             return _PROXIED.format(self._proxied[about])
-        if why := self._explain_required_login(about) or self._unseen_dependents(about):
+        if why := self._explain_required_login(about) or self._explain_unseen_dependents(about):
             return why
         if self._transformers and about not in self._shown:
             return _TRANSFORMED.format(self._transformers[0].title)
@@ -96,7 +98,7 @@ class Unseen:
                 return _REQUIRES_LOGIN.format(host)
         return ""
 
-    def _unseen_dependents(self, about: Ref) -> str:
+    def _explain_unseen_dependents(self, about: Ref) -> str:
         """Any host may depend on a Gateway, a policy or a setting, but only a few on a Service."""
         if about.kind in names.SOURCE_KINDS:
             return ""
@@ -110,12 +112,16 @@ class Unseen:
         return _UNRENDERED.format(missing[0].title) if missing else ""
 
 
-def open_routes(snapshot: Snapshot, settings: Settings, plan: Plan) -> dict[Ref, str]:
+def find_open_routes(snapshot: Snapshot, settings: Settings, plan: Plan) -> dict[Ref, str]:
     """Return the host of each route that a proxy serves where Pangolin asks for no login."""
     if not settings.has_proxies:
         return {}
     virtual_hosts = VirtualHosts(snapshot, settings)
-    found = (virtual_hosts.at(it) for it in plan.resources if strangers.can_enter(it.policy))
+    found = (
+        virtual_hosts.find_virtual_host(it)
+        for it in plan.resources
+        if strangers.can_enter(it.policy)
+    )
     return {served.about: it.host for it in found if it for served in it.served}
 
 
@@ -124,7 +130,7 @@ def _find_unseen_logins(plan: Plan) -> set[str]:
     return {resource.host for resource in plan.resources if resource.unmanaged.unseen_login}
 
 
-def _refused(plan: Plan) -> set[Ref]:
+def _find_refused_sources(plan: Plan) -> set[Ref]:
     """Return the sources that pic refuses, or of which it refuses a host."""
     return {
         source.about
@@ -133,7 +139,7 @@ def _refused(plan: Plan) -> set[Ref]:
     }
 
 
-def for_lack_of_settings(
+def find_ignored_changes(
     old: FilesRead, new: FilesRead, settings: Settings
 ) -> Iterator[Unrendered]:
     """Yield each changed object that the default settings ignore, such as an HTTPRoute."""
@@ -141,19 +147,19 @@ def for_lack_of_settings(
         before, after = old.annotated.get(about, ()), new.annotated.get(about, ())
         if before == after:
             continue
-        keys = (_missing_setting(it, settings) for it in (*before, *after))
+        keys = (_find_missing_setting(it, settings) for it in (*before, *after))
         if key := next(filter(None, keys), ""):
             why = (
-                f"the branch changes it. Without {wording.setting(key)}, this report does not show"
+                f"the branch changes it. Without {wording.name_setting(key)}, this report does not show"
                 " all of the effect. Pass --settings with your stack file or the chart's values"
             )
             yield Unrendered(about, Change.CHANGED, why=why)
 
 
-def _missing_setting(body: Raw, settings: Settings) -> str:
+def _find_missing_setting(body: Raw, settings: Settings) -> str:
     """Return the setting that must be on for an object to count; empty for none."""
-    kind = text(body.get("kind"))
-    keys = unused.our_keys(body)
+    kind = as_str(body.get("kind"))
+    keys = unused.list_pic_keys(body)
     dns_keys = [it for it in keys if it.startswith(names.DNS_PREFIX)]
     if dns_keys and not settings.capabilities.records:
         return "targets"

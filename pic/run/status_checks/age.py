@@ -6,7 +6,7 @@ from dataclasses import replace
 from pic.cluster.status import StatusRow
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.policy import Part
-from pic.model.register import moment
+from pic.model.register import parse_time
 from pic.run.status_checks.host import HostUnderCheck
 
 # A reading of this many seconds ago still counts as made just now, because reading takes time.
@@ -21,15 +21,15 @@ def with_age(row: StatusRow, host: HostUnderCheck, now: str) -> StatusRow:
     live = host.live
     # Besides the block and the rules, only the parts that annotations set count.
     parts = sorted({Part.BLOCKED, Part.RULES, *host.requested.policy.managed})
-    access = [_with_time(live.knowledge(part), now) for part in parts]
+    access = [_with_time(live.get_knowledge(part), now) for part in parts]
     # A port has no paths, and Pangolin's list shows its backend. `Knowledge()` means read.
     paths = _with_time(Knowledge() if live.port else live.routing, now)
-    row = replace(row, knowledge={"access": _least_certain(access), "paths": paths})
+    row = replace(row, knowledge={"access": _choose_least_certain(access), "paths": paths})
     times = [it.at for it in (*access, paths) if it.basis is not Basis.UNKNOWN]
     # The age needs the present time, and a time for every fact that is known.
     if not (now and times and all(times)):
         return row
-    age = int((moment(now) - moment(min(times))).total_seconds())
+    age = int((parse_time(now) - parse_time(min(times))).total_seconds())
     return replace(row, age=age) if age > JUST_NOW else row
 
 
@@ -40,7 +40,7 @@ def _with_time(knowledge: Knowledge, now: str) -> Knowledge:
     return knowledge
 
 
-def _least_certain(parts: Iterable[Knowledge]) -> Knowledge:
+def _choose_least_certain(parts: Iterable[Knowledge]) -> Knowledge:
     """Return the least certain knowledge, and the oldest if several are equally certain."""
     # `Basis` lists read, remembered and unknown in that order, so the highest index must win.
     return min(parts, key=lambda it: (-list(Basis).index(it.basis), it.at))

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from pic.model import names
-from pic.model.ingress import services_at
+from pic.model.ingress import parse_service_addresses
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
 from pic.model.problems import HostProblem, Link, ReadyState
@@ -24,7 +24,7 @@ class Backends:
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
         self._snapshot = snapshot
         self._settings = settings
-        self._services = snapshot.services_by_key()
+        self._services = snapshot.index_services()
         self._unreadable = {
             (it.namespace, it.name) for it in snapshot.all_unreadable if it.kind == names.SERVICE
         }
@@ -34,17 +34,17 @@ class Backends:
 
             self._virtual_hosts = VirtualHosts(snapshot, settings)
 
-    def virtual_host(self, host: HostUnderCheck) -> "VirtualHost | None":
+    def find_virtual_host(self, host: HostUnderCheck) -> "VirtualHost | None":
         """Return the proxy behind a host, with its routes for that host; None without one."""
-        return self._virtual_hosts.at(host.live) if self._virtual_hosts else None
+        return self._virtual_hosts.find_virtual_host(host.live) if self._virtual_hosts else None
 
-    def problems(self, host: HostUnderCheck) -> Iterator[HostProblem]:
+    def find_problems(self, host: HostUnderCheck) -> Iterator[HostProblem]:
         """Yield an error for each backend that is asked for or in use, and does not exist."""
-        virtual_host = self.virtual_host(host)
+        virtual_host = self.find_virtual_host(host)
         link = Link.PROXY if virtual_host or host.entry.proxy else Link.SERVICE
         # First the missing backends that planning has found. `repeats` names the notice, so that
         # reports do not show the same message twice.
-        notices = host.notices_with(*NO_BACKEND)
+        notices = host.select_notices(*NO_BACKEND)
         for notice in notices:
             advice = (
                 "" if link is Link.PROXY else "Correct the Service, or the backend that names it"
@@ -54,21 +54,23 @@ class Backends:
             )
         # Planning may have stopped at another error before it reached the backends, so check them.
         if not notices:
-            for message in self._missing_live_backends(host):
+            for message in self._check_live_backends(host):
                 yield HostProblem(link, ReadyState.ERROR, message, advice=_CREATE)
         if virtual_host:
-            for message in self._missing_route_backends(host, virtual_host):
+            for message in self._check_route_backends(host, virtual_host):
                 yield HostProblem(Link.SERVICE, ReadyState.ERROR, message, advice=_CREATE)
 
-    def _missing_live_backends(self, host: HostUnderCheck) -> Iterator[str]:
+    def _check_live_backends(self, host: HostUnderCheck) -> Iterator[str]:
         """Yield a message for each backend of a live host whose Service or port does not exist."""
         for backend in host.live.spec.targets:
             if not backend.ip.endswith(f".svc.{self._settings.cluster_domain}"):
                 continue
-            for service in services_at([backend.ip]):
-                yield from self._missing(service.namespace, service.service, backend.port)
+            for service in parse_service_addresses([backend.ip]):
+                yield from self._check_service_port(
+                    service.namespace, service.service, backend.port
+                )
 
-    def _missing_route_backends(
+    def _check_route_backends(
         self, host: HostUnderCheck, virtual_host: "VirtualHost"
     ) -> Iterator[str]:
         """Yield a message for each missing Service or port in the owners' routes at the proxy."""
@@ -78,10 +80,14 @@ class Backends:
             for route in served.routes:
                 for it in route.rule.backends:
                     if it.kind == names.SERVICE:
-                        lacks = self._missing(it.namespace, it.name, route.port or it.port)
+                        lacks = self._check_service_port(
+                            it.namespace, it.name, route.port or it.port
+                        )
                         yield from (f"{lack}, but {served.about.title} needs it" for lack in lacks)
 
-    def _missing(self, namespace: str, name: str, port: int | str | None) -> Iterator[str]:
+    def _check_service_port(
+        self, namespace: str, name: str, port: int | str | None
+    ) -> Iterator[str]:
         """Yield a message if a Service does not exist or lacks a port, and nothing otherwise."""
         service = self._services.get((namespace, name))
         if service is None:

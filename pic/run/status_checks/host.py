@@ -45,7 +45,7 @@ class HostUnderCheck:
 
         If the live host still differs from the plan, someone else has edited it.
         """
-        return self.planned is not None and self.entry.spec_hash == serialise.spec_hash(
+        return self.planned is not None and self.entry.spec_hash == serialise.hash_spec(
             self.planned.spec
         )
 
@@ -58,12 +58,12 @@ class HostUnderCheck:
         """
         return Deploy("--full" if self.was_deployed else "")
 
-    def notices_with(self, *reasons: Reason) -> list[Notice]:
+    def select_notices(self, *reasons: Reason) -> list[Notice]:
         """Return the host's notices that have one of the given reasons."""
         return [it for it in self.notices if it.reason in reasons]
 
 
-def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
+def list_hosts_to_check(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
     """Yield each live host of the stack, with what the checks compare it to.
 
     Without `by_plan`, a host is compared only with what the register says pic has deployed.
@@ -79,7 +79,7 @@ def hosts(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
         for name in set(notice.named_hosts):
             notices[name].append(notice)
     for live in Inventory(context.snapshot.live, memory).ours:
-        entry = memory.entry(live.host) or HostEntry(live.host, *live.key)
+        entry = memory.find_entry(live.host) or HostEntry(live.host, *live.key)
         planned = resources.get(live.key)
         # `tenants` are the namespaces that own a host behind a Gateway.
         planned_owners = planned.tenants if planned else ()

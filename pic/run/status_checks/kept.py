@@ -10,7 +10,7 @@ from pic.planning.ownership.edits import has_edited_backends
 from pic.run.status_checks.host import HostUnderCheck
 
 
-def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
+def find_problems(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield what others have changed in Pangolin on a host that pic holds or keeps unchanged.
 
     These are edited paths or backends, and lost sites, roles or users.
@@ -22,22 +22,22 @@ def problems(host: HostUnderCheck) -> Iterator[HostProblem]:
     if not (planned and planned.held and live.is_observed) or live.is_bare:
         return
     advice = "Correct what the warnings about its sources name, so that pic can repair it"
-    if host.notices_with(Reason.HELD):
+    if host.select_notices(Reason.HELD):
         advice = "Approve or undo its held change, so that pic can repair it"
     if has_edited_backends(live, host.entry):
         message = "its paths or backends are not as pic set them"
         yield HostProblem(Link.RESOURCE, ReadyState.ERROR, message, advice=advice)
-    if lost := _lost_sites(host):
+    if lost := _find_lost_sites(host):
         message = f"it has lost its backends on site {', '.join(lost)}"
         yield HostProblem(Link.SITE, ReadyState.PENDING, message, advice=advice)
-    if lost := _lost_members(host):
+    if lost := _find_lost_members(host):
         message = f"it no longer admits {', '.join(lost)}"
         yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message, advice=advice)
 
 
-def _lost_sites(host: HostUnderCheck) -> list[str]:
+def _find_lost_sites(host: HostUnderCheck) -> list[str]:
     """Return the sites that the register lists for a host and the live host no longer uses."""
-    had = TunnelRef.of_entry(host.entry)
+    had = TunnelRef.from_entry(host.entry)
     has = host.live.spec.tunnel
     # A renamed site still serves the host, so only a shorter list counts as a loss.
     if had is None or has is None or len(has.sites) >= len(had.sites):
@@ -45,14 +45,14 @@ def _lost_sites(host: HostUnderCheck) -> list[str]:
     return [it for it in had.sites if it not in has.sites]
 
 
-def _lost_members(host: HostUnderCheck) -> list[str]:
+def _find_lost_members(host: HostUnderCheck) -> list[str]:
     """Return the roles and users that pic has granted access to a host, and that have lost it."""
     lost = []
     # `MEMBERS` are the fields `roles` and `users`.
     for part in MEMBERS:
         had = getattr(host.entry.access, part) or ()
         has = getattr(host.live.spec.access, part)
-        is_read = has is not None and host.live.knowledge(part).is_read
+        is_read = has is not None and host.live.get_knowledge(part).is_read
         # A renamed role still gets in, so only a shorter list counts as a loss.
         if is_read and len(has) < len(had):
             lost += [it for it in had if it not in has]

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 _TUNNEL_STATES = {"Error": ReadyState.ERROR, "": ReadyState.READY}
 
 
-def problems(
+def find_problems(
     host: HostUnderCheck, virtual_host: "VirtualHost | None", snapshot: Snapshot
 ) -> Iterator[HostProblem]:
     """Yield what is wrong with the domain, the operator's tunnel and the routes at the proxy.
@@ -28,7 +28,7 @@ def problems(
     A problem with the state READY is only a remark. `may_stop` marks it as a possible reason why
     requests fail, and `repeats` names the notice that says the same.
     """
-    for notice in host.notices_with(Reason.DOMAIN_NOT_VERIFIED)[:1]:
+    for notice in host.select_notices(Reason.DOMAIN_NOT_VERIFIED)[:1]:
         # Pangolin goes on routing a host whose domain exists, even if that is not verified.
         state = ReadyState.ERROR if _has_lost_domain(host, snapshot) else ReadyState.READY
         yield HostProblem(
@@ -39,10 +39,10 @@ def problems(
             may_stop=True,
             repeats=notice.stop,
         )
-    yield from _unready_tunnel(host, snapshot)
+    yield from _check_tunnel_ready(host, snapshot)
     if virtual_host:
-        yield from _unreached_routes(host, virtual_host)
-        yield from _unattached_routes(host, virtual_host, snapshot)
+        yield from _check_routes_reached(host, virtual_host)
+        yield from _check_routes_attached(host, virtual_host, snapshot)
 
 
 def _has_lost_domain(host: HostUnderCheck, snapshot: Snapshot) -> bool:
@@ -52,7 +52,7 @@ def _has_lost_domain(host: HostUnderCheck, snapshot: Snapshot) -> bool:
     return all(it.base != host.live.spec.http.domain_name for it in snapshot.published.domains)
 
 
-def _unready_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
+def _check_tunnel_ready(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
     """Yield a problem if the PangolinTunnel of a host's PangolinResource is not ready."""
     for it in snapshot.tunnels or ():
         if (it.namespace, it.name) == host.live.tunnel_key and it.status != "Ready":
@@ -68,7 +68,9 @@ def _unready_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostPr
             )
 
 
-def _unreached_routes(host: HostUnderCheck, virtual_host: "VirtualHost") -> Iterator[HostProblem]:
+def _check_routes_reached(
+    host: HostUnderCheck, virtual_host: "VirtualHost"
+) -> Iterator[HostProblem]:
     """Yield a problem for each source of a host that its proxy does not serve to Pangolin.
 
     A route may, for example, listen on another entry point than the one that Pangolin connects to.
@@ -80,7 +82,7 @@ def _unreached_routes(host: HostUnderCheck, virtual_host: "VirtualHost") -> Iter
     for about in sorted(virtual_host.outages):
         is_source = about in sources or f"{about.kind}/{about.name}" == host.entry.source
         if is_source and about.namespace in host.owners:
-            problem = virtual_host.outage(about)
+            problem = virtual_host.make_outage_problem(about)
             # Only a missing Middleware is a sure error. pic guesses entry points from the names of
             # ports, so any other cause is a remark.
             if about in virtual_host.missing_middlewares:
@@ -88,7 +90,7 @@ def _unreached_routes(host: HostUnderCheck, virtual_host: "VirtualHost") -> Iter
             yield problem
 
 
-def _unattached_routes(
+def _check_routes_attached(
     host: HostUnderCheck, virtual_host: "VirtualHost", snapshot: Snapshot
 ) -> Iterator[HostProblem]:
     """Yield a problem for each HTTPRoute of a host that is not attached to its Gateway.
@@ -96,7 +98,7 @@ def _unattached_routes(
     It is an error if the route's status shows that the Gateway rejects it. Otherwise it is a remark
     (READY) that may explain failing requests. `repeats` lets reports show the notice only once.
     """
-    for notice in host.notices_with(Reason.ROUTE_NOT_ATTACHED):
+    for notice in host.select_notices(Reason.ROUTE_NOT_ATTACHED):
         route = notice.about
         command = f"kubectl -n {route.namespace} describe httproute {route.name}"
         yield HostProblem(

@@ -34,7 +34,7 @@ class RecordRow:
     message: str = ""
 
 
-def rows(context: RunContext) -> list[RecordRow]:
+def build_rows(context: RunContext) -> list[RecordRow]:
     """Return a status row for each DNS record that the stack plans or removes, errors first."""
     observed = defaultdict(set)
     for live in context.snapshot.records or ():
@@ -54,28 +54,33 @@ def rows(context: RunContext) -> list[RecordRow]:
         addresses = tuple(sorted(observed[host, family]))
         planned = record.ip if record else ""
         row = RecordRow(host, family.value, tuple(sorted(namespaces)), addresses, planned)
-        state, message = _state_of(row, entry, context)
+        state, message = _compute_state(row, entry, context)
         if record and record.held and not message:
             message = "pic keeps it as it is for now"
         result.append(replace(row, state=str(state), message=message))
     return sorted(result, key=lambda it: (STATES.index(it.state), it.host, it.family))
 
 
-def _state_of(row: RecordRow, entry: RecordEntry | None, context: RunContext) -> tuple[str, str]:
+def _compute_state(
+    row: RecordRow, entry: RecordEntry | None, context: RunContext
+) -> tuple[str, str]:
     """Return the state of a DNS record, and a message that explains any problem."""
     if context.snapshot.records is None:
         return UNKNOWN, "Pi-hole was not read"
     if why := context.changes.failed.get(f"{row.host}/{row.family}"):
         return ReadyState.ERROR, f"its last change failed: {why}"
     if not row.planned:
-        return ReadyState.PENDING, f"nothing asks for it any more. {wording.sentence(Deploy())}"
+        return (
+            ReadyState.PENDING,
+            f"nothing asks for it any more. {wording.format_sentence(Deploy())}",
+        )
     # Something else in Pi-hole, such as a CNAME, takes precedence over the record.
     if shadow := context.snapshot.shadows.get(row.host):
         return ReadyState.ERROR, f"Pi-hole answers with {shadow} instead"
-    return _state_by_address(row, entry)
+    return _compare_addresses(row, entry)
 
 
-def _state_by_address(row: RecordRow, entry: RecordEntry | None) -> tuple[str, str]:
+def _compare_addresses(row: RecordRow, entry: RecordEntry | None) -> tuple[str, str]:
     """Return a planned record's state and message, from the addresses that Pi-hole has for it."""
     if row.planned not in row.observed:
         # A record that pic has deployed like this is broken. Any other one is yet to come.
@@ -84,7 +89,7 @@ def _state_by_address(row: RecordRow, entry: RecordEntry | None) -> tuple[str, s
         found = "has another address" if row.observed else "does not have it"
         if was_deployed and not row.observed:
             found += ", although the register lists it. Someone may have deleted it"
-        return state, f"Pi-hole {found}. {wording.sentence(Deploy())}"
+        return state, f"Pi-hole {found}. {wording.format_sentence(Deploy())}"
     if len(row.observed) > 1:
         return ReadyState.ERROR, "Pi-hole has a further address for the name. Delete it there"
     return ReadyState.READY, ""

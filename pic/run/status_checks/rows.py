@@ -9,14 +9,14 @@ from pic.core.remedies import Deploy
 from pic.model import field_paths
 from pic.model.notices import Reason
 from pic.model.plan import Snapshot
-from pic.model.problems import HostProblem, Link, ReadyState, remark
+from pic.model.problems import HostProblem, Link, ReadyState, make_remark
 from pic.run.run_context import RunContext
 from pic.run.status_checks import age, kept, outages, protection
 from pic.run.status_checks.backends import Backends
-from pic.run.status_checks.host import HostUnderCheck, hosts
+from pic.run.status_checks.host import HostUnderCheck, list_hosts_to_check
 
 
-def checked_report(
+def build_checked_report(
     context: RunContext, rows: Iterable[StatusRow], *, by_plan: bool
 ) -> StatusReport:
     """Return the status report: a target's rows, with the problems that pic's own checks find.
@@ -26,25 +26,29 @@ def checked_report(
     snapshot = context.snapshot
     by_key = {row.key: row for row in rows}
     backends = Backends(snapshot, context.settings)
-    for host in hosts(context, by_plan=by_plan):
+    for host in list_hosts_to_check(context, by_plan=by_plan):
         if row := by_key.get(host.live.key):
             # Skip this check if the target has reported a missing or unverified protection (a risk)
             # already. It does so for a port, and for a host that it could not list.
             if not row.risks:
-                row = row.having(*protection.problems(host))
-            row = row.having(*backends.problems(host), *kept.problems(host))
-            row = row.having(*outages.problems(host, backends.virtual_host(host), snapshot))
-            row = row.having(*_lost_tunnel(host, snapshot), *_differences(host, row))
-            row = row.having(*_report_unknown_members(host))
+                row = row.with_problems(*protection.find_problems(host))
+            row = row.with_problems(*backends.find_problems(host), *kept.find_problems(host))
+            row = row.with_problems(
+                *outages.find_problems(host, backends.find_virtual_host(host), snapshot)
+            )
+            row = row.with_problems(
+                *_check_tunnel_exists(host, snapshot), *_check_against_plan(host, row)
+            )
+            row = row.with_problems(*_check_unknown_members(host))
             by_key[row.key] = age.with_age(replace(row, owners=host.owners), host, snapshot.now)
     for key, row in by_key.items():
         if why := context.changes.failed.get(row.host):
             message = f"its last change failed: {why}"
-            by_key[key] = row.having(HostProblem(Link.RESOURCE, ReadyState.ERROR, message))
+            by_key[key] = row.with_problems(HostProblem(Link.RESOURCE, ReadyState.ERROR, message))
     return sort_rows(by_key.values())
 
 
-def _differences(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
+def _check_against_plan(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
     """Yield a problem if a live host differs from the plan in its paths, backends or access.
 
     A difference is normally pending. It is an error if someone else has edited paths or backends
@@ -53,7 +57,7 @@ def _differences(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
     """
     if host.planned is None:
         # The host will be removed. Report that if a source still asks for it but is not allowed to.
-        for notice in host.notices_with(Reason.HOST_NOT_ALLOWED)[:1]:
+        for notice in host.select_notices(Reason.HOST_NOT_ALLOWED)[:1]:
             message = f"the next deployment removes it: {notice.message}"
             yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message)
         return
@@ -64,23 +68,23 @@ def _differences(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:
         if host.was_deployed and not changes_site:
             state = ReadyState.ERROR
             message = "its paths or backends are not as pic set them"
-        yield HostProblem(Link.RESOURCE, state, message).cured_by(host.repair)
+        yield HostProblem(Link.RESOURCE, state, message).with_remedy(host.repair)
     elif any(field_paths.is_access(path) for path in host.differing) and not row.risks:
         message = "its access or its settings differ from its annotations"
-        yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message).cured_by(host.repair)
+        yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message).with_remedy(host.repair)
 
 
-def _report_unknown_members(host: HostUnderCheck) -> Iterator[HostProblem]:
+def _check_unknown_members(host: HostUnderCheck) -> Iterator[HostProblem]:
     """Yield a remark for each list of roles or users that pic deploys without an unknown name."""
     if host.planned is None or host.planned.held or host.live.port:
         return
     # Any other invalid value is about a whole source, or keeps the host as it is.
-    notices = host.notices_with(Reason.INVALID_ANNOTATION)
+    notices = host.select_notices(Reason.INVALID_ANNOTATION)
     for stop in dict.fromkeys(notice.stop for notice in notices if notice.host):
-        yield replace(remark(stop.message), repeats=stop)
+        yield replace(make_remark(stop.message), repeats=stop)
 
 
-def _lost_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
+def _check_tunnel_exists(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
     """Yield an error if the site or tunnel that a live host uses no longer exists.
 
     A typo in a new tunnel's name is no such error, because the host keeps working.
@@ -95,7 +99,7 @@ def _lost_tunnel(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProbl
     if key := live.tunnel_key:
         is_lost = all((it.namespace, it.name) != key for it in snapshot.tunnels or ())
     if is_lost:
-        advice = f"Once the host has a {live.kind.tunnel} that exists, {wording.step(Deploy())}"
+        advice = f"Once the host has a {live.kind.tunnel} that exists, {wording.advise(Deploy())}"
         yield HostProblem(
             Link.SITE, ReadyState.ERROR, host.stop.message, advice=advice, repeats=host.stop
         )

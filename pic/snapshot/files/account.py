@@ -31,7 +31,7 @@ from pic.snapshot.files import configuration, irrelevant, producers, values
 from pic.snapshot.files.configuration import Configuration
 from pic.snapshot.files.gatekeepers import Gatekeepers
 from pic.snapshot.files.manifest_files import KUSTOMIZATIONS
-from pic.snapshot.loose import maps_at, maps_in, part, texts_in, word
+from pic.snapshot.loose import get_map, get_maps, get_str, walk_maps, walk_strings
 
 _MOVED = "the branch moves it to another file, which may decide whether it is applied"
 _OF_GATEKEEPER = "it belongs to pic or to a listed proxy, so it may decide what is exposed"
@@ -42,10 +42,12 @@ _ANY_KIND = ""
 _TO_RENDER = re.compile(r"(.*/)?(Chart\.yaml|[^/]*values[^/]*\.ya?ml|[^/]*\.(j|lib)sonnet)")
 
 
-def of(new: FilesRead, old: FilesRead, settings: Settings) -> FilesRead:
+def account_for_changes(new: FilesRead, old: FilesRead, settings: Settings) -> FilesRead:
     """Return the branch's files with the account of their changes in `unrendered`."""
     account = _Account(new, old, settings)
-    found = [it for pair in _differing(new, old) if (it := account.unreviewed(*pair))]
+    found = [
+        it for pair in _find_differing_entries(new, old) if (it := account.judge_change(*pair))
+    ]
     listed = {it.about for it in found}
     unchanged = (replace(it, change=Change.UNCHANGED) for it in new.unrendered)
     return replace(
@@ -64,36 +66,38 @@ def merge_guesses(new: FilesRead, old: FilesRead) -> FilesRead:
     return replace(new, guessed=guessed, namesakes=new.namesakes | old.namesakes)
 
 
-def changed_objects(new: FilesRead, old: FilesRead) -> set[Ref]:
+def find_changed_objects(new: FilesRead, old: FilesRead) -> set[Ref]:
     """Return the objects and files that differ between two sides."""
-    return {(news or olds)[0].about for news, olds in _differing(new, old)}
+    return {(news or olds)[0].about for news, olds in _find_differing_entries(new, old)}
 
 
-def changed_entries(new: FilesRead, old: FilesRead) -> list[FileEntry]:
+def find_changed_entries(new: FilesRead, old: FilesRead) -> list[FileEntry]:
     """Return the entries of each side that the other side does not have in that place."""
     found = []
-    for news, olds in _differing(new, old):
+    for news, olds in _find_differing_entries(new, old):
         found += [it for it in news if it not in olds]
         found += [it for it in olds if it not in news]
     return found
 
 
-def mentioned(*sides: FilesRead) -> set[str]:
+def collect_producer_texts(*sides: FilesRead) -> set[str]:
     """Return each text in the producers whose output is missing. Some name their inputs."""
     missing = (it for side in sides for it in side.producers if it.is_missing)
-    return set(texts_in([it.body for it in missing]))
+    return set(walk_strings([it.body for it in missing]))
 
 
-def _differing(new: FilesRead, old: FilesRead) -> Iterator[tuple[list[FileEntry], list[FileEntry]]]:
+def _find_differing_entries(
+    new: FilesRead, old: FilesRead
+) -> Iterator[tuple[list[FileEntry], list[FileEntry]]]:
     """Yield the entries of each object and file that differs. Overlays have several of one name."""
-    news = _by_key(new.entries)
-    olds = _by_key(old.entries)
+    news = _group_by_key(new.entries)
+    olds = _group_by_key(old.entries)
     for key in sorted(news.keys() | olds.keys()):
         if news[key] != olds[key]:
             yield news[key], olds[key]
 
 
-def _by_key(entries: Iterable[FileEntry]) -> dict[Ref, list[FileEntry]]:
+def _group_by_key(entries: Iterable[FileEntry]) -> dict[Ref, list[FileEntry]]:
     found = defaultdict(list)
     for it in entries:
         found[Ref(FILE, "", it.place) if it.role is EntryRole.FILE else it.about].append(it)
@@ -112,30 +116,32 @@ class _Account:
         self._gatekeepers = Gatekeepers(self._sides, settings)
         self._configuration = Configuration(self._sides, self._gatekeepers)
         self._can_render = any(map(_can_be_rendered, self._sides))
-        self._copied = {*_copied_kinds(new), *_copied_kinds(old)}
+        self._copied = {*_find_copied_kinds(new), *_find_copied_kinds(old)}
         # Argo CD takes no values from objects, and an Application often has a ConfigMap's name.
-        self._mentioned = mentioned(*map(_without_argo, self._sides))
-        self._named_files = {*_named_files(new), *_named_files(old)}
-        self._producers = [_producers_by_name(it) for it in self._sides]
+        self._mentioned = collect_producer_texts(*map(_without_argo, self._sides))
+        self._named_files = {*_find_named_files(new), *_find_named_files(old)}
+        self._producers = [_group_producers_by_name(it) for it in self._sides]
         self.planned: dict[Ref, Change] = {}
 
-    def unreviewed(self, news: Sequence[FileEntry], olds: Sequence[FileEntry]) -> Unrendered | None:
+    def judge_change(
+        self, news: Sequence[FileEntry], olds: Sequence[FileEntry]
+    ) -> Unrendered | None:
         """Return the change of an object or a file; None if it is reviewed or irrelevant."""
         first = (*news, *olds)[0]
-        change = _change(news, olds)
+        change = _classify_change(news, olds)
         if all(map(self._is_irrelevant, (*news, *olds))):
             return None
-        come = _lacking(news, olds)
-        gone = _lacking(olds, news)
+        come = _subtract_entries(news, olds)
+        gone = _subtract_entries(olds, news)
         differing = [*come, *gone]
         # With a variable in its name, pic cannot tell which object it is.
         is_named = "${" not in str(first.about)
         if differing and is_named and all(it.role is EntryRole.PLANNED for it in differing):
             self.planned[first.about] = change
         elif differing and not self._is_shown(first.about, differing):
-            found = self._described(Unrendered(first.about, change), come, gone)
+            found = self._with_changed_values(Unrendered(first.about, change), come, gone)
             if found:
-                return replace(found, cause=self._cause(differing))
+                return replace(found, cause=self._describe_cause(differing))
         if news and olds and self._move_matters(news, olds):
             return Unrendered(first.about, change, why=_MOVED)
         return None
@@ -146,22 +152,24 @@ class _Account:
             return {it.place for it in news} != {it.place for it in olds}
         # Without any tool, a folder such as `archive` may be one that nobody applies.
         is_source = any(map(_is_source, (*news, *olds)))
-        return is_source and set(map(_top_folder, news)) != set(map(_top_folder, olds))
+        return is_source and set(map(_get_top_folder, news)) != set(map(_get_top_folder, olds))
 
-    def _cause(self, entries: Sequence[FileEntry]) -> str:
+    def _describe_cause(self, entries: Sequence[FileEntry]) -> str:
         """Return why a change is not reviewed, unless that is for want of a tool's output."""
-        if any(map(self._is_of_gatekeeper, entries)):
+        if any(map(self._belongs_to_gatekeeper, entries)):
             return _OF_GATEKEEPER
-        if self._sides[0].is_rendered and producers.is_of_argo(part(entries[0].content)):
+        if self._sides[0].is_rendered and producers.is_argo_application(
+            get_map(entries[0].content)
+        ):
             return OF_ARGO
         return "" if self._can_render else _UNKNOWN
 
-    def _is_of_gatekeeper(self, entry: FileEntry) -> bool:
+    def _belongs_to_gatekeeper(self, entry: FileEntry) -> bool:
         """Say whether an entry runs pic or a listed proxy, or is a ConfigMap that one reads."""
-        if entry.about.kind == CONFIG_MAP and self._gatekeepers.use(entry.about.name):
+        if entry.about.kind == CONFIG_MAP and self._gatekeepers.use_object(entry.about.name):
             namespace = entry.about.namespace
-            return not namespace or self._gatekeepers.are_in(namespace)
-        return self._gatekeepers.has(entry)
+            return not namespace or self._gatekeepers.are_in_namespace(namespace)
+        return self._gatekeepers.has_workload(entry)
 
     def _is_copied(self, kind: str) -> bool:
         return not self._copied.isdisjoint((kind, _ANY_KIND))
@@ -170,17 +178,18 @@ class _Account:
         if entry.role is EntryRole.FILE:
             is_input = PurePosixPath(entry.about.name).name in self._named_files
             return not is_input and irrelevant.is_file(entry.place or entry.about.name)
-        if self._is_copied(entry.about.kind) or self._is_of_gatekeeper(entry):
+        if self._is_copied(entry.about.kind) or self._belongs_to_gatekeeper(entry):
             return False
-        if configuration.is_one(entry):
+        if configuration.is_config_map_or_secret(entry):
             return self._configuration.is_harmless(entry)
-        return entry.role is EntryRole.IGNORED or irrelevant.is_workload(part(entry.content))
+        return entry.role is EntryRole.IGNORED or irrelevant.is_workload(get_map(entry.content))
 
     def _is_shown(self, about: Ref, entries: Sequence[FileEntry]) -> bool:
         """Say whether both sides have all that follows from a changed object."""
         # A command may print an Application's chart with other values than Argo CD would use.
         if any(
-            self._is_of_gatekeeper(it) or producers.is_of_argo(part(it.content)) for it in entries
+            self._belongs_to_gatekeeper(it) or producers.is_argo_application(get_map(it.content))
+            for it in entries
         ):
             return False
         after, before = (it[about] for it in self._producers)
@@ -196,7 +205,7 @@ class _Account:
             it.telling for it in before if it.telling
         ]
 
-    def _described(
+    def _with_changed_values(
         self, found: Unrendered, come: Sequence[FileEntry], gone: Sequence[FileEntry]
     ) -> Unrendered | None:
         """Return a change with the values that it is about; None if all of them are harmless."""
@@ -205,24 +214,26 @@ class _Account:
         old = gone[0].content
         new = come[0].content
         is_file = come[0].role is EntryRole.FILE
-        is_release = not is_file and producers.is_release(part(new))
-        is_workload = self._gatekeepers.has(come[0])
-        if not (is_release or is_workload or (is_file and part(old) and part(new))):
+        is_release = not is_file and producers.is_release(get_map(new))
+        is_workload = self._gatekeepers.has_workload(come[0])
+        if not (is_release or is_workload or (is_file and get_map(old) and get_map(new))):
             return found
         if is_file and PurePosixPath(found.about.name).name in KUSTOMIZATIONS:
             old, new = map(self._without_images, (old, new))
             return None if old == new else found
         is_plain = not self._is_copied(found.about.kind)
-        keys = values.changed(old, new, passes_harmless=is_plain, all_values=not is_release)
+        keys = values.find_changed_keys(
+            old, new, passes_harmless=is_plain, all_values=not is_release
+        )
         if not keys:
             return None
-        if is_release and all(map(values.is_version, keys)) and producers.has_chart(part(new)):
+        if is_release and all(map(values.is_version, keys)) and producers.has_chart(get_map(new)):
             return replace(found, urgency=Urgency.CHART_VERSION)
         urgency = Urgency.ROUTING if any(map(values.is_routing, keys)) else Urgency.UNKNOWN
-        return replace(found, through=values.in_words(keys), urgency=urgency)
+        return replace(found, through=values.describe_keys(keys), urgency=urgency)
 
     def _without_images(self, kustomization: object) -> object:
-        content = part(kustomization)
+        content = get_map(kustomization)
         # These can copy the tag of an image into any field.
         if "replacements" in content or "vars" in content or self._is_copied("Deployment"):
             return content
@@ -230,7 +241,7 @@ class _Account:
 
 
 def _without_argo(files: FilesRead) -> FilesRead:
-    others = tuple(it for it in files.producers if not producers.is_of_argo(it.body))
+    others = tuple(it for it in files.producers if not producers.is_argo_application(it.body))
     return replace(files, producers=others)
 
 
@@ -239,7 +250,8 @@ def _can_be_rendered(files: FilesRead) -> bool:
     if files.chooses_by_path or files.transformers or files.is_rendered:
         return True
     if any(
-        producers.is_release(it.body) or producers.paths_read(it.body) for it in files.producers
+        producers.is_release(it.body) or producers.list_input_paths(it.body)
+        for it in files.producers
     ):
         return True
     return any(
@@ -251,20 +263,20 @@ def _is_source(entry: FileEntry) -> bool:
     return entry.about.kind in SOURCE_KINDS or parse.lists_ports(entry.content)
 
 
-def _top_folder(entry: FileEntry) -> str:
+def _get_top_folder(entry: FileEntry) -> str:
     """Return the first folder in the path of a file; an empty text if it is in none."""
     folder, slash, _ = entry.place.partition("/")
     return folder if slash else ""
 
 
-def _producers_by_name(files: FilesRead) -> dict[Ref, list[Producer]]:
+def _group_producers_by_name(files: FilesRead) -> dict[Ref, list[Producer]]:
     found = defaultdict(list)
     for it in files.producers:
         found[it.about].append(it)
     return found
 
 
-def _lacking(entries: Sequence[FileEntry], others: Sequence[FileEntry]) -> list[FileEntry]:
+def _subtract_entries(entries: Sequence[FileEntry], others: Sequence[FileEntry]) -> list[FileEntry]:
     """Return an entry for each content that the other side does not have."""
     contents = [it.content for it in others]
     found = []
@@ -275,21 +287,21 @@ def _lacking(entries: Sequence[FileEntry], others: Sequence[FileEntry]) -> list[
     return found
 
 
-def _change(news: Sequence[FileEntry], olds: Sequence[FileEntry]) -> Change:
+def _classify_change(news: Sequence[FileEntry], olds: Sequence[FileEntry]) -> Change:
     if news and olds:
         return Change.CHANGED
     return Change.ADDED if news else Change.REMOVED
 
 
-def _named_files(files: FilesRead) -> Iterator[str]:
+def _find_named_files(files: FilesRead) -> Iterator[str]:
     """Yield the last part of each path that a kustomization or a producer may name."""
     kustomizations = (it for it in files.entries if it.about.name.endswith(tuple(KUSTOMIZATIONS)))
     contents = [*(it.content for it in kustomizations), *(it.body for it in files.producers)]
-    return (re.split("[/=]", it)[-1] for it in texts_in(contents))
+    return (re.split("[/=]", it)[-1] for it in walk_strings(contents))
 
 
-def _copied_kinds(files: FilesRead) -> Iterator[str]:
+def _find_copied_kinds(files: FilesRead) -> Iterator[str]:
     """Yield the kinds from which a replacement or a variable of kustomize copies a field."""
-    for holder in maps_in([it.content for it in files.entries if it.role is EntryRole.FILE]):
-        sources = maps_at(holder, "source" if "targets" in holder else "objref")
-        yield from (word(it, "kind") for it in sources)
+    for holder in walk_maps([it.content for it in files.entries if it.role is EntryRole.FILE]):
+        sources = get_maps(holder, "source" if "targets" in holder else "objref")
+        yield from (get_str(it, "kind") for it in sources)

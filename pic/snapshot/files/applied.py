@@ -14,7 +14,7 @@ from pic.settings.kinds import CONFIG_MAP, INGRESS_CLASS, RESOURCE, SERVICE
 from pic.settings.parse import Settings
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import account, branch, default_class, outside, overlay
-from pic.snapshot.files.unfilled import variable_of
+from pic.snapshot.files.unfilled import find_unfilled_variable
 
 # The oldest source wins a contested host, so those of the base need an age. Any date will do.
 _CREATED = "2000-01-01T00:00:00Z"
@@ -39,7 +39,9 @@ class Applied:
     base_files: FilesRead
 
 
-def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: bool) -> Applied:
+def simulate_apply(
+    old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: bool
+) -> Applied:
     """Apply the files of the base to an empty cluster, and then those of the branch.
 
     Args:
@@ -53,20 +55,23 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
     """
     old_files = old.files or FilesRead()
     new_files = new.files or FilesRead()
-    skipped = _unchanged_skipped(new_files, old_files)
-    _unchanged_skipped(old_files, new_files)
-    olds = _by_ref(old)
-    news = _by_ref(new)
+    skipped = _require_skipped_unchanged(new_files, old_files)
+    _require_skipped_unchanged(old_files, new_files)
+    olds = _index_by_ref(old)
+    news = _index_by_ref(new)
     touched = frozenset(it for it in olds.keys() | news.keys() if olds.get(it) != news.get(it))
     gone = {ref: body for ref, body in olds.items() if ref in touched}
-    unfilled = {*_unfilled(new, news, touched, settings), *_unfilled(old, gone, touched, settings)}
+    unfilled = {
+        *_check_unfilled_variables(new, news, touched, settings),
+        *_check_unfilled_variables(old, gone, touched, settings),
+    }
     empty = RawSnapshot({it.kind: () for it in (*olds, *news)}, schema=old.schema)
     # A notice names its file. With the branch's files, a notice of both sides is the same on both.
     origins = {ref: new.origins.get(id(body), "") for ref, body in news.items()}
-    before = _aged(overlay.lay_over(empty, old), origins)
-    after = overlay.lay_over(overlay.remove(before, old, new), new, old)
+    before = _with_creation_time(overlay.lay_over(empty, old), origins)
+    after = overlay.lay_over(overlay.subtract_objects(before, old, new), new, old)
 
-    accounted = account.of(new_files, old_files, settings)
+    accounted = account.account_for_changes(new_files, old_files, settings)
     made = {it.about for it in (*new_files.producers, *old_files.producers)}
     unshown = [it for it in accounted.unrendered if it.about in made]
     files = replace(
@@ -74,19 +79,26 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
         skipped=skipped,
         partial=not complete,
         compared=True,
-        absent=_absent(_existing(olds) - _existing(news), unshown, Change.ADDED, Change.CHANGED),
-        namespaces=_whole_namespaces(new_files),
+        absent=_select_surely_absent(
+            _list_existing_objects(olds) - _list_existing_objects(news),
+            unshown,
+            Change.ADDED,
+            Change.CHANGED,
+        ),
+        namespaces=_select_complete_namespaces(new_files),
         unfilled=tuple(sorted(unfilled)),
     )
-    old_mistakes = set(map(_mistake, old_files.misspelt))
+    old_mistakes = set(map(_without_place, old_files.misspelt))
     old_unused = set(old_files.unused)
     # A review always says what it could not read, so the base must not make that an old notice.
     base_files = FilesRead(
         partial=not complete,
         compared=True,
-        absent=_absent(_existing(news) - _existing(olds), unshown, Change.REMOVED),
-        namespaces=_whole_namespaces(old_files),
-        misspelt=tuple(it for it in new_files.misspelt if _mistake(it) in old_mistakes),
+        absent=_select_surely_absent(
+            _list_existing_objects(news) - _list_existing_objects(olds), unshown, Change.REMOVED
+        ),
+        namespaces=_select_complete_namespaces(old_files),
+        misspelt=tuple(it for it in new_files.misspelt if _without_place(it) in old_mistakes),
         unused=tuple(it for it in new_files.unused if it in old_unused),
         secrets=old_files.secrets,
         unquoted=old_files.unquoted,
@@ -95,37 +107,41 @@ def apply(old: RawSnapshot, new: RawSnapshot, settings: Settings, *, complete: b
         replace(before, files=base_files),
         replace(after, files=files, schema=new.schema),
         touched,
-        outside.exposures(RawSnapshot(), new=new, old=old, removed=RawSnapshot()),
+        outside.find_exposures(RawSnapshot(), new=new, old=old, removed=RawSnapshot()),
         new_files.usable_secrets - old_files.usable_secrets,
         old_files,
     )
 
 
-def _whole_namespaces(files: FilesRead) -> frozenset[str]:
+def _select_complete_namespaces(files: FilesRead) -> frozenset[str]:
     """Return the namespaces whose Services are all in the files. A chart may add one to any."""
     return frozenset() if files.unrendered else files.namespaces
 
 
-def _existing(bodies: Mapping[Ref, Raw]) -> set[Ref]:
+def _list_existing_objects(bodies: Mapping[Ref, Raw]) -> set[Ref]:
     """Return the objects of a side. Planning asks for the default class without its name."""
-    if default_class.among(body for ref, body in bodies.items() if ref.kind == INGRESS_CLASS):
+    if default_class.choose_default(
+        body for ref, body in bodies.items() if ref.kind == INGRESS_CLASS
+    ):
         return {*bodies, Ref(INGRESS_CLASS, "", DEFAULT_CLASS)}
     return set(bodies)
 
 
-def _absent(missing: set[Ref], unshown: Iterable[Unrendered], *changes: Change) -> frozenset[Ref]:
+def _select_surely_absent(
+    missing: set[Ref], unshown: Iterable[Unrendered], *changes: Change
+) -> frozenset[Ref]:
     """Return what a side surely lacks. A chart with one of these changes may have its Services."""
     if any(it.change in changes for it in unshown):
         return frozenset(it for it in missing if it.kind != SERVICE)
     return frozenset(missing)
 
 
-def _mistake(it: Misspelt) -> Misspelt:
+def _without_place(it: Misspelt) -> Misspelt:
     """Return a finding without its place, which differs between the sides."""
     return replace(it, where="")
 
 
-def _unchanged_skipped(side: FilesRead, other: FilesRead) -> tuple[SkippedFile, ...]:
+def _require_skipped_unchanged(side: FilesRead, other: FilesRead) -> tuple[SkippedFile, ...]:
     """Return what pic cannot read on one side, and the other side has with the same content.
 
     Raises:
@@ -141,20 +157,20 @@ def _unchanged_skipped(side: FilesRead, other: FilesRead) -> tuple[SkippedFile, 
     return tuple(it for it in side.skipped if it.digest not in changed)
 
 
-def _by_ref(raw: RawSnapshot) -> dict[Ref, Raw]:
+def _index_by_ref(raw: RawSnapshot) -> dict[Ref, Raw]:
     # pic writes these two kinds itself, so a file must not pass for what is deployed.
     kinds = sorted(raw.objects.keys() - {RESOURCE, CONFIG_MAP})
-    return {_ref(kind, body): body for kind in kinds for body in raw.objects[kind]}
+    return {_make_ref(kind, body): body for kind in kinds for body in raw.objects[kind]}
 
 
-def _ref(kind: str, body: Raw) -> Ref:
-    return Ref(kind, *overlay.key_of(kind, body))
+def _make_ref(kind: str, body: Raw) -> Ref:
+    return Ref(kind, *overlay.compute_key(kind, body))
 
 
-def _aged(raw: RawSnapshot, origins: Mapping[Ref, str]) -> RawSnapshot:
+def _with_creation_time(raw: RawSnapshot, origins: Mapping[Ref, str]) -> RawSnapshot:
     objects: dict[str, list[Raw]] = {kind: [] for kind in raw.objects}
     places = {}
-    for ref, body in _by_ref(raw).items():
+    for ref, body in _index_by_ref(raw).items():
         aged = dict(body)
         metadata = body.get("metadata")
         if isinstance(metadata, Mapping):
@@ -164,16 +180,17 @@ def _aged(raw: RawSnapshot, origins: Mapping[Ref, str]) -> RawSnapshot:
     return replace(raw, objects=objects, origins=places)
 
 
-def _unfilled(
+def _check_unfilled_variables(
     raw: RawSnapshot, bodies: Mapping[Ref, Raw], touched: frozenset[Ref], settings: Settings
 ) -> Iterator[str]:
     """Yield the variables without a value, and refuse one in an object that the branch touches."""
     for ref, body in bodies.items():
-        variable = variable_of(body, {})
+        variable = find_unfilled_variable(body, {})
         if not variable or branch.is_foreign(ref.kind, body, settings):
             continue
         if ref in touched:
             raise ManifestError(
-                raw.origins.get(id(body), ref.kind), branch.unfilled_problem(variable, ref.kind)
+                raw.origins.get(id(body), ref.kind),
+                branch.describe_unfilled_variable(variable, ref.kind),
             )
         yield variable

@@ -28,7 +28,7 @@ from pic.settings.kinds import (
     KINDS,
     RESOURCE,
     SERVICE,
-    optional_kinds,
+    select_optional_kinds,
 )
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, pangolin
@@ -36,8 +36,8 @@ from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import account, default_class, manifests, outside, overlay
 from pic.snapshot.files.manifest_files import STDIN
 from pic.snapshot.files.manifests import FileOptions
-from pic.snapshot.files.unfilled import is_nameless, variable_of
-from pic.snapshot.loose import kind_of, maps_at, name_of, word
+from pic.snapshot.files.unfilled import find_unfilled_variable, is_nameless
+from pic.snapshot.loose import get_maps, get_name, get_referent_kind, get_str
 
 # What `helm template` calls a release whose name it was not told.
 _NAMELESS_RELEASE = "release-name"
@@ -113,12 +113,12 @@ def read_files(
     return assemble.from_manifests(read, schema)
 
 
-def _for_stack(options: FileOptions, settings: Settings) -> FileOptions:
-    also = tuple(kind.name for kind in optional_kinds(settings))
+def _with_stack_kinds(options: FileOptions, settings: Settings) -> FileOptions:
+    also = tuple(kind.name for kind in select_optional_kinds(settings))
     return replace(options, sources=settings.sources, also=also)
 
 
-def offline_snapshot(
+def read_offline_snapshot(
     paths: Sequence[str],
     settings: Settings,
     options: FileOptions | None = None,
@@ -138,27 +138,34 @@ def offline_snapshot(
     Raises:
         ManifestError: A file cannot be read.
     """
-    options = _for_stack(options or FileOptions(), settings)
-    raw = read_files(paths, offline_schema(settings), options, stdin)
-    return as_cluster(raw, settings, complete=complete)
+    options = _with_stack_kinds(options or FileOptions(), settings)
+    raw = read_files(paths, choose_offline_schema(settings), options, stdin)
+    return build_offline_snapshot(raw, settings, complete=complete)
 
 
 def read_side(paths: Sequence[str], settings: Settings, options: FileOptions) -> RawSnapshot:
     """Read as much of the files of one commit as a deployment with its settings would."""
-    files = read_files(paths, offline_schema(settings), _for_stack(options, settings))
-    return as_read(files, settings)
+    files = read_files(paths, choose_offline_schema(settings), _with_stack_kinds(options, settings))
+    return restrict_to_stack(files, settings)
 
 
-def offline_schema(settings: Settings) -> Schema:
+def choose_offline_schema(settings: Settings) -> Schema:
     """Return what a host can hold, where there is no CRD to ask."""
-    return pangolin.fixed_schema(settings) or pangolin.SCHEMA_TARGETS
+    return pangolin.choose_fixed_schema(settings) or pangolin.SCHEMA_TARGETS
 
 
-def as_cluster(raw: RawSnapshot, settings: Settings, *, complete: bool = False) -> Snapshot:
-    """Build a snapshot from objects that are in no cluster, as `offline_snapshot` does."""
+def build_offline_snapshot(
+    raw: RawSnapshot, settings: Settings, *, complete: bool = False
+) -> Snapshot:
+    """Build a snapshot from objects that are in no cluster, as `read_offline_snapshot` does."""
     files = replace(raw.files or FilesRead(), partial=not complete)
-    raw = replace(overlay.restrict(assemble.as_live(raw), namespaces_read(settings)), files=files)
-    return assemble.snapshot(overlay.as_created(raw))
+    raw = replace(
+        overlay.restrict_to_namespaces(
+            assemble.treat_as_live(raw), list_namespaces_by_kind(settings)
+        ),
+        files=files,
+    )
+    return assemble.build_snapshot(overlay.with_default_class(raw))
 
 
 def check_stdin(*groups: Sequence[str]) -> None:
@@ -174,7 +181,7 @@ def check_stdin(*groups: Sequence[str]) -> None:
         raise SettingsError(["use - only once. Standard input can be read only once"])
 
 
-def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
+def read_proposal(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
     """Add the files of a branch to the live objects, and take out what the branch deletes.
 
     Raises:
@@ -193,35 +200,39 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
         )
     if not branch:
         return Proposal(raw)
-    paths = (_existing_manifests(branch), branch.base, branch.removed)
-    _refuse_empty([*paths[0], *branch.base] if branch.base else ())
+    paths = (_list_existing_manifests(branch), branch.base, branch.removed)
+    _refuse_empty_files([*paths[0], *branch.base] if branch.base else ())
     # A guess could hide a deletion.
     options = replace(
-        _for_stack(branch.options, settings), guess=not branch.deletes, listed=bool(branch.base)
+        _with_stack_kinds(branch.options, settings),
+        guess=not branch.deletes,
+        listed=bool(branch.base),
     )
     new, old, removed = (
-        as_read(read_files(group, raw.schema, options), settings) for group in paths
+        restrict_to_stack(read_files(group, raw.schema, options), settings) for group in paths
     )
     _refuse_nameless_release(new, raw)
     # An object that only moves to another file is in `new` as well, so it is not removed.
-    remaining = overlay.remove(overlay.remove(raw, old, new), removed, new)
+    remaining = overlay.subtract_objects(overlay.subtract_objects(raw, old, new), removed, new)
     # The notice that Pi-hole did not answer must count as new, so that the review shows it: its
     # reader has to know that the records were not compared.
     live = replace(raw, unread={name: why for name, why in raw.unread.items() if name != PIHOLE})
     # A notice counts as new if it exists neither live nor on the target branch.
-    filled_old, unfilled_old = _filled(old, raw)
-    target = replace(overlay.lay_over(live, filled_old, old), files=_said_of_objects(old.files))
+    filled_old, unfilled_old = _split_off_unfilled(old, raw)
+    target = replace(
+        overlay.lay_over(live, filled_old, old), files=_select_object_findings(old.files)
+    )
     before = (live, target) if branch.base else (live,)
-    exposures = outside.exposures(raw, new=new, old=old, removed=removed)
+    exposures = outside.find_exposures(raw, new=new, old=old, removed=removed)
     # Only the files of the branch: a report always says what it could not show of them.
-    filled, unfilled = _filled(new, raw)
-    _refuse_changed(unfilled, new, old, settings)
+    filled, unfilled = _split_off_unfilled(new, raw)
+    _refuse_hidden_changes(unfilled, new, old, settings)
     # With a variable in its name, pic cannot tell whether the branch deletes an object.
     unfilled += [it for it in unfilled_old if is_nameless(it.body)]
     files = new.files or FilesRead()
     old_files = old.files or FilesRead()
     if branch.base:
-        files = account.of(files, old_files, settings)
+        files = account.account_for_changes(files, old_files, settings)
     files = replace(
         _with_removed(files, removed.files or FilesRead()),
         unfilled=tuple(sorted({it.variable for it in unfilled if it.is_live or branch.base})),
@@ -235,7 +246,7 @@ def propose(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
 def _find_live_elsewhere(guessed: Collection[Ref], live: RawSnapshot) -> Iterator[Ref]:
     """Yield each object that the cluster has by name, but not in the guessed namespace."""
     for kind in {about.kind for about in guessed}:
-        keys = overlay.by_key(live, kind)
+        keys = overlay.index_by_key(live, kind)
         names = {name for _, name in keys}
         for about in guessed:
             is_live = (about.namespace, about.name) in keys
@@ -243,7 +254,7 @@ def _find_live_elsewhere(guessed: Collection[Ref], live: RawSnapshot) -> Iterato
                 yield about
 
 
-def _refuse_empty(paths: Sequence[str]) -> None:
+def _refuse_empty_files(paths: Sequence[str]) -> None:
     """Refuse two branches that both are empty files, as a failed `helm template > FILE` leaves.
 
     Raises:
@@ -256,7 +267,7 @@ def _refuse_empty(paths: Sequence[str]) -> None:
         raise ManifestError(paths[0], problem)
 
 
-def _said_of_objects(files: FilesRead | None) -> FilesRead | None:
+def _select_object_findings(files: FilesRead | None) -> FilesRead | None:
     """Return the findings of the target branch that are no news on a branch that has them too."""
     return files and FilesRead(unused=files.unused, secrets=files.secrets, unquoted=files.unquoted)
 
@@ -280,8 +291,8 @@ def _refuse_nameless_release(new: RawSnapshot, live: RawSnapshot) -> None:
     """
     for kind in (INGRESS, HTTP_ROUTE, SERVICE):
         for body in new.objects.get(kind, ()):
-            name = name_of(body)
-            names = map(name_of, live.objects.get(kind, ()))
+            name = get_name(body)
+            names = map(get_name, live.objects.get(kind, ()))
             if _NAMELESS_RELEASE in name and name not in names:
                 raise ManifestError(
                     new.origins.get(id(body), kind),
@@ -301,17 +312,19 @@ class _Unfilled:
     is_live: bool
 
 
-def _filled(files: RawSnapshot, raw: RawSnapshot) -> tuple[RawSnapshot, list[_Unfilled]]:
+def _split_off_unfilled(
+    files: RawSnapshot, raw: RawSnapshot
+) -> tuple[RawSnapshot, list[_Unfilled]]:
     """Return the files without what would replace a live object by one with a variable.
 
     Its hosts would look removed. The second value is all objects with a variable.
     """
     unfilled: list[_Unfilled] = []
     for kind in sorted((files.objects.keys() & BY_NAME.keys()) - {RESOURCE}):
-        live = overlay.by_key(raw, kind)
+        live = overlay.index_by_key(raw, kind)
         for body in files.objects[kind]:
-            twin = live.get(overlay.key_of(kind, body))
-            if variable := variable_of(body, twin or {}):
+            twin = live.get(overlay.compute_key(kind, body))
+            if variable := find_unfilled_variable(body, twin or {}):
                 unfilled.append(_Unfilled(kind, body, variable, twin is not None))
     left_out = {id(it.body) for it in unfilled if it.is_live}
     objects = {
@@ -321,7 +334,7 @@ def _filled(files: RawSnapshot, raw: RawSnapshot) -> tuple[RawSnapshot, list[_Un
     return replace(files, objects=objects), unfilled
 
 
-def _refuse_changed(
+def _refuse_hidden_changes(
     unfilled: Sequence[_Unfilled], new: RawSnapshot, old: RawSnapshot, settings: Settings
 ) -> None:
     """Refuse a branch that may change a live object in a way that a variable hides.
@@ -335,27 +348,27 @@ def _refuse_changed(
         may_be_live = it.is_live or (before and is_nameless(it.body))
         if may_be_live and not is_foreign(it.kind, it.body, settings) and it.body not in before:
             where = new.origins.get(id(it.body), it.kind)
-            raise ManifestError(where, unfilled_problem(it.variable, it.kind))
+            raise ManifestError(where, describe_unfilled_variable(it.variable, it.kind))
 
 
 def is_foreign(kind: str, body: Raw, settings: Settings) -> bool:
     """Say whether an object is for another class or Gateway, whatever its variables are."""
     if kind == HTTP_ROUTE:
-        parents = [*maps_at(body, "spec", "parentRefs")]
+        parents = [*get_maps(body, "spec", "parentRefs")]
         return bool(parents) and all(_is_unlisted(it, body, settings) for it in parents)
-    name = manifests.class_of(body) if kind == INGRESS else ""
+    name = manifests.get_class_name(body) if kind == INGRESS else ""
     return bool(name) and "${" not in name and not selection.may_be_ours(name, settings)
 
 
 def _is_unlisted(parent: Raw, route: Raw, settings: Settings) -> bool:
-    namespace = word(parent, "namespace") or word(route, "metadata", "namespace")
-    name = f"{namespace}/{word(parent, 'name')}"
-    if "${" in name or kind_of(parent, GATEWAY) != GATEWAY:
+    namespace = get_str(parent, "namespace") or get_str(route, "metadata", "namespace")
+    name = f"{namespace}/{get_str(parent, 'name')}"
+    if "${" in name or get_referent_kind(parent, GATEWAY) != GATEWAY:
         return False
     return not any(fnmatchcase(name, it.gateway) for it in settings.gateways)
 
 
-def unfilled_problem(variable: str, kind: str) -> str:
+def describe_unfilled_variable(variable: str, kind: str) -> str:
     """Return why pic cannot review a changed object that has a variable without a value."""
     return (
         f"variable not filled in: {variable}. pic cannot tell what this {kind} changes. Pass"
@@ -363,7 +376,7 @@ def unfilled_problem(variable: str, kind: str) -> str:
     )
 
 
-def _existing_manifests(branch: Branch) -> Sequence[str]:
+def _list_existing_manifests(branch: Branch) -> Sequence[str]:
     """Return the manifests without paths that the branch has deleted.
 
     Only a branch with base files can delete a path. A mistyped path then shows up as the removal
@@ -375,19 +388,20 @@ def _existing_manifests(branch: Branch) -> Sequence[str]:
     return [path for path in branch.manifests if path == STDIN or os.path.lexists(path)]
 
 
-def as_read(files: RawSnapshot, settings: Settings) -> RawSnapshot:
+def restrict_to_stack(files: RawSnapshot, settings: Settings) -> RawSnapshot:
     """Return as much of the objects of files as a deployment would read of them."""
-    files = overlay.restrict(files, namespaces_read(settings))
+    files = overlay.restrict_to_namespaces(files, list_namespaces_by_kind(settings))
     kind = BY_NAME[INGRESS_CLASS]
     if INGRESS_CLASS not in files.objects or kind.needed(settings) or kind.wanted(settings):
         return files
-    classes = list(map(default_class.bare, files.objects[INGRESS_CLASS]))
+    classes = list(map(default_class.without_pic_annotations, files.objects[INGRESS_CLASS]))
     return replace(files, objects={**files.objects, INGRESS_CLASS: classes})
 
 
-def namespaces_read(settings: Settings) -> dict[str, Sequence[str]]:
+def list_namespaces_by_kind(settings: Settings) -> dict[str, Sequence[str]]:
     """Return the namespaces that a live run reads, by kind, without kinds that it reads in all."""
     namespaces = {
-        kind.name: kind.optional_namespaces(settings) or kind.namespaces(settings) for kind in KINDS
+        kind.name: kind.list_optional_namespaces(settings) or kind.namespaces(settings)
+        for kind in KINDS
     }
     return {name: places for name, places in namespaces.items() if any(places)}

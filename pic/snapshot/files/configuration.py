@@ -15,7 +15,7 @@ from pic.model.secrets import LABEL
 from pic.snapshot.files import embedded, producers
 from pic.snapshot.files.gatekeepers import Gatekeepers
 from pic.snapshot.files.manifest_files import KUSTOMIZATIONS
-from pic.snapshot.loose import group_of, maps_at, maps_in, part, texts_in, word
+from pic.snapshot.loose import get_api_group, get_map, get_maps, get_str, walk_maps, walk_strings
 
 _KINDS = ("ConfigMap", "Secret")
 _VARIABLE = re.compile(r"\$\{[^}]*\}|\{\{.*?\}\}")
@@ -26,9 +26,9 @@ _PLACING = ("resources", "namespace")
 _FEEDS = ("valuesFrom", "substituteFrom", "valuesSecrets")
 
 
-def is_one(entry: FileEntry) -> bool:
+def is_config_map_or_secret(entry: FileEntry) -> bool:
     """Say whether an entry is a ConfigMap or a Secret."""
-    return entry.about.kind in _KINDS and not group_of(part(entry.content))
+    return entry.about.kind in _KINDS and not get_api_group(get_map(entry.content))
 
 
 class Configuration:
@@ -37,16 +37,18 @@ class Configuration:
     def __init__(self, sides: Sequence[FilesRead], gatekeepers: Gatekeepers) -> None:
         self._gatekeepers = gatekeepers
         self._has_tools = any(it.chooses_by_path for it in sides)
-        readers = [reader for side in sides for reader in _readers(side)]
-        self._names = {name for text in texts_in(readers) for name in _NAME.findall(text)}
+        readers = [reader for side in sides for reader in _find_readers(side)]
+        self._names = {name for text in walk_strings(readers) for name in _NAME.findall(text)}
         self._fed = {
-            _VARIABLE.sub("*", word(source, "name"))
-            for holder in maps_in(readers)
+            _VARIABLE.sub("*", get_str(source, "name"))
+            for holder in walk_maps(readers)
             for key in _FEEDS
-            for source in maps_at(holder, key)
+            for source in get_maps(holder, key)
         }
         # Argo CD finds its clusters, repositories and plugins by their labels.
-        argo = (it for side in sides for it in side.producers if producers.is_of_argo(it.body))
+        argo = (
+            it for side in sides for it in side.producers if producers.is_argo_application(it.body)
+        )
         self._of_argo = {"argocd", *(it.about.namespace for it in argo)}
 
     def is_harmless(self, entry: FileEntry) -> bool:
@@ -56,13 +58,13 @@ class Configuration:
         if not namespace and self._has_tools:
             return False
         namespace = namespace or "default"
-        if self._gatekeepers.are_in(namespace) or namespace in self._of_argo:
+        if self._gatekeepers.are_in_namespace(namespace) or namespace in self._of_argo:
             return False
-        body = part(entry.content)
-        if LABEL in part(body, "metadata", "labels") or _VARIABLE.search(str(entry.about)):
+        body = get_map(entry.content)
+        if LABEL in get_map(body, "metadata", "labels") or _VARIABLE.search(str(entry.about)):
             return False
         # A release in another repository may take these values.
-        if "values.yaml" in (*part(body, "data"), *part(body, "stringData")):
+        if "values.yaml" in (*get_map(body, "data"), *get_map(body, "stringData")):
             return False
         if embedded.has_annotation(body) or embedded.has_ingress(body):
             return False
@@ -76,20 +78,24 @@ class Configuration:
         return any(f"-{name}-" in f"-{it}-" or fnmatchcase(name, it) for it in self._fed)
 
 
-def _readers(files: FilesRead) -> Iterator[object]:
+def _find_readers(files: FilesRead) -> Iterator[object]:
     """Yield what may name an object that it reads: releases, files, Flux's objects, annotations."""
     for body in (it.body for it in files.producers):
         # The name and the path of an Application are often those of an application's ConfigMap.
-        yield [it.get("helm") for it in maps_in(body)] if producers.is_of_argo(body) else body
+        yield (
+            [it.get("helm") for it in walk_maps(body)]
+            if producers.is_argo_application(body)
+            else body
+        )
     for entry in files.entries:
-        body = part(entry.content)
+        body = get_map(entry.content)
         if PurePosixPath(entry.about.name).name in KUSTOMIZATIONS:
             yield {key: value for key, value in body.items() if key not in _PLACING}
-        elif entry.role is EntryRole.FILE or "fluxcd." in group_of(body):
+        elif entry.role is EntryRole.FILE or "fluxcd." in get_api_group(body):
             yield entry.content
         elif entry.role is EntryRole.PLANNED and entry.about.kind not in (*ASKING_KINDS, GATEWAY):
             # A proxy's filter may take its users from a Secret.
             yield body.get("spec")
-            yield [*part(body, "metadata", "annotations").values()]
-        elif not is_one(entry):
-            yield [*part(body, "metadata", "annotations").values()]
+            yield [*get_map(body, "metadata", "annotations").values()]
+        elif not is_config_map_or_secret(entry):
+            yield [*get_map(body, "metadata", "annotations").values()]

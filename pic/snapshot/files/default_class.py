@@ -9,50 +9,52 @@ from collections.abc import Iterable
 from pic.core.json_values import Raw
 from pic.planning.sources.annotations import LEGACY_CLASS
 from pic.snapshot import parse
-from pic.snapshot.loose import maps_at, name_of, part, word
+from pic.snapshot.loose import get_map, get_maps, get_name, get_str
 
 _FIELD = "ingressClassName"
 # What these field managers have written survives an apply of a file that lacks it.
 _BY_HAND = ("kubectl-edit", "kubectl-patch")
 
 
-def among(classes: Iterable[Raw]) -> str:
+def choose_default(classes: Iterable[Raw]) -> str:
     """Return the default class, or an empty name. The newest wins, and then the first by name."""
     defaults = [
-        it for it in classes if word(it, "metadata", "annotations", parse.DEFAULT_CLASS) == "true"
+        it
+        for it in classes
+        if get_str(it, "metadata", "annotations", parse.DEFAULT_CLASS) == "true"
     ]
-    defaults.sort(key=name_of)
-    return name_of(max(defaults, key=_creation, default=None))
+    defaults.sort(key=get_name)
+    return get_name(max(defaults, key=_rank_by_creation, default=None))
 
 
-def _creation(body: Raw) -> tuple[bool, str]:
+def _rank_by_creation(body: Raw) -> tuple[bool, str]:
     # A class that only a file has is yet to be created.
-    created = parse.timestamp(part(body, "metadata").get("creationTimestamp"))
+    created = parse.parse_timestamp(get_map(body, "metadata").get("creationTimestamp"))
     return not created, created
 
 
-def bare(ingress_class: Raw) -> Raw:
+def without_pic_annotations(ingress_class: Raw) -> Raw:
     """Return a class without pic's annotations, for a stack whose deployments read no classes.
 
     Otherwise a review would show a protection that the deployment does not apply.
     """
     mark = {
-        parse.DEFAULT_CLASS: word(ingress_class, "metadata", "annotations", parse.DEFAULT_CLASS)
+        parse.DEFAULT_CLASS: get_str(ingress_class, "metadata", "annotations", parse.DEFAULT_CLASS)
     }
-    metadata = {**part(ingress_class, "metadata"), "annotations": mark, "labels": {}}
+    metadata = {**get_map(ingress_class, "metadata"), "annotations": mark, "labels": {}}
     return {**ingress_class, "metadata": metadata}
 
 
-def on_create(ingress: Raw, default: str) -> Raw:
+def simulate_create(ingress: Raw, default: str) -> Raw:
     """Return a new Ingress as the API server would store it."""
     # Even an empty annotation keeps the default away.
-    is_annotated = LEGACY_CLASS in part(ingress, "metadata", "annotations")
-    if is_annotated or part(ingress, "spec").get(_FIELD) is not None:
+    is_annotated = LEGACY_CLASS in get_map(ingress, "metadata", "annotations")
+    if is_annotated or get_map(ingress, "spec").get(_FIELD) is not None:
         return ingress
     return _with_class(ingress, default)
 
 
-def on_update(ingress: Raw, live: Raw, base: Raw | None, default: str) -> Raw:
+def simulate_update(ingress: Raw, live: Raw, base: Raw | None, default: str) -> Raw:
     """Return an Ingress as an apply would leave it: that removes only what was applied before.
 
     Args:
@@ -62,27 +64,27 @@ def on_update(ingress: Raw, live: Raw, base: Raw | None, default: str) -> Raw:
         default: The default class of the cluster.
     """
     # Whether a null removes the class depends on the tool. A review must not hide a public host.
-    if part(ingress, "spec").get(_FIELD) is not None or _was_applied(live, base, default):
+    if get_map(ingress, "spec").get(_FIELD) is not None or _was_applied(live, base, default):
         return ingress
-    return _with_class(ingress, word(live, "spec", _FIELD))
+    return _with_class(ingress, get_str(live, "spec", _FIELD))
 
 
 def _was_applied(live: Raw, base: Raw | None, default: str) -> bool:
     """Say whether the class of a live Ingress comes from an earlier version of its file."""
     if base is not None:
-        return bool(word(base, "spec", _FIELD))
-    entries = maps_at(live, "metadata", "managedFields")
-    writers = [it for it in entries if "f:spec" in part(it, "fieldsV1")]
+        return bool(get_str(base, "spec", _FIELD))
+    entries = get_maps(live, "metadata", "managedFields")
+    writers = [it for it in entries if "f:spec" in get_map(it, "fieldsV1")]
     if not writers:
         # A snapshot file has no field managers.
-        return word(live, "spec", _FIELD) != default
+        return get_str(live, "spec", _FIELD) != default
     # What the API server has filled in belongs to no field manager.
-    owners = (it for it in writers if f"f:{_FIELD}" in part(it, "fieldsV1", "f:spec"))
-    return any(word(it, "manager") not in _BY_HAND for it in owners)
+    owners = (it for it in writers if f"f:{_FIELD}" in get_map(it, "fieldsV1", "f:spec"))
+    return any(get_str(it, "manager") not in _BY_HAND for it in owners)
 
 
 def _with_class(ingress: Raw, name: str) -> Raw:
-    spec = part(ingress, "spec")
+    spec = get_map(ingress, "spec")
     # A malformed spec must stay as it is, so that the parser reports it.
     if not name or not spec:
         return ingress

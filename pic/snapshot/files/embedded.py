@@ -4,7 +4,7 @@ import re
 
 from pic.model.names import DNS_PREFIX, HTTP_ROUTE, INGRESS
 from pic.planning.sources.keys import PREFIX
-from pic.snapshot.loose import texts_in
+from pic.snapshot.loose import walk_strings
 
 _URL_HOST = re.compile(r"://[\w.-]+")
 _ANNOTATION = re.compile(rf"(?<![\w-])(?:{re.escape(PREFIX)}|{re.escape(DNS_PREFIX)})")
@@ -13,15 +13,15 @@ _MANIFEST = re.compile(rf"""\bkind"?: *["']?(?:{INGRESS}|{HTTP_ROUTE})\b|\bingre
 
 def has_annotation(value: object) -> bool:
     """Say whether a key or a string at any depth contains an annotation of pic."""
-    return any(_ANNOTATION.search(_unescaped(it)) for it in texts_in(value))
+    return any(_ANNOTATION.search(_unescape_text(it)) for it in walk_strings(value))
 
 
 def has_ingress(value: object) -> bool:
     """Say whether a string at any depth has the YAML or JSON of an Ingress or a route."""
-    return any(map(_MANIFEST.search, texts_in(value)))
+    return any(map(_MANIFEST.search, walk_strings(value)))
 
 
-def _unescaped(text: str) -> str:
+def _unescape_text(text: str) -> str:
     # A JSON patch writes a slash as ~1, and Helm's --set puts a backslash before each dot.
     plain = text.replace("~1", "/").replace("\\n", "\n").replace("\\", "")
     return _URL_HOST.sub("", plain)

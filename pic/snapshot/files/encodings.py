@@ -23,7 +23,7 @@ _OTHERS = (
 )
 
 
-def decoded(content: str | bytes, source: str) -> str:
+def decode_content(content: str | bytes, source: str) -> str:
     """Return the text of a file without byte order marks between its documents.
 
     Raises:
@@ -31,7 +31,7 @@ def decoded(content: str | bytes, source: str) -> str:
     """
     data = content.encode("utf-8", "surrogatepass") if isinstance(content, str) else content
     problem = "the file is not UTF-8 text"
-    if encoding := _other_encoding(data):
+    if encoding := _detect_other_encoding(data):
         problem = f"{problem}: it is {encoding}; save it as UTF-8"
         raise ManifestError(f"{source}:1", problem)
     try:
@@ -42,7 +42,7 @@ def decoded(content: str | bytes, source: str) -> str:
     return _MARKS.sub(r"\g<before>", text) if MARK in text else text
 
 
-def _other_encoding(data: bytes) -> str:
+def _detect_other_encoding(data: bytes) -> str:
     """Return the encoding of a text that is not UTF-8, as far as its first bytes tell it."""
     for name, marks in _OTHERS:
         if data.startswith(marks):

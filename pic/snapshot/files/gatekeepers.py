@@ -11,11 +11,11 @@ from pic.core.json_values import Raw
 from pic.model.files import FileEntry, FilesRead
 from pic.model.names import SERVICE
 from pic.settings.fields import GatewayDestination
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import choose_register_namespace
 from pic.settings.other_sources import PROJECT
 from pic.settings.parse import Settings
 from pic.snapshot.files import irrelevant, settings_file
-from pic.snapshot.loose import maps_at, maps_in, part, texts_in, word
+from pic.snapshot.loose import get_map, get_maps, get_str, walk_maps, walk_strings
 
 _NAME_LABEL = "app.kubernetes.io/name"
 # The names of pic's own manifests. A patch of one has no image.
@@ -36,42 +36,42 @@ class Gatekeepers:
         self._services = {(it.backend.namespace, it.backend.service) for it in settings.controllers}
         entries = [entry for side in sides for entry in side.entries]
         self._selectors = [
-            part(it.content, "spec", "selector")
+            get_map(it.content, "spec", "selector")
             for it in entries
             if it.about.kind == SERVICE and (it.about.namespace, it.about.name) in self._services
         ]
-        workloads = [it for it in entries if self.has(it)]
+        workloads = [it for it in entries if self.has_workload(it)]
         self._named = {
-            re.split("[/=]", it)[-1] for it in texts_in([it.content for it in workloads])
+            re.split("[/=]", it)[-1] for it in walk_strings([it.content for it in workloads])
         }
 
-        namespaces = {PROJECT, register_namespace(settings)}
+        namespaces = {PROJECT, choose_register_namespace(settings)}
         namespaces.update(it.about.namespace for it in workloads)
         namespaces.update(namespace for namespace, _ in self._services)
         for gateway in gateways:
             namespaces.update(it.rpartition("/")[0] for it in (gateway.gateway, gateway.service))
         for side in sides:
-            namespaces.update(_namespaces_of_release(side))
+            namespaces.update(_list_release_namespaces(side))
         self._namespaces = set(filter(None, namespaces))
 
-    def has(self, entry: FileEntry) -> bool:
+    def has_workload(self, entry: FileEntry) -> bool:
         """Say whether an entry is a workload that runs pic or a listed proxy."""
-        body = part(entry.content)
+        body = get_map(entry.content)
         if not irrelevant.runs_pods(body):
             return False
         return _runs_pic(body) or self._runs_proxy(entry, body)
 
-    def use(self, name: str) -> bool:
+    def use_object(self, name: str) -> bool:
         """Say whether one of them names an object, such as the ConfigMap that it mounts."""
         return name in self._named
 
-    def are_in(self, namespace: str) -> bool:
+    def are_in_namespace(self, namespace: str) -> bool:
         """Say whether a namespace is that of pic or of a listed proxy."""
         # `pic:gateways` may have a pattern for a namespace.
         return any(fnmatchcase(namespace, it) for it in self._namespaces)
 
     def _runs_proxy(self, entry: FileEntry, body: Raw) -> bool:
-        has_image = any(map(_PROXY_IMAGE.search, _images(body)))
+        has_image = any(map(_PROXY_IMAGE.search, _list_images(body)))
         # The controller of a Gateway may run in any namespace.
         if has_image and self._has_gateways:
             return True
@@ -79,7 +79,7 @@ class Gatekeepers:
         beside = [name for namespace, name in self._services if about.namespace in ("", namespace)]
         if not beside:
             return False
-        labels = [part(it, "labels") for it in maps_in(body)]
+        labels = [get_map(it, "labels") for it in walk_maps(body)]
         is_selected = any(
             selector and selector.items() <= it.items()
             for selector in self._selectors
@@ -89,37 +89,37 @@ class Gatekeepers:
 
 
 def _runs_pic(body: Raw) -> bool:
-    if _OF_PIC.fullmatch(word(body, "metadata", "name")):
+    if _OF_PIC.fullmatch(get_str(body, "metadata", "name")):
         return True
-    if any(it.rpartition("/")[2] == PROJECT for it in _images(body)):
+    if any(it.rpartition("/")[2] == PROJECT for it in _list_images(body)):
         return True
-    if any(it.get(_NAME_LABEL) == PROJECT for it in maps_in(body)):
+    if any(it.get(_NAME_LABEL) == PROJECT for it in walk_maps(body)):
         return True
-    return any(_STARTS_PIC.search(_command_line(it)) for it in _containers(body))
+    return any(_STARTS_PIC.search(_format_command_line(it)) for it in _list_containers(body))
 
 
-def _containers(body: Raw) -> Iterator[Raw]:
-    for holder in maps_in(body):
-        yield from maps_at(holder, "containers")
-        yield from maps_at(holder, "initContainers")
+def _list_containers(body: Raw) -> Iterator[Raw]:
+    for holder in walk_maps(body):
+        yield from get_maps(holder, "containers")
+        yield from get_maps(holder, "initContainers")
 
 
-def _images(body: Raw) -> Iterator[str]:
+def _list_images(body: Raw) -> Iterator[str]:
     """Yield the image of each container, without its tag and its digest."""
-    for container in _containers(body):
-        yield re.sub(r"(:[^/@]*)?(@.*)?$", "", word(container, "image"), count=1)
+    for container in _list_containers(body):
+        yield re.sub(r"(:[^/@]*)?(@.*)?$", "", get_str(container, "image"), count=1)
 
 
-def _command_line(container: Raw) -> str:
+def _format_command_line(container: Raw) -> str:
     lists = (container.get(key) for key in ("command", "args"))
     return " ".join(
         str(it) for arguments in lists if isinstance(arguments, list) for it in arguments
     )
 
 
-def _namespaces_of_release(files: FilesRead) -> Iterator[str]:
+def _list_release_namespaces(files: FilesRead) -> Iterator[str]:
     """Yield the namespaces that a release of pic's chart names."""
     for body in (it.body for it in files.producers if settings_file.installs_pic(it.body)):
-        destination = word(body, "spec", "targetNamespace")
-        yield destination or word(body, "spec", "destination", "namespace")
-        yield word(body, "metadata", "namespace")
+        destination = get_str(body, "spec", "targetNamespace")
+        yield destination or get_str(body, "spec", "destination", "namespace")
+        yield get_str(body, "metadata", "namespace")

@@ -22,12 +22,12 @@ class Repository:
 
     root: Path
 
-    def commit(self, revision: str) -> str:
+    def resolve_commit(self, revision: str) -> str:
         """Return the commit that a revision names; empty if the clone has none."""
-        named = self._run("rev-parse", "--verify", "--end-of-options", f"{revision}^{{commit}}")
+        named = self._run_git("rev-parse", "--verify", "--end-of-options", f"{revision}^{{commit}}")
         return "" if named.returncode else named.stdout.strip()
 
-    def fork_point(self, revision: str) -> str:
+    def find_fork_point(self, revision: str) -> str:
         """Return the commit at which HEAD has left a revision.
 
         What the target branch has gained since then would look as if the branch removed it.
@@ -35,22 +35,22 @@ class Repository:
         Raises:
             SettingsError: The clone lacks the revision, or that commit.
         """
-        is_shallow = self._output("rev-parse", "--is-shallow-repository").strip() == "true"
-        named = self.commit(revision)
+        is_shallow = self._run_git_checked("rev-parse", "--is-shallow-repository").strip() == "true"
+        named = self.resolve_commit(revision)
         if not named:
-            advice = self._how_to_fetch(revision, is_shallow=is_shallow)
+            advice = self._describe_how_to_fetch(revision, is_shallow=is_shallow)
             problem = f"--base {revision} is neither a path nor a commit that this clone has"
             raise SettingsError([f"{problem}. {advice}"])
-        common = self._run("merge-base", "HEAD", named)
+        common = self._run_git("merge-base", "HEAD", named)
         if common.returncode:
             advice = _DEEPEN if is_shallow else "Check that commit out, and pass its folder"
             raise SettingsError([f"--base {revision} has no commit in common with HEAD. {advice}"])
         return common.stdout.strip()
 
-    def _how_to_fetch(self, revision: str, *, is_shallow: bool) -> str:
+    def _describe_how_to_fetch(self, revision: str, *, is_shallow: bool) -> str:
         """Name what to fetch, since a plain fetch brings a clone of one branch no other branch."""
         name = re.split(r"[~^]", revision)[0]
-        remotes = self._output("remote").split()
+        remotes = self._run_git_checked("remote").split()
         remote = next((it for it in remotes if name.startswith(f"{it}/")), "")
         wanted: list[str] = []
         then = ""
@@ -67,80 +67,84 @@ class Repository:
         return f"Correct the name, or run {shlex.join(['git', 'fetch', *wanted])}{then}"
 
     def _may_be_unfetched_branch(self, name: str) -> bool:
-        if self.commit(name) or re.fullmatch(r"[0-9a-f]{7,}", name):
+        if self.resolve_commit(name) or re.fullmatch(r"[0-9a-f]{7,}", name):
             return False
-        return not self._run("check-ref-format", "--branch", name).returncode
+        return not self._run_git("check-ref-format", "--branch", name).returncode
 
-    def export(self, commit: str, scratch: Path) -> Path:
+    def export_commit(self, commit: str, scratch: Path) -> Path:
         """Write the files of a commit to a new folder in `scratch`, and return that folder."""
         # git archive would leave out the files that .gitattributes marks as export-ignore.
         index = str(scratch / "index")
         folder = scratch / "base"
         folder.mkdir()
-        self._output("read-tree", commit, GIT_INDEX_FILE=index)
+        self._run_git_checked("read-tree", commit, GIT_INDEX_FILE=index)
         # Git LFS would download each of its files, for which a job may lack the credentials.
         arguments = "checkout-index", "--all", f"--prefix={folder}/"
-        self._output(*arguments, GIT_INDEX_FILE=index, GIT_LFS_SKIP_SMUDGE="1")
+        self._run_git_checked(*arguments, GIT_INDEX_FILE=index, GIT_LFS_SKIP_SMUDGE="1")
         return folder
 
     def tracks(self, path: Path) -> bool:
         """Say whether a file at or below a path is committed or staged."""
-        return bool(self._output("ls-files", "--", str(path)))
+        return bool(self._run_git_checked("ls-files", "--", str(path)))
 
     def has_commit_without(self, path: Path) -> bool:
         """Say whether there is a HEAD, and it has nothing at a path."""
-        listed = self._run("ls-tree", "HEAD", "--", str(path))
+        listed = self._run_git("ls-tree", "HEAD", "--", str(path))
         return not listed.returncode and not listed.stdout
 
-    def not_checked_out(self, path: Path) -> list[Path]:
+    def list_not_checked_out(self, path: Path) -> list[Path]:
         """Return the files at or below a path that a sparse checkout leaves out."""
-        entries = self._names("ls-files", "-t", "--", str(path))
+        entries = self._read_listing("ls-files", "-t", "--", str(path))
         skipped = (self.root / it.removeprefix("S ") for it in entries if it.startswith("S "))
         return [it for it in skipped if not it.exists()]
 
-    def submodules(self, commit: str) -> list[Path]:
+    def list_submodules(self, commit: str) -> list[Path]:
         """Return the folders of a commit whose files are in other repositories."""
-        return self._links("ls-tree", "-r", commit)
+        return self._read_submodule_paths("ls-tree", "-r", commit)
 
-    def _links(self, *arguments: str) -> list[Path]:
+    def _read_submodule_paths(self, *arguments: str) -> list[Path]:
         """Return the submodules in a listing whose entries begin with their mode."""
-        links = (it for it in self._names(*arguments) if it.startswith(_SUBMODULE_MODE))
+        links = (it for it in self._read_listing(*arguments) if it.startswith(_SUBMODULE_MODE))
         return [self.root / it.partition("\t")[2] for it in links]
 
-    def stored_elsewhere(self, commit: str) -> set[Path]:
+    def list_stored_elsewhere(self, commit: str) -> set[Path]:
         """Return the submodules of a commit and of the checkout, and the files of Git LFS."""
-        staged = self._links("ls-files", "--stage")
-        of_lfs = self._names("ls-files", "--", ":(attr:filter=lfs)", GIT_LITERAL_PATHSPECS="0")
-        return {*self.submodules(commit), *staged, *(self.root / it for it in of_lfs)}
+        staged = self._read_submodule_paths("ls-files", "--stage")
+        of_lfs = self._read_listing(
+            "ls-files", "--", ":(attr:filter=lfs)", GIT_LITERAL_PATHSPECS="0"
+        )
+        return {*self.list_submodules(commit), *staged, *(self.root / it for it in of_lfs)}
 
-    def changed_since(self, commit: str) -> set[Path]:
+    def list_changed_since(self, commit: str) -> set[Path]:
         """Return the tracked files in which the checkout differs from a commit."""
         arguments = "diff", "--name-only", "--no-renames", "--ignore-submodules=none", commit, "--"
-        return {self.root / it for it in self._names(*arguments, GIT_OPTIONAL_LOCKS="0")}
+        return {self.root / it for it in self._read_listing(*arguments, GIT_OPTIONAL_LOCKS="0")}
 
-    def ignored(self) -> list[Path]:
+    def list_ignored_paths(self) -> list[Path]:
         """Return the untracked files and folders that git ignores."""
         arguments = "ls-files", "--others", "--ignored", "--exclude-standard", "--directory"
-        return [self.root / it for it in self._names(*arguments)]
+        return [self.root / it for it in self._read_listing(*arguments)]
 
     def copy_origin(self, folder: Path) -> None:
         """Make a folder a repository whose remote `origin` is this one's, without credentials."""
-        url = self._run("remote", "get-url", _ORIGIN).stdout.strip()
+        url = self._run_git("remote", "get-url", _ORIGIN).stdout.strip()
         copy = Repository(folder)
-        copy._output("init", "--quiet")
+        copy._run_git_checked("init", "--quiet")
         if url:
-            copy._output("config", f"remote.{_ORIGIN}.url", _CREDENTIALS.sub(r"\1", url))
+            copy._run_git_checked("config", f"remote.{_ORIGIN}.url", _CREDENTIALS.sub(r"\1", url))
 
-    def _names(self, command: str, *arguments: str, **variables: str) -> list[str]:
-        return list(filter(None, self._output(command, "-z", *arguments, **variables).split("\0")))
+    def _read_listing(self, command: str, *arguments: str, **variables: str) -> list[str]:
+        return list(
+            filter(None, self._run_git_checked(command, "-z", *arguments, **variables).split("\0"))
+        )
 
-    def _output(self, *arguments: str, **variables: str) -> str:
-        result = self._run(*arguments, **variables)
+    def _run_git_checked(self, *arguments: str, **variables: str) -> str:
+        result = self._run_git(*arguments, **variables)
         if result.returncode:
             raise SettingsError([f"git cannot read {self.root}: {result.stderr.strip()}"])
         return result.stdout
 
-    def _run(self, *arguments: str, **variables: str) -> subprocess.CompletedProcess[str]:
+    def _run_git(self, *arguments: str, **variables: str) -> subprocess.CompletedProcess[str]:
         try:
             return subprocess.run(  # noqa: S603 - no shell
                 ["git", "-C", str(self.root), *arguments],  # noqa: S607 - the user's git
@@ -155,7 +159,7 @@ class Repository:
             raise SettingsError([problem]) from error
 
 
-def repository_of(path: Path) -> Repository | None:
+def find_repository(path: Path) -> Repository | None:
     """Return the checkout that contains an absolute path, which need not exist."""
     for folder in (path, *path.parents):
         if os.path.lexists(folder / ".git"):

@@ -4,7 +4,7 @@ import re
 from pathlib import PurePosixPath
 
 from pic.core.json_values import Raw
-from pic.snapshot.loose import group_of, word
+from pic.snapshot.loose import get_api_group, get_str
 
 _DOCUMENTATION = re.compile(
     r"(?i).*\.(md|mdx|rst|adoc|png|jpe?g|gif|svg|webp|ico|pdf)"
@@ -55,12 +55,12 @@ def is_file(path: str) -> bool:
 
 def is_workload(body: Raw) -> bool:
     """Say whether an object runs pods, or only serves to run them."""
-    return runs_pods(body) or (group_of(body), word(body, "kind")) in _FOR_WORKLOADS
+    return runs_pods(body) or (get_api_group(body), get_str(body, "kind")) in _FOR_WORKLOADS
 
 
 def runs_pods(body: Raw) -> bool:
     """Say whether an object is a Pod, or has the template of one."""
-    return (group_of(body), word(body, "kind")) in _WORKLOADS
+    return (get_api_group(body), get_str(body, "kind")) in _WORKLOADS
 
 
 def is_image(key: str) -> bool:

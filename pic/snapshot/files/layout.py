@@ -10,9 +10,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import PurePath
 from typing import NamedTuple, TypeVar
 
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.snapshot.files.manifest_files import CHART, KUSTOMIZATIONS
-from pic.snapshot.loose import group_of, maps_at, part, word
+from pic.snapshot.loose import get_api_group, get_map, get_maps, get_str
 
 OF_FLUX = "kustomize.toolkit.fluxcd.io"
 Value = TypeVar("Value")
@@ -48,28 +48,30 @@ class Layout:
         self._defaults: dict[tuple[str, ...], set[str]] = defaultdict(set)
         for path, documents in files.items():
             for document in documents:
-                self._add(PurePath(path), part(document))
+                self._add_document(PurePath(path), get_map(document))
 
-    def _add(self, file: PurePath, body: Raw) -> None:
-        spec = part(body, "spec")
-        if group_of(body) == OF_FLUX:
-            variables = part(spec, "postBuild", "substitute").items()
-            pairs = tuple(sorted((name, text(value)) for name, value in variables))
-            destination = word(spec, "targetNamespace")
-            self._flux_placements[_parts(spec)].add(
+    def _add_document(self, file: PurePath, body: Raw) -> None:
+        spec = get_map(body, "spec")
+        if get_api_group(body) == OF_FLUX:
+            variables = get_map(spec, "postBuild", "substitute").items()
+            pairs = tuple(sorted((name, as_str(value)) for name, value in variables))
+            destination = get_str(spec, "targetNamespace")
+            self._flux_placements[_split_source_path(spec)].add(
                 Placement(destination, bool(destination), pairs)
             )
-        elif (group_of(body), body.get("kind")) == ("argoproj.io", "Application"):
-            for source in (*maps_at(spec, "source"), *maps_at(spec, "sources")):
-                self._defaults[_parts(source)].add(word(spec, "destination", "namespace"))
+        elif (get_api_group(body), body.get("kind")) == ("argoproj.io", "Application"):
+            for source in (*get_maps(spec, "source"), *get_maps(spec, "sources")):
+                self._defaults[_split_source_path(source)].add(
+                    get_str(spec, "destination", "namespace")
+                )
         elif file.name in KUSTOMIZATIONS and body:
             folder = file.parent
-            self._kustomizations[folder] = word(body, "namespace")
-            self._inputs.update(_paths(folder, body, "patches", "patchesStrategicMerge"))
+            self._kustomizations[folder] = get_str(body, "namespace")
+            self._inputs.update(_list_named_paths(folder, body, "patches", "patchesStrategicMerge"))
             for key in ("configMapGenerator", "secretGenerator"):
-                for generator in maps_at(body, key):
-                    self._inputs.update(_paths(folder, generator, "files"))
-            for member in _paths(folder, body, "resources", "bases", "components"):
+                for generator in get_maps(body, key):
+                    self._inputs.update(_list_named_paths(folder, generator, "files"))
+            for member in _list_named_paths(folder, body, "resources", "bases", "components"):
                 self._including[member].add(folder)
 
     def __bool__(self) -> bool:
@@ -84,9 +86,9 @@ class Layout:
         """Say whether a file is among the templates of a Helm chart."""
         return not self._templates.isdisjoint(PurePath(path).parents)
 
-    def placement_of(self, path: str) -> Placement:
+    def compute_placement(self, path: str) -> Placement:
         """Return what happens to a file's objects. It lacks whatever the tools disagree about."""
-        found = set(self._placements(PurePath(path)))
+        found = set(self._list_placements(PurePath(path)))
         namespaces = {it.namespace for it in found}
         variables = {it.variables for it in found}
         return Placement(
@@ -96,7 +98,7 @@ class Layout:
             len(namespaces) > 1 or len(variables) > 1,
         )
 
-    def _placements(self, file: PurePath) -> Iterator[Placement]:
+    def _list_placements(self, file: PurePath) -> Iterator[Placement]:
         """Yield a placement for each way by which a file is applied."""
         # The last value says whether kustomizations list each step from the file to the place.
         waiting = [(file, Placement(), True)]
@@ -109,8 +111,11 @@ class Layout:
             # The outermost kustomization wins. Flux overrides it, and Argo CD does not.
             if namespace := self._kustomizations.get(place):
                 inner = inner._replace(namespace=namespace, overrides=is_listed)
-            applied = [_under_flux(it, inner) for it in _at(self._flux_placements, place)]
-            defaults = _at(self._defaults, place)
+            applied = [
+                _merge_flux_placement(it, inner)
+                for it in _find_by_path_suffix(self._flux_placements, place)
+            ]
+            defaults = _find_by_path_suffix(self._defaults, place)
             applied += [inner._replace(namespace=inner.namespace or it) for it in defaults]
             # No tool applies an object without a namespace, so a patch or a replacement sets one.
             # That is most likely the namespace of the folders above.
@@ -127,27 +132,29 @@ class Layout:
                 waiting.append((place.parent, inner, False))
 
 
-def _under_flux(flux: Placement, inner: Placement) -> Placement:
+def _merge_flux_placement(flux: Placement, inner: Placement) -> Placement:
     """Return a placement once a Flux Kustomization applies it. The innermost has the variables."""
     outer = flux if flux.namespace else inner
     return outer._replace(variables=inner.variables or flux.variables)
 
 
-def _parts(source: Raw) -> tuple[str, ...]:
-    return PurePath(word(source, "path").lstrip("/")).parts
+def _split_source_path(source: Raw) -> tuple[str, ...]:
+    return PurePath(get_str(source, "path").lstrip("/")).parts
 
 
-def _at(entries: Mapping[tuple[str, ...], set[Value]], place: PurePath) -> set[Value]:
+def _find_by_path_suffix(
+    entries: Mapping[tuple[str, ...], set[Value]], place: PurePath
+) -> set[Value]:
     """Return the entry for the longest end of a path that has one."""
     ends = (place.parts[start:] for start in range(len(place.parts)))
     return next((entries[end] for end in ends if end in entries), set())
 
 
-def _paths(folder: PurePath, kustomization: Raw, *keys: str) -> Iterator[PurePath]:
+def _list_named_paths(folder: PurePath, kustomization: Raw, *keys: str) -> Iterator[PurePath]:
     for key in keys:
         entries = kustomization.get(key)
         for entry in entries if isinstance(entries, list) else ():
-            name = entry if isinstance(entry, str) else word(entry, "path")
+            name = entry if isinstance(entry, str) else get_str(entry, "path")
             if name:
                 # A generator also takes KEY=PATH.
                 yield PurePath(os.path.normpath(folder / name.rpartition("=")[2]))

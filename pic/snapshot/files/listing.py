@@ -8,7 +8,7 @@ from pic.core.json_values import Raw
 from pic.model.files import FILE, EntryRole, FileEntry
 from pic.model.notices import Ref
 from pic.snapshot.files.manifest_files import CHART, KUSTOMIZATIONS
-from pic.snapshot.loose import part
+from pic.snapshot.loose import get_map
 
 # The keys of a kustomization whose effect on hosts pic knows.
 _UNDERSTOOD = frozenset({"apiVersion", "kind", "metadata", "resources", "namespace", "images"})
@@ -23,7 +23,7 @@ class Places:
         self._folders = {PurePath(it) for it in paths}
         self._root = root
 
-    def of(self, where: str) -> tuple[str, str]:
+    def compute_relative_paths(self, where: str) -> tuple[str, str]:
         """Return the path of a file below its flag's folder, and one that both sides share.
 
         The second is empty for a file that a flag names, since the other side may call it anything.
@@ -38,17 +38,19 @@ class Places:
             return name.as_posix(), (real.relative_to(self._root) / name).as_posix()
         return name.as_posix(), name.as_posix()
 
-    def file(self, where: str, content: object) -> FileEntry:
+    def make_file_entry(self, where: str, content: object) -> FileEntry:
         """Return the entry of a file, with its documents that are no objects, or with a digest."""
-        name, place = self.of(where)
+        name, place = self.compute_relative_paths(where)
         return FileEntry(Ref(FILE, "", name), place, content, EntryRole.FILE)
 
 
-def transformers(entries: Sequence[FileEntry]) -> Iterator[Ref]:
+def find_transformers(entries: Sequence[FileEntry]) -> Iterator[Ref]:
     """Yield the files by which a tool may apply an object otherwise than it is written."""
     for entry in entries:
         name = PurePath(entry.about.name).name if entry.role is EntryRole.FILE else ""
-        if name in _OF_OTHER_TOOLS or (name in KUSTOMIZATIONS and _transforms(part(entry.content))):
+        if name in _OF_OTHER_TOOLS or (
+            name in KUSTOMIZATIONS and _transforms(get_map(entry.content))
+        ):
             yield entry.about
 
 

@@ -80,7 +80,7 @@ class FileFilter:
             for candidate in candidates
         )
 
-    def takes(self, path: Path, real: Path, *, is_folder: bool) -> bool:
+    def admit_path(self, path: Path, real: Path, *, is_folder: bool) -> bool:
         """Say whether to read a file or a folder. What is not read may be noted in `others`."""
         if (digest := self.unread.get(str(real))) is not None:
             if digest:
@@ -90,20 +90,20 @@ class FileFilter:
         is_manifest = not is_folder and path.name.endswith(EXTENSIONS)
         is_link = os.path.islink(real)  # noqa: PTH114 - Path raises for a name that is too long
         if is_link or not (is_manifest or is_folder):
-            self.note_other(path)
+            self.record_other_file(path)
         return is_manifest or is_folder
 
-    def note_other(self, path: Path) -> None:
+    def record_other_file(self, path: Path) -> None:
         """Note a file in `others`, if the files are to be compared."""
         if self.listed and ".git" not in path.parts:
             # An unreadable file counts as changed, since its path differs between the sides.
-            self.others.append((str(path), _digest(path, self.root) or os.path.realpath(path)))
+            self.others.append((str(path), _read_digest(path, self.root) or os.path.realpath(path)))
 
-    def refuse_file(self, error: ManifestError, path: str) -> None:
+    def skip_unopened_or_raise(self, error: ManifestError, path: str) -> None:
         """Leave out a file that pic could not open, or raise the error, as `refuse` does."""
-        self.refuse(error, _digest(Path(path), self.root) if self.compared else "")
+        self.skip_or_raise(error, _read_digest(Path(path), self.root) if self.compared else "")
 
-    def refuse(self, error: ManifestError, digest: str = "", place: str = "") -> None:
+    def skip_or_raise(self, error: ManifestError, digest: str = "", place: str = "") -> None:
         """Leave out the file that an error is about.
 
         With a digest of the content, the comparison of two commits decides whether to go on.
@@ -115,12 +115,12 @@ class FileFilter:
             raise error
         self.skipped.append(SkippedFile(error.where, error.problem, digest, place))
 
-    def note(self, folder: str, names: Collection[str]) -> None:
+    def record_kustomization(self, folder: str, names: Collection[str]) -> None:
         """Remember a folder if one of its files is a kustomization."""
         if KUSTOMIZATIONS & set(names):
             self.kustomizations.append(folder)
 
-    def forget(self, path: PurePath) -> None:
+    def forget_kustomization(self, path: PurePath) -> None:
         """Forget the folder of a file that has the name of a kustomization, and is none."""
         folder = str(path.parent)
         if path.name in KUSTOMIZATIONS and folder in self.kustomizations:
@@ -162,7 +162,7 @@ class _Source:
     read: Callable[[], str | bytes]
 
 
-def contents(
+def read_contents(
     paths: Sequence[str],
     stdin: TextIO | BinaryIO,
     limits: SizeLimits = LIMITS,
@@ -188,11 +188,11 @@ def contents(
         raise ManifestError(STDIN, "standard input can be read only once")
     files = files or FileFilter()
     total = 0
-    for source in _distinct(paths, _Reading(stdin, limits.file, files, renderer)):
+    for source in _list_distinct_sources(paths, _Reading(stdin, limits.file, files, renderer)):
         try:
-            content = _content(source)
+            content = _read_source(source)
         except ManifestError as error:
-            files.refuse_file(error, source.where)
+            files.skip_unopened_or_raise(error, source.where)
             continue
         total += len(content)
         if total > limits.total:
@@ -211,108 +211,110 @@ class _Reading:
     renderer: Renderer | None
 
 
-def _content(source: _Source) -> str | bytes:
+def _read_source(source: _Source) -> str | bytes:
     try:
         return source.read()
     except OSError as error:
-        raise _unreadable(source.where, error) from error
+        raise _make_read_error(source.where, error) from error
 
 
-def _distinct(paths: Sequence[str], reading: _Reading) -> Iterator[_Source]:
+def _list_distinct_sources(paths: Sequence[str], reading: _Reading) -> Iterator[_Source]:
     seen: set[str] = set()
     for path in paths:
-        for source in _stdin(reading) if path == STDIN else _sources(path, reading):
+        for source in _read_stdin(reading) if path == STDIN else _list_sources(path, reading):
             if source.key not in seen:
                 seen.add(source.key)
                 yield source
 
 
-def _stdin(reading: _Reading) -> Iterator[_Source]:
+def _read_stdin(reading: _Reading) -> Iterator[_Source]:
     # A pipe passes no failure on. So an empty one is no wish for an empty plan.
     source = _Source(STDIN_NAME, "", partial(read_stream, reading.stdin, reading.limit))
-    content = _content(source)
+    content = _read_source(source)
     if _is_empty(content):
         problem = "standard input is empty. The command before the pipe may have failed"
         raise ManifestError(STDIN_NAME, problem)
     yield _Source(STDIN_NAME, "", lambda: content)
 
 
-def _sources(path: str, reading: _Reading) -> Iterator[_Source]:
+def _list_sources(path: str, reading: _Reading) -> Iterator[_Source]:
     """Yield the manifest files in a folder and its subfolders, or the file itself."""
     if not path:
         raise ManifestError("''", "the path is empty")
-    root = _real(path)
+    root = _resolve_links(path)
     if not Path(root).is_dir():
-        reading.files.note(str(Path(path).parent), [Path(path).name])
+        reading.files.record_kustomization(str(Path(path).parent), [Path(path).name])
         yield _Source(path, root, partial(read_file, root, reading.limit))
     elif reading.renderer:
-        yield _rendered(root, reading.renderer, reading.limit)
+        yield _render_folder(root, reading.renderer, reading.limit)
     else:
-        yield from _members(path, root, reading)
+        yield from _list_folder_sources(path, root, reading)
 
 
-def _rendered(root: str, renderer: Renderer, limit: int) -> _Source:
+def _render_folder(root: str, renderer: Renderer, limit: int) -> _Source:
     where, content = renderer(root, limit)
     if _is_empty(content):
         raise ManifestError(where, "the output is empty")
     return _Source(where, root, lambda: content)
 
 
-def _members(path: str, root: str, reading: _Reading) -> Iterator[_Source]:
-    names = sorted(_names(path, root, reading.files))
+def _list_folder_sources(path: str, root: str, reading: _Reading) -> Iterator[_Source]:
+    names = sorted(_walk_manifests(path, root, reading.files))
     if not (names or reading.files.may_be_empty):
         excluded = reading.files.excluded
         without = f"the folder has no {', '.join(EXTENSIONS)} files"
         raise ManifestError(path, "--exclude leaves out all its files" if excluded else without)
     for name in names:
         try:
-            real = _inside(name, root, "copy the linked file into the folder")
+            real = _resolve_inside_folder(name, root, "copy the linked file into the folder")
         except ManifestError as error:
-            reading.files.refuse_file(error, name)
+            reading.files.skip_unopened_or_raise(error, name)
         else:
             yield _Source(name, real, partial(read_file, real, reading.limit))
 
 
-def _names(folder: str, root: str, files: FileFilter) -> Iterator[str]:
-    def refuse(error: OSError) -> None:
-        files.refuse(_unreadable(str(error.filename), error))
+def _walk_manifests(folder: str, root: str, files: FileFilter) -> Iterator[str]:
+    def skip_or_raise(error: OSError) -> None:
+        files.skip_or_raise(_make_read_error(str(error.filename), error))
 
     def is_counted(name: str) -> bool:
         return not files.leaves_out(place / name)
 
-    def is_taken(name: str, *, is_folder: bool = False) -> bool:
-        return files.takes(Path(path, name), Path(root, place, name), is_folder=is_folder)
+    def admit_name(name: str, *, is_folder: bool = False) -> bool:
+        return files.admit_path(Path(path, name), Path(root, place, name), is_folder=is_folder)
 
     # Neither os.walk nor kubectl follows links to folders.
-    for path, folders, members in os.walk(folder, onerror=refuse):
+    for path, folders, members in os.walk(folder, onerror=skip_or_raise):
         place = PurePath(path).relative_to(folder)
         # The files of an excluded folder are counted one by one.
-        folders[:] = [it for it in folders if not is_counted(it) or is_taken(it, is_folder=True)]
+        folders[:] = [it for it in folders if not is_counted(it) or admit_name(it, is_folder=True)]
         counted = list(filter(is_counted, members))
         manifests = [name for name in members if name.endswith(EXTENSIONS)]
         files.excluded += len(set(manifests).difference(counted))
-        files.note(str(Path(path)), counted)
-        yield from (str(Path(path, name)) for name in counted if is_taken(name))
+        files.record_kustomization(str(Path(path)), counted)
+        yield from (str(Path(path, name)) for name in counted if admit_name(name))
 
 
-def note_unused_by_helm(paths: Sequence[str], files: FileFilter) -> None:
+def record_unused_by_helm(paths: Sequence[str], files: FileFilter) -> None:
     """Note the files in the folders of charts that `helm template` does not read."""
     for chart in filter(Path.is_dir, map(Path, paths)):
         for file in sorted(chart.rglob("*")):
             name = file.relative_to(chart)
             is_own = name.parts[0] in _READ_BY_HELM or name.parts[0].startswith(".")
             if file.suffix in EXTENSIONS and not (is_own or files.leaves_out(name)):
-                files.note_other(file)
+                files.record_other_file(file)
 
 
-def _digest(path: Path, root: str) -> str:
+def _read_digest(path: Path, root: str) -> str:
     """Return what tells whether a file or a link has changed; empty if it cannot be read."""
     try:
         if path.is_symlink():
             # A branch can change what a link leads to, if that is in the repository.
             destination = Path(os.path.realpath(path))
             is_inside = root and destination.is_relative_to(root) and not destination.is_symlink()
-            return f"link to {path.readlink()} {_digest(destination, root) if is_inside else ''}"
+            return (
+                f"link to {path.readlink()} {_read_digest(destination, root) if is_inside else ''}"
+            )
         if not path.is_file():
             return ""
         with path.open("rb") as content:
@@ -328,18 +330,20 @@ def _is_empty(content: str | bytes) -> bool:
     return all(line in _MARKERS or line.startswith(b"#") for line in lines)
 
 
-def _real(path: str) -> str:
+def _resolve_links(path: str) -> str:
     """Return a path without links, each of which has to stay in the folder that contains it.
 
     A branch can replace the folder that a pipeline names by a link, or a folder above it.
     """
     for part in (*reversed(Path(path).parents), Path(path)):
         if part.is_symlink():
-            _inside(str(part), os.path.realpath(part.parent), "name the linked path directly")
+            _resolve_inside_folder(
+                str(part), os.path.realpath(part.parent), "name the linked path directly"
+            )
     return os.path.realpath(path)
 
 
-def _inside(path: str, folder: str, remedy: str) -> str:
+def _resolve_inside_folder(path: str, folder: str, remedy: str) -> str:
     """Return a path without links if that is in a folder."""
     real = os.path.realpath(path)
     if not Path(real).is_relative_to(folder):
@@ -347,6 +351,6 @@ def _inside(path: str, folder: str, remedy: str) -> str:
     return real
 
 
-def _unreadable(where: str, error: OSError) -> ManifestError:
+def _make_read_error(where: str, error: OSError) -> ManifestError:
     advice = f"; {SMALLER}" if error.errno == errno.EFBIG else ""
     return ManifestError(where, f"cannot be read: {error.strerror or error}{advice}")

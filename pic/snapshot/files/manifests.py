@@ -15,7 +15,7 @@ from typing import BinaryIO, TextIO, TypeGuard
 
 from pic.core.errors import ManifestError
 from pic.core.json_values import Raw
-from pic.core.json_values import text as as_text
+from pic.core.json_values import as_str as as_text
 from pic.model.files import (
     FILE,
     EntryRole,
@@ -25,7 +25,7 @@ from pic.model.files import (
     OutputVisibility,
     Producer,
     Unrendered,
-    helm_command,
+    format_helm_command,
 )
 from pic.model.names import is_label_name
 from pic.model.notices import Ref
@@ -39,11 +39,11 @@ from pic.snapshot.files import encodings, listing, manifest_files, outputs, prod
 from pic.snapshot.files.layout import OF_FLUX, Layout, Placement
 from pic.snapshot.files.listing import Places
 from pic.snapshot.files.manifest_files import CHART, FileFilter
-from pic.snapshot.files.misspelt import near_misses
+from pic.snapshot.files.misspelt import find_near_misses
 from pic.snapshot.files.rendering import Rendering, Tool
 from pic.snapshot.files.substitution import Substitution
-from pic.snapshot.files.yaml_reader import DocumentCache, ParsedDocument, TextError, documents
-from pic.snapshot.loose import group_of, listed_kind, part, ref_of, word
+from pic.snapshot.files.yaml_reader import DocumentCache, ParsedDocument, TextError, parse_documents
+from pic.snapshot.loose import find_listed_kind, get_api_group, get_map, get_str, make_ref
 
 NAMESPACE_HINT = "write metadata.namespace, or pass --namespace NAME"
 
@@ -117,7 +117,7 @@ class FileOptions:
         """Whether `namespace` is more than a guess. The workflows of `pic init` pass `default`."""
         return self.namespace not in ("", DEFAULT_NAMESPACE)
 
-    def filter(self) -> FileFilter:
+    def make_filter(self) -> FileFilter:
         """Return a new filter for the files of folders."""
         return FileFilter(
             self.exclude,
@@ -173,13 +173,13 @@ def read(
             unclear.
     """
     options = options or FileOptions()
-    filter_ = options.filter()
+    filter_ = options.make_filter()
     places = Places(paths, options.root)
     misspelt: list[Misspelt] = []
-    files = list(_files(paths, stdin, filter_, options, misspelt))
+    files = list(_read_files(paths, stdin, filter_, options, misspelt))
     layout = Layout({it.path: it.values for it in files} if options.compared else {})
     if options.compared:
-        files = [_laid_out(it, layout, filter_, places) for it in files]
+        files = [_apply_layout(it, layout, filter_, places) for it in files]
     if options.output_name and not options.knows_namespace:
         files = list(map(_place_releases, files))
     found = [document for file in files for document in file.objects]
@@ -189,22 +189,28 @@ def read(
         first = filter_.skipped[0]
         problem = f"{first.problem} (--skip-broken skips every file: {len(filter_.skipped)})"
         raise ManifestError(first.where, problem)
-    unquoted = tuple(_substituted(files, options))
+    unquoted = tuple(_fill_variables(files, options))
     bodies = [it.body for it in found]
-    made = tuple(outputs.survey(bodies, [it.path for it in files], options.namespace))
+    made = tuple(outputs.find_producers(bodies, [it.path for it in files], options.namespace))
     if options.render is Tool.HELM:
         made = tuple(map(_without_its_values, made))
-        manifest_files.note_unused_by_helm(paths, filter_)
-    entries = tuple(_entries(files, filter_, places, options)) if options.listed else ()
-    ambiguous = (Ref(FILE, "", places.of(it.where)[0]) for it in files if it.placement.is_ambiguous)
+        manifest_files.record_unused_by_helm(paths, filter_)
+    entries = tuple(_build_entries(files, filter_, places, options)) if options.listed else ()
+    ambiguous = (
+        Ref(FILE, "", places.compute_relative_paths(it.where)[0])
+        for it in files
+        if it.placement.is_ambiguous
+    )
     wanted = [document for document in found if _is_wanted(document, options)]
     ingresses = [
-        it for it in wanted if listed_kind(it.body) is _INGRESS and _has_source(_INGRESS, options)
+        it
+        for it in wanted
+        if find_listed_kind(it.body) is _INGRESS and _has_source(_INGRESS, options)
     ]
-    placed = [_placed(document, options) for document in wanted]
+    placed = [_with_default_namespace(document, options) for document in wanted]
     guessed = _find_guessed(placed)
     return Manifests(
-        tuple(_distinct(placed, filter_, options)),
+        tuple(_deduplicate_objects(placed, filter_, options)),
         FilesRead(
             files=sum(not it.error for it in files),
             objects=len(found),
@@ -213,21 +219,21 @@ def read(
             assumed=0 if options.namespace else sum(map(_lacks_namespace, wanted)),
             guessed=guessed,
             namesakes=frozenset(about for about, forms in guessed.items() if len(forms) > 1),
-            classes=Counter(class_of(it.body) for it in ingresses),
-            routes=sum(listed_kind(it.body) is BY_NAME[HTTP_ROUTE] for it in found),
+            classes=Counter(get_class_name(it.body) for it in ingresses),
+            routes=sum(find_listed_kind(it.body) is BY_NAME[HTTP_ROUTE] for it in found),
             kustomizations=tuple(sorted(filter_.kustomizations)),
-            namespaces=frozenset(filter(None, (_created_namespace(it.body) for it in found))),
+            namespaces=frozenset(filter(None, (_get_created_namespace(it.body) for it in found))),
             misspelt=tuple(misspelt),
             producers=made,
             unrendered=tuple(map(Unrendered, sorted({it.about for it in made if it.is_missing}))),
             entries=entries,
             is_rendered=bool(options.output_name),
             chooses_by_path=bool(layout or filter_.kustomizations),
-            transformers=(*listing.transformers(entries), *ambiguous),
-            unused=tuple(_unused(found, misspelt, options)),
-            secrets=dict(_secrets(bodies, options.namespace or DEFAULT_NAMESPACE)),
+            transformers=(*listing.find_transformers(entries), *ambiguous),
+            unused=tuple(_find_unused(found, misspelt, options)),
+            secrets=dict(_list_secrets(bodies, options.namespace or DEFAULT_NAMESPACE)),
             unquoted=unquoted,
-            annotated=_annotated(bodies) if options.compared else {},
+            annotated=_group_annotated_objects(bodies) if options.compared else {},
         ),
     )
 
@@ -256,7 +262,7 @@ class _File:
         return os.path.abspath(self.where)  # noqa: PTH100 - a link keeps its own name
 
 
-def _files(
+def _read_files(
     paths: Sequence[str],
     stdin: TextIO | BinaryIO,
     filter_: FileFilter,
@@ -265,7 +271,9 @@ def _files(
 ) -> Iterator[_File]:
     tool = options.render
     renderer = Rendering(tool, options.namespace, release=options.release) if tool else None
-    for path, content in manifest_files.contents(paths, stdin, files=filter_, renderer=renderer):
+    for path, content in manifest_files.read_contents(
+        paths, stdin, files=filter_, renderer=renderer
+    ):
         where = options.output_name or path
         values: list[object] = []
         data = content.encode(errors="replace") if isinstance(content, str) else content
@@ -274,38 +282,40 @@ def _files(
         cache = None if b"$" in data else options.cache
         try:
             # The whole file, so that a broken one leaves nothing behind.
-            objects = list(parse(content, where, misspelt, values, cache))
+            objects = list(parse_objects(content, where, misspelt, values, cache))
         except ManifestError as error:
             if options.compared:
                 # UTF-16 has a zero beside each of these letters.
                 has_version = b"apiVersion" in data.replace(b"\0", b"")
                 yield replace(file, error=error, has_version=has_version)
             else:
-                filter_.refuse(error)
+                filter_.skip_or_raise(error)
             continue
         # Flux has a kind Kustomization too, which many repositories keep in a kustomization.yaml.
-        if any(group_of(it.body) == OF_FLUX for it in objects):
-            filter_.forget(PurePath(where))
+        if any(get_api_group(it.body) == OF_FLUX for it in objects):
+            filter_.forget_kustomization(PurePath(where))
         yield replace(file, objects=objects)
 
 
-def _laid_out(file: _File, layout: Layout, filter_: FileFilter, places: Places) -> _File:
+def _apply_layout(file: _File, layout: Layout, filter_: FileFilter, places: Places) -> _File:
     """Return a file with the role and the namespace that other files give it."""
     file = replace(file, is_template=layout.is_template(file.path))
     # A patch of another kind, such as a Deployment, can stay: no plan reads it.
-    matters = file.error or any(listed_kind(it.body) for it in file.objects)
+    matters = file.error or any(find_listed_kind(it.body) for it in file.objects)
     if (file.error and file.is_template) or (matters and layout.is_input(file.path)):
         return replace(file, objects=())
     if file.error:
-        filter_.refuse(
-            file.error, file.digest, "" if file.has_version else places.of(file.where)[1]
+        filter_.skip_or_raise(
+            file.error,
+            file.digest,
+            "" if file.has_version else places.compute_relative_paths(file.where)[1],
         )
         return file
-    placement = layout.placement_of(file.path) if layout and file.objects else Placement()
+    placement = layout.compute_placement(file.path) if layout and file.objects else Placement()
     if placement.namespace:
-        objects = [_in_namespace(it, placement) for it in file.objects]
+        objects = [_with_placement(it, placement) for it in file.objects]
     else:
-        objects = [it for it in file.objects if _created_namespace(it.body) != _PLACEHOLDER]
+        objects = [it for it in file.objects if _get_created_namespace(it.body) != _PLACEHOLDER]
     return replace(file, objects=objects, placement=placement)
 
 
@@ -317,9 +327,9 @@ def _place_releases(output: _File) -> _File:
     namespaces = outputs.find_release_namespaces(document.body for document in output.objects)
     objects = []
     for document in output.objects:
-        namespace = next(filter(None, map(namespaces.get, producers.marks_of(document.body))), "")
+        namespace = next(filter(None, map(namespaces.get, producers.list_marks(document.body))), "")
         if is_label_name(namespace):
-            placed = _in_namespace(document, Placement(namespace))
+            placed = _with_placement(document, Placement(namespace))
             objects.append(replace(placed, is_guessed=_lacks_namespace(document)))
         else:
             objects.append(document)
@@ -328,43 +338,43 @@ def _place_releases(output: _File) -> _File:
 
 def _find_guessed(placed: Sequence[Document]) -> dict[Ref, list[Raw]]:
     """Return the different objects that have each name in a guessed namespace."""
-    guessed = {ref_of(document.body): list[Raw]() for document in placed if document.is_guessed}
+    guessed = {make_ref(document.body): list[Raw]() for document in placed if document.is_guessed}
     for document in placed if guessed else ():
-        forms = guessed.get(ref_of(document.body))
+        forms = guessed.get(make_ref(document.body))
         if forms is not None and (body := _without_origin(document.body)) not in forms:
             forms.append(body)
     return guessed
 
 
-def _in_namespace(document: Document, placement: Placement) -> Document:
+def _with_placement(document: Document, placement: Placement) -> Document:
     body = document.body
-    metadata = part(document.body, "metadata")
-    kind = listed_kind(body)
+    metadata = get_map(document.body, "metadata")
+    kind = find_listed_kind(body)
     namespace = placement.namespace
     is_namespaced = kind.namespaced if kind else body["kind"] in _NAMESPACED
     if metadata and is_namespaced and (placement.overrides or not metadata.get("namespace")):
         return replace(document, body={**body, "metadata": {**metadata, "namespace": namespace}})
-    if _created_namespace(body) == _PLACEHOLDER:
+    if _get_created_namespace(body) == _PLACEHOLDER:
         return replace(document, body={**body, "metadata": {**metadata, "name": namespace}})
     return document
 
 
-def _substituted(files: Sequence[_File], options: FileOptions) -> Iterator[tuple[Ref, str]]:
+def _fill_variables(files: Sequence[_File], options: FileOptions) -> Iterator[tuple[Ref, str]]:
     """Fill in the variables, and yield each annotation that is no text afterwards."""
     substitution = Substitution(options.variables)
     for file in files:
         if not (options.variables or file.placement.variables):
             continue
-        substitution.add(dict(file.placement.variables), file.where)
+        substitution.set_inline_variables(dict(file.placement.variables), file.where)
         for document in file.objects:
-            keys = substitution.fill(document.body, document.where)
-            if keys and listed_kind(document.body):
-                yield from ((_name_of(document, options), key) for key in keys)
+            keys = substitution.fill_object(document.body, document.where)
+            if keys and find_listed_kind(document.body):
+                yield from ((_make_ref(document, options), key) for key in keys)
 
 
-def _name_of(document: Document, options: FileOptions) -> Ref:
+def _make_ref(document: Document, options: FileOptions) -> Ref:
     """Return what a plan calls an object."""
-    about = ref_of(document.body)
+    about = make_ref(document.body)
     if _lacks_namespace(document):
         return replace(about, namespace=options.namespace or DEFAULT_NAMESPACE)
     return about
@@ -377,88 +387,93 @@ def _without_its_values(producer: Producer) -> Producer:
     return producer
 
 
-def _entries(
+def _build_entries(
     files: Sequence[_File], filter_: FileFilter, places: Places, options: FileOptions
 ) -> Iterator[FileEntry]:
     for file in files:
-        place = places.of(file.where)[1]
-        objects = [it for it in file.objects if group_of(it.body) != _OF_KUSTOMIZE]
+        place = places.compute_relative_paths(file.where)[1]
+        objects = [it for it in file.objects if get_api_group(it.body) != _OF_KUSTOMIZE]
         if any(_has_encrypted_name(it.body) for it in objects):
-            yield places.file(file.where, file.digest)
+            yield places.make_file_entry(file.where, file.digest)
             objects = [it for it in objects if not _has_encrypted_name(it.body)]
             if not objects:
                 continue
         for it in objects:
             yield FileEntry(
-                _name_of(it, options), place, _without_origin(it.body), _role(it, options, place)
+                _make_ref(it, options),
+                place,
+                _without_origin(it.body),
+                _choose_role(it, options, place),
             )
-        rest = [it for it in file.values if it is not None and not (objects and _is_object(it))]
+        rest = [it for it in file.values if it is not None and not (objects and is_object(it))]
         if file.error or file.is_template:
-            yield places.file(file.where, file.digest)
+            yield places.make_file_entry(file.where, file.digest)
         elif rest and not options.output_name:
-            yield places.file(file.where, rest[0] if len(rest) == 1 else rest)
-    yield from (places.file(*it) for it in filter_.others)
+            yield places.make_file_entry(file.where, rest[0] if len(rest) == 1 else rest)
+    yield from (places.make_file_entry(*it) for it in filter_.others)
 
 
 def _has_encrypted_name(body: Raw) -> bool:
     """Say whether SOPS has encrypted what names an object, so that only its file can name it."""
-    return "ENC[" in ref_of(body).title
+    return "ENC[" in make_ref(body).title
 
 
-def _role(document: Document, options: FileOptions, place: str) -> EntryRole:
+def _choose_role(document: Document, options: FileOptions, place: str) -> EntryRole:
     body = document.body
-    if listed_kind(body) or _created_namespace(body):
+    if find_listed_kind(body) or _get_created_namespace(body):
         return EntryRole.PLANNED if _is_wanted(document, options) else EntryRole.IGNORED
     # An object in a folder may have the labels of a release by hand.
-    is_marked = not place and any(producers.marks_of(body))
+    is_marked = not place and any(producers.list_marks(body))
     return (
         EntryRole.OUTPUT if options.output_name or options.render or is_marked else EntryRole.INPUT
     )
 
 
-def _unused(
+def _find_unused(
     found: Sequence[Document], misspelt: Sequence[Misspelt], options: FileOptions
 ) -> Iterator[Unused]:
     told = {it.where for it in misspelt}
     for document in found:
-        kind = listed_kind(document.body)
+        kind = find_listed_kind(document.body)
         is_source = kind and kind.name in (INGRESS, HTTP_ROUTE) and _has_source(kind, options)
         if is_source or kind is BY_NAME[RESOURCE] or document.where in told:
             continue
         namespace = options.namespace or (
             DEFAULT_NAMESPACE if kind and kind.group != TRAEFIK else ""
         )
-        if said := unused.of(document.body, namespace, document.where):
+        if said := unused.parse_unused_object(document.body, namespace, document.where):
             yield said
 
 
-def _annotated(bodies: Iterable[Raw]) -> dict[Ref, list[Raw]]:
+def _group_annotated_objects(bodies: Iterable[Raw]) -> dict[Ref, list[Raw]]:
     # Without their namespaces, the objects of two charts may have the same name.
     found: dict[Ref, list[Raw]] = {}
-    for body in filter(listed_kind, bodies):
-        if body["kind"] in _OPEN_ALONE or unused.our_keys(body):
-            found.setdefault(ref_of(body), []).append(body)
+    for body in filter(find_listed_kind, bodies):
+        if body["kind"] in _OPEN_ALONE or unused.list_pic_keys(body):
+            found.setdefault(make_ref(body), []).append(body)
     return found
 
 
-def _secrets(bodies: Iterable[Raw], default: str) -> Iterator[tuple[tuple[str, str], bool | None]]:
+def _list_secrets(
+    bodies: Iterable[Raw], default: str
+) -> Iterator[tuple[tuple[str, str], bool | None]]:
     """Yield the name of each Secret, and whether it has pic's label. No value is looked at."""
     for body in bodies:
         if body["kind"] in _SECRETS:
-            about = ref_of(body)
-            name = word(body, "spec", "target", "name") or about.name
-            is_labelled = as_text(part(body, "metadata", "labels").get(LABEL)) == "true"
+            about = make_ref(body)
+            name = get_str(body, "spec", "target", "name") or about.name
+            is_labelled = as_text(get_map(body, "metadata", "labels").get(LABEL)) == "true"
             is_plain = body["kind"] == "Secret"
             yield (about.namespace or default, name), is_labelled if is_plain else None
 
 
-def _created_namespace(body: Raw) -> str:
+def _get_created_namespace(body: Raw) -> str:
     is_namespace = (body.get("apiVersion"), body.get("kind")) == ("v1", "Namespace")
-    return str(part(body, "metadata").get("name") or "") if is_namespace else ""
+    return str(get_map(body, "metadata").get("name") or "") if is_namespace else ""
 
 
 def _is_wanted(document: Document, options: FileOptions) -> bool:
-    kind = listed_kind(document.body)
+    kind = find_listed_kind(document.body)
     if kind is None or kind.name in options.also:
         return True
     return kind.group != TRAEFIK and _has_source(kind, options)
@@ -468,7 +483,7 @@ def _has_source(kind: Kind, options: FileOptions) -> bool:
     return not kind.source or kind.source.lower() in options.sources
 
 
-def parse(
+def parse_objects(
     text: str | bytes,
     source: str,
     misspelt: list[Misspelt] | None = None,
@@ -491,31 +506,33 @@ def parse(
     Raises:
         ManifestError: The text cannot be read; the message names file and line.
     """
-    decoded = encodings.decoded(text, source)
-    documents_of = cache.documents if cache else documents
+    decoded = encodings.decode_content(text, source)
+    documents_of = cache.parse_documents if cache else parse_documents
     try:
         for document in documents_of(decoded):
             if values is not None:
                 values.append(document.value)
-            yield from _objects(document, source, [] if misspelt is None else misspelt)
+            yield from _extract_objects(document, source, [] if misspelt is None else misspelt)
     except TextError as error:
-        hint = f"; {_template_hint(source)}" if "{{" in decoded else ""
+        hint = f"; {_format_template_hint(source)}" if "{{" in decoded else ""
         raise ManifestError(f"{source}:{error.line}", f"{error}{hint}") from error
 
 
-def _objects(document: ParsedDocument, source: str, misspelt: list[Misspelt]) -> Iterator[Document]:
+def _extract_objects(
+    document: ParsedDocument, source: str, misspelt: list[Misspelt]
+) -> Iterator[Document]:
     """Yield the object in a document, or the objects in a list, in their order."""
-    if document.problem and _is_object(document.value):
+    if document.problem and is_object(document.value):
         raise document.problem
     lists: set[int] = set()
     # A stack instead of recursion: the depth of nested lists comes from the file.
     stack: list[tuple[object, int]] = [(document.value, document.line)]
     while stack:
         body, line = stack.pop()
-        misspelt.extend(near_misses(body, f"{source}:{line}"))
-        if not _is_object(body):
+        misspelt.extend(find_near_misses(body, f"{source}:{line}"))
+        if not is_object(body):
             continue
-        items = _items(body)
+        items = _get_list_items(body)
         if items is None:
             yield Document(f"{source}:{line}", body)
             continue
@@ -524,20 +541,20 @@ def _objects(document: ParsedDocument, source: str, misspelt: list[Misspelt]) ->
             raise TextError(line, "an alias repeats a list of objects")
         lists.add(id(items))
         stack.extend(
-            (_completed(item, body), document.lines.get(id(item), line))
+            (_with_kind_and_version(item, body), document.lines.get(id(item), line))
             for item in reversed(items)
             if isinstance(item, dict)
         )
 
 
-def _is_object(body: object) -> TypeGuard[Raw]:
+def is_object(body: object) -> TypeGuard[Raw]:
     """Return whether kubectl may apply a body. Without validation, a list needs no version."""
-    if not isinstance(body, dict) or not word(body, "kind"):
+    if not isinstance(body, dict) or not get_str(body, "kind"):
         return False
-    return bool(word(body, "apiVersion")) or _items(body) is not None
+    return bool(get_str(body, "apiVersion")) or _get_list_items(body) is not None
 
 
-def _items(body: Raw) -> Sequence[object] | None:
+def _get_list_items(body: Raw) -> Sequence[object] | None:
     """Return the items of a list of objects, or None if the body is not a list.
 
     kubectl applies the items of every object that has some, such as a ConfigMap, and not the object
@@ -551,7 +568,7 @@ def _items(body: Raw) -> Sequence[object] | None:
     return items if isinstance(items, list) else None
 
 
-def _completed(item: Raw, inside: Raw) -> Raw:
+def _with_kind_and_version(item: Raw, inside: Raw) -> Raw:
     """Return an item with kind and apiVersion, which lists such as IngressList leave out."""
     kind = str(inside["kind"]).removesuffix("List")
     if not kind:
@@ -563,18 +580,18 @@ def _completed(item: Raw, inside: Raw) -> Raw:
 
 def _lacks_namespace(document: Document) -> bool:
     """Say whether an object of a kind that pic reads should name a namespace, and does not."""
-    kind = listed_kind(document.body)
+    kind = find_listed_kind(document.body)
     metadata = document.body.get("metadata")
     if kind is None or not kind.namespaced or not isinstance(metadata, dict):
         return False
     return metadata.get("namespace") in (None, "")
 
 
-def _placed(document: Document, options: FileOptions) -> Document:
+def _with_default_namespace(document: Document, options: FileOptions) -> Document:
     """Return an object of a kind that pic reads with its namespace."""
     if not _lacks_namespace(document):
         return document
-    fields = part(document.body, "metadata")
+    fields = get_map(document.body, "metadata")
     if not (options.namespace or options.guess):
         problem = f"{document.body['kind']} {as_text(fields.get('name'))} has no namespace"
         raise ManifestError(document.where, f"{problem}; {NAMESPACE_HINT}")
@@ -583,13 +600,13 @@ def _placed(document: Document, options: FileOptions) -> Document:
     return replace(document, body=body, is_guessed=not options.knows_namespace)
 
 
-def class_of(body: Raw) -> str:
+def get_class_name(body: Raw) -> str:
     """Return the class of an Ingress, which may be malformed; an empty string if it has none."""
-    legacy = part(body, "metadata", "annotations").get(LEGACY_CLASS)
-    return as_text(part(body, "spec").get("ingressClassName")) or as_text(legacy)
+    legacy = get_map(body, "metadata", "annotations").get(LEGACY_CLASS)
+    return as_text(get_map(body, "spec").get("ingressClassName")) or as_text(legacy)
 
 
-def _distinct(
+def _deduplicate_objects(
     objects: Iterable[Document], files: FileFilter, options: FileOptions
 ) -> Iterator[Document]:
     """Yield the objects, and those that are equal only once.
@@ -600,32 +617,37 @@ def _distinct(
     """
     by_identity: dict[_Identity, Document] = {}
     for document in objects:
-        identity = _identity(document.body)
+        identity = _compute_identity(document.body)
         if identity is None or (first := by_identity.setdefault(identity, document)) is document:
             yield document
         elif options.output_name and (first.is_guessed or document.is_guessed):
             continue  # Two charts may use one name. A change of such `namesakes` is not reviewed.
-        elif _as_json(_without_origin(first.body)) != _as_json(_without_origin(document.body)):
-            both = _as_json({"both": [first.body, document.body]}).encode()
+        elif _serialise_body(_without_origin(first.body)) != _serialise_body(
+            _without_origin(document.body)
+        ):
+            both = _serialise_body({"both": [first.body, document.body]}).encode()
             digest = hashlib.sha256(both).hexdigest() if options.compared else ""
-            files.refuse(ManifestError(document.where, _twice(identity, document, first)), digest)
+            files.skip_or_raise(
+                ManifestError(document.where, _describe_duplicate(identity, document, first)),
+                digest,
+            )
 
 
 def _without_origin(body: Raw) -> Raw:
     """Return an object without the labels that name its Flux Kustomization or its version."""
-    metadata = part(body, "metadata")
-    labels = {key: it for key, it in part(metadata, "labels").items() if key not in _OF_ORIGIN}
-    if labels == part(metadata, "labels"):
+    metadata = get_map(body, "metadata")
+    labels = {key: it for key, it in get_map(metadata, "labels").items() if key not in _OF_ORIGIN}
+    if labels == get_map(metadata, "labels"):
         return body
     return {**body, "metadata": {**metadata, "labels": labels}}
 
 
-def _as_json(body: Raw) -> str:
+def _serialise_body(body: Raw) -> str:
     # In Python, True equals 1.
     return json.dumps(body, sort_keys=True)
 
 
-def _twice(identity: _Identity, document: Document, first: Document) -> str:
+def _describe_duplicate(identity: _Identity, document: Document, first: Document) -> str:
     kind, namespace, name = identity
     version = document.body["apiVersion"]
     other = first.body["apiVersion"]
@@ -638,23 +660,23 @@ def _twice(identity: _Identity, document: Document, first: Document) -> str:
     )
 
 
-def _identity(body: Raw) -> _Identity | None:
+def _compute_identity(body: Raw) -> _Identity | None:
     """Return kind, namespace and name; None if pic does not read the kind, or if it has no name.
 
     The version does not count, and the API groups of a kind that pic reads count as one: an Ingress
     is the same object in extensions/v1beta1 and in networking.k8s.io/v1.
     """
-    kind = listed_kind(body)
-    name = word(body, "metadata", "name")
-    namespace = part(body, "metadata").get("namespace") or DEFAULT_NAMESPACE
+    kind = find_listed_kind(body)
+    name = get_str(body, "metadata", "name")
+    namespace = get_map(body, "metadata").get("namespace") or DEFAULT_NAMESPACE
     if kind is None or not name or not isinstance(namespace, str):
         return None
-    if group_of(body) in kind.groups[1:]:
+    if get_api_group(body) in kind.groups[1:]:
         return f"{kind.name}.{kind.twin_group}", namespace, name
     return kind.name, namespace if kind.namespaced else "", name
 
 
-def _template_hint(source: str) -> str:
+def _format_template_hint(source: str) -> str:
     """Return how to render a file that contains templates.
 
     Args:
@@ -663,7 +685,7 @@ def _template_hint(source: str) -> str:
     charts = (it for it in Path(source).parents if os.path.isfile(it / CHART))  # noqa: PTH113 - Path may raise
     chart = next(charts, None)
     if chart is None:
-        command = helm_command(".")
+        command = format_helm_command(".")
         return f"if this is a Helm template, run this in the folder of its chart: {command}"
-    command = helm_command(str(chart))
+    command = format_helm_command(str(chart))
     return f"this is a template of a Helm chart, so render the chart: {command}"

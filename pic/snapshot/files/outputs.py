@@ -11,13 +11,15 @@ from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.snapshot.files import producers
 from pic.snapshot.files.manifest_files import CHART
 from pic.snapshot.files.producers import Mark, ProducerKind
-from pic.snapshot.loose import ref_of
+from pic.snapshot.loose import make_ref
 
 # Objects of other kinds often have a release's labels by hand, such as a volume that Helm adopts.
 _TELLING = frozenset({INGRESS, HTTP_ROUTE, "Deployment", "StatefulSet", "DaemonSet"})
 
 
-def survey(bodies: Sequence[Raw], paths: Iterable[str], namespace: str = "") -> Iterator[Producer]:
+def find_producers(
+    bodies: Sequence[Raw], paths: Iterable[str], namespace: str = ""
+) -> Iterator[Producer]:
     """Yield the producers in some files.
 
     Args:
@@ -25,12 +27,17 @@ def survey(bodies: Sequence[Raw], paths: Iterable[str], namespace: str = "") -> 
         paths: The absolute paths of all files.
         namespace: The namespace of objects that name none; empty if the user has not said it.
     """
-    found = [(body, row) for body in bodies if (row := producers.row_of(body))]
+    found = [(body, row) for body in bodies if (row := producers.find_producer_kind(body))]
     if not found:
         return
     outputs = _Outputs(bodies, found, paths, namespace)
     for body, row in found:
-        yield Producer(ref_of(body), body, outputs.of(body, row), outputs.telling(body, row))
+        yield Producer(
+            make_ref(body),
+            body,
+            outputs.compute_visibility(body, row),
+            outputs.list_telling_objects(body, row),
+        )
 
 
 def find_release_namespaces(bodies: Iterable[Raw]) -> dict[Mark, str]:
@@ -40,7 +47,7 @@ def find_release_namespaces(bodies: Iterable[Raw]) -> dict[Mark, str]:
     """
     namespaces = defaultdict(set)
     for body in bodies:
-        if row := producers.row_of(body):
+        if row := producers.find_producer_kind(body):
             for mark in chain.from_iterable(row.marks(body)):
                 if mark.tool == producers.HELM:
                     namespaces[mark._replace(namespace="")].add(mark.namespace)
@@ -61,10 +68,10 @@ class _Outputs:
         self._places: dict[tuple[str, str], set[str]] = defaultdict(set)
         self._marked: dict[tuple[str, str], list[Raw]] = defaultdict(list)
         for body in bodies:
-            row = producers.row_of(body)
+            row = producers.find_producer_kind(body)
             own = {it for marks in row.marks(body) for it in marks} if row else ()
             # A producer that has the labels of its own release is not its output.
-            for mark in producers.marks_of(body):
+            for mark in producers.list_marks(body):
                 if all((it.tool, it.name) != (mark.tool, mark.name) for it in own):
                     self._places[mark.tool, mark.name].add(mark.namespace)
                     self._marked[mark.tool, mark.name].append(body)
@@ -79,24 +86,24 @@ class _Outputs:
             for start in range(len(folder.parts))
         }
 
-    def of(self, body: Raw, row: ProducerKind) -> OutputVisibility:
-        if any(marks and all(map(self._has, marks)) for marks in row.marks(body)):
+    def compute_visibility(self, body: Raw, row: ProducerKind) -> OutputVisibility:
+        if any(marks and all(map(self._has_mark, marks)) for marks in row.marks(body)):
             return OutputVisibility.SHOWN
         folders = [PurePosixPath(it.lstrip("/")).parts for it in row.folders(body)]
         is_there = folders and self._folders.issuperset(folders)
         return OutputVisibility.IMPLIED if is_there else OutputVisibility.MISSING
 
-    def telling(self, body: Raw, row: ProducerKind) -> tuple[Raw, ...]:
+    def list_telling_objects(self, body: Raw, row: ProducerKind) -> tuple[Raw, ...]:
         """Return the value of `Producer.telling`."""
-        marks = [it for marks in row.marks(body) for it in marks if self._has(it)]
+        marks = [it for marks in row.marks(body) for it in marks if self._has_mark(it)]
         return tuple(
             it
             for mark in marks
             for it in self._marked[mark.tool, mark.name]
-            if it["kind"] in _TELLING and _may_be_in(it, mark.namespace)
+            if it["kind"] in _TELLING and _may_be_in_namespace(it, mark.namespace)
         )
 
-    def _has(self, mark: Mark) -> bool:
+    def _has_mark(self, mark: Mark) -> bool:
         places = self._places.get((mark.tool, mark.name), set())
         # Most charts leave the namespace out, and all leave it out of some kinds.
         named = (places - {""}) or ({self._namespace} - {""} if places else set())
@@ -106,5 +113,5 @@ class _Outputs:
         return bool(places) and self._namesakes[mark.tool, mark.name] == 1
 
 
-def _may_be_in(body: Raw, namespace: str) -> bool:
-    return not namespace or ref_of(body).namespace in ("", namespace)
+def _may_be_in_namespace(body: Raw, namespace: str) -> bool:
+    return not namespace or make_ref(body).namespace in ("", namespace)

@@ -3,12 +3,12 @@
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
-from pic.core.json_values import MalformedError, Raw, mapping
+from pic.core.json_values import MalformedError, Raw, as_map
 from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, INGRESS_CLASS, RESOURCE
 from pic.snapshot import parse
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import default_class
-from pic.snapshot.loose import group_of, ref_of, word
+from pic.snapshot.loose import get_api_group, get_str, make_ref
 
 # The API server sets these fields of the metadata, so a file cannot change them. Otherwise a branch
 # could give its Ingress any age, and the oldest Ingress wins a contested host.
@@ -22,15 +22,15 @@ def lay_over(live: RawSnapshot, files: RawSnapshot, base: RawSnapshot | None = N
     age. An object that is not live is added. It has no age, so it sorts after all live ones.
     `base` has the same files on the target branch.
     """
-    files = _as_applied(files, live, base or RawSnapshot())
+    files = _with_applied_classes(files, live, base or RawSnapshot())
     merged = dict(live.objects)
     origins = dict(live.origins)
     # PangolinResources are what pic writes. A file does not change what is live.
     for kind in live.objects.keys() & files.objects.keys() - {RESOURCE}:
-        bodies = by_key(live, kind)
+        bodies = index_by_key(live, kind)
         for body in files.objects[kind]:
-            key = key_of(kind, body)
-            bodies[key] = _merged(body, bodies.get(key))
+            key = compute_key(kind, body)
+            bodies[key] = _merge_with_live(body, bodies.get(key))
             if kind == HTTP_ROUTE:
                 # A review has to show what the route exposes once it is accepted.
                 bodies[key] = {**bodies[key], "status": {parse.PROPOSED: True}}
@@ -40,42 +40,42 @@ def lay_over(live: RawSnapshot, files: RawSnapshot, base: RawSnapshot | None = N
     return replace(live, objects=merged, origins=origins)
 
 
-def _as_applied(files: RawSnapshot, live: RawSnapshot, base: RawSnapshot) -> RawSnapshot:
+def _with_applied_classes(files: RawSnapshot, live: RawSnapshot, base: RawSnapshot) -> RawSnapshot:
     """Give each Ingress of files the class that it would have in the cluster."""
-    classes = by_key(live, INGRESS_CLASS)
-    default_before = default_class.among(classes.values())
-    for key, body in by_key(files, INGRESS_CLASS).items():
-        classes[key] = _merged(body, classes.get(key))
-    default = default_class.among(classes.values())
-    lives = by_key(live, INGRESS)
-    bases = by_key(base, INGRESS)
+    classes = index_by_key(live, INGRESS_CLASS)
+    default_before = default_class.choose_default(classes.values())
+    for key, body in index_by_key(files, INGRESS_CLASS).items():
+        classes[key] = _merge_with_live(body, classes.get(key))
+    default = default_class.choose_default(classes.values())
+    lives = index_by_key(live, INGRESS)
+    bases = index_by_key(base, INGRESS)
 
-    def applied(body: Raw) -> Raw:
-        key = key_of(INGRESS, body)
+    def simulate_apply(body: Raw) -> Raw:
+        key = compute_key(INGRESS, body)
         if key in lives:
-            return default_class.on_update(body, lives[key], bases.get(key), default_before)
-        return default_class.on_create(body, default)
+            return default_class.simulate_update(body, lives[key], bases.get(key), default_before)
+        return default_class.simulate_create(body, default)
 
-    return _with_ingresses(files, applied)
+    return _map_ingresses(files, simulate_apply)
 
 
-def as_created(files: RawSnapshot) -> RawSnapshot:
+def with_default_class(files: RawSnapshot) -> RawSnapshot:
     """Give the default class of files to their Ingresses, as an empty cluster would."""
-    default = default_class.among(files.objects.get(INGRESS_CLASS, ()))
+    default = default_class.choose_default(files.objects.get(INGRESS_CLASS, ()))
 
-    def created(body: Raw) -> Raw:
-        is_saved_from_cluster = bool(word(body, "metadata", "uid"))
-        return body if is_saved_from_cluster else default_class.on_create(body, default)
+    def simulate_create(body: Raw) -> Raw:
+        is_saved_from_cluster = bool(get_str(body, "metadata", "uid"))
+        return body if is_saved_from_cluster else default_class.simulate_create(body, default)
 
-    return _with_ingresses(files, created)
+    return _map_ingresses(files, simulate_create)
 
 
-def by_key(raw: RawSnapshot, kind: str) -> dict[tuple[str, str], Raw]:
+def index_by_key(raw: RawSnapshot, kind: str) -> dict[tuple[str, str], Raw]:
     """Return the objects of a kind by namespace and name."""
-    return {key_of(kind, body): body for body in raw.objects.get(kind, ())}
+    return {compute_key(kind, body): body for body in raw.objects.get(kind, ())}
 
 
-def _with_ingresses(files: RawSnapshot, change: Callable[[Raw], Raw]) -> RawSnapshot:
+def _map_ingresses(files: RawSnapshot, change: Callable[[Raw], Raw]) -> RawSnapshot:
     """Return the files with each Ingress changed, and still with its file and line."""
     if INGRESS not in files.objects:
         return files
@@ -89,7 +89,7 @@ def _with_ingresses(files: RawSnapshot, change: Callable[[Raw], Raw]) -> RawSnap
     return replace(files, objects={**files.objects, INGRESS: ingresses}, origins=origins)
 
 
-def remove(raw: RawSnapshot, removed: RawSnapshot, unless: RawSnapshot) -> RawSnapshot:
+def subtract_objects(raw: RawSnapshot, removed: RawSnapshot, unless: RawSnapshot) -> RawSnapshot:
     """Remove objects, as if a user had deleted them, unless they are also in `unless`.
 
     The PangolinResource of a removed Ingress stays. Kubernetes would delete it too, and the plan
@@ -97,12 +97,16 @@ def remove(raw: RawSnapshot, removed: RawSnapshot, unless: RawSnapshot) -> RawSn
     """
     remaining = dict(raw.objects)
     for kind in raw.objects.keys() & removed.objects.keys() - {RESOURCE}:
-        keys = by_key(removed, kind).keys() - by_key(unless, kind)
-        remaining[kind] = [body for body in raw.objects[kind] if key_of(kind, body) not in keys]
+        keys = index_by_key(removed, kind).keys() - index_by_key(unless, kind)
+        remaining[kind] = [
+            body for body in raw.objects[kind] if compute_key(kind, body) not in keys
+        ]
     return replace(raw, objects=remaining)
 
 
-def restrict(files: RawSnapshot, namespaces: Mapping[str, Sequence[str]]) -> RawSnapshot:
+def restrict_to_namespaces(
+    files: RawSnapshot, namespaces: Mapping[str, Sequence[str]]
+) -> RawSnapshot:
     """Drop the objects of files that a live run would not read, because of their namespace.
 
     Args:
@@ -114,35 +118,35 @@ def restrict(files: RawSnapshot, namespaces: Mapping[str, Sequence[str]]) -> Raw
         kind: [
             body
             for body in bodies
-            if kind not in namespaces or key_of(kind, body)[0] in ("", *namespaces[kind])
+            if kind not in namespaces or compute_key(kind, body)[0] in ("", *namespaces[kind])
         ]
         for kind, bodies in files.objects.items()
     }
     return replace(files, objects=objects)
 
 
-def _merged(new: Raw, live: Raw | None) -> Raw:
+def _merge_with_live(new: Raw, live: Raw | None) -> Raw:
     try:
-        metadata = mapping(new.get("metadata"), "metadata")
+        metadata = as_map(new.get("metadata"), "metadata")
     except MalformedError:
         return new
     declared = {key: value for key, value in metadata.items() if key not in _SERVER_FIELDS}
     if live is None:
         return {**new, "metadata": declared}
     # The live object was found by its name, so its metadata is a map.
-    live_metadata = mapping(live.get("metadata"), "metadata")
+    live_metadata = as_map(live.get("metadata"), "metadata")
     server = {key: value for key, value in live_metadata.items() if key in _SERVER_FIELDS}
     return {**new, "metadata": {**declared, **server}, "status": live.get("status")}
 
 
-def key_of(kind: str, body: Raw) -> tuple[str, str]:
+def compute_key(kind: str, body: Raw) -> tuple[str, str]:
     """Return namespace and name of an object, as they are written if they are not legal."""
     try:
-        namespace, name = parse.identity(body, namespaced=BY_NAME[kind].namespaced)
+        namespace, name = parse.parse_identity(body, namespaced=BY_NAME[kind].namespaced)
     except MalformedError:
-        written = ref_of(body)
+        written = make_ref(body)
         # An object without a name equals no other object.
         return "", str(written) if written.name else str(id(body))
-    if group_of(body) in BY_NAME[kind].groups[1:]:
-        return namespace, f"{name} in {group_of(body)}"
+    if get_api_group(body) in BY_NAME[kind].groups[1:]:
+        return namespace, f"{name} in {get_api_group(body)}"
     return namespace, name

@@ -12,10 +12,18 @@ from dataclasses import dataclass
 from itertools import takewhile
 from typing import NamedTuple
 
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.model.names import HTTP_ROUTE, INGRESS
 from pic.snapshot.files import embedded
-from pic.snapshot.loose import group_of, maps_at, maps_in, name_of, part, texts_in, word
+from pic.snapshot.loose import (
+    get_api_group,
+    get_map,
+    get_maps,
+    get_name,
+    get_str,
+    walk_maps,
+    walk_strings,
+)
 
 HELM = "helm"
 ARGO = "argo"
@@ -71,92 +79,94 @@ class ProducerKind:
     reads: Callable[[Raw], tuple[str, ...]] = lambda _: ()
 
 
-def _own_mark(body: Raw) -> Mark:
-    return Mark(group_of(body), word(body, "metadata", "namespace"), name_of(body))
+def _make_own_mark(body: Raw) -> Mark:
+    return Mark(get_api_group(body), get_str(body, "metadata", "namespace"), get_name(body))
 
 
-def flux_release_name(body: Raw) -> str:
+def compute_flux_release_name(body: Raw) -> str:
     """Return the name of the release that Flux installs for a HelmRelease."""
-    own = _own_mark(body)
-    destination = word(body, "spec", "targetNamespace")
+    own = _make_own_mark(body)
+    destination = get_str(body, "spec", "targetNamespace")
     name = f"{destination}-{own.name}" if destination else own.name
     if len(name) > _LONGEST_RELEASE:
         name = f"{name[:40]}-{hashlib.sha256(name.encode(errors='replace')).hexdigest()[:12]}"
-    return word(body, "spec", "releaseName") or name
+    return get_str(body, "spec", "releaseName") or name
 
 
-def _flux_release(body: Raw) -> _Marks:
-    own = _own_mark(body)
-    destination = word(body, "spec", "targetNamespace")
-    release = Mark(HELM, destination or own.namespace, flux_release_name(body))
+def _list_flux_marks(body: Raw) -> _Marks:
+    own = _make_own_mark(body)
+    destination = get_str(body, "spec", "targetNamespace")
+    release = Mark(HELM, destination or own.namespace, compute_flux_release_name(body))
     # `helm template` does not run post-renderers, which may patch an Ingress.
-    return ((own,),) if part(body, "spec").get("postRenderers") else ((own,), (release,))
+    return ((own,),) if get_map(body, "spec").get("postRenderers") else ((own,), (release,))
 
 
-def _flux_folder(body: Raw) -> tuple[str, ...]:
+def _list_flux_folders(body: Raw) -> tuple[str, ...]:
     changing = ("patches", "components", "targetNamespace", "namePrefix", "commonMetadata")
-    spec = part(body, "spec")
-    if any(map(spec.get, changing)) or part(spec, "postBuild").get("substituteFrom"):
+    spec = get_map(body, "spec")
+    if any(map(spec.get, changing)) or get_map(spec, "postBuild").get("substituteFrom"):
         return ()
-    return (word(spec, "path"),)
+    return (get_str(spec, "path"),)
 
 
-def _k3s_release(body: Raw) -> _Marks:
-    own = _own_mark(body)
-    return ((Mark(HELM, word(body, "spec", "targetNamespace") or own.namespace, own.name),),)
+def _list_k3s_marks(body: Raw) -> _Marks:
+    own = _make_own_mark(body)
+    return ((Mark(HELM, get_str(body, "spec", "targetNamespace") or own.namespace, own.name),),)
 
 
-def _argo_sources(body: Raw) -> list[Raw]:
-    spec = part(body, "spec", "template", "spec") or part(body, "spec")
-    return [*maps_at(spec, "sources")] or [*maps_at(spec, "source")]
+def _list_argo_sources(body: Raw) -> list[Raw]:
+    spec = get_map(body, "spec", "template", "spec") or get_map(body, "spec")
+    return [*get_maps(spec, "sources")] or [*get_maps(spec, "source")]
 
 
-def _argo_contents(body: Raw) -> list[Raw]:
+def _list_argo_content_sources(body: Raw) -> list[Raw]:
     """Return the sources without those that only lend their files to another."""
-    return [it for it in _argo_sources(body) if "ref" not in it or "path" in it or "chart" in it]
+    return [
+        it for it in _list_argo_sources(body) if "ref" not in it or "path" in it or "chart" in it
+    ]
 
 
-def _argo_releases(body: Raw) -> _Marks:
-    name = name_of(body)
-    destination = word(body, "spec", "destination", "namespace")
+def _list_argo_marks(body: Raw) -> _Marks:
+    name = get_name(body)
+    destination = get_str(body, "spec", "destination", "namespace")
     marks = tuple(
-        Mark(HELM, destination, word(it, "helm", "releaseName") or name)
-        for it in _argo_contents(body)
+        Mark(HELM, destination, get_str(it, "helm", "releaseName") or name)
+        for it in _list_argo_content_sources(body)
     )
     # The output of one source does not stand for another source with the same release name.
     return (Mark(ARGO, "", name),), marks if len(set(marks)) == len(marks) else ()
 
 
-def _argo_folders(body: Raw) -> tuple[str, ...]:
-    sources = _argo_contents(body)
+def _list_argo_folders(body: Raw) -> tuple[str, ...]:
+    sources = _list_argo_content_sources(body)
     is_plain = all(it.keys().isdisjoint(("chart", "helm", "kustomize", "plugin")) for it in sources)
-    return tuple(word(it, "path") for it in sources) if is_plain else ()
+    return tuple(get_str(it, "path") for it in sources) if is_plain else ()
 
 
-def _argo_paths(body: Raw) -> tuple[str, ...]:
+def _list_argo_paths(body: Raw) -> tuple[str, ...]:
     """Return what an Application or an ApplicationSet may read, from the top of its repository."""
     # A plugin may read any file. A generator may have a template of its own, or a patch for it.
-    sources = [it for holder in maps_in(body) for it in _argo_sources({"spec": holder})]
-    if any("plugin" in it for it in sources) or "source" in word(body, "spec", "templatePatch"):
+    sources = [it for holder in walk_maps(body) for it in _list_argo_sources({"spec": holder})]
+    if any("plugin" in it for it in sources) or "source" in get_str(body, "spec", "templatePatch"):
         return (_EVERY_PATH,)
     paths = []
     for source in sources:
-        folder = word(source, "path")
-        helm = part(source, "helm")
+        folder = get_str(source, "path")
+        helm = get_map(source, "helm")
         if "chart" not in source and ("path" in source or "ref" not in source):
             paths.append(folder)
-        files = [*texts_in(helm.get("valueFiles")), *texts_in(helm.get("fileParameters"))]
+        files = [*walk_strings(helm.get("valueFiles")), *walk_strings(helm.get("fileParameters"))]
         for file in files:
             # `$values/a.yaml` and `/a.yaml` begin at the top of a repository.
             from_top = re.sub(r"^(\$[\w-]+)?/", "", file)
             paths.append(from_top if from_top != file else posixpath.join(folder, file))
-    for generator in maps_in(part(body, "spec").get("generators")):
-        listed = (*maps_at(generator, "directories"), *maps_at(generator, "files"))
-        paths += [word(it, "path") for it in listed]
-    return tuple(map(_fixed_start, paths))
+    for generator in walk_maps(get_map(body, "spec").get("generators")):
+        listed = (*get_maps(generator, "directories"), *get_maps(generator, "files"))
+        paths += [get_str(it, "path") for it in listed]
+    return tuple(map(_extract_fixed_prefix, paths))
 
 
-def _fixed_start(pattern: str) -> str:
+def _extract_fixed_prefix(pattern: str) -> str:
     """Return the folders of a path before its first wildcard or variable: `apps` of `apps/*/x`."""
     steps = takewhile(lambda it: not _VARYING.search(it), pattern.strip("/").split("/"))
     return posixpath.normpath("/".join(steps))
@@ -170,7 +180,7 @@ def _describes_ingress(value: object) -> bool:
         not _CLASS_KEYS.isdisjoint(it)
         or isinstance(it.get("ingress"), dict)
         or (it.get("kind") in (INGRESS, HTTP_ROUTE) and "spec" in it)
-        for it in maps_in(value)
+        for it in walk_maps(value)
     )
 
 
@@ -182,15 +192,15 @@ def _asks_for_ingress(body: Raw) -> bool:
 
 def _names_routing(body: Raw) -> bool:
     """Say whether a webhook or a wrapper names a kind that pic takes hosts from."""
-    named = [it.get(key) for it in maps_in(body) for key in ("kind", "resources")]
-    is_named = any(_ROUTING.search(it) or it.startswith("*") for it in texts_in(named))
+    named = [it.get(key) for it in walk_maps(body) for key in ("kind", "resources")]
+    is_named = any(_ROUTING.search(it) or it.startswith("*") for it in walk_strings(named))
     return is_named or _asks_for_ingress(body)
 
 
-def _mutates(body: Raw) -> bool:
+def _may_mutate_routing(body: Raw) -> bool:
     """Judge a policy of Kyverno. A rule that names no kinds applies to every kind."""
-    rules = (it for it in maps_at(body, "spec", "rules") if "mutate" in it or "generate" in it)
-    return any(_names_routing(it) or "kinds" not in texts_in(it) for it in rules)
+    rules = (it for it in get_maps(body, "spec", "rules") if "mutate" in it or "generate" in it)
+    return any(_names_routing(it) or "kinds" not in walk_strings(it) for it in rules)
 
 
 _OPAQUE = ProducerKind()
@@ -199,17 +209,19 @@ _WRAPPER = ProducerKind(applies=_names_routing)
 _OF_OPERATOR = ProducerKind(applies=_asks_for_ingress)
 # By API group, and by kinds with spaces between them.
 _ROWS: Mapping[str, Mapping[str, ProducerKind]] = {
-    "helm.toolkit.fluxcd.io": {"HelmRelease": ProducerKind(_flux_release)},
-    "helm.fluxcd.io": {"HelmRelease": ProducerKind(_flux_release)},
+    "helm.toolkit.fluxcd.io": {"HelmRelease": ProducerKind(_list_flux_marks)},
+    "helm.fluxcd.io": {"HelmRelease": ProducerKind(_list_flux_marks)},
     "kustomize.toolkit.fluxcd.io": {
-        "Kustomization": ProducerKind(lambda body: ((_own_mark(body),),), folders=_flux_folder)
+        "Kustomization": ProducerKind(
+            lambda body: ((_make_own_mark(body),),), folders=_list_flux_folders
+        )
     },
     "fluxcd.controlplane.io": {"ResourceSet FluxInstance": _OPAQUE},
     "argoproj.io": {
-        "Application": ProducerKind(_argo_releases, _argo_folders, reads=_argo_paths),
-        "ApplicationSet": ProducerKind(reads=_argo_paths),
+        "Application": ProducerKind(_list_argo_marks, _list_argo_folders, reads=_list_argo_paths),
+        "ApplicationSet": ProducerKind(reads=_list_argo_paths),
     },
-    "helm.cattle.io": {"HelmChart": ProducerKind(_k3s_release), "HelmChartConfig": _OPAQUE},
+    "helm.cattle.io": {"HelmChart": ProducerKind(_list_k3s_marks), "HelmChartConfig": _OPAQUE},
     "helm.k0sproject.io": {"Chart": _OPAQUE},
     "fleet.cattle.io": {"GitRepo": _FROM_GIT, "Bundle HelmOp": _OPAQUE},
     "kappctrl.k14s.io": {"App": _FROM_GIT},
@@ -224,7 +236,7 @@ _ROWS: Mapping[str, Mapping[str, ProducerKind]] = {
     "apiextensions.crossplane.io": {"Composition": _OPAQUE},
     "kro.run": {"ResourceGraphDefinition": _OPAQUE},
     "serving.knative.dev": {"Service Route DomainMapping": _OPAQUE},
-    "kyverno.io": {"ClusterPolicy Policy": ProducerKind(applies=_mutates)},
+    "kyverno.io": {"ClusterPolicy Policy": ProducerKind(applies=_may_mutate_routing)},
     "policies.kyverno.io": {
         "MutatingPolicy NamespacedMutatingPolicy": _OPAQUE,
         "GeneratingPolicy NamespacedGeneratingPolicy": _OPAQUE,
@@ -243,24 +255,24 @@ _BY_KIND = {
 }
 
 
-def row_of(body: Raw) -> ProducerKind | None:
+def find_producer_kind(body: Raw) -> ProducerKind | None:
     """Return the row of an object; None if it produces no Ingress."""
-    group = group_of(body)
-    kind = text(body.get("kind"))
+    group = get_api_group(body)
+    kind = as_str(body.get("kind"))
     is_harmless = f".{group}".endswith(_HARMLESS) or kind.endswith(_HARMLESS_KINDS)
     row = _BY_KIND.get((group, kind), _OF_OPERATOR if "." in group and not is_harmless else None)
     return row if row and row.applies(body) else None
 
 
-def paths_read(body: Raw) -> tuple[str, ...]:
+def list_input_paths(body: Raw) -> tuple[str, ...]:
     """Return the value of `ProducerKind.reads` for an object."""
-    row = row_of(body)
+    row = find_producer_kind(body)
     return row.reads(body) if row else ()
 
 
-def is_of_argo(body: Raw) -> bool:
+def is_argo_application(body: Raw) -> bool:
     """Say whether an object is an Application or an ApplicationSet of Argo CD."""
-    return group_of(body) == "argoproj.io" and word(body, "kind").startswith("Application")
+    return get_api_group(body) == "argoproj.io" and get_str(body, "kind").startswith("Application")
 
 
 def is_release(body: Raw) -> bool:
@@ -270,21 +282,21 @@ def is_release(body: Raw) -> bool:
 
 def has_chart(body: Raw) -> bool:
     """Say whether the version in such an object is that of a chart, and not a branch of git."""
-    return body["kind"] != "Application" or any("chart" in it for it in _argo_sources(body))
+    return body["kind"] != "Application" or any("chart" in it for it in _list_argo_sources(body))
 
 
-def marks_of(body: Raw) -> Iterator[Mark]:
+def list_marks(body: Raw) -> Iterator[Mark]:
     """Yield what an object says about the tools that have made it."""
-    labels = part(body, "metadata", "labels")
-    notes = part(body, "metadata", "annotations")
-    namespace = word(body, "metadata", "namespace")
+    labels = get_map(body, "metadata", "labels")
+    notes = get_map(body, "metadata", "annotations")
+    namespace = get_str(body, "metadata", "namespace")
     if labels.get("app.kubernetes.io/managed-by") == "Helm":
-        yield Mark(HELM, namespace, word(labels, "app.kubernetes.io/instance"))
+        yield Mark(HELM, namespace, get_str(labels, "app.kubernetes.io/instance"))
     if labels.get("heritage") == "Helm":
-        yield Mark(HELM, namespace, word(labels, "release"))
-    if tracked := word(notes, "argocd.argoproj.io/tracking-id"):
+        yield Mark(HELM, namespace, get_str(labels, "release"))
+    if tracked := get_str(notes, "argocd.argoproj.io/tracking-id"):
         # An Application outside the namespace of Argo CD is called NAMESPACE_NAME there.
         yield Mark(ARGO, "", tracked.partition(":")[0].rpartition("_")[2])
     for group in ("helm.toolkit.fluxcd.io", "kustomize.toolkit.fluxcd.io"):
-        if name := word(labels, f"{group}/name"):
-            yield Mark(group, word(labels, f"{group}/namespace"), name)
+        if name := get_str(labels, f"{group}/name"):
+            yield Mark(group, get_str(labels, f"{group}/namespace"), name)

@@ -11,7 +11,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.core.errors import ManifestError
-from pic.core.json_values import text
+from pic.core.json_values import as_str
 from pic.model.files import FilesRead, OutputVisibility, Unrendered
 from pic.model.names import ASKING_KINDS
 from pic.model.notices import Ref
@@ -20,11 +20,11 @@ from pic.snapshot.files import account, git, rendering
 from pic.snapshot.files.layout import OF_FLUX
 from pic.snapshot.files.manifest_files import LIMITS
 from pic.snapshot.files.manifests import FileOptions
-from pic.snapshot.files.producers import is_of_argo
+from pic.snapshot.files.producers import is_argo_application
 from pic.snapshot.files.rendering import ToolResult
 from pic.snapshot.files.sides import Sides
 from pic.snapshot.files.vouching import Vouching
-from pic.snapshot.loose import group_of, part, texts_in
+from pic.snapshot.loose import get_api_group, get_map, walk_strings
 
 FLAG = "--render-command"
 _PASSED_OVER = f"the branch changes it, and the output of {FLAG} does not show it"
@@ -39,31 +39,31 @@ _SHORTEST_VALUE = 3
 _SHORTEST_PART = 8
 
 
-def run(command: str, options: FileOptions, sides: Sides, copy: Path) -> ToolResult:
+def run_in_copy(command: str, options: FileOptions, sides: Sides, copy: Path) -> ToolResult:
     """Copy the folder of a side, and run the command where the user has started pic.
 
     Raises:
         ManifestError: The side is no folder, or the command takes or writes too much.
     """
 
-    def ignored(folder: str, names: list[str]) -> list[str]:
+    def select_ignored_names(folder: str, names: list[str]) -> list[str]:
         return [it for it in names if it == ".git" or sides.unread.get(f"{folder}/{it}") == ""]
 
     root = options.root
     try:
-        shutil.copytree(root, copy, symlinks=True, ignore=ignored)
-        _fill_in(copy, options.variables)
+        shutil.copytree(root, copy, symlinks=True, ignore=select_ignored_names)
+        _write_variables(copy, options.variables)
     except OSError as error:
         raise ManifestError(FLAG, f"it needs a copy of the folder {root}: {error}") from error
-    if repository := git.repository_of(sides.branch_root):
+    if repository := git.find_repository(sides.branch_root):
         repository.copy_origin(copy)
     here = Path.cwd().resolve()
     if here.is_relative_to(sides.branch_root):
         copy /= here.relative_to(sides.branch_root)
-    return rendering.run(["sh", "-c", command], FLAG, LIMITS.file, rendering.SECONDS, copy)
+    return rendering.run_tool(["sh", "-c", command], FLAG, LIMITS.file, rendering.SECONDS, copy)
 
 
-def _fill_in(folder: Path, variables: Mapping[str, str]) -> None:
+def _write_variables(folder: Path, variables: Mapping[str, str]) -> None:
     """Write the user's variables into the copy. A renderer may leave those of a Secret empty."""
     for file in folder.rglob("*.y*ml") if variables else ():
         if file.is_file() and not file.is_symlink():
@@ -73,51 +73,51 @@ def _fill_in(folder: Path, variables: Mapping[str, str]) -> None:
             file.write_bytes(content)
 
 
-def filled(output: bytes, variables: Mapping[str, str]) -> bytes:
+def fill_placeholders(output: bytes, variables: Mapping[str, str]) -> bytes:
     """Give each placeholder the value of its variable, or else an example that fits a host name."""
-    given = {name.lower(): value for name, value in variables.items()}
+    given = {name.lower(): choose_value for name, choose_value in variables.items()}
 
-    def value(found: re.Match[bytes]) -> bytes:
+    def choose_value(found: re.Match[bytes]) -> bytes:
         name = found[1].decode().lower()
         return given.get(name, f"{name.replace('_', '-')}.example").encode()
 
-    return _PLACEHOLDER.sub(value, output)
+    return _PLACEHOLDER.sub(choose_value, output)
 
 
 def without_secrets(said: str, files: FilesRead) -> str:
     """Return what a renderer has said, without any value of the Secrets in its files."""
-    for value in sorted(_secret_values(files), key=len, reverse=True):
+    for value in sorted(_list_secret_values(files), key=len, reverse=True):
         if len(value) >= _SHORTEST_VALUE:
             said = said.replace(value, "…")
     return said
 
 
-def _secret_values(files: FilesRead) -> Iterator[str]:
+def _list_secret_values(files: FilesRead) -> Iterator[str]:
     for secret in (it.content for it in files.entries if it.about.kind == "Secret"):
-        encoded = [text(it) for it in part(secret, "data").values()]
-        plain = [str(it) for it in part(secret, "stringData").values()]
+        encoded = [as_str(it) for it in get_map(secret, "data").values()]
+        plain = [str(it) for it in get_map(secret, "stringData").values()]
         # A message may quote only a part of a value, and has no line breaks.
-        for value in (*encoded, *map(_decoded, encoded), *plain):
+        for value in (*encoded, *map(_decode_base64, encoded), *plain):
             yield value
             yield from (it for it in value.split() if len(it) >= _SHORTEST_PART)
 
 
-def _decoded(value: str) -> str:
+def _decode_base64(value: str) -> str:
     try:
         return base64.b64decode(value).decode(errors="replace")
     except ValueError:
         return ""
 
 
-def without_output(rendered: FilesRead) -> str:
+def describe_missing_output(rendered: FilesRead) -> str:
     """Return a sentence about a Flux Kustomization that has no output, as a suspended one has."""
     for it in rendered.producers:
-        if group_of(it.body) == OF_FLUX and it.output is not OutputVisibility.SHOWN:
+        if get_api_group(it.body) == OF_FLUX and it.output is not OutputVisibility.SHOWN:
             return f"it has rendered nothing for {it.about.title}"
     return ""
 
 
-def unshown(
+def find_unshown_changes(
     outputs: tuple[FilesRead, FilesRead], files: tuple[FilesRead, FilesRead], settings: Settings
 ) -> list[Unrendered]:
     """Return the changes of some files that their output does not show.
@@ -128,17 +128,17 @@ def unshown(
     """
     rendered, rendered_base = outputs
     new, old = files
-    sources = account.of(new, old, settings)
+    sources = account.account_for_changes(new, old, settings)
     planned = (Unrendered(about, change) for about, change in sources.changed.items())
     listed = {it.about for it in rendered.unreviewed}
     changes = [it for it in (*sources.unreviewed, *planned) if it.about not in listed]
     if rendered.render_failure:
-        shown = account.changed_objects(rendered, rendered_base)
+        shown = account.find_changed_objects(rendered, rendered_base)
         shown |= {replace(it, namespace="") for it in shown}
         return [it for it in changes if it.about not in shown]
-    passed_over = _passed_over(changes, outputs, files)
+    passed_over = _find_passed_over_objects(changes, outputs, files)
     vouching = Vouching(files, outputs)
-    of_argo = {it.about for side in files for it in side.producers if is_of_argo(it.body)}
+    of_argo = {it.about for side in files for it in side.producers if is_argo_application(it.body)}
     found = []
     for change in changes:
         about = change.about
@@ -151,7 +151,7 @@ def unshown(
     return found
 
 
-def _passed_over(
+def _find_passed_over_objects(
     changes: Iterable[Unrendered],
     outputs: tuple[FilesRead, FilesRead],
     files: tuple[FilesRead, FilesRead],
@@ -159,7 +159,7 @@ def _passed_over(
     """Return the changed objects that can make a host, and of which the output has no trace."""
     printed = {it.about for side in outputs for it in side.entries}
     makers = {it.about.kind for side in files for it in side.producers} | {*ASKING_KINDS}
-    inputs = set(texts_in([it.body for side in outputs for it in side.producers]))
+    inputs = set(walk_strings([it.body for side in outputs for it in side.producers]))
 
     def is_passed_over(about: Ref) -> bool:
         if about.kind == "Secret":  # no renderer can decrypt it

@@ -20,7 +20,7 @@ from typing import IO, NamedTuple, cast
 
 from pic.core import process_group
 from pic.core.errors import ManifestError
-from pic.core.text import blanked
+from pic.core.text import blank_invisible
 from pic.settings.kinds import KINDS
 from pic.snapshot.files.bounded_reading import MIB
 
@@ -88,21 +88,21 @@ class Rendering:
         Raises:
             ManifestError: The tool is not installed, fails, or takes or writes too much.
         """
-        command = [*self._command(path), *filter(None, [self.release])]
+        command = [*self._find_command(path), *filter(None, [self.release])]
         where = f"{' '.join(command)} {path}"
         argv = [*command, path]
         if self.tool is Tool.HELM:
             # kustomize takes the namespace from its files.
             argv += ("--namespace", self.namespace) if self.namespace else ()
             argv += ("--api-versions", API_VERSIONS)
-        result = run(argv, where, limit, self.seconds)
+        result = run_tool(argv, where, limit, self.seconds)
         if result.code:
             lacks_helm = _ENABLE_HELM in result.said and _ENABLE_HELM not in argv
             hint = f"; pass --render {Tool.KUSTOMIZE_HELM}" if lacks_helm else ""
             raise ManifestError(where, f"{result.failure}{hint}")
         return where, result.output
 
-    def _command(self, path: str) -> Sequence[str]:
+    def _find_command(self, path: str) -> Sequence[str]:
         for command in _COMMANDS[self.tool]:
             if self.find(command[0]):
                 return command
@@ -127,7 +127,7 @@ class ToolResult(NamedTuple):
         return f"it failed with exit code {self.code}: {self.said}"
 
 
-def run(
+def run_tool(
     argv: Sequence[str], where: str, limit: int, seconds: float, folder: Path | None = None
 ) -> ToolResult:
     """Run a tool in a folder, or else in the working directory.
@@ -135,14 +135,14 @@ def run(
     Raises:
         ManifestError: It cannot be started, or takes or writes too much.
     """
-    process = _started(argv, where, folder)
+    process = _start_tool(argv, where, folder)
     late = threading.Event()
 
-    def stop() -> None:
+    def kill_late_tool() -> None:
         late.set()
         process_group.kill(process)
 
-    timer = threading.Timer(seconds, stop)
+    timer = threading.Timer(seconds, kill_late_tool)
     with process:
         errors = _Tail(cast("IO[bytes]", process.stderr))
         timer.start()
@@ -157,14 +157,14 @@ def run(
         raise ManifestError(where, f"its output is larger than {limit // MIB} MiB")
     if late.is_set():
         raise ManifestError(where, f"it did not finish within {seconds:.0f} s")
-    said = errors.text() if code or not output.strip() else ""
+    said = errors.wait_for_text() if code or not output.strip() else ""
     if "Secret" in said:
         # kustomize quotes a whole patch that it cannot apply.
         said = re.sub(r"\b(stringData|data)\W.*", r"\1 …", said)
     return ToolResult(output, code or 0, said)
 
 
-def _started(argv: Sequence[str], where: str, folder: Path | None) -> "subprocess.Popen[bytes]":
+def _start_tool(argv: Sequence[str], where: str, folder: Path | None) -> "subprocess.Popen[bytes]":
     try:
         return subprocess.Popen(  # noqa: S603 - the user names the tool
             argv,
@@ -190,15 +190,18 @@ class _Tail:
         # A number of its own: what the tool leaves behind may hold the pipe open for longer than
         # this process keeps the stream.
         handle = os.dup(stream.fileno())
-        self._thread = threading.Thread(target=self._read, args=(handle,), daemon=True)
+        self._thread = threading.Thread(target=self._drain_stream, args=(handle,), daemon=True)
         self._thread.start()
 
-    def _read(self, handle: int) -> None:
+    def _drain_stream(self, handle: int) -> None:
         with open(handle, "rb", buffering=0) as stream:
             while chunk := stream.read(LONGEST_MESSAGE):
                 self._kept = (self._kept + chunk)[-LONGEST_MESSAGE:]
 
-    def text(self) -> str:
+    def wait_for_text(self) -> str:
         """Return the end of what the tool wrote, in one line."""
         self._thread.join(_LAST_OUTPUT_SECONDS)
-        return blanked(self._kept.decode("utf-8", "replace")).strip() or "it printed no message"
+        return (
+            blank_invisible(self._kept.decode("utf-8", "replace")).strip()
+            or "it printed no message"
+        )

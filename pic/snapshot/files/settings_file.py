@@ -12,14 +12,14 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from pic.core.errors import ManifestError, SettingsError
-from pic.core.json_values import MalformedError, Raw, mapping
+from pic.core.json_values import MalformedError, Raw, as_map
 from pic.settings import chart_values, stack_file
 from pic.settings.other_sources import PROJECT
 from pic.snapshot.files import encodings, manifest_files, manifests, producers, yaml_reader
 from pic.snapshot.files.manifests import FileOptions
 from pic.snapshot.files.substitution import Substitution
 from pic.snapshot.files.yaml_reader import TextError
-from pic.snapshot.loose import maps_at, name_of, part, word
+from pic.snapshot.loose import get_map, get_maps, get_name, get_str
 
 _STACK_KEYS = frozenset({"config", "encryptionsalt", "secretsprovider", "environment"})
 _NAMES_PIC = re.compile(rf"\b{PROJECT}\b".encode())
@@ -58,26 +58,26 @@ def read(
     where = where or str(path)
     if path.is_dir():
         raise SettingsError([f"{where} is a folder. Name a stack file or the chart's values"])
-    ((_, content),) = manifest_files.contents([str(path)], io.BytesIO())
-    text = encodings.decoded(content, where)
-    documents = _documents(text, where)
+    ((_, content),) = manifest_files.read_contents([str(path)], io.BytesIO())
+    text = encodings.decode_content(content, where)
+    documents = _parse_documents(text, where)
     if any(it.keys() & _STACK_KEYS and PROJECT not in it for it in documents):
-        return stack_file.settings_in(text, where)
-    return of_chart(documents, variables, where)
+        return stack_file.parse_stack_text(text, where)
+    return extract_chart_settings(documents, variables, where)
 
 
-def releases_of_pic(paths: Sequence[str], options: FileOptions) -> list[Raw]:
+def read_pic_releases(paths: Sequence[str], options: FileOptions) -> list[Raw]:
     """Return the objects in some manifests that install pic's chart."""
     if options.render or manifest_files.STDIN in paths:
         return []
     found: list[Raw] = []
-    files = replace(options, listed=False).filter()
-    for where, content in manifest_files.contents(paths, io.BytesIO(), files=files):
+    files = replace(options, listed=False).make_filter()
+    for where, content in manifest_files.read_contents(paths, io.BytesIO(), files=files):
         if not (isinstance(content, bytes) and _NAMES_PIC.search(content)):
             continue
         # The review itself reports a broken file.
         with suppress(ManifestError):
-            for body in (it.body for it in manifests.parse(content, where)):
+            for body in (it.body for it in manifests.parse_objects(content, where)):
                 if body not in found and installs_pic(body):
                     found.append(body)
     return found
@@ -86,29 +86,29 @@ def releases_of_pic(paths: Sequence[str], options: FileOptions) -> list[Raw]:
 def installs_pic(body: Raw) -> bool:
     """Say whether an object is a release of pic's chart."""
     with suppress(SettingsError, MalformedError):
-        return any(map(_is_of_pic, _releases(body)))
+        return any(map(_is_pic_release, _list_releases(body)))
     return False
 
 
-def of_chart(
+def extract_chart_settings(
     documents: list[Raw], variables: Mapping[str, str] | None, where: str
 ) -> dict[str, object]:
     """Return the unparsed settings in the chart's values. The arguments are as for `read`."""
     if variables is not None:
         substitution = Substitution(variables)
         for document in documents:
-            substitution.fill(document, where)
+            substitution.fill_object(document, where)
     try:
-        return _of_chart(documents)
+        return _extract_release_settings(documents)
     except MalformedError as error:
         raise SettingsError([f"{where}: {error}"]) from error
     except SettingsError as error:
         raise SettingsError([f"{where}: {it}" for it in error.problems]) from error
 
 
-def _documents(text: str, where: str) -> list[Raw]:
+def _parse_documents(text: str, where: str) -> list[Raw]:
     try:
-        documents = list(yaml_reader.documents(text))
+        documents = list(yaml_reader.parse_documents(text))
         for document in documents:
             if document.problem:
                 raise document.problem
@@ -116,18 +116,18 @@ def _documents(text: str, where: str) -> list[Raw]:
         raise SettingsError([f"{where}:{error.line}: {error}"]) from error
     if not all(isinstance(it.value, dict | None) for it in documents):
         raise SettingsError([f"{where} must contain a YAML map"])
-    return [mapping(it.value, where) for it in documents if it.value]
+    return [as_map(it.value, where) for it in documents if it.value]
 
 
-def _of_chart(documents: list[Raw]) -> dict[str, object]:
+def _extract_release_settings(documents: list[Raw]) -> dict[str, object]:
     found = [
         (document, release, values)
         for document in documents
-        for release in _releases(document)
-        for values in _our_values(release)
+        for release in _list_releases(document)
+        for values in _find_pic_values(release)
     ]
     # Another chart may have a key such as `pangolin` too.
-    found = [it for it in found if _is_of_pic(it[1])] or found
+    found = [it for it in found if _is_pic_release(it[1])] or found
     if not found:
         raise SettingsError(["this is no stack file, and it has no values of pic's chart"])
     if len(found) > 1:
@@ -143,70 +143,77 @@ def _of_chart(documents: list[Raw]) -> dict[str, object]:
             [f"the release also takes values from {fields}. Pass one file with all its values"]
         )
     # The reader of stack files puts no bound on aliases, so the bounded one goes first.
-    _documents(word(values, "stackFile"), "stackFile")
-    return chart_values.settings_of(values, release.name)
+    _parse_documents(get_str(values, "stackFile"), "stackFile")
+    return chart_values.derive_settings(values, release.name)
 
 
-def _releases(document: Raw) -> Iterator[_Release]:
-    spec = part(document, "spec")
-    name = name_of(document)
-    match word(document, "kind"):
+def _list_releases(document: Raw) -> Iterator[_Release]:
+    spec = get_map(document, "spec")
+    name = get_name(document)
+    match get_str(document, "kind"):
         case "":
             is_ours = document.keys() <= chart_values.KEYS or "settings" in document
             yield _Release(document, chart=PROJECT if is_ours else "")
         case "HelmRelease":
-            chart = part(spec, "chart", "spec")
+            chart = get_map(spec, "chart", "spec")
             yield _Release(
-                mapping(spec.get("values"), "spec.values"),
-                producers.flux_release_name(document),
-                word(chart, "chart") or word(spec, "chartRef", "name"),
-                (*_used(spec, "valuesFrom"), *_used(chart, "valuesFiles")),
+                as_map(spec.get("values"), "spec.values"),
+                producers.compute_flux_release_name(document),
+                get_str(chart, "chart") or get_str(spec, "chartRef", "name"),
+                (
+                    *_select_used_fields(spec, "valuesFrom"),
+                    *_select_used_fields(chart, "valuesFiles"),
+                ),
             )
         case "Application":
-            for source in [*maps_at(spec, "sources")] or maps_at(spec, "source"):
-                helm = part(source, "helm")
+            for source in [*get_maps(spec, "sources")] or get_maps(spec, "source"):
+                helm = get_map(source, "helm")
                 yield _Release(
                     # Argo CD ignores `values` if there is a `valuesObject`.
-                    part(helm, "valuesObject") or _inline(helm, "values"),
-                    word(helm, "releaseName") or name,
-                    word(source, "chart"),
-                    _used(helm, "valueFiles", "parameters", "fileParameters"),
+                    get_map(helm, "valuesObject") or _parse_inline_values(helm, "values"),
+                    get_str(helm, "releaseName") or name,
+                    get_str(source, "chart"),
+                    _select_used_fields(helm, "valueFiles", "parameters", "fileParameters"),
                 )
         case "HelmChart":
-            values = _inline(spec, "valuesContent")
+            values = _parse_inline_values(spec, "valuesContent")
             yield _Release(
-                values, name, word(spec, "chart"), _used(spec, "set", "values", "valuesSecrets")
+                values,
+                name,
+                get_str(spec, "chart"),
+                _select_used_fields(spec, "set", "values", "valuesSecrets"),
             )
         case _:
             return
 
 
-def _used(holder: Raw, *fields: str) -> tuple[str, ...]:
+def _select_used_fields(holder: Raw, *fields: str) -> tuple[str, ...]:
     return tuple(field for field in fields if holder.get(field))
 
 
-def _inline(holder: Raw, field: str) -> Raw:
-    documents = _documents(word(holder, field), field)
+def _parse_inline_values(holder: Raw, field: str) -> Raw:
+    documents = _parse_documents(get_str(holder, field), field)
     if len(documents) > 1:
         raise SettingsError([f"{field} has several documents. Remove the ---"])
     return documents[0] if documents else {}
 
 
-def _our_values(release: _Release) -> list[Raw]:
+def _find_pic_values(release: _Release) -> list[Raw]:
     """Return the values for pic's chart, which may be a dependency under any alias."""
     values = release.values
     # An umbrella chart may also install Pangolin itself, under the key `pangolin`.
     dependencies = [
-        part(values, key)
+        get_map(values, key)
         for key in values
-        if key == PROJECT or (key not in chart_values.KEYS and part(values, key).keys() & _TELLING)
+        if key == PROJECT
+        or (key not in chart_values.KEYS and get_map(values, key).keys() & _TELLING)
     ]
     if dependencies:
         return dependencies
-    if values.keys() & _TELLING or _is_of_pic(release):
+    if values.keys() & _TELLING or _is_pic_release(release):
         return [values]
     return []
 
 
-def _is_of_pic(release: _Release) -> bool:
+def _is_pic_release(release: _Release) -> bool:
     return release.chart.rpartition("/")[2] == PROJECT

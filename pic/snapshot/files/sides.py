@@ -37,83 +37,92 @@ class Sides:
     commit: str = ""
     unread: Mapping[str, str] = field(default_factory=dict)
 
-    def on_base(self, path: Path) -> Path | None:
+    def find_base_path(self, path: Path) -> Path | None:
         """Return where the base would have a file of the branch; None for a file of neither."""
-        path = _real(path)
+        path = _resolve_links(path)
         if not path.is_relative_to(self.branch_root):
             return None
-        twin = _real(self.base_root / path.relative_to(self.branch_root))
+        twin = _resolve_links(self.base_root / path.relative_to(self.branch_root))
         return twin if twin.is_relative_to(self.base_root) else None
 
-    def shown(self, place: str) -> str:
+    def format_place(self, place: str) -> str:
         """Return a place in the files as a user knows it, who has never seen the exported base."""
         return place.replace(f"{self.base_root}/", f"{self.commit}:") if self.commit else place
 
 
 @contextmanager
-def opened(base: Sequence[str], manifests: Sequence[str]) -> Iterator[Sides]:
+def open_sides(base: Sequence[str], manifests: Sequence[str]) -> Iterator[Sides]:
     """Yield both sides. `base` names paths, or one revision of the repository of the manifests.
 
     Raises:
         SettingsError: A side is missing.
     """
-    base_root, branch_root = _roots(base[0], manifests[0])
-    repository = git.repository_of(_real(manifests[0]))
+    base_root, branch_root = _find_roots(base[0], manifests[0])
+    repository = git.find_repository(_resolve_links(manifests[0]))
     if repository is None or _names_paths(base, manifests, repository):
         # Only in a whole checkout, since git often ignores the folder of a renderer's output.
-        checkouts = (_real(it) for it in (*base, *manifests) if Path(it, ".git").exists())
-        ignored = [it for root in checkouts for it in _ignored(Repository(root))]
-        yield Sides(*_existing(base, manifests), base_root, branch_root, "", dict(ignored))
+        checkouts = (_resolve_links(it) for it in (*base, *manifests) if Path(it, ".git").exists())
+        ignored = [it for root in checkouts for it in _list_ignored_entries(Repository(root))]
+        yield Sides(
+            *_select_existing_paths(base, manifests), base_root, branch_root, "", dict(ignored)
+        )
         return
-    commit = repository.fork_point(base[0])
+    commit = repository.find_fork_point(base[0])
     for path in manifests:
-        _check_whole(path, repository, commit)
+        _require_all_files(path, repository, commit)
     with tempfile.TemporaryDirectory(prefix="pic-") as scratch:
-        exported = repository.export(commit, _real(scratch))
-        twins = [_twin(path, repository, exported) for path in manifests]
-        bare = set(_bare_folders(twins, manifests, repository))
+        exported = repository.export_commit(commit, _resolve_links(scratch))
+        twins = [_find_exported_path(path, repository, exported) for path in manifests]
+        bare = set(_find_bare_folders(twins, manifests, repository))
         yield Sides(
             [path for path in twins if _exists(path) and path not in bare],
             [path for path in manifests if _exists(path) and path not in bare],
             exported,
             repository.root,
             commit[:_SHORT_COMMIT],
-            dict([*_ignored(repository), *_stored_elsewhere(repository, commit, exported)]),
+            dict(
+                [
+                    *_list_ignored_entries(repository),
+                    *_list_external_entries(repository, commit, exported),
+                ]
+            ),
         )
 
 
-def _ignored(repository: Repository) -> list[tuple[str, str]]:
+def _list_ignored_entries(repository: Repository) -> list[tuple[str, str]]:
     """Return the entries of `Sides.unread` for what git ignores."""
-    is_usable = shutil.which("git") and repository.commit("HEAD")
-    return [(str(it), "") for it in repository.ignored()] if is_usable else []
+    is_usable = shutil.which("git") and repository.resolve_commit("HEAD")
+    return [(str(it), "") for it in repository.list_ignored_paths()] if is_usable else []
 
 
-def _stored_elsewhere(
+def _list_external_entries(
     repository: Repository, commit: str, exported: Path
 ) -> Iterator[tuple[str, str]]:
     """Yield the entries of `Sides.unread` for the submodules and the files of Git LFS."""
-    paths = repository.stored_elsewhere(commit)
-    changed = repository.changed_since(commit) if paths else set()
+    paths = repository.list_stored_elsewhere(commit)
+    changed = repository.list_changed_since(commit) if paths else set()
     for path in paths:
         name = path.relative_to(repository.root)
         yield str(exported / name), f"{name} of the base"
         yield str(path), f"{name} of the {'branch' if path in changed else 'base'}"
 
 
-def _bare_folders(
+def _find_bare_folders(
     twins: Sequence[str], manifests: Sequence[str], repository: Repository
 ) -> Iterator[str]:
     """Yield the folders whose first manifest the branch adds, or whose last one it deletes."""
     for twin, named in zip(twins, manifests, strict=True):
-        before, after = _possible_manifests(twin), _possible_manifests(named)
+        before, after = _find_possible_manifests(twin), _find_possible_manifests(named)
         # Untracked files may be rendered, and then the base lacks them only for that reason.
-        if not before and any(repository.tracks(_real(it.parent) / it.name) for it in after):
+        if not before and any(
+            repository.tracks(_resolve_links(it.parent) / it.name) for it in after
+        ):
             yield twin
         elif before and not after:
             yield named
 
 
-def _possible_manifests(named: str) -> list[Path]:
+def _find_possible_manifests(named: str) -> list[Path]:
     """Return the manifests at a path, and the links and unreadable folders that may hide some."""
     path = Path(named)
     if path.is_symlink() or path.is_file():
@@ -134,30 +143,30 @@ def _names_paths(base: Sequence[str], manifests: Sequence[str], repository: Repo
     if not _exists(name):
         return _is_added(name, manifests)
     # A branch could add a folder origin/main, and so be compared with a copy of itself.
-    if shutil.which("git") and repository.commit(name):
+    if shutil.which("git") and repository.resolve_commit(name):
         advice = f"Write ./{name} for the path, or {name}^0 for the revision"
         raise SettingsError([f"--base {name} is both a path and a revision. {advice}"])
     return True
 
 
-def _check_whole(named: str, repository: Repository, commit: str) -> None:
+def _require_all_files(named: str, repository: Repository, commit: str) -> None:
     """Refuse a path of which the commit or the checkout cannot have all files."""
-    path = _real(named)
+    path = _resolve_links(named)
     instead = "Write the files of the base to another folder, and pass that as --base"
     if named == STDIN or not path.is_relative_to(repository.root):
         raise SettingsError([f"--manifests {named} is not in the repository. {instead}"])
-    for submodule in repository.submodules(commit):
+    for submodule in repository.list_submodules(commit):
         if path.is_relative_to(submodule):
             problem = f"the commit of --base lacks the files of the submodule {submodule.name}"
             raise SettingsError([f"{problem}. {instead}, or name only other --manifests"])
-    if repository.not_checked_out(path):
+    if repository.list_not_checked_out(path):
         problem = f"this sparse checkout lacks files of {named}, which would count as deleted"
         raise SettingsError([f"{problem}. Run git sparse-checkout disable"])
 
 
-def _twin(named: str, repository: Repository, exported: Path) -> str:
+def _find_exported_path(named: str, repository: Repository, exported: Path) -> str:
     """Return the path that the exported commit has in the place of one of the branch."""
-    path = _real(named)
+    path = _resolve_links(named)
     # A branch may point a link elsewhere, so the base follows its own link of that name.
     written = Path(os.path.abspath(named))  # noqa: PTH100 - resolve would follow the link
     if not written.is_relative_to(repository.root):
@@ -175,7 +184,9 @@ def _twin(named: str, repository: Repository, exported: Path) -> str:
     return str(twin)
 
 
-def _existing(base: Sequence[str], manifests: Sequence[str]) -> tuple[list[str], list[str]]:
+def _select_existing_paths(
+    base: Sequence[str], manifests: Sequence[str]
+) -> tuple[list[str], list[str]]:
     """Return the paths of both sides, without those that the branch adds or deletes."""
     before = [path for path in base if not _is_added(path, manifests)]
     for path in before:
@@ -212,25 +223,25 @@ def _is_added(missing: str, manifests: Sequence[str]) -> bool:
     """Say whether the base is a checkout whose commit lacks a path that the branch has."""
     if _exists(missing):
         return False
-    path = _real(missing)
-    repository = git.repository_of(path)
+    path = _resolve_links(missing)
+    repository = git.find_repository(path)
     if repository is None:
         return False
     inside = str(path.relative_to(repository.root))
-    branch = (_real(it) for it in manifests if _exists(it))
-    elsewhere = (it for it in branch if git.repository_of(it) != repository)
+    branch = (_resolve_links(it) for it in manifests if _exists(it))
+    elsewhere = (it for it in branch if git.find_repository(it) != repository)
     has_twin = any(str(it).endswith(f"/{inside}") for it in elsewhere)
     return has_twin and repository.has_commit_without(path)
 
 
 def _is_deleted(missing: str, base: Sequence[str]) -> bool:
     """Say whether the base has a path of that name, and the rest of the branch is there."""
-    return any(_roots(path, missing)[1].is_dir() for path in base)
+    return any(_find_roots(path, missing)[1].is_dir() for path in base)
 
 
-def _roots(base: str, branch: str) -> tuple[Path, Path]:
+def _find_roots(base: str, branch: str) -> tuple[Path, Path]:
     """Return two paths without their common end: `../main` and `.` for their folders `deploy`."""
-    old, new = _real(base), _real(branch)
+    old, new = _resolve_links(base), _resolve_links(branch)
     while old.name and old.name == new.name:
         old, new = old.parent, new.parent
     return old, new
@@ -241,5 +252,5 @@ def _exists(path: str) -> bool:
     return path == STDIN or os.path.lexists(path)
 
 
-def _real(path: str | Path) -> Path:
+def _resolve_links(path: str | Path) -> Path:
     return Path(os.path.realpath(path))

@@ -15,7 +15,7 @@ from pic.core.json_values import Raw
 from pic.model.names import LONGEST_NAME
 from pic.snapshot.files.bounded_reading import MIB
 from pic.snapshot.files.yaml_reader import parse_scalar
-from pic.snapshot.loose import part, word
+from pic.snapshot.loose import get_map, get_str
 
 NAME = re.compile(r"[A-Za-z_]\w*", re.ASCII)
 MOST_FILLED = 32 * MIB  # characters
@@ -41,28 +41,28 @@ class Substitution:
         self._filled = 0
         self._where = ""
 
-    def add(self, inline: Mapping[str, str], where: str) -> None:
+    def set_inline_variables(self, inline: Mapping[str, str], where: str) -> None:
         """Use the variables of a Flux Kustomization for the next objects. The given ones win."""
         self._values = self._given
         self._where = where
-        own = {name: _VARIABLE.sub(self._replace, value) for name, value in inline.items()}
+        own = {name: _VARIABLE.sub(self._replace_variable, value) for name, value in inline.items()}
         self._values = {**own, **self._given}
 
-    def fill(self, body: Raw, where: str) -> list[str]:
+    def fill_object(self, body: Raw, where: str) -> list[str]:
         """Fill in the texts of an object, in place; return the annotations that lose their quotes.
 
         Raises:
             ManifestError: The values make the objects too large.
         """
         if any(
-            word(body, "metadata", it, _SWITCH) == "disabled" for it in ("labels", "annotations")
+            get_str(body, "metadata", it, _SWITCH) == "disabled" for it in ("labels", "annotations")
         ):
             return []
         self._where = where
         unquoted: list[str] = []
-        annotations = part(body, "metadata").get("annotations")
-        for holder, key, text, section in list(texts(body)):
-            filled = _VARIABLE.sub(self._replace, text)
+        annotations = get_map(body, "metadata").get("annotations")
+        for holder, key, text, section in list(find_variable_texts(body)):
+            filled = _VARIABLE.sub(self._replace_variable, text)
             if filled == text:
                 continue
             # Flux fills in YAML that has lost its quotes. So `${PORT}` becomes a number, and people
@@ -79,18 +79,18 @@ class Substitution:
                 holder[key] = value if is_number else filled
         if isinstance(annotations, dict):
             for key in [key for key in annotations if "$" in key]:
-                annotations[_VARIABLE.sub(self._replace, key)] = annotations.pop(key)
+                annotations[_VARIABLE.sub(self._replace_variable, key)] = annotations.pop(key)
         return sorted(unquoted)
 
-    def _replace(self, match: re.Match[str]) -> str:
+    def _replace_variable(self, match: re.Match[str]) -> str:
         if not match[2]:
             return "$"
         value = self._values.get(match[2])
-        operation = _NESTED.sub(self._replace, match[3])
+        operation = _NESTED.sub(self._replace_variable, match[3])
         if match[1]:
             value = None if value is None or operation else str(len(value.encode()))
         else:
-            value = _expanded(value, operation)
+            value = _expand_variable(value, operation)
         self._filled += len(value or "")
         if self._filled > MOST_FILLED:
             raise ManifestError(
@@ -99,7 +99,7 @@ class Substitution:
         return match[0] if value is None else value
 
 
-def texts(body: Raw) -> Iterator[tuple[Any, object, str, object]]:
+def find_variable_texts(body: Raw) -> Iterator[tuple[Any, object, str, object]]:
     """Yield each text with a `$`: its map or list, its key there, itself, and its top-level key."""
     # A stack instead of recursion: the depth comes from the file.
     waiting: list[tuple[Any, object]] = [(body, None)]
@@ -114,7 +114,7 @@ def texts(body: Raw) -> Iterator[tuple[Any, object, str, object]]:
                 waiting.append((value, section or key))
 
 
-def _expanded(value: str | None, operation: str) -> str | None:
+def _expand_variable(value: str | None, operation: str) -> str | None:
     """Return what a variable stands for; None without a value, and for an unknown operation."""
     if default := _DEFAULT.fullmatch(operation):
         return value or default[1]
@@ -125,16 +125,16 @@ def _expanded(value: str | None, operation: str) -> str | None:
         return value[int(span[1]) :][: int(span[2]) if span[2] else None]
     if change := _REPLACE.fullmatch(operation):
         old, new = (_ESCAPE.sub(r"\1\2", text) for text in (change[2], change[3]))
-        return _replaced(value, change[1], old, new)
+        return _replace_substring(value, change[1], old, new)
     if (trim := _TRIM.fullmatch(operation)) and len(value) <= LONGEST_NAME:
-        return _trimmed(value, trim[1], trim[2])
+        return _trim_pattern(value, trim[1], trim[2])
     first = value[:1]
     rest = value[1:]
     cased = {"^^": value.upper(), ",,": value.lower(), "^": first.upper() + rest}
     return {"": value, ",": first.lower() + rest, **cased}.get(operation)
 
 
-def _replaced(value: str, mode: str, old: str, new: str) -> str:
+def _replace_substring(value: str, mode: str, old: str, new: str) -> str:
     if mode == "#":
         return new + value.removeprefix(old) if new and value.startswith(old) else value
     if mode == "%":
@@ -143,7 +143,7 @@ def _replaced(value: str, mode: str, old: str, new: str) -> str:
 
 
 @lru_cache
-def _trimmed(value: str, mode: str, pattern: str) -> str:
+def _trim_pattern(value: str, mode: str, pattern: str) -> str:
     sizes = range(1, len(value) + 1)
     for size in sizes if mode in ("#", "%") else reversed(sizes):
         if mode[0] == "#" and fnmatchcase(value[:size], pattern):

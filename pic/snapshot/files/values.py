@@ -26,7 +26,7 @@ _ROUTING = re.compile(
 )
 
 
-def changed(
+def find_changed_keys(
     old: object, new: object, *, passes_harmless: bool, all_values: bool = False
 ) -> list[str]:
     """Return the keys that differ, such as `spec.values.route.hostnames.0`.
@@ -38,7 +38,7 @@ def changed(
             image fields that both sides have.
         all_values: Whether all keys are values. In a release, only those of a few fields are.
     """
-    before, after = _leaves(old), _leaves(new)
+    before, after = _collect_leaves(old), _collect_leaves(new)
     keys = []
     for path in sorted(before.keys() | after.keys()):
         if before.get(path) == after.get(path):
@@ -60,7 +60,7 @@ def _is_harmless(key: str, leaves: Sequence[str]) -> bool:
     return irrelevant.is_amount(key, is_empty=set(leaves) <= {repr({}), repr(None)})
 
 
-def in_words(keys: Sequence[str]) -> tuple[str, ...]:
+def describe_keys(keys: Sequence[str]) -> tuple[str, ...]:
     """Return keys as the chart calls them, with those about hosts first."""
     names = (key[found.end() :] if (found := _HOLDER.match(key)) else key for key in keys)
     return tuple(sorted(names, key=lambda it: not is_routing(it)))
@@ -76,7 +76,7 @@ def is_version(key: str) -> bool:
     return bool(_VERSION.fullmatch(key))
 
 
-def _leaves(value: object) -> dict[tuple[str, ...], str]:
+def _collect_leaves(value: object) -> dict[tuple[str, ...], str]:
     """Return each scalar and each empty collection by its path, in a form that keeps its type."""
     found = {}
     # A stack instead of recursion: the depth comes from the file.
@@ -84,7 +84,7 @@ def _leaves(value: object) -> dict[tuple[str, ...], str]:
     while waiting:
         path, item = waiting.pop()
         if isinstance(item, str) and path and path[-1] in _INLINE and path.count(path[-1]) == 1:
-            item = _parsed(item)
+            item = _parse_inline_map(item)
         if isinstance(item, dict) and item:
             waiting.extend(((*path, str(key)), it) for key, it in item.items())
         elif isinstance(item, list) and item:
@@ -94,10 +94,10 @@ def _leaves(value: object) -> dict[tuple[str, ...], str]:
     return found
 
 
-def _parsed(text: str) -> object:
+def _parse_inline_map(text: str) -> object:
     """Return the map in a text, or else the text."""
     try:
-        documents = list(yaml_reader.documents(text))
+        documents = list(yaml_reader.parse_documents(text))
     except yaml_reader.TextError:
         return text
     is_map = len(documents) == 1 and isinstance(documents[0].value, dict)

@@ -11,7 +11,7 @@ from pic.snapshot.files import encodings, manifests
 from pic.snapshot.files.bounded_reading import MIB, read_file, read_stream
 from pic.snapshot.files.manifest_files import STDIN, STDIN_NAME
 from pic.snapshot.files.substitution import NAME
-from pic.snapshot.loose import part
+from pic.snapshot.loose import get_map
 
 LARGEST = MIB
 _ASSIGNMENT = re.compile(rf"(?:export\s+)?({NAME.pattern})\s*=\s*(.*)", re.ASCII)
@@ -21,14 +21,14 @@ _ENCRYPTED = "ENC["
 _STDIN_PATHS = (STDIN, "/dev/stdin", "/dev/fd/0")
 
 
-def values(pairs: Sequence[str], paths: Sequence[str]) -> dict[str, str]:
+def read_variables(pairs: Sequence[str], paths: Sequence[str]) -> dict[str, str]:
     """Return the variables by name. A later file counts over an earlier one, and a pair over all.
 
     Raises:
         SettingsError: A pair is not NAME=VALUE.
         ManifestError: A file cannot be read.
     """
-    found = {name: value for path in paths for name, value in _of_file(path)}
+    found = {name: value for path in paths for name, value in _read_variable_file(path)}
     for pair in pairs:
         name, equals, value = pair.partition("=")
         if not equals or not NAME.fullmatch(name):
@@ -38,12 +38,12 @@ def values(pairs: Sequence[str], paths: Sequence[str]) -> dict[str, str]:
     return {name: value.replace("\n", "") for name, value in found.items()}
 
 
-def spelled_out(paths: Sequence[str]) -> list[str]:
+def normalise_stdin_paths(paths: Sequence[str]) -> list[str]:
     """Return the paths with `-` for each name of standard input."""
     return [STDIN if path in _STDIN_PATHS else path for path in paths]
 
 
-def _content(path: str) -> str | bytes:
+def _read_content(path: str) -> str | bytes:
     """Read a file or a pipe, through which decrypted values come without touching a disk."""
     if path in _STDIN_PATHS:
         return read_stream(sys.stdin, LARGEST)
@@ -53,10 +53,10 @@ def _content(path: str) -> str | bytes:
         return read_stream(pipe, LARGEST)
 
 
-def _of_file(named: str) -> list[tuple[str, str]]:
+def _read_variable_file(named: str) -> list[tuple[str, str]]:
     path = STDIN_NAME if named == STDIN else named
     try:
-        text = encodings.decoded(_content(named), path)
+        text = encodings.decode_content(_read_content(named), path)
     except OSError as error:
         raise ManifestError(path, f"cannot be read: {error.strerror or error}") from error
     numbered = ((number, line.strip()) for number, line in enumerate(text.split("\n"), 1))
@@ -64,9 +64,13 @@ def _of_file(named: str) -> list[tuple[str, str]]:
     if not lines:
         raise ManifestError(path, "is empty. If it is a pipe, its command may have failed")
     if _ASSIGNMENT.fullmatch(lines[0][1]):
-        found = [_assignment(line, f"{path}:{number}") for number, line in lines]
+        found = [_parse_assignment(line, f"{path}:{number}") for number, line in lines]
     else:
-        found = [pair for document in manifests.parse(text, path) for pair in _of_object(document)]
+        found = [
+            pair
+            for document in manifests.parse_objects(text, path)
+            for pair in _extract_variables(document)
+        ]
     if plain := [(name, value) for name, value in found if not value.startswith(_ENCRYPTED)]:
         return plain
     if found:
@@ -76,7 +80,7 @@ def _of_file(named: str) -> list[tuple[str, str]]:
     )
 
 
-def _assignment(line: str, where: str) -> tuple[str, str]:
+def _parse_assignment(line: str, where: str) -> tuple[str, str]:
     match = _ASSIGNMENT.fullmatch(line)
     if not match:
         raise ManifestError(where, "this line is not NAME=VALUE")
@@ -84,26 +88,29 @@ def _assignment(line: str, where: str) -> tuple[str, str]:
     return match[1], quoted[2] if quoted else match[2].partition(" #")[0].rstrip()
 
 
-def _of_object(document: manifests.Document) -> Iterator[tuple[str, str]]:
+def _extract_variables(document: manifests.Document) -> Iterator[tuple[str, str]]:
     body = document.body
     if body["kind"] == "ConfigMap":
-        yield from _pairs(body, "data")
+        yield from _list_scalar_pairs(body, "data")
     elif body["kind"] == "Kustomization":
-        yield from _pairs(body, "spec", "postBuild", "substitute")
+        yield from _list_scalar_pairs(body, "spec", "postBuild", "substitute")
     elif body["kind"] == "Secret":
-        for name, value in _pairs(body, "data"):
-            yield name, value if value.startswith(_ENCRYPTED) else _decoded(value, document.where)
-        yield from _pairs(body, "stringData")
+        for name, value in _list_scalar_pairs(body, "data"):
+            yield (
+                name,
+                value if value.startswith(_ENCRYPTED) else _decode_base64(value, document.where),
+            )
+        yield from _list_scalar_pairs(body, "stringData")
 
 
-def _decoded(value: str, where: str) -> str:
+def _decode_base64(value: str, where: str) -> str:
     try:
         return base64.b64decode(value.strip(), validate=True).decode()
     except ValueError:
         raise ManifestError(where, "a value in data is not base64-encoded text") from None
 
 
-def _pairs(value: object, *path: str) -> Iterator[tuple[str, str]]:
-    for name, item in part(value, *path).items():
+def _list_scalar_pairs(value: object, *path: str) -> Iterator[tuple[str, str]]:
+    for name, item in get_map(value, *path).items():
         if isinstance(item, str | int):
             yield name, str(item).lower() if isinstance(item, bool) else str(item)

@@ -14,7 +14,7 @@ from pic.model.files import EntryRole, FileEntry, FilesRead
 from pic.model.notices import Ref
 from pic.snapshot.files import account, producers, values
 from pic.snapshot.files.manifest_files import CHART, KUSTOMIZATIONS
-from pic.snapshot.loose import maps_at, part, texts_in, word
+from pic.snapshot.loose import get_map, get_maps, get_str, walk_strings
 
 _DEFINITIONS = (CHART, *KUSTOMIZATIONS)
 # What Helm reads of a chart without being told to.
@@ -34,12 +34,12 @@ class Vouching:
             if entry.role is EntryRole.FILE and path.name in _DEFINITIONS:
                 self._definitions.setdefault(path.parent, []).append(entry)
         readers = [it.body for side in (*sources, *outputs) for it in side.producers]
-        self._read = self._with_included(
-            {PurePosixPath(path) for body in readers for path in producers.paths_read(body)}
+        self._read = self._with_included_paths(
+            {PurePosixPath(path) for body in readers for path in producers.list_input_paths(body)}
         )
-        self._changed_files = account.changed_entries(*sources)
-        self._changed_output = _telling(account.changed_entries(*outputs))
-        self._vouched = self._packages_with_new_output()
+        self._changed_files = account.find_changed_entries(*sources)
+        self._changed_output = _select_telling_changes(account.find_changed_entries(*outputs))
+        self._vouched = self._find_packages_with_new_output()
 
     def doubts(self, about: Ref) -> bool:
         """Say whether Argo CD or its like may read a change that the output need not show."""
@@ -53,22 +53,22 @@ class Vouching:
             return bool(self._read)
         return any(_may_contain(it, path) for it in self._read)
 
-    def _with_included(self, paths: set[PurePosixPath]) -> set[PurePosixPath]:
+    def _with_included_paths(self, paths: set[PurePosixPath]) -> set[PurePosixPath]:
         """Return some paths, and those that the packages in them take from other folders."""
         waiting = set(self._definitions)
         while reached := {it for it in waiting if any(_may_contain(path, it) for path in paths)}:
             waiting -= reached
-            paths = paths.union(*map(self._named_paths, reached))
+            paths = paths.union(*map(self._list_named_paths, reached))
         return paths
 
-    def _named_paths(self, package: PurePosixPath) -> set[PurePosixPath]:
+    def _list_named_paths(self, package: PurePosixPath) -> set[PurePosixPath]:
         """Return each text in the definition of a package, taken as a path."""
-        texts = texts_in([it.content for it in self._definitions[package]])
+        texts = walk_strings([it.content for it in self._definitions[package]])
         # A dependency of a chart is `file://PATH`, and a generator also takes `KEY=PATH`.
         relative = (it.removeprefix("file://").rpartition("=")[2] for it in texts)
         return {PurePosixPath(posixpath.normpath(package / it)) for it in relative if it}
 
-    def _package_of(self, entry: FileEntry) -> PurePosixPath | None:
+    def _find_package(self, entry: FileEntry) -> PurePosixPath | None:
         """Return the nearest folder above a file that is a chart or a kustomization."""
         folders = PurePosixPath(entry.place).parents
         return next((it for it in folders if it in self._definitions), None)
@@ -76,16 +76,16 @@ class Vouching:
     def _is_vouched(self, entry: FileEntry) -> bool:
         if entry.role is not EntryRole.FILE and self._is_printed_anew(entry):
             return True
-        package = self._package_of(entry)
+        package = self._find_package(entry)
         if package is None or package not in self._vouched:
             return False
         path = PurePosixPath(entry.place)
         if any(PurePosixPath(it.place).name == CHART for it in self._definitions[package]):
             is_always_read = path.relative_to(package).parts[0] in _READ_BY_HELM
         else:
-            is_always_read = path.name in KUSTOMIZATIONS or path in self._named_paths(package)
+            is_always_read = path.name in KUSTOMIZATIONS or path in self._list_named_paths(package)
         # For a further file, such as `values-prod.yaml`, no other change may explain the output.
-        changed = {it.place for it in self._changed_files if self._package_of(it) == package}
+        changed = {it.place for it in self._changed_files if self._find_package(it) == package}
         return is_always_read or len(changed) == 1
 
     def _is_printed_anew(self, entry: FileEntry) -> bool:
@@ -94,10 +94,13 @@ class Vouching:
         is_printed = any(_may_be_same(it.about, entry.about) for it in self._changed_output)
         return is_printed and len(namesakes) == 1
 
-    def _packages_with_new_output(self) -> set[PurePosixPath]:
+    def _find_packages_with_new_output(self) -> set[PurePosixPath]:
         """Return the changed packages that have a changed object which no other can have made."""
-        packages = {it for it in map(self._package_of, self._changed_files) if it is not None}
-        marks = {it: (set(self._names_of(it)), self._objects_of(it)) for it in packages}
+        packages = {it for it in map(self._find_package, self._changed_files) if it is not None}
+        marks = {
+            it: (set(self._list_release_names(it)), self._list_package_objects(it))
+            for it in packages
+        }
         found = set()
         for output in self._changed_output:
             makers = [it for it in packages if _may_have_made(*marks[it], output)]
@@ -105,26 +108,26 @@ class Vouching:
                 found.add(makers[0])
         return found
 
-    def _names_of(self, package: PurePosixPath) -> Iterator[str]:
+    def _list_release_names(self, package: PurePosixPath) -> Iterator[str]:
         """Yield the names that a release of a package may have."""
         yield package.name
-        for definition in (part(it.content) for it in self._definitions[package]):
-            yield word(definition, "name")
-            for chart in maps_at(definition, "helmCharts"):
-                yield word(chart, "releaseName") or word(chart, "name")
+        for definition in (get_map(it.content) for it in self._definitions[package]):
+            yield get_str(definition, "name")
+            for chart in get_maps(definition, "helmCharts"):
+                yield get_str(chart, "releaseName") or get_str(chart, "name")
 
-    def _objects_of(self, package: PurePosixPath) -> set[tuple[str, str]]:
+    def _list_package_objects(self, package: PurePosixPath) -> set[tuple[str, str]]:
         """Return the kind and the name of each object in a package, or in what it includes."""
-        included = {package, *self._named_paths(package)}
+        included = {package, *self._list_named_paths(package)}
         return {
             (it.about.kind, it.about.name)
             for it in self._entries
             if it.role is not EntryRole.FILE
-            and (self._package_of(it) in included or PurePosixPath(it.place) in included)
+            and (self._find_package(it) in included or PurePosixPath(it.place) in included)
         }
 
 
-def _telling(changed: Sequence[FileEntry]) -> list[FileEntry]:
+def _select_telling_changes(changed: Sequence[FileEntry]) -> list[FileEntry]:
     """Return the changed objects of an output that show what the command has read.
 
     A new image or limit shows nothing of the other changes in a chart, which often come with one.
@@ -138,7 +141,9 @@ def _telling(changed: Sequence[FileEntry]) -> list[FileEntry]:
         if about.kind == "Secret":
             continue
         contents = [it.content for it in entries]
-        if len(contents) != 2 or values.changed(*contents, passes_harmless=True, all_values=True):
+        if len(contents) != 2 or values.find_changed_keys(
+            *contents, passes_harmless=True, all_values=True
+        ):
             found += entries
     return found
 
@@ -150,8 +155,8 @@ def _may_have_made(
     about = output.about
     if (about.kind, about.name) in objects:
         return True
-    labels: Raw = part(output.content, "metadata", "labels")
-    release = next(filter(None, (word(labels, it) for it in _RELEASE_LABELS)), about.name)
+    labels: Raw = get_map(output.content, "metadata", "labels")
+    release = next(filter(None, (get_str(labels, it) for it in _RELEASE_LABELS)), about.name)
     return bool(release) and release in names
 
 

@@ -81,7 +81,7 @@ class ParsedDocument:
     lines: dict[int, int] = field(default_factory=dict)
 
 
-def documents(text: str) -> Iterable[ParsedDocument]:
+def parse_documents(text: str) -> Iterable[ParsedDocument]:
     """Parse all documents of a text.
 
     Raises:
@@ -90,11 +90,11 @@ def documents(text: str) -> Iterable[ParsedDocument]:
     """
     if text.lstrip(_SPACE).startswith("{"):
         try:
-            return _json_documents(text)
+            return _parse_json_documents(text)
         except (ValueError, RecursionError):
             # It may be YAML in braces. If not, the YAML parser finds the line of the mistake.
-            return _yaml_documents(text)
-    return _yaml_documents(text)
+            return _parse_yaml_documents(text)
+    return _parse_yaml_documents(text)
 
 
 class DocumentCache:
@@ -103,22 +103,22 @@ class DocumentCache:
     def __init__(self) -> None:
         self._by_text: dict[str, list[ParsedDocument]] = {}
 
-    def documents(self, text: str) -> Iterator[ParsedDocument]:
+    def parse_documents(self, text: str) -> Iterator[ParsedDocument]:
         """Yield the documents of a text, up to its first mistake."""
         if text in self._by_text:
             yield from self._by_text[text]
             return
         parsed = []
-        for document in documents(text):
+        for document in parse_documents(text):
             parsed.append(document)
             yield document
         self._by_text[text] = parsed
 
 
-def _json_documents(text: str) -> list[ParsedDocument]:
+def _parse_json_documents(text: str) -> list[ParsedDocument]:
     """Parse a sequence of JSON values, which is much faster than parsing it as YAML."""
     decoder = json.JSONDecoder(
-        parse_constant=_refuse, parse_float=parse_number, object_pairs_hook=_from_pairs
+        parse_constant=_refuse_constant, parse_float=parse_number, object_pairs_hook=_build_map
     )
     parsed: list[ParsedDocument] = []
     line = 1
@@ -137,15 +137,15 @@ def _json_documents(text: str) -> list[ParsedDocument]:
     return parsed
 
 
-def _from_pairs(pairs: list[tuple[str, object]]) -> dict[str, object]:
+def _build_map(pairs: list[tuple[str, object]]) -> dict[str, object]:
     value = dict(pairs)
     if len(value) == len(pairs):
         return value
     counts = Counter(key for key, _ in pairs)
-    return _with_repeated(value, [key for key in value if counts[key] > 1])
+    return _with_repeated_keys(value, [key for key in value if counts[key] > 1])
 
 
-def _with_repeated(value: dict[str, object], repeated: Sequence[str]) -> dict[str, object]:
+def _with_repeated_keys(value: dict[str, object], repeated: Sequence[str]) -> dict[str, object]:
     """Return a map that knows its repeated keys.
 
     If the annotations occur twice, the second map has to know it as well: it is what remains.
@@ -156,11 +156,11 @@ def _with_repeated(value: dict[str, object], repeated: Sequence[str]) -> dict[st
     return RepeatedKeys(value, repeated)
 
 
-def _refuse(text: str) -> NoReturn:
+def _refuse_constant(text: str) -> NoReturn:
     raise ValueError(text)
 
 
-def _yaml_documents(text: str) -> Iterator[ParsedDocument]:
+def _parse_yaml_documents(text: str) -> Iterator[ParsedDocument]:
     builder = _Builder()
     try:
         for event in yaml.parse(text, Loader=_PARSER):
@@ -168,17 +168,19 @@ def _yaml_documents(text: str) -> Iterator[ParsedDocument]:
                 yield builder.document
                 builder = _Builder()
             else:
-                builder.handle(event)
+                builder.add_event(event)
     except yaml.reader.ReaderError as error:
         line = text.encode()[: error.position].count(b"\n") + 1
-        raise TextError(line, f"YAML does not allow the character {_code_point(error)}") from error
+        raise TextError(
+            line, f"YAML does not allow the character {_format_code_point(error)}"
+        ) from error
     except yaml.MarkedYAMLError as error:
-        mark = yaml_text.mark_of(error)
-        problem = yaml_text.problem_of(error, text)
+        mark = yaml_text.get_problem_mark(error)
+        problem = yaml_text.describe_problem(error, text)
         raise TextError(mark.line + 1 if mark else 1, problem) from error
 
 
-def _code_point(error: yaml.reader.ReaderError) -> str:
+def _format_code_point(error: yaml.reader.ReaderError) -> str:
     # PyYAML's parser in C gives a number.
     character: int | str = error.character
     return f"U+{character if isinstance(character, int) else ord(character[:1]):04X}"
@@ -232,15 +234,15 @@ class _Builder:
         self._aliased = 0
         self._keys: dict[str, str] = {}
         self._handlers: dict[type, Callable[[Any], None]] = {
-            yaml.ScalarEvent: self._scalar,
-            yaml.MappingStartEvent: self._begin,
-            yaml.SequenceStartEvent: self._begin,
-            yaml.MappingEndEvent: self._end,
-            yaml.SequenceEndEvent: self._end,
-            yaml.AliasEvent: self._alias,
+            yaml.ScalarEvent: self._add_scalar,
+            yaml.MappingStartEvent: self._begin_collection,
+            yaml.SequenceStartEvent: self._begin_collection,
+            yaml.MappingEndEvent: self._end_collection,
+            yaml.SequenceEndEvent: self._end_collection,
+            yaml.AliasEvent: self._add_alias,
         }
 
-    def handle(self, event: yaml.Event) -> None:
+    def add_event(self, event: yaml.Event) -> None:
         """Add the next event to the document.
 
         Raises:
@@ -249,31 +251,31 @@ class _Builder:
         if handler := self._handlers.get(type(event)):
             handler(event)
 
-    def _scalar(self, event: yaml.ScalarEvent) -> None:
+    def _add_scalar(self, event: yaml.ScalarEvent) -> None:
         self._nodes += 1
         frame = self._frames[-1] if self._frames else None
         if frame and frame.key is None and isinstance(frame.value, dict):
-            frame.key = self._as_key(event)
+            frame.key = self._parse_key(event)
             value: object = event.value
         else:
-            value = self._scalar_value(event)
+            value = self._parse_scalar_value(event)
             written = event.value if is_no_text(value, event) else None
-            self._put(self._annotation(value, written), event)
+            self._add_value(self._preserve_annotation_text(value, written), event)
             if event.anchor:
                 self._written[event.anchor] = written
         if event.anchor:
             self._anchors[event.anchor] = value, 1
 
-    def _as_key(self, event: yaml.ScalarEvent) -> _Key:
+    def _parse_key(self, event: yaml.ScalarEvent) -> _Key:
         if event.value == "<<" and event.implicit[0]:
             return _MERGE
         # Pasted from a web page as indentation, it moves the key to another map.
-        if not event.value.isascii() and (space := yaml_text.odd_space(event.value[0])):
+        if not event.value.isascii() and (space := yaml_text.describe_odd_space(event.value[0])):
             self._record_problem(event, f"{space} before a key. Replace it with a plain space")
         # The same keys occur in every object of a file: keep each text in memory once.
         return self._keys.setdefault(event.value, event.value)
 
-    def _scalar_value(self, event: yaml.ScalarEvent) -> object:
+    def _parse_scalar_value(self, event: yaml.ScalarEvent) -> object:
         if event.tag is None:
             return parse_scalar(event.value) if event.implicit[0] else event.value
         if event.tag in _PLAIN_TAGS:
@@ -282,7 +284,7 @@ class _Builder:
             self._record_problem(event, _UNKNOWN_TAG)
         return event.value
 
-    def _annotation(self, value: object, written: str | None) -> object:
+    def _preserve_annotation_text(self, value: object, written: str | None) -> object:
         """Return a value, but as written if it is an annotation.
 
         Args:
@@ -292,8 +294,8 @@ class _Builder:
         inside = len(self._frames) > 1 and self._frames[-2].key == _ANNOTATIONS
         return Unquoted(written) if inside and written is not None else value
 
-    def _begin(self, event: yaml.CollectionStartEvent) -> None:
-        line = _line(event)
+    def _begin_collection(self, event: yaml.CollectionStartEvent) -> None:
+        line = _get_line_number(event)
         if len(self._frames) == DEEPEST:
             raise TextError(line, f"the nesting is more than {DEEPEST} levels deep")
         if event.tag not in _COLLECTION_TAGS:
@@ -304,20 +306,20 @@ class _Builder:
         self._frames.append(_Frame({} if is_map else [], event.anchor, self._nodes, line))
         self._nodes += 1
 
-    def _end(self, event: yaml.Event) -> None:
+    def _end_collection(self, event: yaml.Event) -> None:
         frame = self._frames.pop()
         value = frame.value
         if frame.repeated and isinstance(value, dict):
-            value = _with_repeated(value, frame.repeated)
+            value = _with_repeated_keys(value, frame.repeated)
         if frame.anchor:
             self._anchors[frame.anchor] = value, self._nodes - frame.earlier
         if not self._frames:
             self.document.line = frame.line
         elif isinstance(self._frames[-1].value, list) and _looks_like_an_object(value):
             self.document.lines[id(value)] = frame.line
-        self._put(value, event)
+        self._add_value(value, event)
 
-    def _alias(self, event: yaml.AliasEvent) -> None:
+    def _add_alias(self, event: yaml.AliasEvent) -> None:
         name = str(event.anchor)
         value, weight = self._anchors.get(name, (None, 0))
         if name not in self._anchors:
@@ -331,11 +333,11 @@ class _Builder:
         self._aliased += weight
         if self._aliased > MOST_ALIASED:
             raise TextError(
-                _line(event), f"the aliases expand to more than {MOST_ALIASED:,} values"
+                _get_line_number(event), f"the aliases expand to more than {MOST_ALIASED:,} values"
             )
-        self._put(self._annotation(value, self._written.get(name)), event)
+        self._add_value(self._preserve_annotation_text(value, self._written.get(name)), event)
 
-    def _put(self, value: object, event: yaml.Event) -> None:
+    def _add_value(self, value: object, event: yaml.Event) -> None:
         if not self._frames:
             self.document.value = value
             return
@@ -345,10 +347,10 @@ class _Builder:
             return
         match frame.key:
             case None:
-                frame.key = self._odd_key(value, event)
+                frame.key = self._parse_complex_key(value, event)
                 return
             case _Merge():
-                self._merge(frame, value, event)
+                self._add_merged_maps(frame, value, event)
             case key:
                 if key in frame.value and key not in frame.merged:
                     frame.repeated.append(key)
@@ -356,14 +358,14 @@ class _Builder:
                 frame.value[key] = value
         frame.key = None
 
-    def _odd_key(self, value: object, event: yaml.Event) -> str:
+    def _parse_complex_key(self, value: object, event: yaml.Event) -> str:
         """Return a key that is not a plain scalar: an alias of a text, or else a mistake."""
         if isinstance(value, str):
             return str(value)
         self._record_problem(event, "a key is a map or a list")
         return ""
 
-    def _merge(self, into: _Frame, value: object, event: yaml.Event) -> None:
+    def _add_merged_maps(self, into: _Frame, value: object, event: yaml.Event) -> None:
         sources = value if isinstance(value, list) else [value]
         # In YAML, the first map of the list wins. So it is merged last.
         for source in reversed(sources):
@@ -374,26 +376,26 @@ class _Builder:
                 self._record_problem(event, "<< needs a map, or a list of maps")
 
     def _record_problem(self, event: yaml.Event, problem: str) -> None:
-        self.document.problem = self.document.problem or TextError(_line(event), problem)
+        self.document.problem = self.document.problem or TextError(_get_line_number(event), problem)
 
 
 def _looks_like_an_object(value: object) -> bool:
     return isinstance(value, dict) and ("metadata" in value or "kind" in value)
 
 
-def _line(event: yaml.Event) -> int:
+def _get_line_number(event: yaml.Event) -> int:
     return event.start_mark.line + 1 if event.start_mark else 1
 
 
-def _cased(*literals: str) -> Iterator[str]:
+def _list_case_variants(*literals: str) -> Iterator[str]:
     for literal in literals:
         yield from (literal, literal.capitalize(), literal.upper())
 
 
 _LITERALS: Mapping[str, bool | None] = {
-    **dict.fromkeys(("", "~", *_cased("null"))),
-    **dict.fromkeys(_cased("true", "yes", "on", "y"), True),
-    **dict.fromkeys(_cased("false", "no", "off", "n"), False),
+    **dict.fromkeys(("", "~", *_list_case_variants("null"))),
+    **dict.fromkeys(_list_case_variants("true", "yes", "on", "y"), True),
+    **dict.fromkeys(_list_case_variants("false", "no", "off", "n"), False),
 }
 _NUMBER_STARTS = frozenset("+-.0123456789")
 _INTEGER = re.compile(r"[-+]?(0b[01_]+|0o[0-7_]+|0x[0-9a-fA-F_]+|[0-9][0-9_]*)")
@@ -412,11 +414,11 @@ def parse_scalar(text: str) -> object:
     if text[0] not in _NUMBER_STARTS or len(text) > LONGEST_NUMBER:
         return text
     if _INTEGER.fullmatch(text):
-        return _integer(text)
+        return _parse_integer(text)
     return parse_number(text) if _FLOAT.fullmatch(text) else text
 
 
-def _integer(text: str) -> int | str:
+def _parse_integer(text: str) -> int | str:
     digits = text.replace("_", "")
     if _OCTAL.fullmatch(digits):
         return int(digits, 8)

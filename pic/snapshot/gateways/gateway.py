@@ -6,16 +6,16 @@ Each public function raises `MalformedError` for a field that the API server wou
 from pic.core.json_values import (
     MalformedError,
     Raw,
-    integer,
-    mapping,
-    string_map,
-    text,
+    as_int,
+    as_map,
+    as_str,
+    as_str_map,
 )
 from pic.model.ingress import Allowed, From, Gateway, Grant, Listener, ParentRef, Requirement
 from pic.settings.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, SERVICE
 from pic.snapshot import parse
-from pic.snapshot.loose import kind_of
-from pic.snapshot.strict import list_field, map_field, maps_field
+from pic.snapshot.loose import get_referent_kind
+from pic.snapshot.strict import parse_list, parse_map, parse_maps
 
 _BAD = {"Accepted": "False", "Programmed": "False", "Conflicted": "True"}
 # A tunnel needs no load balancer. Older versions of Cilium report its lack as ListenersNotReady,
@@ -35,72 +35,77 @@ _OPERATORS = {
 }
 
 
-def gateway(body: Raw, kind: str = GATEWAY) -> Gateway:
+def parse_gateway(body: Raw, kind: str = GATEWAY) -> Gateway:
     """Parse a Gateway, or what a ListenerSet has in common with one."""
-    spec = map_field(body, "spec")
-    status = map_field(body, "status")
-    states = {text(it.get("name")): it for it in maps_field(status, "status.listeners")}
-    listeners = maps_field(spec, "spec.listeners")
-    addresses = maps_field(status, "status.addresses")
-    conditions = maps_field(status, "conditions")
+    spec = parse_map(body, "spec")
+    status = parse_map(body, "status")
+    states = {as_str(it.get("name")): it for it in parse_maps(status, "status.listeners")}
+    listeners = parse_maps(spec, "spec.listeners")
+    addresses = parse_maps(status, "status.addresses")
+    conditions = parse_maps(status, "conditions")
     # Cilium leaves its listeners pending until the Gateway has an address.
     lacks_address = any(_is_unprogrammed(it, _WITHOUT_ADDRESS) for it in conditions)
     tolerated = ("Pending", *_WITHOUT_ADDRESS) if lacks_address else ()
     return Gateway(
-        source=parse.source(body, kind)(),
+        source=parse.parse_source_metadata(body, kind)(),
         listeners=tuple(
-            _listener(it, states.get(text(it.get("name")), {}), tolerated) for it in listeners
+            _parse_listener(it, states.get(as_str(it.get("name")), {}), tolerated)
+            for it in listeners
         ),
         parent=None,
-        allowed=_allowed(map_field(spec, "allowedListeners"), From.NONE),
-        has_status=not all(map(_is_default, conditions)),
-        trouble=_trouble(status, _WITHOUT_ADDRESS),
-        addresses=tuple(text(it.get("value")) for it in addresses),
+        allowed=_parse_allowed(parse_map(spec, "allowedListeners"), From.NONE),
+        has_status=not all(map(_is_default_condition, conditions)),
+        trouble=_describe_bad_condition(status, _WITHOUT_ADDRESS),
+        addresses=tuple(as_str(it.get("value")) for it in addresses),
     )
 
 
-def listener_set(body: Raw) -> Gateway:
+def parse_listener_set(body: Raw) -> Gateway:
     """Parse a ListenerSet."""
-    parsed = gateway(body, LISTENER_SET)
-    parent = map_field(map_field(body, "spec"), "spec.parentRef")
-    return parsed._replace(parent=parent_ref(parent, parsed.source.namespace))
+    parsed = parse_gateway(body, LISTENER_SET)
+    parent = parse_map(parse_map(body, "spec"), "spec.parentRef")
+    return parsed._replace(parent=parse_parent_ref(parent, parsed.source.namespace))
 
 
-def grant(body: Raw) -> Grant:
+def parse_grant(body: Raw) -> Grant:
     """Parse a ReferenceGrant, of version v1 or v1beta1."""
-    spec = map_field(body, "spec")
-    origins = maps_field(spec, "spec.from")
-    referents = maps_field(spec, "spec.to")
+    spec = parse_map(body, "spec")
+    origins = parse_maps(spec, "spec.from")
+    referents = parse_maps(spec, "spec.to")
     return Grant(
-        parse.identity(body)[0],
-        frozenset(text(it.get("namespace")) for it in origins if kind_of(it) == HTTP_ROUTE),
+        parse.parse_identity(body)[0],
         frozenset(
-            text(it.get("name")) or None for it in referents if kind_of(it, group="") == SERVICE
+            as_str(it.get("namespace")) for it in origins if get_referent_kind(it) == HTTP_ROUTE
+        ),
+        frozenset(
+            as_str(it.get("name")) or None
+            for it in referents
+            if get_referent_kind(it, group="") == SERVICE
         ),
     )
 
 
-def parent_ref(body: Raw, namespace: str) -> ParentRef:
+def parse_parent_ref(body: Raw, namespace: str) -> ParentRef:
     """Parse a reference of an object in a namespace to its parent."""
     port = body.get("port")
-    if port is not None and integer(port) is None:
-        raise MalformedError(f"the port {text(port)!r} of a parentRef is not a number")
+    if port is not None and as_int(port) is None:
+        raise MalformedError(f"the port {as_str(port)!r} of a parentRef is not a number")
     return ParentRef(
-        kind_of(body, GATEWAY),
-        text(body.get("namespace")) or namespace,
-        text(body.get("name")),
-        text(body.get("sectionName")),
-        integer(port),
+        get_referent_kind(body, GATEWAY),
+        as_str(body.get("namespace")) or namespace,
+        as_str(body.get("name")),
+        as_str(body.get("sectionName")),
+        as_int(port),
     )
 
 
-def condition(body: Raw) -> str:
+def format_condition(body: Raw) -> str:
     """Return a condition as a message shows it, such as `Accepted: False (Pending)`."""
-    reason = text(body.get("reason"))[:80]
-    return f"{text(body.get('type'))}: {text(body.get('status'))}{reason and f' ({reason})'}"
+    reason = as_str(body.get("reason"))[:80]
+    return f"{as_str(body.get('type'))}: {as_str(body.get('status'))}{reason and f' ({reason})'}"
 
 
-def _is_default(body: Raw) -> bool:
+def _is_default_condition(body: Raw) -> bool:
     """Say whether a condition is one of those that the CRD gives to every new object."""
     return body.get("status") == "Unknown" and not body.get("observedGeneration")
 
@@ -109,31 +114,31 @@ def _is_unprogrammed(body: Raw, reasons: tuple[str, ...]) -> bool:
     return body.get("type") == "Programmed" and body.get("reason") in reasons
 
 
-def _trouble(status: Raw, tolerated: tuple[str, ...]) -> str:
-    for it in maps_field(status, "conditions"):
-        is_bad = _BAD.get(text(it.get("type"))) == text(it.get("status")).title()
+def _describe_bad_condition(status: Raw, tolerated: tuple[str, ...]) -> str:
+    for it in parse_maps(status, "conditions"):
+        is_bad = _BAD.get(as_str(it.get("type"))) == as_str(it.get("status")).title()
         if is_bad and not _is_unprogrammed(it, tolerated):
-            return condition(it)
+            return format_condition(it)
     return ""
 
 
-def _listener(body: Raw, status: Raw, tolerated: tuple[str, ...]) -> Listener:
-    allowed = map_field(body, "allowedRoutes")
-    kinds = [kind_of(it) for it in maps_field(allowed, "allowedRoutes.kinds")]
+def _parse_listener(body: Raw, status: Raw, tolerated: tuple[str, ...]) -> Listener:
+    allowed = parse_map(body, "allowedRoutes")
+    kinds = [get_referent_kind(it) for it in parse_maps(allowed, "allowedRoutes.kinds")]
     return Listener(
-        name=text(body.get("name")),
-        port=integer(body.get("port")),
-        protocol=text(body.get("protocol")),
-        hostname=text(body.get("hostname")),
-        allowed=_allowed(allowed, From.SAME),
+        name=as_str(body.get("name")),
+        port=as_int(body.get("port")),
+        protocol=as_str(body.get("protocol")),
+        hostname=as_str(body.get("hostname")),
+        allowed=_parse_allowed(allowed, From.SAME),
         takes_routes=not kinds or HTTP_ROUTE in kinds,
-        trouble=_trouble(status, tolerated),
+        trouble=_describe_bad_condition(status, tolerated),
     )
 
 
-def _allowed(body: Raw, default: From) -> Allowed:
-    namespaces = map_field(body, "namespaces")
-    origin = text(namespaces.get("from")) or default
+def _parse_allowed(body: Raw, default: From) -> Allowed:
+    namespaces = parse_map(body, "namespaces")
+    origin = as_str(namespaces.get("from")) or default
     if origin not in tuple(From):
         raise MalformedError(f"namespaces.from {origin!r} is not one of {', '.join(From)}")
     if origin != From.SELECTOR:
@@ -141,22 +146,22 @@ def _allowed(body: Raw, default: From) -> Allowed:
     # As everywhere in Kubernetes, an empty selector takes all, and an absent one takes none.
     if namespaces.get("selector") is None:
         return Allowed(From.NONE)
-    return Allowed(From.SELECTOR, selector(mapping(namespaces["selector"], "selector")))
+    return Allowed(From.SELECTOR, parse_selector(as_map(namespaces["selector"], "selector")))
 
 
-def selector(body: Raw) -> tuple[Requirement, ...]:
+def parse_selector(body: Raw) -> tuple[Requirement, ...]:
     """Parse a label selector."""
-    labels = string_map(body.get("matchLabels"), "matchLabels")
+    labels = as_str_map(body.get("matchLabels"), "matchLabels")
     return (
         *(Requirement(key, (value,)) for key, value in sorted(labels.items())),
-        *map(_requirement, maps_field(body, "matchExpressions")),
+        *map(_parse_requirement, parse_maps(body, "matchExpressions")),
     )
 
 
-def _requirement(body: Raw) -> Requirement:
-    operator = text(body.get("operator"))
+def _parse_requirement(body: Raw) -> Requirement:
+    operator = as_str(body.get("operator"))
     if operator not in _OPERATORS:
         raise MalformedError(f"operator {operator!r} is not one of {', '.join(_OPERATORS)}")
     has_values, negated = _OPERATORS[operator]
-    values = tuple(map(text, list_field(body, "values")))
-    return Requirement(text(body.get("key")), values if has_values else None, negated)
+    values = tuple(map(as_str, parse_list(body, "values")))
+    return Requirement(as_str(body.get("key")), values if has_values else None, negated)

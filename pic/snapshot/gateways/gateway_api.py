@@ -10,51 +10,58 @@ from pic.model.plan import Snapshot
 from pic.model.proxies import Filter
 from pic.settings.kinds import GATEWAY, GATEWAY_CLASS, GRANT, HTTP_ROUTE, LISTENER_SET
 from pic.snapshot.gateways import gateway, http_route
-from pic.snapshot.loose import part, word
+from pic.snapshot.loose import get_map, get_str
 from pic.snapshot.object_reader import ObjectReader
-from pic.snapshot.parse import PROXY_LABELS, identity
-from pic.snapshot.projection import projected
+from pic.snapshot.parse import PROXY_LABELS, parse_identity
+from pic.snapshot.projection import project_object
 from pic.snapshot.proxies import backend_tls, listeners
 from pic.snapshot.proxies.policies import Policies
 
 
-def added_to(snapshot: Snapshot, reader: ObjectReader) -> Snapshot:
+def with_gateway_objects(snapshot: Snapshot, reader: ObjectReader) -> Snapshot:
     """Return a snapshot with the routes, the Gateways and all that belongs to them."""
     policies = Policies(reader)
-    read = reader.read(GATEWAY_CLASS, _gateway_class) or ()
+    read = reader.read(GATEWAY_CLASS, _parse_gateway_class) or ()
     classes = {name: controller for name, controller, _ in read}
     installations = {name: installation for name, _, installation in read}
-    routes = (_marked(it, policies.of(it)) for it in reader.sources(HTTP_ROUTE, http_route.route))
+    routes = (
+        _with_filters(it, policies.find_filters(it))
+        for it in reader.read_sources(HTTP_ROUTE, http_route.parse_route)
+    )
     tls_policies = backend_tls.TlsPolicies(snapshot.services or (), reader)
     return replace(
         snapshot,
-        ingresses=(*snapshot.ingresses, *map(tls_policies.marked, routes)),
+        ingresses=(*snapshot.ingresses, *map(tls_policies.with_backend_policies, routes)),
         gateways=tuple(
             it._replace(installation=installations.get(it.source.class_name, it.installation))
-            for it in _parents(reader, policies, classes)
+            for it in _parse_parents(reader, policies, classes)
         ),
         gateway_classes=classes,
-        grants=reader.read(GRANT, gateway.grant) or (),
+        grants=reader.read(GRANT, gateway.parse_grant) or (),
     )
 
 
-def _gateway_class(body: Raw) -> tuple[str, str, Installation]:
+def _parse_gateway_class(body: Raw) -> tuple[str, str, Installation]:
     namespaces = (
-        word(body, "metadata", "annotations", "meta.helm.sh/release-namespace"),
-        word(body, "spec", "parametersRef", "namespace"),
+        get_str(body, "metadata", "annotations", "meta.helm.sh/release-namespace"),
+        get_str(body, "spec", "parametersRef", "namespace"),
     )
-    written = part(body, "metadata", "labels")
-    labels = tuple((key, word(written, key)) for key in PROXY_LABELS if key in written)
+    written = get_map(body, "metadata", "labels")
+    labels = tuple((key, get_str(written, key)) for key in PROXY_LABELS if key in written)
     installation = Installation(tuple(filter(None, namespaces)), labels)
-    return identity(body, namespaced=False)[1], word(body, "spec", "controllerName"), installation
+    return (
+        parse_identity(body, namespaced=False)[1],
+        get_str(body, "spec", "controllerName"),
+        installation,
+    )
 
 
-def _parents(
+def _parse_parents(
     reader: ObjectReader, policies: Policies, classes: Mapping[str, str]
 ) -> Iterator[Gateway]:
     """Yield the Gateways and the ListenerSets, with what stands in front of their listeners."""
-    gateways = reader.read(GATEWAY, partial(_with_spec, GATEWAY)) or ()
-    sets = reader.read(LISTENER_SET, partial(_with_spec, LISTENER_SET)) or ()
+    gateways = reader.read(GATEWAY, partial(_parse_parent_and_spec, GATEWAY)) or ()
+    sets = reader.read(LISTENER_SET, partial(_parse_parent_and_spec, LISTENER_SET)) or ()
     by_key = {
         (GATEWAY, it.source.namespace, it.source.name): (it.source, spec) for it, spec in gateways
     }
@@ -65,19 +72,21 @@ def _parents(
             head, gateway_spec = by_key[parent.parent.key]
         controller = classes.get(head.class_name) or head.class_name
         found = (
-            *policies.of_parent(parent, head, controller),
-            *listeners.filters(spec, parent.source.about.title, gateway_spec, head.about.title),
+            *policies.find_parent_filters(parent, head, controller),
+            *listeners.parse_filters(
+                spec, parent.source.about.title, gateway_spec, head.about.title
+            ),
         )
-        yield parent._replace(source=_marked(parent.source, found))
+        yield parent._replace(source=_with_filters(parent.source, found))
 
 
-def _with_spec(kind: str, body: Raw) -> tuple[Gateway, Raw]:
-    parsed = gateway.gateway(body) if kind == GATEWAY else gateway.listener_set(body)
-    spec = part(projected(kind, body), "spec")
-    head = replace(parsed.source, class_name=word(spec, "gatewayClassName"))
+def _parse_parent_and_spec(kind: str, body: Raw) -> tuple[Gateway, Raw]:
+    parsed = gateway.parse_gateway(body) if kind == GATEWAY else gateway.parse_listener_set(body)
+    spec = get_map(project_object(kind, body), "spec")
+    head = replace(parsed.source, class_name=get_str(spec, "gatewayClassName"))
     return parsed._replace(source=head), spec
 
 
-def _marked(head: Ingress, filters: Iterable[Filter]) -> Ingress:
+def _with_filters(head: Ingress, filters: Iterable[Filter]) -> Ingress:
     found = sorted(set(filters), key=lambda it: (it.name, it.section, it.kind, it.detail))
     return replace(head, filters=tuple(found)) if found else head

@@ -8,8 +8,8 @@ import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 
-from pic.core.json_values import Raw, integer, mapping, sequence, text
-from pic.core.text import not_filled_in
+from pic.core.json_values import Raw, as_int, as_list, as_map, as_str
+from pic.core.text import describe_unfilled
 from pic.model import access, names
 from pic.model.access import Rewrite
 from pic.model.backends import RewriteType
@@ -26,10 +26,10 @@ from pic.model.ingress import (
 from pic.model.notices import Reason
 from pic.settings.kinds import SERVICE
 from pic.snapshot import parse
-from pic.snapshot.gateways.gateway import condition, parent_ref
-from pic.snapshot.loose import kind_of, maps_at
-from pic.snapshot.proxies.route_rules import proxy_rule
-from pic.snapshot.strict import list_field, map_field, maps_field
+from pic.snapshot.gateways.gateway import format_condition, parse_parent_ref
+from pic.snapshot.loose import get_maps, get_referent_kind
+from pic.snapshot.proxies.route_rules import parse_proxy_rule
+from pic.snapshot.strict import parse_list, parse_map, parse_maps
 
 _PATH_TYPES = {
     "PathPrefix": PathType.PREFIX,
@@ -53,18 +53,18 @@ _OF_RESPONSE = "responseHeaderModifier"
 _MODIFIERS = {"RequestHeaderModifier": _OF_REQUEST, "ResponseHeaderModifier": _OF_RESPONSE}
 
 
-def route(body: Raw) -> Ingress:
+def parse_route(body: Raw) -> Ingress:
     """Parse an HTTPRoute.
 
     Raises:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
-    head = parse.source(body, names.HTTP_ROUTE)
-    spec = map_field(body, "spec")
+    head = parse.parse_source_metadata(body, names.HTTP_ROUTE)
+    spec = parse_map(body, "spec")
     namespace = head.keywords["namespace"]
-    hostnames = [text(it) for it in list_field(spec, "spec.hostnames")]
-    parents = [parent_ref(it, namespace) for it in maps_field(spec, "spec.parentRefs")]
-    written = maps_field(spec, "spec.rules") or [{}]
+    hostnames = [as_str(it) for it in parse_list(spec, "spec.hostnames")]
+    parents = [parse_parent_ref(it, namespace) for it in parse_maps(spec, "spec.parentRefs")]
+    written = parse_maps(spec, "spec.rules") or [{}]
     rules = [
         _RuleReader(f"spec.rules[{at}]", namespace).read(rule)
         for at, rule in enumerate(written)
@@ -72,33 +72,36 @@ def route(body: Raw) -> Ingress:
     ]
     title = f"{names.HTTP_ROUTE} {namespace}/{head.keywords['name']}"
     served = (
-        proxy_rule(it, namespace, title, redirects=_has_redirect(it, hostnames)) for it in written
+        parse_proxy_rule(it, namespace, title, redirects=_has_redirect(it, hostnames))
+        for it in written
     )
-    parsed = HttpRoute(tuple(parents), tuple(rules), _status(body, namespace), tuple(served))
+    parsed = HttpRoute(tuple(parents), tuple(rules), _parse_status(body, namespace), tuple(served))
     return head(rules=tuple(map(Rule, hostnames)), route=parsed)
 
 
-def _status(body: Raw, namespace: str) -> tuple[Acceptance, ...] | None:
-    status = map_field(body, "status")
+def _parse_status(body: Raw, namespace: str) -> tuple[Acceptance, ...] | None:
+    status = parse_map(body, "status")
     if parse.PROPOSED in status:
         return None
-    generation = integer(map_field(body, "metadata").get("generation")) or 0
+    generation = as_int(parse_map(body, "metadata").get("generation")) or 0
     return tuple(
         Acceptance(
-            parent_ref(map_field(entry, "parentRef"), namespace),
-            "" if text(it.get("status")).lower() == "true" else condition(it),
+            parse_parent_ref(parse_map(entry, "parentRef"), namespace),
+            "" if as_str(it.get("status")).lower() == "true" else format_condition(it),
             # Some controllers do not say which generation they have seen.
-            stale=(integer(it.get("observedGeneration")) or generation) < generation,
+            stale=(as_int(it.get("observedGeneration")) or generation) < generation,
         )
-        for entry in maps_field(status, "status.parents")
-        for it in maps_field(entry, "conditions")
+        for entry in parse_maps(status, "status.parents")
+        for it in parse_maps(entry, "conditions")
         if it.get("type") == "Accepted"
     )
 
 
 def _has_redirect(rule: Raw, hostnames: Sequence[str]) -> bool:
     """Say whether a rule redirects to HTTPS, whatever its other filters do."""
-    return any(_redirects_to_https({"filters": [it]}, hostnames) for it in maps_at(rule, "filters"))
+    return any(
+        _redirects_to_https({"filters": [it]}, hostnames) for it in get_maps(rule, "filters")
+    )
 
 
 def _redirects_to_https(rule: Raw, hostnames: Sequence[str]) -> bool:
@@ -124,14 +127,14 @@ class _RuleReader:
         self.headers: dict[str, tuple[str, ...]] = {}
 
     def read(self, body: Raw) -> RouteRule:
-        self.only(body, _OF_RULE, self.where)
-        for where, item in self.items(body, "filters"):
-            self.filter(item, where)
-        backends = self.backends(body)
-        matches = self.items(body, "matches") or [(self.where, {})]
+        self.record_unknown_fields(body, _OF_RULE, self.where)
+        for where, item in self.list_items(body, "filters"):
+            self.add_filter(item, where)
+        backends = self.parse_backends(body)
+        matches = self.list_items(body, "matches") or [(self.where, {})]
         return RouteRule(
             self.where,
-            tuple(self.path(item, where, backends) for where, item in matches),
+            tuple(self.parse_path(item, where, backends) for where, item in matches),
             tuple(self.unsupported),
             tuple(self.filters),
             tuple(f"{self.where}.{name}" for name in _IGNORED if body.get(name)),
@@ -141,42 +144,44 @@ class _RuleReader:
             self.headers.get(_OF_RESPONSE) or None,
         )
 
-    def items(self, body: Raw, name: str) -> list[tuple[str, Raw]]:
+    def list_items(self, body: Raw, name: str) -> list[tuple[str, Raw]]:
         where = f"{self.where}.{name}"
-        return [(f"{where}[{at}]", item) for at, item in enumerate(maps_field(body, where))]
+        return [(f"{where}[{at}]", item) for at, item in enumerate(parse_maps(body, where))]
 
-    def only(self, body: Raw, known: Collection[str], where: str) -> None:
+    def record_unknown_fields(self, body: Raw, known: Collection[str], where: str) -> None:
         self.unsupported += sorted(f"{where}.{key}" for key in body.keys() - known if body[key])
 
-    def mistake(self, reason: Reason, where: str, value: object, allowed: str) -> None:
-        shown = text(value)[:80]
-        variable = not_filled_in(shown)
+    def record_mistake(self, reason: Reason, where: str, value: object, allowed: str) -> None:
+        shown = as_str(value)[:80]
+        variable = describe_unfilled(shown)
         message = f"{where} is {shown!r}{variable and f' ({variable})'}, but must be {allowed}"
         self.mistakes.append((reason, message))
 
-    def path(self, match: Raw, where: str, backends: Sequence[ServiceBackend]) -> IngressPath:
-        self.only(match, ("path",), where)
-        path = map_field(match, f"{where}.path")
-        kind = _PATH_TYPES.get(text(path.get("type")) or "PathPrefix")
+    def parse_path(self, match: Raw, where: str, backends: Sequence[ServiceBackend]) -> IngressPath:
+        self.record_unknown_fields(match, ("path",), where)
+        path = parse_map(match, f"{where}.path")
+        kind = _PATH_TYPES.get(as_str(path.get("type")) or "PathPrefix")
         needs_prefix = self.rewrite is not None and self.rewrite.kind == RewriteType.PREFIX
         if kind is None:
             allowed = f"one of {', '.join(_PATH_TYPES)}"
-            self.mistake(Reason.ROUTE_UNSUPPORTED, f"{where}.path.type", path["type"], allowed)
+            self.record_mistake(
+                Reason.ROUTE_UNSUPPORTED, f"{where}.path.type", path["type"], allowed
+            )
         if kind is None or (needs_prefix and kind is not PathType.PREFIX):
             self.unsupported.append(f"{where}.path.type")
         first = next(iter(backends), None)
         others = tuple(backends[1:])
-        value = text(path.get("value")) or "/"
+        value = as_str(path.get("value")) or "/"
         return IngressPath(value, kind or PathType.EXACT, first, where, others, self.rewrite)
 
-    def backends(self, body: Raw) -> list[ServiceBackend]:
+    def parse_backends(self, body: Raw) -> list[ServiceBackend]:
         weights: dict[ServiceBackend, int] = {}
-        for where, item in self.items(body, "backendRefs"):
-            weight = 1 if item.get("weight") is None else integer(item["weight"])
+        for where, item in self.list_items(body, "backendRefs"):
+            weight = 1 if item.get("weight") is None else as_int(item["weight"])
             if weight is None or weight < 0:
                 self.unsupported.append(f"{where}.weight")
             elif weight:
-                backend = self.backend(item, where)
+                backend = self.parse_backend(item, where)
                 weights[backend] = weights.get(backend, 0) + weight
         if len(set(weights.values())) > 1:
             self.unsupported.append(f"{self.where}.backendRefs (unequal weights)")
@@ -184,23 +189,23 @@ class _RuleReader:
             self.unsupported.append(f"{self.where}.backendRefs (no backend gets the requests)")
         return list(weights)
 
-    def backend(self, body: Raw, where: str) -> ServiceBackend:
-        self.only(body, _OF_BACKEND, where)
-        if (kind := kind_of(body, SERVICE, group="")) != SERVICE:
+    def parse_backend(self, body: Raw, where: str) -> ServiceBackend:
+        self.record_unknown_fields(body, _OF_BACKEND, where)
+        if (kind := get_referent_kind(body, SERVICE, group="")) != SERVICE:
             self.unsupported.append(f"{where}.kind ({kind[:80]})")
-        if body.get("port") is not None and integer(body["port"]) is None:
+        if body.get("port") is not None and as_int(body["port"]) is None:
             allowed = "a number without quotes, because a route cannot refer to a port by name"
-            self.mistake(Reason.BACKEND_INVALID, f"{where}.port", body["port"], allowed)
-        namespace = text(body.get("namespace")) or self.namespace
-        return ServiceBackend(text(body.get("name")), integer(body.get("port")), namespace)
+            self.record_mistake(Reason.BACKEND_INVALID, f"{where}.port", body["port"], allowed)
+        namespace = as_str(body.get("namespace")) or self.namespace
+        return ServiceBackend(as_str(body.get("name")), as_int(body.get("port")), namespace)
 
-    def filter(self, body: Raw, where: str) -> None:
-        kind = text(body.get("type"))[:80]
+    def add_filter(self, body: Raw, where: str) -> None:
+        kind = as_str(body.get("type"))[:80]
         if kind == "URLRewrite":
-            self.url(mapping(body.get("urlRewrite"), where), f"{where}.urlRewrite")
+            self.add_url_rewrite(as_map(body.get("urlRewrite"), where), f"{where}.urlRewrite")
         # Snapshot files of earlier releases have only the type of a ResponseHeaderModifier.
         elif (name := _MODIFIERS.get(kind)) and (name in body or name == _OF_REQUEST):
-            lines = self.modifier(mapping(body.get(name), where), f"{where}.{name}")
+            lines = self.parse_header_modifier(as_map(body.get(name), where), f"{where}.{name}")
             # The API server refuses a second filter of a type, and it would replace the first.
             if self.headers.setdefault(name, lines) != lines:
                 self.unsupported.append(f"{where} (a second {kind})")
@@ -209,29 +214,31 @@ class _RuleReader:
             return
         self.filters.append(f"{where} ({kind})")
 
-    def url(self, body: Raw, where: str) -> None:
-        self.host_header = text(body.get("hostname")) or None
+    def add_url_rewrite(self, body: Raw, where: str) -> None:
+        self.host_header = as_str(body.get("hostname")) or None
         if self.host_header and not names.is_object_name(self.host_header):
             self.unsupported.append(f"{where}.hostname")
-        if path := map_field(body, f"{where}.path"):
-            name, kind = _REWRITES.get(text(path.get("type")), ("", None))
-            self.rewrite = Rewrite(text(path.get(name)) or "/", kind)
+        if path := parse_map(body, f"{where}.path"):
+            name, kind = _REWRITES.get(as_str(path.get("type")), ("", None))
+            self.rewrite = Rewrite(as_str(path.get(name)) or "/", kind)
             if not kind or not _NEW_PATH.fullmatch(self.rewrite.path):
                 self.unsupported.append(f"{where}.path")
 
-    def modifier(self, body: Raw, where: str) -> tuple[str, ...]:
+    def parse_header_modifier(self, body: Raw, where: str) -> tuple[str, ...]:
         # And of `remove`, they have only whether it lists anything.
         listed = None if isinstance(body.get("remove"), bool) else body.get("remove")
-        self.only(body, ("set", "add", "remove") if listed else ("set", "add"), where)
-        rows = [*maps_field(body, f"{where}.set"), *maps_field(body, f"{where}.add")]
-        removed = {text(it).lower(): text(it) for it in sequence(listed, f"{where}.remove")}
-        problems = _header_problems(lines := access.header_lines(rows), removed.values())
+        self.record_unknown_fields(
+            body, ("set", "add", "remove") if listed else ("set", "add"), where
+        )
+        rows = [*parse_maps(body, f"{where}.set"), *parse_maps(body, f"{where}.add")]
+        removed = {as_str(it).lower(): as_str(it) for it in as_list(listed, f"{where}.remove")}
+        problems = _check_headers(lines := access.format_header_lines(rows), removed.values())
         self.unsupported += (f"{where} ({problem})" for problem in problems)
         # The proxy removes a header that has no value.
         return tuple(sorted((*lines, *(f"{name}: " for name in removed.values()))))
 
 
-def _header_problems(lines: Sequence[str], removed: Collection[str]) -> Iterator[str]:
+def _check_headers(lines: Sequence[str], removed: Collection[str]) -> Iterator[str]:
     counts = Counter(line.partition(": ")[0].lower() for line in (*lines, *removed))
     yield from (f"header {name[:80]}" for name in removed if not re.fullmatch(_NAME, name))
     for line in lines:

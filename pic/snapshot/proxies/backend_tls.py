@@ -8,7 +8,7 @@ from pic.core.json_values import MalformedError, Raw
 from pic.model.ingress import Ingress, Service, ServiceBackend
 from pic.settings.kinds import SERVICE, TLS_POLICY
 from pic.snapshot.object_reader import ObjectReader
-from pic.snapshot.proxies.policies import namespace_of, targets, title_of
+from pic.snapshot.proxies.policies import format_title, get_namespace, parse_referents
 
 
 class TlsPolicies:
@@ -17,9 +17,9 @@ class TlsPolicies:
     def __init__(self, services: Iterable[Service], reader: ObjectReader) -> None:
         self._ports = {(it.namespace, it.name): it.ports for it in services}
         self._policies: dict[tuple[str, str | None], list[tuple[str, str]]] = defaultdict(list)
-        reader.read(TLS_POLICY, self._add)
+        reader.read(TLS_POLICY, self._add_policy)
 
-    def marked(self, source: Ingress) -> Ingress:
+    def with_backend_policies(self, source: Ingress) -> Ingress:
         """Return a route with the policies of its backends."""
         route = source.route
         if route is None or not self._policies:
@@ -28,21 +28,21 @@ class TlsPolicies:
         for path in (it for rule in route.rules for it in rule.paths):
             for backend in (path.backend, *path.others):
                 if isinstance(backend, ServiceBackend):
-                    found.update(self._of(backend))
+                    found.update(self._find_policy_titles(backend))
         return replace(source, route=route._replace(tls_policies=tuple(sorted(found))))
 
-    def _add(self, body: Raw) -> None:
-        title = title_of(TLS_POLICY, body)
+    def _add_policy(self, body: Raw) -> None:
+        title = format_title(TLS_POLICY, body)
         try:
-            named = targets(TLS_POLICY, body)
+            named = parse_referents(TLS_POLICY, body)
         except MalformedError:
-            self._policies[namespace_of(body), None].append((title, ""))
+            self._policies[get_namespace(body), None].append((title, ""))
             raise
         for referent in named:
             if referent.kind == SERVICE:
                 self._policies[referent.namespace, referent.name].append((title, referent.section))
 
-    def _of(self, backend: ServiceBackend) -> Iterator[str]:
+    def _find_policy_titles(self, backend: ServiceBackend) -> Iterator[str]:
         ports = self._ports.get((backend.namespace, backend.service), ())
         named = [it.name for it in ports if it.port == backend.port]
         for service in (backend.service, None):

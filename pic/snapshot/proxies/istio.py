@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from pic.core.json_values import Raw, sequence, text
-from pic.model.proxies import Filter, FilterKind, coarse_ranges
-from pic.snapshot.loose import part
-from pic.snapshot.strict import maps_field
+from pic.core.json_values import Raw, as_list, as_str
+from pic.model.proxies import Filter, FilterKind, coarsen_ranges
+from pic.snapshot.loose import get_map
+from pic.snapshot.strict import parse_maps
 
 # By action: the fields of a source, and the field of a condition, with the addresses that get in.
 _ADMITTING = {
@@ -15,23 +15,23 @@ _ADMITTING = {
 _TOKENS = {"ALLOW": "requestPrincipals", "DENY": "notRequestPrincipals"}
 
 
-def authorization(spec: Raw, title: str) -> Iterator[Filter]:
+def parse_authorization_policy(spec: Raw, title: str) -> Iterator[Filter]:
     """Yield the filter of a policy, from its projected spec.
 
     Raises:
         MalformedError: A field has the wrong type.
     """
-    action = text(spec.get("action")) or "ALLOW"
-    rules = maps_field(spec, "spec.rules")
+    action = as_str(spec.get("action")) or "ALLOW"
+    rules = parse_maps(spec, "spec.rules")
     has_catch_all = any(not any(rule.values()) for rule in rules)
     if action == "AUDIT" or (action == "ALLOW" and has_catch_all):
         return
-    lists = [_admitted(rule, action) for rule in rules]
+    lists = [_list_admitted_ranges(rule, action) for rule in rules]
     if any(map(_names_hosts, rules)):
         # As an address list, it would block the other hosts of the Gateway too.
         yield Filter(FilterKind.UNKNOWN, title, "has rules for some hosts")
     elif any(lists):
-        ranges = coarse_ranges(it for listed in lists for it in listed) if all(lists) else ()
+        ranges = coarsen_ranges(it for listed in lists for it in listed) if all(lists) else ()
         yield Filter(FilterKind.ADDRESS_LIST, title, ranges=ranges)
     elif action == "CUSTOM" and has_catch_all:
         yield Filter(FilterKind.EXTERNAL_CHECK, title)
@@ -41,28 +41,28 @@ def authorization(spec: Raw, title: str) -> Iterator[Filter]:
         yield Filter(FilterKind.UNKNOWN, title, "denies some requests")
 
 
-def _sources(rule: Raw) -> list[Raw]:
-    return [part(it, "source") for it in maps_field(rule, "from")]
+def _list_sources(rule: Raw) -> list[Raw]:
+    return [get_map(it, "source") for it in parse_maps(rule, "from")]
 
 
 def _names_hosts(rule: Raw) -> bool:
-    operations = (part(it, "operation") for it in maps_field(rule, "to"))
+    operations = (get_map(it, "operation") for it in parse_maps(rule, "to"))
     return any(it.get("hosts") or it.get("notHosts") for it in operations)
 
 
-def _admitted(rule: Raw, action: str) -> list[str]:
+def _list_admitted_ranges(rule: Raw, action: str) -> list[str]:
     # CUSTOM picks the requests to check, as DENY picks those to refuse.
     of_source, of_condition = _ADMITTING.get(action, _ADMITTING["DENY"])
-    lists = [source.get(key) for source in _sources(rule) for key in of_source]
-    conditions = maps_field(rule, "when")
+    lists = [source.get(key) for source in _list_sources(rule) for key in of_source]
+    conditions = parse_maps(rule, "when")
     lists += (
         it.get(of_condition) for it in conditions if it.get("key") in ("source.ip", "remote.ip")
     )
-    return [text(it) for listed in lists for it in sequence(listed, "a list of addresses")]
+    return [as_str(it) for listed in lists for it in as_list(listed, "a list of addresses")]
 
 
 def _asks_for_token(rule: Raw, action: str) -> bool:
-    sources = _sources(rule)
+    sources = _list_sources(rule)
     if not sources or rule.get("to") or rule.get("when"):
         return False
     return all(list(source) == [_TOKENS.get(action)] for source in sources)

@@ -2,13 +2,13 @@
 
 from collections.abc import Iterator
 
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.model.proxies import CERTIFICATE, Filter, FilterKind
-from pic.snapshot.loose import maps_at, part, word
+from pic.snapshot.loose import get_map, get_maps, get_str
 from pic.snapshot.projection import ISTIO_TLS_MODE
 
 
-def filters(spec: Raw, title: str, gateway: Raw, gateway_title: str) -> Iterator[Filter]:
+def parse_filters(spec: Raw, title: str, gateway: Raw, gateway_title: str) -> Iterator[Filter]:
     """Yield the filters of each listener.
 
     Args:
@@ -17,29 +17,31 @@ def filters(spec: Raw, title: str, gateway: Raw, gateway_title: str) -> Iterator
         gateway: The projected spec of the Gateway, whose TLS settings count for ListenerSets too.
         gateway_title: The Gateway, as messages name it.
     """
-    for listener in maps_at(spec, "listeners"):
-        section = text(listener.get("name"))
-        if content := text(listener.get("filters")):
+    for listener in get_maps(spec, "listeners"):
+        section = as_str(listener.get("name"))
+        if content := as_str(listener.get("filters")):
             name = f"listeners.filters on {title}"
             yield Filter(FilterKind.UNKNOWN, name, "pic cannot read", content, section=section)
         if listener.get("protocol") != "HTTPS":
             continue
-        if _is_required(_frontend(gateway, listener.get("port")).get("validation")):
+        if _requires_certificate(
+            _find_frontend_tls(gateway, listener.get("port")).get("validation")
+        ):
             name = f"spec.tls.frontend on {gateway_title}"
             yield Filter(FilterKind.ADDRESS_LIST, name, CERTIFICATE, section=section)
-        tls = part(listener, "tls")
-        is_mutual = word(tls, "options", ISTIO_TLS_MODE) in ("MUTUAL", "ISTIO_MUTUAL")
-        if is_mutual or _is_required(tls.get("frontendValidation")):
+        tls = get_map(listener, "tls")
+        is_mutual = get_str(tls, "options", ISTIO_TLS_MODE) in ("MUTUAL", "ISTIO_MUTUAL")
+        if is_mutual or _requires_certificate(tls.get("frontendValidation")):
             name = f"listeners.tls on {title}"
             yield Filter(FilterKind.ADDRESS_LIST, name, CERTIFICATE, section=section)
 
 
-def _frontend(gateway: Raw, port: object) -> Raw:
-    for entry in maps_at(gateway, "tls", "frontend", "perPort"):
-        if text(entry.get("port")) == text(port):
-            return part(entry, "tls")
-    return part(gateway, "tls", "frontend", "default")
+def _find_frontend_tls(gateway: Raw, port: object) -> Raw:
+    for entry in get_maps(gateway, "tls", "frontend", "perPort"):
+        if as_str(entry.get("port")) == as_str(port):
+            return get_map(entry, "tls")
+    return get_map(gateway, "tls", "frontend", "default")
 
 
-def _is_required(validation: object) -> bool:
-    return validation is not None and word(validation, "mode") != "AllowInsecureFallback"
+def _requires_certificate(validation: object) -> bool:
+    return validation is not None and get_str(validation, "mode") != "AllowInsecureFallback"

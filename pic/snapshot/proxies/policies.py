@@ -5,24 +5,24 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
-from pic.core.json_values import MalformedError, Raw, text
+from pic.core.json_values import MalformedError, Raw, as_str
 from pic.model.ingress import Gateway, Ingress, Requirement
 from pic.model.proxies import CERTIFICATE, Filter, FilterKind
 from pic.settings import kinds
 from pic.snapshot import parse
-from pic.snapshot.gateways.gateway import selector
-from pic.snapshot.loose import maps_at, name_of, part, word
+from pic.snapshot.gateways.gateway import parse_selector
+from pic.snapshot.loose import get_map, get_maps, get_name, get_str
 from pic.snapshot.object_reader import ObjectReader
-from pic.snapshot.projection import hashed, projected
+from pic.snapshot.projection import hash_value, project_object
 from pic.snapshot.proxies import envoy, istio
-from pic.snapshot.strict import map_field, maps_field
+from pic.snapshot.strict import parse_map, parse_maps
 
 _READERS: Mapping[str, Callable[[Raw, str], Iterable[Filter]]] = {
-    kinds.POLICY: envoy.security,
-    kinds.CLIENT_POLICY: envoy.client_traffic,
-    kinds.EXTENSION_POLICY: envoy.unknown_fields,
-    kinds.PATCH_POLICY: envoy.unknown_fields,
-    kinds.ISTIO_POLICY: istio.authorization,
+    kinds.POLICY: envoy.parse_security_policy,
+    kinds.CLIENT_POLICY: envoy.parse_client_traffic_policy,
+    kinds.EXTENSION_POLICY: envoy.parse_unknown_fields,
+    kinds.PATCH_POLICY: envoy.parse_unknown_fields,
+    kinds.ISTIO_POLICY: istio.parse_authorization_policy,
 }
 # A policy of Istio may select the pods of a Gateway, and one in this namespace those of all.
 _POD = "Pod"
@@ -47,26 +47,27 @@ class PolicyReferent:
     selector: tuple[Requirement, ...] = ()
 
 
-def targets(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[PolicyReferent]:
+def parse_referents(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[PolicyReferent]:
     """Return what a policy names.
 
     Raises:
         MalformedError: A field has the wrong type, or a target lacks its kind or its name.
     """
-    namespace = namespace_of(body)
-    spec = map_field(body, "spec")
-    one = map_field(spec, "spec.targetRef")
-    references = [it for it in (one, *maps_field(spec, "spec.targetRefs")) if it]
-    found = [_named(it, kind, namespace) for it in references]
-    for terms in maps_field(spec, "spec.targetSelectors"):
+    namespace = get_namespace(body)
+    spec = parse_map(body, "spec")
+    one = parse_map(spec, "spec.targetRef")
+    references = [it for it in (one, *parse_maps(spec, "spec.targetRefs")) if it]
+    found = [_parse_named_referent(it, kind, namespace) for it in references]
+    for terms in parse_maps(spec, "spec.targetSelectors"):
         places = {namespace}
-        if word(terms, "namespaces", "from") in ("All", "Selector"):
-            places.update(_granting(grants, kind, namespace))
+        if get_str(terms, "namespaces", "from") in ("All", "Selector"):
+            places.update(_find_granting_namespaces(grants, kind, namespace))
         found += (
-            PolicyReferent(word(terms, "kind"), it, selector=selector(terms)) for it in places
+            PolicyReferent(get_str(terms, "kind"), it, selector=parse_selector(terms))
+            for it in places
         )
     if kind == kinds.ISTIO_POLICY and not found:
-        pods = selector(map_field(spec, "spec.selector"))
+        pods = parse_selector(parse_map(spec, "spec.selector"))
         # The label `istio` marks pods that were deployed by hand, and may serve any Gateway.
         pods = tuple(it for it in pods if it.key != "istio")
         found.append(
@@ -77,40 +78,40 @@ def targets(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[PolicyRefe
     return found
 
 
-def namespace_of(body: Raw) -> str:
+def get_namespace(body: Raw) -> str:
     """Return the namespace of an object whose name need not be legal."""
-    return word(body, "metadata", "namespace") or "default"
+    return get_str(body, "metadata", "namespace") or "default"
 
 
-def title_of(kind: str, body: Raw) -> str:
+def format_title(kind: str, body: Raw) -> str:
     """Return an object as messages name it."""
-    return f"{kind} {namespace_of(body)}/{name_of(body)}"
+    return f"{kind} {get_namespace(body)}/{get_name(body)}"
 
 
-def _named(reference: Raw, policy_kind: str, namespace: str) -> PolicyReferent:
-    kind = word(reference, "kind")
+def _parse_named_referent(reference: Raw, policy_kind: str, namespace: str) -> PolicyReferent:
+    kind = get_str(reference, "kind")
     reaches_classes = policy_kind == kinds.PATCH_POLICY or namespace == _ISTIO_ROOT
     if kind == kinds.GATEWAY_CLASS and reaches_classes:
         namespace = ""
     return PolicyReferent(
-        kind, namespace, word(reference, "name"), text(reference.get("sectionName"))
+        kind, namespace, get_str(reference, "name"), as_str(reference.get("sectionName"))
     )
 
 
-def _granting(grants: Sequence[Raw], kind: str, namespace: str) -> Iterator[str]:
+def _find_granting_namespaces(grants: Sequence[Raw], kind: str, namespace: str) -> Iterator[str]:
     """Yield the namespaces whose ReferenceGrants let in the policies of a kind and a namespace."""
     for grant in grants:
-        for origin in maps_at(grant, "spec", "from"):
+        for origin in get_maps(grant, "spec", "from"):
             if (origin.get("kind"), origin.get("namespace")) == (kind, namespace):
-                yield namespace_of(grant)
+                yield get_namespace(grant)
 
 
-def selected_labels(objects: Mapping[str, Sequence[Raw]]) -> Iterator[str]:
+def list_selector_keys(objects: Mapping[str, Sequence[Raw]]) -> Iterator[str]:
     """Yield the keys of the labels by which policies select."""
     for kind in _READERS:
         for body in objects.get(kind, ()):
             try:
-                yield from (term.key for it in targets(kind, body) for term in it.selector)
+                yield from (term.key for it in parse_referents(kind, body) for term in it.selector)
             except MalformedError:
                 continue
 
@@ -123,54 +124,60 @@ class Policies:
         self._attached: dict[tuple[str, str, str | None], list[tuple[PolicyReferent, Filter]]]
         self._attached = defaultdict(list)
         for kind in _READERS:
-            reader.read(kind, partial(self._add, kind))
+            reader.read(kind, partial(self._add_policy, kind))
 
-    def _add(self, kind: str, body: Raw) -> None:
+    def _add_policy(self, kind: str, body: Raw) -> None:
         """Attach a policy. One that cannot be parsed is attached as unknown, and then reported."""
-        body = projected(kind, body)
-        title = title_of(kind, body)
+        body = project_object(kind, body)
+        title = format_title(kind, body)
         every_kind = (kinds.GATEWAY, kinds.LISTENER_SET, kinds.HTTP_ROUTE)
-        named = [PolicyReferent(it, namespace_of(body)) for it in every_kind]
+        named = [PolicyReferent(it, get_namespace(body)) for it in every_kind]
         try:
-            named = targets(kind, body, self._grants)
-            found = list(_READERS[kind](map_field(body, "spec"), title))
+            named = parse_referents(kind, body, self._grants)
+            found = list(_READERS[kind](parse_map(body, "spec"), title))
         except MalformedError as error:
             unknown = Filter(FilterKind.UNKNOWN, title, f"cannot be read ({error})")
-            self._attach([unknown], named, body)
+            self._attach_filters([unknown], named, body)
             raise
-        if not found and kind == kinds.POLICY and not word(body, "spec", "mergeType"):
+        if not found and kind == kinds.POLICY and not get_str(body, "spec", "mergeType"):
             # It replaces the policy of the Gateway, whose login then does not apply.
             found = [Filter(FilterKind.HARMLESS, title)]
             named = [it for it in named if it.kind != kinds.GATEWAY or it.section]
-        self._attach(found, named, body)
-        parse.identity(body)
+        self._attach_filters(found, named, body)
+        parse.parse_identity(body)
 
-    def _attach(
+    def _attach_filters(
         self, filters: Sequence[Filter], named: Sequence[PolicyReferent], body: Raw
     ) -> None:
         # Another target does not change what the policy does, so it must not end an approval.
-        spec = {key: it for key, it in part(body, "spec").items() if not key.startswith("target")}
+        spec = {
+            key: it for key, it in get_map(body, "spec").items() if not key.startswith("target")
+        }
         if spec.get("extAuth"):
             spec["extAuth"] = True  # Stored approvals hash only that it is set.
-        content = hashed(spec)
+        content = hash_value(spec)
         for referent in named:
             self._attached[referent.kind, referent.namespace, referent.name] += (
                 (referent, replace(it, content=content, section=referent.section)) for it in filters
             )
 
-    def _of(self, kind: str, namespace: str, name: str, labels: Mapping[str, str]) -> list[Filter]:
+    def _find_attached_filters(
+        self, kind: str, namespace: str, name: str, labels: Mapping[str, str]
+    ) -> list[Filter]:
         return [
             found
             for key in (name, None)
             for referent, found in self._attached.get((kind, namespace, key), ())
-            if all(term.holds(labels) for term in referent.selector)
+            if all(term.is_met_by(labels) for term in referent.selector)
         ]
 
-    def of(self, head: Ingress) -> list[Filter]:
+    def find_filters(self, head: Ingress) -> list[Filter]:
         """Return the filters of the policies that name or select an object."""
-        return self._of(head.kind, head.namespace, head.name, head.labels)
+        return self._find_attached_filters(head.kind, head.namespace, head.name, head.labels)
 
-    def of_parent(self, parent: Gateway, gateway: Ingress, controller: str) -> Iterator[Filter]:
+    def find_parent_filters(
+        self, parent: Gateway, gateway: Ingress, controller: str
+    ) -> Iterator[Filter]:
         """Yield the filters of a Gateway or a ListenerSet.
 
         Args:
@@ -179,15 +186,19 @@ class Policies:
             controller: The controller of the Gateway, or else the name of its class.
         """
         head = parent.source
-        found = self.of(head)
+        found = self.find_filters(head)
         if parent.parent:
-            found += (it for it in self.of(gateway) if it.detail == CERTIFICATE and not it.section)
+            found += (
+                it
+                for it in self.find_filters(gateway)
+                if it.detail == CERTIFICATE and not it.section
+            )
         else:
-            found += self._of(kinds.GATEWAY_CLASS, "", head.class_name, {})
+            found += self._find_attached_filters(kinds.GATEWAY_CLASS, "", head.class_name, {})
             if "istio" in controller:
                 labels = {**head.labels, **dict.fromkeys(_POD_LABELS, head.name)}
                 for namespace in ("", head.namespace):
-                    found += self._of(_POD, namespace, "", labels)
+                    found += self._find_attached_filters(_POD, namespace, "", labels)
         secure = [it.name for it in parent.listeners if it.protocol == "HTTPS"]
         for it in found:
             if it.detail == CERTIFICATE:

@@ -1,6 +1,6 @@
 """Parses a rule of an HTTPRoute as its Gateway serves it. No I/O."""
 
-from pic.core.json_values import MalformedError, Raw, integer, maps, text
+from pic.core.json_values import MalformedError, Raw, as_int, as_maps, as_str
 from pic.model.proxies import (
     ADDRESS_HEADER,
     Filter,
@@ -11,8 +11,8 @@ from pic.model.proxies import (
     Reference,
 )
 from pic.settings.kinds import SERVICE
-from pic.snapshot.loose import maps_at, part, word
-from pic.snapshot.projection import hashed
+from pic.snapshot.loose import get_map, get_maps, get_str
+from pic.snapshot.projection import hash_value
 
 _MATCHES = {"PathPrefix": MatchKind.ELEMENTS, "Exact": MatchKind.EXACT}
 _HARMLESS_FILTERS = (
@@ -26,7 +26,7 @@ _HARMLESS_FILTERS = (
 _FIELDS = ("name", "matches", "filters", "backendRefs", "timeouts", "retry", "sessionPersistence")
 
 
-def proxy_rule(body: Raw, namespace: str, title: str, *, redirects: bool) -> ProxyRule:
+def parse_proxy_rule(body: Raw, namespace: str, title: str, *, redirects: bool) -> ProxyRule:
     """Parse a rule. A part that pic does not understand becomes an unknown filter.
 
     Args:
@@ -38,57 +38,62 @@ def proxy_rule(body: Raw, namespace: str, title: str, *, redirects: bool) -> Pro
     Raises:
         MalformedError: Its matches are not a list of maps.
     """
-    backends = list(maps_at(body, "backendRefs"))
-    found = [_unknown(key, title) for key in sorted(body.keys() - _FIELDS) if body[key]]
+    backends = list(get_maps(body, "backendRefs"))
+    found = [_make_unknown_filter(key, title) for key in sorted(body.keys() - _FIELDS) if body[key]]
     written: list[Raw] = []
     for holder in (body, *backends):
         try:
-            written += maps(holder.get("filters") or None, "filters")
+            written += as_maps(holder.get("filters") or None, "filters")
         except MalformedError:
-            found.append(_unknown("filters", title))
+            found.append(_make_unknown_filter("filters", title))
     extensions = []
     for item in written:
-        kind = text(item.get("type"))
-        if kind == "ExtensionRef" and word(item, "extensionRef", "name"):
-            named = part(item, "extensionRef")
+        kind = as_str(item.get("type"))
+        if kind == "ExtensionRef" and get_str(item, "extensionRef", "name"):
+            named = get_map(item, "extensionRef")
             extensions.append(
-                Reference(word(named, "group"), word(named, "kind"), namespace, word(named, "name"))
+                Reference(
+                    get_str(named, "group"),
+                    get_str(named, "kind"),
+                    namespace,
+                    get_str(named, "name"),
+                )
             )
         elif kind == "ExternalAuth":
             name = f"{kind} on {title}"
-            spec_hash = hashed(item.get("externalAuth"))
+            spec_hash = hash_value(item.get("externalAuth"))
             found.append(Filter(FilterKind.EXTERNAL_CHECK, name, spec_hash=spec_hash))
         elif kind not in _HARMLESS_FILTERS:
-            found.append(_unknown(kind or "a filter without a type", title))
-    matches = maps(body.get("matches"), "matches")
-    headers = (word(it, "name") for match in matches for it in maps_at(match, "headers"))
+            found.append(_make_unknown_filter(kind or "a filter without a type", title))
+    matches = as_maps(body.get("matches"), "matches")
+    headers = (get_str(it, "name") for match in matches for it in get_maps(match, "headers"))
     found += (Filter(FilterKind.ADDRESS_LIST, it) for it in headers if ADDRESS_HEADER.fullmatch(it))
     return ProxyRule(
-        name=word(body, "name"),
-        paths=tuple(map(_path, matches or [{}])),
+        name=get_str(body, "name"),
+        paths=tuple(map(_parse_path_match, matches or [{}])),
         extensions=tuple(extensions),
-        backends=tuple(_backend(it, namespace) for it in backends),
+        backends=tuple(_parse_backend(it, namespace) for it in backends),
         filters=tuple(found),
         redirects=redirects,
     )
 
 
-def _unknown(what: str, title: str) -> Filter:
+def _make_unknown_filter(what: str, title: str) -> Filter:
     return Filter(FilterKind.UNKNOWN, f"{what[:80]} on {title}", "pic cannot read")
 
 
-def _path(match: Raw) -> PathMatch:
-    path = part(match, "path")
-    kind = _MATCHES.get(text(path.get("type")) or "PathPrefix", MatchKind.EXPRESSION)
+def _parse_path_match(match: Raw) -> PathMatch:
+    path = get_map(match, "path")
+    kind = _MATCHES.get(as_str(path.get("type")) or "PathPrefix", MatchKind.EXPRESSION)
     conditional = any(value for key, value in match.items() if key != "path")
-    return PathMatch(kind, text(path.get("value")) or "/", conditional)
+    return PathMatch(kind, as_str(path.get("value")) or "/", conditional)
 
 
-def _backend(body: Raw, namespace: str) -> Reference:
+def _parse_backend(body: Raw, namespace: str) -> Reference:
     return Reference(
-        word(body, "group"),
-        word(body, "kind") or SERVICE,
-        word(body, "namespace") or namespace,
-        word(body, "name"),
-        integer(body.get("port")),
+        get_str(body, "group"),
+        get_str(body, "kind") or SERVICE,
+        get_str(body, "namespace") or namespace,
+        get_str(body, "name"),
+        as_int(body.get("port")),
     )

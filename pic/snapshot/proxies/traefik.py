@@ -6,25 +6,25 @@ A rule that cannot be parsed gets an unknown filter, so it affects only the host
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pic.core.json_values import MalformedError, Raw, integer, mapping, text
+from pic.core.json_values import MalformedError, Raw, as_int, as_map, as_str
 from pic.model.ingress import Middleware
 from pic.model.plan import Snapshot
-from pic.model.proxies import Filter, FilterKind, IngressRoute, ProxyRule, Reference, coarse_ranges
+from pic.model.proxies import Filter, FilterKind, IngressRoute, ProxyRule, Reference, coarsen_ranges
 from pic.planning.sources.annotations import LEGACY_CLASS, PREFIX
 from pic.settings.kinds import INGRESS_ROUTE, MIDDLEWARE, SERVICE, TRAEFIK, TRAEFIK_SERVICE
-from pic.snapshot.loose import maps_at, name_of, part, word
+from pic.snapshot.loose import get_map, get_maps, get_name, get_str
 from pic.snapshot.object_reader import ObjectReader
-from pic.snapshot.parse import identity
-from pic.snapshot.projection import hashed, projected
-from pic.snapshot.strict import list_field, map_field, maps_field
+from pic.snapshot.parse import parse_identity
+from pic.snapshot.projection import hash_value, project_object
+from pic.snapshot.strict import parse_list, parse_map, parse_maps
 
 _ALLOW_LISTS = ("ipAllowList", "ipWhiteList")
 
 
-def added_to(snapshot: Snapshot, reader: ObjectReader) -> Snapshot:
+def with_traefik_objects(snapshot: Snapshot, reader: ObjectReader) -> Snapshot:
     """Return a snapshot with the objects of Traefik."""
     services: dict[tuple[str, str], ProxyRule] = {}
-    for key, rule in reader.read(TRAEFIK_SERVICE, traefik_service) or ():
+    for key, rule in reader.read(TRAEFIK_SERVICE, parse_traefik_service) or ():
         # Both API groups may have the name, and the version of Traefik decides which one counts.
         twin = services.get(key, ProxyRule())
         services[key] = ProxyRule(
@@ -34,134 +34,134 @@ def added_to(snapshot: Snapshot, reader: ObjectReader) -> Snapshot:
         )
     return replace(
         snapshot,
-        middlewares=reader.read(MIDDLEWARE, middleware) or (),
-        ingress_routes=reader.read(INGRESS_ROUTE, ingress_route) or (),
+        middlewares=reader.read(MIDDLEWARE, parse_middleware) or (),
+        ingress_routes=reader.read(INGRESS_ROUTE, parse_ingress_route) or (),
         traefik_services=services,
     )
 
 
-def middleware(body: Raw) -> Middleware:
+def parse_middleware(body: Raw) -> Middleware:
     """Parse a Middleware. One whose spec is not a map has no type.
 
     Raises:
         MalformedError: Its name is not legal, or its chain cannot be followed.
     """
-    namespace, name = identity(body)
-    spec = part(body, "spec")
-    links = _middlewares(map_field(spec, "spec.chain"), namespace)
+    namespace, name = parse_identity(body)
+    spec = get_map(body, "spec")
+    links = _parse_middleware_refs(parse_map(spec, "spec.chain"), namespace)
     chain = (
         it.name if "@" in it.name else f"{it.namespace}-{it.name}@kubernetescrd" for it in links
     )
     ranges: list[str] = []
     for key in _ALLOW_LISTS:
-        listed = part(spec, key).get("sourceRange")
+        listed = get_map(spec, key).get("sourceRange")
         if isinstance(listed, list):
-            ranges += coarse_ranges(map(text, listed))
+            ranges += coarsen_ranges(map(as_str, listed))
     return Middleware(
         namespace,
         name,
         types=tuple(sorted(spec)),
         chain=tuple(chain),
         ranges=tuple(ranges),
-        plugins=tuple(sorted(part(spec, "plugin"))),
-        spec_hash=hashed(projected(MIDDLEWARE, body).get("spec")),
+        plugins=tuple(sorted(get_map(spec, "plugin"))),
+        spec_hash=hash_value(project_object(MIDDLEWARE, body).get("spec")),
     )
 
 
-def ingress_route(body: Raw) -> IngressRoute:
+def parse_ingress_route(body: Raw) -> IngressRoute:
     """Parse an IngressRoute, without the values of headers and queries that its rules match."""
-    body = projected(INGRESS_ROUTE, body)
+    body = project_object(INGRESS_ROUTE, body)
     # A name with a variable of Flux is not legal, but the rules still say which hosts it has.
-    namespace = word(body, "metadata", "namespace") or "default"
-    name = name_of(body)
+    namespace = get_str(body, "metadata", "namespace") or "default"
+    name = get_name(body)
     title = f"{INGRESS_ROUTE} {namespace}/{name}"
-    spec = part(body, "spec")
-    annotations = part(body, "metadata", "annotations")
+    spec = get_map(body, "spec")
+    annotations = get_map(body, "metadata", "annotations")
     route = IngressRoute(
         namespace,
         name,
-        tuple(_rule(it, namespace, title) for it in maps_at(spec, "routes")),
-        class_name=word(spec, "ingressClassName") or word(annotations, LEGACY_CLASS),
+        tuple(_parse_rule(it, namespace, title) for it in get_maps(spec, "routes")),
+        class_name=get_str(spec, "ingressClassName") or get_str(annotations, LEGACY_CLASS),
         has_tls=spec.get("tls") is not None,
         annotations=tuple(
-            (key, text(value)) for key, value in annotations.items() if key.startswith(PREFIX)
+            (key, as_str(value)) for key, value in annotations.items() if key.startswith(PREFIX)
         ),
     )
     try:
-        maps_field(map_field(body, "spec"), "spec.routes")
-        parents = maps_field(spec, "spec.parentRefs")
+        parse_maps(parse_map(body, "spec"), "spec.routes")
+        parents = parse_maps(spec, "spec.parentRefs")
         return replace(
             route,
-            entry_points=tuple(map(text, list_field(spec, "spec.entryPoints"))),
-            parents=tuple(_reference(it, INGRESS_ROUTE, namespace) for it in parents),
+            entry_points=tuple(map(as_str, parse_list(spec, "spec.entryPoints"))),
+            parents=tuple(_parse_reference(it, INGRESS_ROUTE, namespace) for it in parents),
         )
     except MalformedError as error:
         rules = route.rules or (ProxyRule(),)
-        return replace(route, rules=tuple(_broken(it, title, error) for it in rules))
+        return replace(route, rules=tuple(_with_unknown_filter(it, title, error) for it in rules))
 
 
-def traefik_service(body: Raw) -> tuple[tuple[str, str], ProxyRule]:
+def parse_traefik_service(body: Raw) -> tuple[tuple[str, str], ProxyRule]:
     """Return namespace and name of a TraefikService, and where it leads.
 
     Raises:
         MalformedError: Its name is not legal.
     """
-    namespace, name = identity(body)
+    namespace, name = parse_identity(body)
     try:
-        services = list(_members(map_field(body, "spec")))
+        services = list(_list_member_services(parse_map(body, "spec")))
         rule = _with_services(ProxyRule(), services, namespace)
     except MalformedError as error:
-        rule = _broken(ProxyRule(), f"{TRAEFIK_SERVICE} {namespace}/{name}", error)
+        rule = _with_unknown_filter(ProxyRule(), f"{TRAEFIK_SERVICE} {namespace}/{name}", error)
     return (namespace, name), rule
 
 
-def _members(spec: Raw) -> Iterator[Raw]:
+def _list_member_services(spec: Raw) -> Iterator[Raw]:
     for key in sorted(spec):
         where = f"spec.{key}"
         if key in ("weighted", "highestRandomWeight"):
-            yield from maps_field(mapping(spec[key], where), f"{where}.services")
+            yield from parse_maps(as_map(spec[key], where), f"{where}.services")
         elif key == "mirroring":
             # Visitors never get the answer of a mirror.
-            yield mapping(spec[key], where)
+            yield as_map(spec[key], where)
         elif key == "failover":
             for role in ("service", "fallback"):
-                yield mapping(mapping(spec[key], where).get(role), f"{where}.{role}")
+                yield as_map(as_map(spec[key], where).get(role), f"{where}.{role}")
         else:
             raise MalformedError(f"pic does not know {where}")
 
 
-def _rule(body: Raw, namespace: str, title: str) -> ProxyRule:
-    rule = ProxyRule(expression=word(body, "match"), priority=integer(body.get("priority")) or 0)
+def _parse_rule(body: Raw, namespace: str, title: str) -> ProxyRule:
+    rule = ProxyRule(expression=get_str(body, "match"), priority=as_int(body.get("priority")) or 0)
     try:
-        rule = replace(rule, extensions=_middlewares(body, namespace))
-        rule = _with_services(rule, maps_field(body, "services"), namespace)
+        rule = replace(rule, extensions=_parse_middleware_refs(body, namespace))
+        rule = _with_services(rule, parse_maps(body, "services"), namespace)
     except MalformedError as error:
-        return _broken(rule, title, error)
-    return rule if rule.expression else _broken(rule, title, "a route has no match")
+        return _with_unknown_filter(rule, title, error)
+    return rule if rule.expression else _with_unknown_filter(rule, title, "a route has no match")
 
 
 def _with_services(rule: ProxyRule, services: list[Raw], namespace: str) -> ProxyRule:
     extensions = list(rule.extensions)
     backends = []
     for service in services:
-        backends.append(_reference(service, word(service, "kind") or SERVICE, namespace))
-        extensions += _middlewares(service, namespace)
+        backends.append(_parse_reference(service, get_str(service, "kind") or SERVICE, namespace))
+        extensions += _parse_middleware_refs(service, namespace)
     return replace(rule, extensions=tuple(extensions), backends=tuple(backends))
 
 
-def _middlewares(holder: Raw, namespace: str) -> tuple[Reference, ...]:
-    named = maps_field(holder, "middlewares")
-    return tuple(_reference(it, MIDDLEWARE, namespace) for it in named)
+def _parse_middleware_refs(holder: Raw, namespace: str) -> tuple[Reference, ...]:
+    named = parse_maps(holder, "middlewares")
+    return tuple(_parse_reference(it, MIDDLEWARE, namespace) for it in named)
 
 
-def _reference(body: Raw, kind: str, namespace: str) -> Reference:
-    name = word(body, "name")
+def _parse_reference(body: Raw, kind: str, namespace: str) -> Reference:
+    name = get_str(body, "name")
     if not name:
         raise MalformedError(f"a reference to a {kind} has no name")
     group = "" if kind == SERVICE else TRAEFIK
-    return Reference(group, kind, word(body, "namespace") or namespace, name)
+    return Reference(group, kind, get_str(body, "namespace") or namespace, name)
 
 
-def _broken(rule: ProxyRule, title: str, problem: MalformedError | str) -> ProxyRule:
+def _with_unknown_filter(rule: ProxyRule, title: str, problem: MalformedError | str) -> ProxyRule:
     unknown = Filter(FilterKind.UNKNOWN, title, f"cannot be read ({problem})")
     return replace(rule, filters=(unknown,))

@@ -16,7 +16,7 @@ from pic.cluster.listing import Transport
 from pic.core import process_group
 from pic.core.errors import EngineError, FailureClass, TargetError
 from pic.core.resolver import Resolver
-from pic.report.findings import UNREACHABLE, USAGE, Finding, failed
+from pic.report.findings import UNREACHABLE, USAGE, Finding, make_failure
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,7 +51,7 @@ class DoctorContext:
         """The path of the Pulumi CLI on PATH; None without one."""
         return shutil.which("pulumi", path=self.environment.get("PATH", os.defpath))
 
-    def flag(self, variable: str) -> bool:
+    def is_flag_set(self, variable: str) -> bool:
         """Say whether a variable is set to a value that Pulumi reads as true."""
         return self.environment.get(variable, "").lower() in ("1", "t", "true")
 
@@ -85,7 +85,7 @@ class DoctorContext:
         return CommandResult(process.returncode, stdout, stderr)
 
 
-def failed_by(name: str, error: TargetError) -> Finding:
+def make_error_finding(name: str, error: TargetError) -> Finding:
     """Return the finding for an error of a target or of its client, which names the remedy."""
     is_usage = error.kind in (FailureClass.AUTH, FailureClass.INVALID)
-    return failed(name, str(error), exit_code=USAGE if is_usage else UNREACHABLE)
+    return make_failure(name, str(error), exit_code=USAGE if is_usage else UNREACHABLE)

@@ -92,11 +92,11 @@ class TargetHooks:
     owners: Callable[[Snapshot, Plan], Owners] | None = None
 
 
-def saying(text: str) -> Describe:
+def make_event_hook(text: str) -> Describe:
     """Return a hook that posts a text, with inputs in its braces, at the Ingresses of a host."""
 
-    def messages(step: EngineStep) -> Messages:
+    def list_messages(step: EngineStep) -> Messages:
         owners = step.owners.get(str(step.inputs.get("host")), ())
         return [(owner, text.format_map(step.inputs)) for owner in owners]
 
-    return messages
+    return list_messages

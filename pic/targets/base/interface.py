@@ -81,7 +81,7 @@ class HostReader(Protocol):
     def requests(self) -> int:
         """How many requests it has sent."""
 
-    def batch_size(self, budget: int) -> int:
+    def compute_batch_size(self, budget: int) -> int:
         """Return how many hosts to read at once, so that even the costliest stay in a budget."""
 
     def read(self, questions: Sequence[Question], now: str) -> Mapping[ResourceId, HostReading]:
@@ -218,7 +218,7 @@ class Target(ABC):
         del plan, settings, request
         return snapshot
 
-    def host_reader(
+    def open_host_reader(
         self,
         published: Published,
         settings: Settings,
@@ -228,12 +228,12 @@ class Target(ABC):
         """Connect, in order to read single resources. Only a direct target has any."""
         raise NotImplementedError
 
-    def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
+    def resolve_ownership(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         """Return a snapshot that says which of the things that were read are ours."""
         del memory, settings
         return snapshot
 
-    def observe_state(
+    def resolve_ownership_by_state(
         self, snapshot: Snapshot, state: StackState | None, settings: Settings
     ) -> Snapshot:
         """Decide by the state, or by the lack of one, what `observe` had to leave open.
@@ -254,12 +254,12 @@ class Target(ABC):
 
     # Reporting on live hosts
 
-    def status(self, request: StatusRequest) -> Iterator["StatusRow"]:
+    def list_status_rows(self, request: StatusRequest) -> Iterator["StatusRow"]:
         """Yield the state of each of our hosts."""
         del request
         yield from ()
 
-    def exposed(
+    def fetch_exposed_resources(
         self, snapshot: Snapshot, settings: Settings, environment: Mapping[str, str]
     ) -> Sequence[PublicResource]:
         """Ask a `direct` target which resources it has now, whoever made them.
@@ -276,7 +276,7 @@ class Target(ABC):
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Desired:
         """Return the desired state of this target, and put notices into the log."""
 
-    def finish(
+    def finish_plan(
         self, request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
     ) -> Plan:
         """Return the whole plan, which the guard has judged, with this target's register data.
@@ -288,7 +288,7 @@ class Target(ABC):
 
     # Settings and permissions
 
-    def problems(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
+    def check_settings(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
         """Return what the settings lack for a deployment to this target.
 
         Each problem is a sentence that says what is wrong and what to do.
@@ -296,7 +296,7 @@ class Target(ABC):
         del settings, environment
         return ()
 
-    def review(
+    def review_setup(
         self,
         file: StackFile,
         settings: Settings,
@@ -309,7 +309,7 @@ class Target(ABC):
         del file, settings, environment, ask, has_site
         return None
 
-    def conditions(self, settings: Settings) -> Mapping[str, str]:
+    def get_connection_settings(self, settings: Settings) -> Mapping[str, str]:
         """Return the settings that decide how the engine reaches this target.
 
         The stack outputs store them. If they differ in the next run, that run asks the engine for a
@@ -319,7 +319,7 @@ class Target(ABC):
         return {}
 
     @abstractmethod
-    def permissions(self, settings: Settings) -> Iterator[Permission]:
+    def list_permissions(self, settings: Settings) -> Iterator[Permission]:
         """Yield the permissions that the target needs in the cluster, beyond those to read."""
 
     # Declaring and diagnosing
@@ -328,20 +328,20 @@ class Target(ABC):
     def declare(self, plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
         """Return the declarations of all resources of this target in a plan."""
 
-    def differs(self, old: Raw, new: Raw) -> bool:
+    def has_changed_inputs(self, old: Raw, new: Raw) -> bool:
         """Say whether the engine changes a resource whose inputs were the old ones."""
         return old != new
 
-    def hooks(self) -> "TargetHooks | None":
+    def load_hooks(self) -> "TargetHooks | None":
         """Return what the hooks of the resources do. The registry has their names."""
         return None
 
-    def at_once(self, plan: Plan, changes: Changes, usual: int) -> int:
+    def choose_parallelism(self, plan: Plan, changes: Changes, usual: int) -> int:
         """Return how many steps the engine should take at the same time."""
         del plan, changes
         return usual
 
-    def marks(self, settings: Settings) -> bool:
+    def uses_markers(self, settings: Settings) -> bool:
         """Say whether what pic makes there bears a marker. If not, only the state proves it."""
         del settings
         return True
@@ -351,18 +351,20 @@ class Target(ABC):
         del entry, published
         raise MalformedError(f"{self.name} has no host {host}")
 
-    def as_deployed(self, resource: Resource, number: int, settings: Settings) -> LiveResource:
+    def predict_live_resource(
+        self, resource: Resource, number: int, settings: Settings
+    ) -> LiveResource:
         """Return the live host that deploying a resource would leave. `number` becomes its id."""
         raise NotImplementedError
 
-    def remember(self, host: str, entry: StateResource, published: Published) -> HostEntry:
+    def build_host_entry(self, host: str, entry: StateResource, published: Published) -> HostEntry:
         """Return the same as an entry of the register."""
         spec = self.decode(host, entry, published).spec
         sso = bool(spec.http.sso)
         blocked = bool(spec.http.block_access)
         return HostEntry(host, *entry.key, sso=sso, block_access=blocked, access=spec.access)
 
-    def own_records(
+    def select_own_records(
         self, state: StackState, records: Sequence[LiveRecord], settings: Settings
     ) -> Sequence[LiveRecord]:
         """Return the live records to compare with the last deployment."""

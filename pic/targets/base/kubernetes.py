@@ -12,12 +12,12 @@ BURST = 2000
 
 
 @cache
-def plugin_version() -> str:
+def read_plugin_version() -> str:
     """Return the version of the plugin, which is that of its Python package."""
     return version("pulumi-kubernetes")
 
 
-def provider(cluster_id: str, settings: Settings) -> Provider:
+def build_provider(cluster_id: str, settings: Settings) -> Provider:
     """Return the only provider, which is bound to this cluster.
 
     It finds its credentials as kubectl does, through KUBECONFIG or in the pod, so no path and no

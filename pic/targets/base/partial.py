@@ -39,9 +39,9 @@ class PartialError(PicError):
         self.reason = reason
 
 
-def metadata(error: PartialError) -> tuple[tuple[str, bytes], ...]:
+def build_error_metadata(error: PartialError) -> tuple[tuple[str, bytes], ...]:
     """Return what the engine reads the id from, as `ErrorResourceInitFailed` in its protocol."""
-    text = envelope.of_error(error.reason)
+    text = envelope.pack_error(error.reason)
     status = status_pb2.Status(code=_UNKNOWN, message=text)
     status.details.add().Pack(
         provider_pb2.ErrorResourceInitFailed(

@@ -10,11 +10,11 @@ from pathlib import Path
 from typing import IO, cast
 
 from pic.core import process_group
-from pic.report.findings import USAGE, Finding, failed, passed
+from pic.report.findings import USAGE, Finding, make_failure, make_pass
 from pic.targets.base.doctor_context import DoctorContext
 
 
-def examine(context: DoctorContext, package: str, name: str) -> Iterator[Finding]:
+def check_provider_starts(context: DoctorContext, package: str, name: str) -> Iterator[Finding]:
     """Start the provider as the engine does, wait for its port, and stop it.
 
     Args:
@@ -26,17 +26,17 @@ def examine(context: DoctorContext, package: str, name: str) -> Iterator[Finding
     file = context.root / path
     if not file.is_file():
         remedy = "copy it from pic's repository; Pulumi.yaml lists it under plugins"
-        yield failed(name, f"{path} is missing", remedy, USAGE)
+        yield make_failure(name, f"{path} is missing", remedy, USAGE)
     elif not os.access(file, os.X_OK):
-        yield failed(name, f"{path} is not executable", f"chmod +x {path}", USAGE)
-    elif problem := _start_problem(file, context):
+        yield make_failure(name, f"{path} is not executable", f"chmod +x {path}", USAGE)
+    elif problem := _try_starting_provider(file, context):
         remedy = "install requirements.txt for this Python"
-        yield failed(name, f"{path} does not start: {problem}", remedy)
+        yield make_failure(name, f"{path} does not start: {problem}", remedy)
     else:
-        yield passed(name, f"{path} starts")
+        yield make_pass(name, f"{path} starts")
 
 
-def _start_problem(file: Path, context: DoctorContext) -> str:
+def _try_starting_provider(file: Path, context: DoctorContext) -> str:
     """Return why the provider does not start; empty if it starts."""
     with tempfile.TemporaryFile() as errors:
         process = subprocess.Popen(  # noqa: S603 - the file of the project, without a shell

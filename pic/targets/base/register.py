@@ -5,7 +5,7 @@ from pic.core.errors import RefusedError
 from pic.model import bucket_data, names
 from pic.model.plan import FIELD_MANAGER, Plan, Snapshot
 from pic.model.register import Register, StateMemory
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.snapshot import register
@@ -19,7 +19,9 @@ ANNOTATIONS = {
 }
 
 
-def declarations(plan: Plan, snapshot: Snapshot, settings: Settings, stack: str) -> Declarations:
+def build_declarations(
+    plan: Plan, snapshot: Snapshot, settings: Settings, stack: str
+) -> Declarations:
     """Return the ConfigMaps of the register of a plan.
 
     Args:
@@ -33,21 +35,21 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings, stack: str)
     """
     stored = (snapshot.registers or {}).get(stack, Register())
     live = {*stored.parts, *stored.unreadable}
-    namespace = register_namespace(settings)
+    namespace = choose_register_namespace(settings)
     planned = plan.register or Register()
     state = snapshot.state or StateMemory()
     # In a new cluster the engine replaces each ConfigMap that its state has, and it refuses to
     # replace what it is told to import.
     importable = live - (state.of_old_cluster - state.moving)
     buckets = []
-    for digit, data in register.data(planned).items():
-        name = names.register_name(stack.removeprefix(f"{PROJECT}."), digit)
+    for digit, data in register.serialise_buckets(planned).items():
+        name = names.make_register_name(stack.removeprefix(f"{PROJECT}."), digit)
         # Planning holds what would not fit. It cannot hold what is live and not yet registered.
         if sum(map(len, data.values())) > bucket_data.MOST_BYTES:
             raise RefusedError(
                 f"the register would exceed the 1 MiB limit of ConfigMap {namespace}/{name}."
                 " Shorten the access rules of hosts, or divide the namespaces among stacks with"
-                f" {wording.setting('namespaces')}"
+                f" {wording.name_setting('namespaces')}"
             )
         inputs = {
             "apiVersion": "v1",
@@ -64,10 +66,13 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings, stack: str)
         # A bucket leaves its former namespace only once the new one has it.
         buckets.append(
             Declaration(
-                names.bucket_name(digit), inputs, import_id, creates_first=digit in state.moving
+                names.make_bucket_name(digit),
+                inputs,
+                import_id,
+                creates_first=digit in state.moving,
             )
         )
-    provider = kubernetes.provider(snapshot.cluster_id, settings)
+    provider = kubernetes.build_provider(snapshot.cluster_id, settings)
     return Declarations(
-        names.BUCKET_TYPE, kubernetes.plugin_version(), provider, DELETE_TIMEOUT, buckets
+        names.BUCKET_TYPE, kubernetes.read_plugin_version(), provider, DELETE_TIMEOUT, buckets
     )

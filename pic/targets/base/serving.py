@@ -35,14 +35,14 @@ _OPTIONS = (
 )
 
 
-def _with_plain_error(method: Callable[..., Awaitable[Any]]) -> Any:
+def _wrap_with_plain_errors(method: Callable[..., Awaitable[Any]]) -> Any:
     """Return a method of the SDK that answers an expected error with its message."""
 
-    async def call(servicer: Any, request: Any, context: Any) -> Any:
+    async def call_method(servicer: Any, request: Any, context: Any) -> Any:
         # Each component has its own providers, and the URN names the types of a resource's parents.
         # Nothing names the language of the program, so arguments are spelled as in the schema.
         if f"{components.TYPE}$" in getattr(request, "urn", ""):
-            wording.choose(component_wording.Package())
+            wording.set_renderer(component_wording.Package())
         try:
             return await method(servicer, request, context)
         except Exception as error:
@@ -52,22 +52,22 @@ def _with_plain_error(method: Callable[..., Awaitable[Any]]) -> Any:
                 raise
             trailing: tuple[tuple[str, bytes], ...] = ()
             if isinstance(cause, partial.PartialError):
-                trailing = partial.metadata(cause)
+                trailing = partial.build_error_metadata(cause)
                 cause = cause.reason
-            await context.abort(grpc.StatusCode.UNKNOWN, envelope.of_error(cause), trailing)
+            await context.abort(grpc.StatusCode.UNKNOWN, envelope.pack_error(cause), trailing)
 
-    return call
+    return call_method
 
 
 class Servicer(ProviderServicer):
     """Returns an expected error as its message; the SDK would append a traceback."""
 
-    Configure = _with_plain_error(ProviderServicer.Configure)
-    Check = _with_plain_error(ProviderServicer.Check)
-    Create = _with_plain_error(ProviderServicer.Create)
-    Read = _with_plain_error(ProviderServicer.Read)
-    Update = _with_plain_error(ProviderServicer.Update)
-    Delete = _with_plain_error(ProviderServicer.Delete)
+    Configure = _wrap_with_plain_errors(ProviderServicer.Configure)
+    Check = _wrap_with_plain_errors(ProviderServicer.Check)
+    Create = _wrap_with_plain_errors(ProviderServicer.Create)
+    Read = _wrap_with_plain_errors(ProviderServicer.Read)
+    Update = _wrap_with_plain_errors(ProviderServicer.Update)
+    Delete = _wrap_with_plain_errors(ProviderServicer.Delete)
 
 
 async def serve(
@@ -103,7 +103,7 @@ async def serve(
     await server.stop(None)
 
 
-def installed_version(distribution: str = DISTRIBUTION) -> str:
+def read_provider_version(distribution: str = DISTRIBUTION) -> str:
     """Return the version of the provider, which equals the version of pic."""
     try:
         return version(distribution)
@@ -111,19 +111,19 @@ def installed_version(distribution: str = DISTRIBUTION) -> str:
         return "0.0.0"
 
 
-def run(provider: Provider) -> None:
+def run_provider(provider: Provider) -> None:
     """Serve a provider of resources as a plugin."""
-    run_servicer(Servicer([], installed_version(), provider, ""), provider.cancel)
+    run_servicer(Servicer([], read_provider_version(), provider, ""), provider.cancel)
 
 
 def run_servicer(servicer: Any, cancel: Callable[[], Awaitable[None]]) -> None:
     """Serve as a plugin: the engine reads the port from the first line of stdout."""
 
-    def announce(port: int) -> None:
+    def print_port(port: int) -> None:
         sys.stdout.write(f"{port}\n")
         sys.stdout.flush()
 
     # The engine waits for this process to end, and Python would first collect all its modules.
     gc.freeze()
     gc.enable()
-    asyncio.run(serve(servicer, cancel, announce, os.getppid()))
+    asyncio.run(serve(servicer, cancel, print_port, os.getppid()))

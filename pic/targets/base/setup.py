@@ -4,14 +4,16 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from pic.core import wording
-from pic.settings.parse import TargetName, value_problems
+from pic.settings.parse import TargetName, find_value_problems
 
 # Asks the user a question; the answer is empty without a terminal.
 Ask = Callable[[str], str]
 NEEDED = "This question has no default. Without an answer, pic cannot expose a host."
 
 
-def checked(ask: Ask, question: str, problem: Callable[[str], str], *, needed: str = "") -> str:
+def ask_until_valid(
+    ask: Ask, question: str, problem: Callable[[str], str], *, needed: str = ""
+) -> str:
     """Ask until an answer can be used. An empty answer leaves the question open.
 
     Args:
@@ -29,12 +31,12 @@ def checked(ask: Ask, question: str, problem: Callable[[str], str], *, needed: s
     return answer
 
 
-def setting(ask: Ask, question: str, key: str, *, needed: str = "") -> str:
+def ask_for_setting(ask: Ask, question: str, key: str, *, needed: str = "") -> str:
     """Ask for the value of a setting, as `checked` does."""
     # Only with this target may a site have any name.
     known = {"targets": TargetName.PANGOLIN_API.value}
-    return checked(
-        ask, question, lambda it: "\n".join(value_problems({**known, key: it})), needed=needed
+    return ask_until_valid(
+        ask, question, lambda it: "\n".join(find_value_problems({**known, key: it})), needed=needed
     )
 
 
@@ -51,7 +53,7 @@ class Rerun:
     flags: str = ""
 
     def __str__(self) -> str:
-        return self.lead + wording.for_stack("init", self.flags)
+        return self.lead + wording.format_stack_command("init", self.flags)
 
 
 Line = str | Rerun

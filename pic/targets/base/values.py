@@ -14,17 +14,17 @@ _DIFF_KINDS = {
 }
 
 
-def plain(values: Mapping[str, PropertyValue]) -> dict[str, object]:
+def unwrap_values(values: Mapping[str, PropertyValue]) -> dict[str, object]:
     """Return values without what the engine adds to them, also inside of lists and maps."""
-    return {key: _plain(value) for key, value in values.items()}
+    return {key: _unwrap_value(value) for key, value in values.items()}
 
 
-def wrapped(values: Mapping[str, object]) -> Values:
+def wrap_values(values: Mapping[str, object]) -> Values:
     """Return plain values as the engine takes them; it has one kind of numbers."""
-    return {key: _wrapped(value) for key, value in values.items()}
+    return {key: _wrap_value(value) for key, value in values.items()}
 
 
-def checked(
+def build_check_response(
     given: Mapping[str, PropertyValue],
     inputs: Mapping[str, object],
     problems: Iterable[tuple[str, str]],
@@ -41,14 +41,14 @@ def checked(
     """
     unknown = {key: value for key, value in given.items() if _is_unknown(value)}
     return sdk.CheckResponse(
-        inputs={**wrapped(inputs), **unknown},
+        inputs={**wrap_values(inputs), **unknown},
         failures=[
             sdk.CheckFailure(name, reason) for name, reason in problems if name not in unknown
         ],
     )
 
 
-def diffed(
+def build_diff_response(
     differences: Iterable[tuple[str, bool]], *, stable: str, delete_first: bool = False
 ) -> sdk.DiffResponse:
     """Return the answer to a diff.
@@ -73,21 +73,21 @@ def diffed(
     )
 
 
-def _plain(value: PropertyValue) -> object:
+def _unwrap_value(value: PropertyValue) -> object:
     content = value.value
     if isinstance(content, Mapping):
-        return plain(content)
+        return unwrap_values(content)
     if isinstance(content, Sequence) and not isinstance(content, str):
-        return [_plain(item) for item in content]
+        return [_unwrap_value(item) for item in content]
     return content
 
 
-def _wrapped(value: object) -> PropertyValue:
+def _wrap_value(value: object) -> PropertyValue:
     match value:
         case Mapping():
-            return PropertyValue(wrapped(value))
+            return PropertyValue(wrap_values(value))
         case list() | tuple():
-            return PropertyValue([_wrapped(item) for item in value])
+            return PropertyValue([_wrap_value(item) for item in value])
         case bool() | None:
             return PropertyValue(value)
         case int() | float():

@@ -16,20 +16,20 @@ ANNOTATIONS = {
 }
 
 
-def declarations(plan: Plan, cluster_id: str, settings: Settings) -> Declarations:
+def build_declarations(plan: Plan, cluster_id: str, settings: Settings) -> Declarations:
     """Return the declarations of all PangolinResources of a plan."""
     return Declarations(
         TOKEN,
-        kubernetes.plugin_version(),
-        kubernetes.provider(cluster_id, settings),
+        kubernetes.read_plugin_version(),
+        kubernetes.build_provider(cluster_id, settings),
         DELETE_TIMEOUT,
-        [declaration(resource, settings) for resource in plan.resources],
+        [build_declaration(resource, settings) for resource in plan.resources],
     )
 
 
-def declaration(resource: Resource, settings: Settings) -> Declaration:
+def build_declaration(resource: Resource, settings: Settings) -> Declaration:
     """Return the declaration of a resource: the whole object, and the live object to import."""
-    owners = serialise.owner_references(resource.owners) if settings.owner_references else []
+    owners = serialise.dump_owner_references(resource.owners) if settings.owner_references else []
     metadata = {
         "name": resource.name,
         "namespace": resource.namespace,
@@ -40,8 +40,8 @@ def declaration(resource: Resource, settings: Settings) -> Declaration:
     inputs = {
         "apiVersion": API_VERSION,
         "kind": KIND,
-        "metadata": serialise.present(metadata),
-        "spec": serialise.spec(resource.spec),
+        "metadata": serialise.drop_absent(metadata),
+        "spec": serialise.dump_spec(resource.spec),
     }
     # If the state was lost, the engine imports our live object instead of creating a second one.
     import_id = "/".join(resource.key) if resource.adopts else ""

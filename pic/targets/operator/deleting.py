@@ -3,31 +3,33 @@
 import asyncio
 from functools import partial
 
-from pic.cluster.deletions import current, path_of
+from pic.cluster.deletions import build_object_path, fetch_current_object
 from pic.cluster.listing import StatusError, Transport
 from pic.core import wording
 from pic.core.json_values import Raw
 from pic.model.ingress import Deletion
 from pic.model.notices import Reason
 from pic.model.plan import KIND
-from pic.planning.sources.deletions import description
-from pic.snapshot.pangolin import live_resource
+from pic.planning.sources.deletions import describe_deletion
+from pic.snapshot.pangolin import parse_live_resource
 from pic.targets.base.hooks import InThread
 
 PAUSE_SECONDS = 0.2
 
 
-async def delete(transport: Transport, body: Raw, in_thread: InThread, seconds: float) -> None:
+async def delete_object(
+    transport: Transport, body: Raw, in_thread: InThread, seconds: float
+) -> None:
     """Delete an object, and wait for its finalizers.
 
     Raises:
         RuntimeError: The API server refuses, or the object is still there after `seconds`.
     """
-    old = live_resource(body)
+    old = parse_live_resource(body)
     title = f"{KIND} {'/'.join(old.key)}"
     options = {"preconditions": {"uid": old.uid}, "propagationPolicy": "Background"}
     try:
-        await in_thread(partial(transport.request, "DELETE", path_of(old), options))
+        await in_thread(partial(transport.request, "DELETE", build_object_path(old), options))
     except StatusError as error:
         if error.status != 404:
             raise RuntimeError(
@@ -35,12 +37,12 @@ async def delete(transport: Transport, body: Raw, in_thread: InThread, seconds: 
             ) from error
     loop = asyncio.get_running_loop()
     end = loop.time() + seconds
-    while left := await in_thread(partial(current, transport, old)):
+    while left := await in_thread(partial(fetch_current_object, transport, old)):
         if loop.time() >= end:
             raise RuntimeError(
                 f"{Reason.HELD_BY_FINALIZER}: pic has begun to delete"
-                f" {title}{description(left.going or Deletion())}, and the host may be down until"
-                f" its new object exists. Run {wording.command('up')} again once the old object is"
+                f" {title}{describe_deletion(left.going or Deletion())}, and the host may be down until"
+                f" its new object exists. Run {wording.format_command('up')} again once the old object is"
                 " gone"
             )
         await asyncio.sleep(PAUSE_SECONDS)

@@ -10,7 +10,7 @@ See https://kubernetes.io/docs/reference/using-api/server-side-apply/.
 
 from collections.abc import Sequence
 
-from pic.core.json_values import Raw, mapping, sequence
+from pic.core.json_values import Raw, as_list, as_map
 from pic.model.names import SEED_LABELS
 from pic.model.plan import API_VERSION, FIELD_MANAGER
 
@@ -22,7 +22,7 @@ _SELF = "."
 _SEEDS = frozenset(f"f:{label}" for label in SEED_LABELS)
 
 
-def take_over(entries: Sequence[Entry]) -> list[Entry] | None:
+def compute_entries_after_takeover(entries: Sequence[Entry]) -> list[Entry] | None:
     """Return managedFields in which pic owns the fields of the old owner; None if it has none.
 
     Raises:
@@ -36,14 +36,16 @@ def take_over(entries: Sequence[Entry]) -> list[Entry] | None:
     # A manager has at most one entry for Apply, so all fields go into one.
     fields: Fields = {}
     for entry in (*applied, *old):
-        fields = _union(fields, _split(entry)[0])
+        fields = _merge_fields(fields, _split_fields_by_owner(entry)[0])
     # The operator keeps the fields that pic does not take over.
-    rests = [{**entry, "fieldsV1": rest} for entry in old if (rest := _split(entry)[1])]
+    rests = [
+        {**entry, "fieldsV1": rest} for entry in old if (rest := _split_fields_by_owner(entry)[1])
+    ]
     own = {**old[-1], "manager": FIELD_MANAGER, "operation": "Apply", "fieldsV1": fields}
     return [*others, *rests, own]
 
 
-def takeover_patch(raw: Raw) -> dict[str, object] | None:
+def build_takeover_patch(raw: Raw) -> dict[str, object] | None:
     """Return the merge patch that transfers the fields of an object to pic; None if pic owns them.
 
     The patch names the resource version, so it fails if the object has changed since it was read.
@@ -51,9 +53,11 @@ def takeover_patch(raw: Raw) -> dict[str, object] | None:
     Raises:
         MalformedError: The object has another shape.
     """
-    metadata = mapping(raw.get("metadata"), "metadata")
-    listed = sequence(metadata.get("managedFields"), "metadata.managedFields")
-    entries = take_over([mapping(entry, "metadata.managedFields[]") for entry in listed])
+    metadata = as_map(raw.get("metadata"), "metadata")
+    listed = as_list(metadata.get("managedFields"), "metadata.managedFields")
+    entries = compute_entries_after_takeover(
+        [as_map(entry, "metadata.managedFields[]") for entry in listed]
+    )
     if entries is None:
         return None
     return {
@@ -79,9 +83,9 @@ def _is_of_old_owner(entry: Entry) -> bool:
     ):
         return False
     # Only the Go controller sets these labels, so they count more than a finalizer does.
-    fields = _fields(entry)
-    metadata = mapping(fields.get("f:metadata"), "f:metadata")
-    if _SEEDS & mapping(metadata.get("f:labels"), "f:labels").keys():
+    fields = _get_owned_fields(entry)
+    metadata = as_map(fields.get("f:metadata"), "f:metadata")
+    if _SEEDS & as_map(metadata.get("f:labels"), "f:labels").keys():
         return True
     return "f:spec" in fields and "f:finalizers" not in metadata
 
@@ -94,14 +98,14 @@ def _is_applied_by_pic(entry: Entry) -> bool:
     )
 
 
-def _fields(entry: Entry) -> Fields:
-    return mapping(entry.get("fieldsV1"), "fieldsV1")
+def _get_owned_fields(entry: Entry) -> Fields:
+    return as_map(entry.get("fieldsV1"), "fieldsV1")
 
 
-def _split(entry: Entry) -> tuple[Fields, Fields]:
+def _split_fields_by_owner(entry: Entry) -> tuple[Fields, Fields]:
     """Return the fields for pic, and those of the operator: the status and the finalizers."""
-    fields = _fields(entry)
-    metadata = dict(mapping(fields.get("f:metadata"), "f:metadata"))
+    fields = _get_owned_fields(entry)
+    metadata = dict(as_map(fields.get("f:metadata"), "f:metadata"))
     operator_fields: dict[str, object] = {}
     if "f:finalizers" in metadata:
         operator_fields["f:metadata"] = {"f:finalizers": metadata.pop("f:finalizers")}
@@ -115,18 +119,20 @@ def _split(entry: Entry) -> tuple[Fields, Fields]:
     return pic_fields, operator_fields
 
 
-def _union(one: Fields, other: Fields) -> Fields:
+def _merge_fields(one: Fields, other: Fields) -> Fields:
     """Return the fields of both; an owned field stays owned when fields below it are added."""
     merged: dict[str, object] = dict(one)
     for key, value in other.items():
-        merged[key] = _both(mapping(one[key], key), mapping(value, key)) if key in one else value
+        merged[key] = (
+            _merge_subfields(as_map(one[key], key), as_map(value, key)) if key in one else value
+        )
     return merged
 
 
-def _both(one: Fields, other: Fields) -> Fields:
+def _merge_subfields(one: Fields, other: Fields) -> Fields:
     if not one and not other:
         return {}
     # An empty map means that the whole field is owned. If fields below it are owned too, `.` stands
     # for the field itself.
-    merged = _union(one, other)
+    merged = _merge_fields(one, other)
     return merged if one and other else {_SELF: {}, **merged}

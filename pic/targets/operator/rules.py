@@ -14,13 +14,13 @@ from functools import partial
 
 from pic.core import wording
 from pic.core.remedies import Init
-from pic.core.text import not_filled_in
+from pic.core.text import describe_unfilled
 from pic.model import names, operators, serialise
 from pic.model.notices import Notice, Problem, ProblemError, Reason, Ref
 from pic.model.operators import Organization, Tunnel
 from pic.model.plan import KIND, LiveResource, Resource, Snapshot, TunnelRef
-from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, crd_name
-from pic.settings.kinds import ORGANIZATION, TUNNEL, tunnel_search
+from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, describe_crd
+from pic.settings.kinds import ORGANIZATION, TUNNEL, build_tunnel_search_path
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject
 
@@ -59,23 +59,23 @@ class OperatorRules(HostRules):
         self._results: dict[tuple[str, str], ResolvedTunnel | Problem] = {}
         self._kept: dict[tuple[str, str, str | None], ResolvedTunnel | Problem] = {}
 
-    def find(self, reference: str, namespace: str) -> ResolvedTunnel | Problem:
+    def find_tunnel(self, reference: str, namespace: str) -> ResolvedTunnel | Problem:
         """Find a PangolinTunnel, or say why it cannot be used."""
         key = (namespace, reference)
         if key not in self._results:
-            result = _answer(partial(self._find, reference, namespace))
+            result = _catch_tunnel_problem(partial(self._resolve_reference, reference, namespace))
             if isinstance(result, Problem):
-                hint = operators.or_the_api(self._settings.pangolin_org)
+                hint = operators.format_api_hint(self._settings.pangolin_org)
                 result = replace(result, message=result.message + hint)
             self._results[key] = result
         return self._results[key]
 
     @property
-    def live_keep(self) -> bool:
+    def keeps_live_tunnels(self) -> bool:
         """Whether live hosts keep their tunnels, because `pic:tunnelNamespace` is not set."""
         return self._settings.tunnel_namespace is None and self._checked and self._on_cluster
 
-    def keep(
+    def find_kept_tunnel(
         self, reference: str, namespace: str, live: TunnelRef
     ) -> ResolvedTunnel | Problem | None:
         """Return the tunnel of a live host, if the Ingress calls it by its name alone."""
@@ -83,17 +83,19 @@ class OperatorRules(HostRules):
             return None
         key = (namespace, reference, live.namespace)
         if key not in self._kept:
-            self._kept[key] = _answer(partial(self._keep, live, namespace))
+            self._kept[key] = _catch_tunnel_problem(
+                partial(self._resolve_live_tunnel, live, namespace)
+            )
         return self._kept[key]
 
-    def not_ready(self, tunnel: ResolvedTunnel) -> str:
+    def describe_unready_tunnel(self, tunnel: ResolvedTunnel) -> str:
         """Return the status of a tunnel that is not ready."""
         return (
             f"tunnel {tunnel.ref.name} is not ready (status: {tunnel.waiting}). pic deploys its"
             " hosts anyway"
         )
 
-    def uncovered(self, placement: DomainPlacement) -> Problem | None:
+    def check_domain_coverage(self, placement: DomainPlacement) -> Problem | None:
         """Return that the status of the organisation has no verified domain for a host."""
         if not placement.unverified:
             return None
@@ -106,19 +108,21 @@ class OperatorRules(HostRules):
         )
         return Problem(Reason.DOMAIN_NOT_VERIFIED, message, placement.host)
 
-    def _keep(self, ref: TunnelRef, namespace: str) -> ResolvedTunnel:
-        tunnel = self._existing(ref.name, [ref.namespace or namespace])
+    def _resolve_live_tunnel(self, ref: TunnelRef, namespace: str) -> ResolvedTunnel:
+        tunnel = self._require_tunnel(ref.name, [ref.namespace or namespace])
         # The reference stays as it is, also where it names a namespace without need.
-        return ResolvedTunnel(ref, self._organization(tunnel), _waiting(tunnel))
+        return ResolvedTunnel(
+            ref, self._find_organisation(tunnel), _describe_unready_status(tunnel)
+        )
 
-    def _find(self, reference: str, namespace: str) -> ResolvedTunnel:
+    def _resolve_reference(self, reference: str, namespace: str) -> ResolvedTunnel:
         tunnel_namespace, slash, name = reference.rpartition("/")
         if not names.is_object_name(name) or (slash and not names.is_label_name(tunnel_namespace)):
-            remark = f": {variable}" if (variable := not_filled_in(reference)) else ""
+            remark = f": {variable}" if (variable := describe_unfilled(reference)) else ""
             raise TunnelError(
                 Reason.TUNNEL_NOT_FOUND, f"{reference[:80]!r} is not the name of a tunnel{remark}"
             )
-        search = tunnel_search(self._settings, namespace)
+        search = build_tunnel_search_path(self._settings, namespace)
         if tunnel_namespace:
             # The operator does not check whether a namespace may use a tunnel of another one, so
             # without this list an annotation could use any tunnel in the cluster.
@@ -126,65 +130,69 @@ class OperatorRules(HostRules):
                 raise TunnelError(
                     Reason.TUNNEL_NOT_FOUND,
                     f"tunnel {reference} is not allowed, because"
-                    f" {wording.setting('tunnelNamespaces')} does not list {tunnel_namespace}",
+                    f" {wording.name_setting('tunnelNamespaces')} does not list {tunnel_namespace}",
                 )
             search = (tunnel_namespace,)
-        tunnel = self._locate(name, search, namespace)
-        doubt = self.absences.doubt(Reason.TUNNEL_NOT_FOUND, TUNNEL, tunnel.namespace, name)
-        ref = self._ref(tunnel, namespace)
-        organization = self._organization(tunnel)
+        tunnel = self._locate_tunnel(name, search, namespace)
+        doubt = self.absences.check_assumed_object(
+            Reason.TUNNEL_NOT_FOUND, TUNNEL, tunnel.namespace, name
+        )
+        ref = self._make_tunnel_ref(tunnel, namespace)
+        organization = self._find_organisation(tunnel)
         # Commits have no status. Without a verified domain, no host of the base could change.
         if self.absences.compared:
             return ResolvedTunnel(ref, None, "", doubt)
-        return ResolvedTunnel(ref, organization, _waiting(tunnel), doubt)
+        return ResolvedTunnel(ref, organization, _describe_unready_status(tunnel), doubt)
 
-    def _locate(self, name: str, search: Sequence[str], namespace: str) -> Tunnel:
+    def _locate_tunnel(self, name: str, search: Sequence[str], namespace: str) -> Tunnel:
         place = next(iter(search), namespace)
         # A plan from files need not include the tunnels. Then every name counts as correct.
         if not self._checked or self._may_exist(name, search, place):
             return Tunnel(place, name, status="Ready")
         if search:
-            return self._existing(name, search)
+            return self._require_tunnel(name, search)
         if self._on_cluster:
-            remedy = wording.step(Init("tunnelNamespace", "--tunnel-namespace NAMESPACE"))
+            remedy = wording.advise(Init("tunnelNamespace", "--tunnel-namespace NAMESPACE"))
             raise TunnelError(
                 Reason.TUNNEL_NOT_FOUND,
                 f"pic does not know where to look for PangolinTunnel {name}, because"
-                f' {wording.setting("tunnelNamespace")} is not set: {remedy}, or list "." in'
-                f" {wording.setting('tunnelNamespaces')} to use the tunnels in the namespace of"
+                f' {wording.name_setting("tunnelNamespace")} is not set: {remedy}, or list "." in'
+                f" {wording.name_setting('tunnelNamespaces')} to use the tunnels in the namespace of"
                 " the Ingress",
             )
-        return self._by_key.get((namespace, name)) or self._only(name, namespace)
+        return self._by_key.get((namespace, name)) or self._require_unique_tunnel(name, namespace)
 
     def _may_exist(self, name: str, search: Sequence[str], place: str) -> bool:
         """Say whether a tunnel that was not read may exist all the same."""
-        read = self._in(name, search) if search else self._by_name[name]
+        read = self._find_in_namespaces(name, search) if search else self._by_name[name]
         return not read and self.absences.tolerates(TUNNEL, place, name)
 
-    def _existing(self, name: str, search: Sequence[str]) -> Tunnel:
+    def _require_tunnel(self, name: str, search: Sequence[str]) -> Tunnel:
         """Return the first tunnel of a name in some namespaces, in their order."""
-        if tunnel := self._in(name, search):
+        if tunnel := self._find_in_namespaces(name, search):
             return tunnel
         where = f"namespace {search[0]}" if len(search) == 1 else f"namespaces {', '.join(search)}"
         remedy = "create it, or correct the name"
         if self._settings.tunnel_namespace is None:
-            remedy = f"create it, correct the name, or set {wording.setting('tunnelNamespace')}"
+            remedy = (
+                f"create it, correct the name, or set {wording.name_setting('tunnelNamespace')}"
+            )
             if not wording.is_component():
-                remedy += f" with {wording.command('init')}"
+                remedy += f" with {wording.format_command('init')}"
             if self._settings.pangolin_org:
                 remedy = (
-                    f"to use Pangolin's Integration API, set {wording.setting('targets')} to"
+                    f"to use Pangolin's Integration API, set {wording.name_setting('targets')} to"
                     f" pangolin-api. For an operator, {remedy}"
                 )
         raise TunnelError(
             Reason.TUNNEL_NOT_FOUND, f"PangolinTunnel {name} does not exist in {where}: {remedy}"
         )
 
-    def _in(self, name: str, search: Sequence[str]) -> Tunnel | None:
+    def _find_in_namespaces(self, name: str, search: Sequence[str]) -> Tunnel | None:
         tunnels = (self._by_key.get((namespace, name)) for namespace in search)
         return next(filter(None, tunnels), None)
 
-    def _only(self, name: str, namespace: str) -> Tunnel:
+    def _require_unique_tunnel(self, name: str, namespace: str) -> Tunnel:
         candidates = self._by_name[name]
         if len(candidates) == 1:
             return candidates[0]
@@ -198,14 +206,14 @@ class OperatorRules(HostRules):
         raise TunnelError(
             Reason.TUNNEL_NOT_FOUND,
             f"tunnel {name} is ambiguous, since {places} exist: set"
-            f" {wording.setting('tunnelNamespace')} to one of these namespaces, or write"
-            f" namespace/name and list that namespace in {wording.setting('tunnelNamespaces')}",
+            f" {wording.name_setting('tunnelNamespace')} to one of these namespaces, or write"
+            f" namespace/name and list that namespace in {wording.name_setting('tunnelNamespaces')}",
         )
 
-    def _ref(self, tunnel: Tunnel, namespace: str) -> TunnelRef:
+    def _make_tunnel_ref(self, tunnel: Tunnel, namespace: str) -> TunnelRef:
         elsewhere = tunnel.namespace != namespace
         if elsewhere and not self._namespaced:
-            crd = crd_name(on_cluster=self._on_cluster)
+            crd = describe_crd(on_cluster=self._on_cluster)
             raise TunnelError(
                 Reason.TUNNEL_NOT_FOUND,
                 f"tunnel {tunnel.name} is in namespace {tunnel.namespace}, but {crd} allows only"
@@ -215,7 +223,7 @@ class OperatorRules(HostRules):
         named = self._namespaced and (elsewhere or self._settings.tunnel_namespace is not None)
         return TunnelRef(tunnel.name, tunnel.namespace if named else None)
 
-    def _organization(self, tunnel: Tunnel) -> Organization | None:
+    def _find_organisation(self, tunnel: Tunnel) -> Organization | None:
         if tunnel.organization is None or self._organizations is None:
             return None
         organization = self._organizations.get(tunnel.organization)
@@ -229,7 +237,9 @@ class OperatorRules(HostRules):
         return organization
 
 
-def too_many(snapshot: Snapshot, planned: Sequence[Resource], limit: int) -> Sequence[Notice]:
+def check_operator_limit(
+    snapshot: Snapshot, planned: Sequence[Resource], limit: int
+) -> Sequence[Notice]:
     """Report that the cluster has more objects than the operator can find in Pangolin."""
     # What pic gives up stays in Pangolin, so live objects count that the plan does not have.
     count = len({it.key for it in snapshot.live} | {it.key for it in planned}) + snapshot.unlisted
@@ -242,18 +252,20 @@ def too_many(snapshot: Snapshot, planned: Sequence[Resource], limit: int) -> Seq
     return (Notice(Reason.TOO_MANY_HOSTS, Ref("Setting", "", "operatorLimit"), message),)
 
 
-def _answer(find: Callable[[], ResolvedTunnel]) -> ResolvedTunnel | Problem:
+def _catch_tunnel_problem(find: Callable[[], ResolvedTunnel]) -> ResolvedTunnel | Problem:
     try:
         return find()
     except TunnelError as error:
         return error.problem
 
 
-def _waiting(tunnel: Tunnel) -> str:
+def _describe_unready_status(tunnel: Tunnel) -> str:
     return "" if tunnel.status == "Ready" else tunnel.status or "none"
 
 
-def edit_notices(live: Sequence[LiveResource], planned: Sequence[Resource]) -> Iterator[Notice]:
+def check_manual_edits(
+    live: Sequence[LiveResource], planned: Sequence[Resource]
+) -> Iterator[Notice]:
     """Yield a notice for each planned object that a user has edited, and that pic changes back.
 
     pic declares whole objects, so its next update sets every field that it declares. The engine's
@@ -269,32 +281,32 @@ def edit_notices(live: Sequence[LiveResource], planned: Sequence[Resource]) -> I
         return
     for resource in planned:
         if resource.adopts and resource.key in edited:
-            changes = list(_changes(edited[resource.key], resource))
+            changes = list(_describe_reverted_edits(edited[resource.key], resource))
             if changes:
                 message = f"{'; '.join(changes)}. To keep a change, make it in the Ingress"
                 about = Ref(KIND, *resource.key)
                 yield Notice(Reason.EDITED_BY_HAND, about, message, resource.host)
 
 
-def _changes(live: OperatorObject, resource: Resource) -> Iterator[str]:
-    new, old = serialise.spec(resource.spec), serialise.spec(live.spec)
+def _describe_reverted_edits(live: OperatorObject, resource: Resource) -> Iterator[str]:
+    new, old = serialise.dump_spec(resource.spec), serialise.dump_spec(live.spec)
     for manager, paths in live.edits.items():
         for path in paths:
-            value = _dig(new, path)
+            value = _get_at_path(new, path)
             # A held object is declared as it is.
             if value is None and not resource.held:
                 yield (
                     f"{manager} wrote spec.{path}, which pic does not set and will remove with its"
                     " next update"
                 )
-            elif value is not None and (present := _dig(old, path)) != value:
+            elif value is not None and (present := _get_at_path(old, path)) != value:
                 yield (
-                    f"{manager} set spec.{path} to {serialise.as_text(present)}, and pic sets it"
-                    f" back to {serialise.as_text(value)}"
+                    f"{manager} set spec.{path} to {serialise.format_spec_value(present)}, and pic sets it"
+                    f" back to {serialise.format_spec_value(value)}"
                 )
 
 
-def _dig(body: Mapping[str, object], path: str) -> object:
+def _get_at_path(body: Mapping[str, object], path: str) -> object:
     value: object = body
     for key in path.split("."):
         value = value.get(key) if isinstance(value, Mapping) else None

@@ -12,15 +12,15 @@ from pic.model.published import Published
 from pic.model.register import HostEntry
 from pic.planning.desired import Desired
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.inventory import Inventory, live_form
+from pic.planning.ownership.inventory import Inventory, make_live_form
 from pic.planning.ownership.memory import PlanRequest
-from pic.planning.ownership.next_register import entry_of_live
-from pic.planning.plan import desired_hosts
-from pic.settings.kinds import BY_NAME, RESOURCE, watched_namespaces
+from pic.planning.ownership.next_register import make_entry_from_live
+from pic.planning.plan import plan_desired_hosts
+from pic.settings.kinds import BY_NAME, RESOURCE, list_watched_namespaces
 from pic.settings.parse import Settings, TargetName, Unpublish
 from pic.settings.permissions import Permission
 from pic.snapshot.operator_object import OperatorObject
-from pic.snapshot.pangolin import live_resource
+from pic.snapshot.pangolin import parse_live_resource
 from pic.targets.base.interface import Declarations, StatusRequest, Target
 from pic.targets.operator import declaration, rules
 
@@ -50,29 +50,31 @@ class OperatorTarget(Target):
         """Return one resource for each public host."""
         snapshot = request.snapshot
         settings = request.settings
-        desired = desired_hosts(request, rules.OperatorRules(snapshot, settings), notices)
-        notices.put(*rules.too_many(snapshot, desired.resources, settings.operator_limit))
+        desired = plan_desired_hosts(request, rules.OperatorRules(snapshot, settings), notices)
+        notices.put(
+            *rules.check_operator_limit(snapshot, desired.resources, settings.operator_limit)
+        )
         if settings.take_over:
             message = "this setting has no effect with an operator. Use the target pangolin-api"
             notices.put(Notice(Reason.TARGET_CANNOT, Ref("Setting", "", "takeOver"), message))
         return desired
 
-    def finish(
+    def finish_plan(
         self, request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
     ) -> Plan:
         """Report the edits by hand that the plan changes back."""
         del desired
-        notices.put(*rules.edit_notices(request.snapshot.live, plan.resources))
+        notices.put(*rules.check_manual_edits(request.snapshot.live, plan.resources))
         return plan
 
-    def status(self, request: StatusRequest) -> Iterator["StatusRow"]:
+    def list_status_rows(self, request: StatusRequest) -> Iterator["StatusRow"]:
         """Yield what the operator has written into each of our objects."""
         from pic.cluster import status  # noqa: PLC0415 - the watcher saves the reports
 
         if not request.objects:
             ours = Inventory(request.snapshot.live, request.memory).ours
             objects = (it for it in ours if isinstance(it, OperatorObject))
-            report = status.sort_rows(status.object_row(live, {}) for live in objects)
+            report = status.sort_rows(status.build_object_row(live, {}) for live in objects)
         else:
             report = status.build_report(request.objects, request.memory.ownership)
         return iter(report.rows)
@@ -83,35 +85,35 @@ class OperatorTarget(Target):
         from pic.targets.operator import doctor  # noqa: PLC0415
 
         transport = context.transport or listing.connect(settings, context.environment)
-        return doctor.examine(transport, settings)
+        return doctor.check_operator(transport, settings)
 
-    def problems(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
+    def check_settings(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
         """Return the problem of a block that would come too late."""
         del environment
         if settings.unpublish is Unpublish.OFF or not settings.owner_references:
             return ()
         return (
             (
-                f"{wording.setting('unpublish')} is block, but with"
-                f" {wording.setting('ownerReferences')} Kubernetes deletes each PangolinResource"
+                f"{wording.name_setting('unpublish')} is block, but with"
+                f" {wording.name_setting('ownerReferences')} Kubernetes deletes each PangolinResource"
                 " together with its Ingress, before pic can block the host. Set"
-                f" {wording.setting('ownerReferences')} to false, or"
-                f" {wording.setting('unpublish')} to off"
+                f" {wording.name_setting('ownerReferences')} to false, or"
+                f" {wording.name_setting('unpublish')} to off"
             ),
         )
 
-    def permissions(self, settings: Settings) -> Iterator[Permission]:
+    def list_permissions(self, settings: Settings) -> Iterator[Permission]:
         """Yield each verb on PangolinResources, in the namespaces of the Ingresses."""
         kind = BY_NAME[RESOURCE]
-        for namespace in watched_namespaces(settings):
+        for namespace in list_watched_namespaces(settings):
             for verb, reason in VERBS.items():
                 yield Permission(kind.group, kind.plural, verb, reason, namespace)
 
     def declare(self, plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
         """Return the PangolinResources of a plan as declarations."""
-        return declaration.declarations(plan, snapshot.cluster_id, settings)
+        return declaration.build_declarations(plan, snapshot.cluster_id, settings)
 
-    def hooks(self) -> "TargetHooks":
+    def load_hooks(self) -> "TargetHooks":
         """Return the checks of the owner, and the Events."""
         from pic.targets.operator import hooks  # noqa: PLC0415 - the watcher saves asyncio
 
@@ -120,18 +122,20 @@ class OperatorTarget(Target):
     def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:
         """Return the object as it was declared."""
         del host, published
-        return live_form(live_resource(entry.inputs))
+        return make_live_form(parse_live_resource(entry.inputs))
 
-    def as_deployed(self, resource: Resource, number: int, settings: Settings) -> LiveResource:
+    def predict_live_resource(
+        self, resource: Resource, number: int, settings: Settings
+    ) -> LiveResource:
         """Return the object that pic would apply."""
         owners = resource.owners if settings.owner_references else ()
         place = *resource.key, str(number), resource.host
         return OperatorObject(*place, resource.labels, owners, resource.spec, managed=True)
 
-    def remember(self, host: str, entry: StateResource, published: Published) -> HostEntry:
+    def build_host_entry(self, host: str, entry: StateResource, published: Published) -> HostEntry:
         """Return the object as the register would have it, with its Ingresses."""
         del published
-        return replace(entry_of_live(live_resource(entry.inputs)), host=host)
+        return replace(make_entry_from_live(parse_live_resource(entry.inputs)), host=host)
 
 
 TARGET = OperatorTarget()

@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypeVar
 
-from pic.model.access import CREDENTIALS, Access, AccessRule, header_lines
+from pic.model.access import CREDENTIALS, Access, AccessRule, format_header_lines
 from pic.model.published import Detail, Members
 from pic.targets.pangolin_api import members as naming
 from pic.targets.pangolin_api.client import model
@@ -19,7 +19,7 @@ from pic.targets.pangolin_api.provider.access_inputs import RESPONSE_HEADERS, Pa
 Id = TypeVar("Id", int, str)
 
 
-def of(live: model.Live, asked: Access, known: Members | None) -> Access:
+def convert_live_access(live: model.Live, asked: Access, known: Members | None) -> Access:
     """Return the live values of those parts of access that `asked` sets and Pangolin has shown.
 
     Args:
@@ -28,28 +28,28 @@ def of(live: model.Live, asked: Access, known: Members | None) -> Access:
         known: The roles and users, for their names.
     """
     fields = live.fields
-    unread: dict[str, Any] = dict.fromkeys(_unread(live))
+    unread: dict[str, Any] = dict.fromkeys(_list_unread_parts(live))
     asked = replace(asked, **unread)
-    response_headers = header_lines(fields.get(RESPONSE_HEADERS))
+    response_headers = format_header_lines(fields.get(RESPONSE_HEADERS))
     # Pangolin keeps the addresses while the whitelist is off.
-    emails = live.emails if live.flag(model.WHITELIST) else ()
+    emails = live.emails if live.get_flag(model.WHITELIST) else ()
     return Access(
         roles=None
         if asked.roles is None
-        else _sorted(naming.role_name(known, it) for it in live.roles),
+        else _sort_names(naming.find_role_name(known, it) for it in live.roles),
         users=None
         if asked.users is None
-        else _sorted(naming.user_name(known, it) for it in live.users),
-        emails=None if asked.emails is None else _sorted(emails),
+        else _sort_names(naming.find_user_name(known, it) for it in live.users),
+        emails=None if asked.emails is None else _sort_names(emails),
         rules=None if asked.rules is None else tuple(rule.planned for rule in live.rules_in_force),
-        pass_through=asked.pass_through.found_in(fields),
-        headers=None if asked.headers is None else header_lines(fields.get("headers")),
+        pass_through=asked.pass_through.parse_live_values(fields),
+        headers=None if asked.headers is None else format_header_lines(fields.get("headers")),
         response_headers=None if asked.response_headers is None else response_headers,
         private=live.id.private or None,
     )
 
 
-def _unread(live: model.Live) -> Iterator[str]:
+def _list_unread_parts(live: model.Live) -> Iterator[str]:
     """Yield the fields of `Access` for which Pangolin has not said what is in force.
 
     Under a shared policy (`live.policy`), the resource's own lists do not apply.
@@ -57,23 +57,27 @@ def _unread(live: model.Live) -> Iterator[str]:
     yield from live.unread
     if live.policy is not None:
         yield from ("roles", "users", "emails", "rules")
-    if live.flag(model.WHITELIST) is None:
+    if live.get_flag(model.WHITELIST) is None:
         yield "emails"
 
 
-def _sorted(names: Iterable[str]) -> tuple[str, ...]:
+def _sort_names(names: Iterable[str]) -> tuple[str, ...]:
     return tuple(sorted(names))
 
 
-def of_wanted(wanted: model.Wanted, known: Members | None) -> Access:
+def convert_wanted_access(wanted: model.Wanted, known: Members | None) -> Access:
     """Return the access that a deployment has declared, with names for the ids of members."""
     roles = wanted.roles
     users = wanted.users
     emails = wanted.emails
     return Access(
-        roles=None if roles is None else _sorted(naming.role_name(known, it) for it in roles),
-        users=None if users is None else _sorted(naming.user_name(known, it) for it in users),
-        emails=None if emails is None else _sorted(emails),
+        roles=None
+        if roles is None
+        else _sort_names(naming.find_role_name(known, it) for it in roles),
+        users=None
+        if users is None
+        else _sort_names(naming.find_user_name(known, it) for it in users),
+        emails=None if emails is None else _sort_names(emails),
         rules=None if wanted.rules is None else tuple(it.planned for it in sorted(wanted.rules)),
         pass_through=wanted.pass_through,
         checked=any(target.health and target.health.enabled for target in wanted.targets) or None,
@@ -93,7 +97,9 @@ class Fields(Parts):
     private: bool
 
 
-def wanted(access: Access, known: Members | None, live: Detail | None = None) -> Fields:
+def build_wanted_fields(
+    access: Access, known: Members | None, live: Detail | None = None
+) -> Fields:
     """Return a planned access as fields of `model.Wanted`, with ids for the names of members.
 
     Args:
@@ -103,15 +109,19 @@ def wanted(access: Access, known: Members | None, live: Detail | None = None) ->
     """
     members = known or Members()
     emails = access.emails
-    live_roles = {it: naming.role_name(members, it) for it in (live.role_ids if live else ())}
-    live_users = {it: naming.user_name(members, it) for it in (live.user_ids if live else ())}
-    find_role = partial(naming.role_id, members)
-    find_user = partial(naming.user_id, members)
+    live_roles = {it: naming.find_role_name(members, it) for it in (live.role_ids if live else ())}
+    live_users = {it: naming.find_user_name(members, it) for it in (live.user_ids if live else ())}
+    find_role = partial(naming.find_role_id, members)
+    find_user = partial(naming.find_user_id, members)
     return {
-        "roles": _ids(access.roles, find_role, live_roles, "roles" in members.unread),
-        "users": _ids(access.users, find_user, live_users, "users" in members.unread),
+        "roles": _resolve_member_ids(
+            access.roles, find_role, live_roles, "roles" in members.unread
+        ),
+        "users": _resolve_member_ids(
+            access.users, find_user, live_users, "users" in members.unread
+        ),
         "emails": None if emails is None else frozenset(emails),
-        "rules": None if access.rules is None else tuple(numbered(access.rules)),
+        "rules": None if access.rules is None else tuple(build_pangolin_rules(access.rules)),
         "pass_through": access.pass_through,
         "headers": access.headers,
         "response_headers": access.response_headers,
@@ -124,7 +134,7 @@ def wanted(access: Access, known: Members | None, live: Detail | None = None) ->
     }
 
 
-def _ids(
+def _resolve_member_ids(
     names: Sequence[str] | None,
     find: Callable[[str], Id | None],
     live: Mapping[Id, str],
@@ -145,7 +155,7 @@ def _ids(
     return staying.union(it for it in map(find, names) if it is not None)
 
 
-def numbered(rules: Sequence[AccessRule]) -> Iterator[model.PangolinRule]:
+def build_pangolin_rules(rules: Sequence[AccessRule]) -> Iterator[model.PangolinRule]:
     """Yield rules as Pangolin has them; their priorities only say their order."""
     for at, rule in enumerate(rules, 1):
         # A held host keeps a rule as Pangolin has it, since some spellings never match there.

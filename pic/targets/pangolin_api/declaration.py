@@ -30,9 +30,9 @@ from pic.settings.stack_file import PROJECT
 from pic.targets.base.interface import Declaration, Declarations, Provider
 from pic.targets.pangolin_api import access, members, sites
 from pic.targets.pangolin_api.client import naming
-from pic.targets.pangolin_api.client.errors import invalid
+from pic.targets.pangolin_api.client.errors import make_invalid_error
 from pic.targets.pangolin_api.client.model import Wanted
-from pic.targets.pangolin_api.host import renamed
+from pic.targets.pangolin_api.host import get_new_host_name
 from pic.targets.pangolin_api.provider import inputs
 from pic.targets.pangolin_api.provider.resource import ENDS_BLOCK, KEEPS_CREDENTIALS, UNREAD
 
@@ -44,7 +44,7 @@ AT_ONCE = 32
 MOST_PAUSING = 4000
 
 
-def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
+def build_declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
     """Return the declarations of all hosts of a plan. The engine imports those that are live."""
     rows = _Rows(snapshot.published or Published())
     live = {it.key: it for it in snapshot.live if it.pangolin_id}
@@ -56,10 +56,11 @@ def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarat
     return Declarations(
         token=PUBLIC_TYPE,
         version="",  # Pulumi.yaml names the plugin, so no version is needed.
-        provider=provider(settings),
+        provider=build_provider(settings),
         delete_timeout=DELETE_TIMEOUT,
         resources=[
-            _declaration(it, rows, live.get(it.key), snapshot.secrets, blocked) for it in declared
+            _build_declaration(it, rows, live.get(it.key), snapshot.secrets, blocked)
+            for it in declared
         ],
         at_once=AT_ONCE + min(pausing, MOST_PAUSING),
     )
@@ -72,13 +73,13 @@ def _needs_pause(resource: Resource, live: LiveResource) -> bool:
     """
     if not live.routing.is_read:
         return False
-    paths = [field.path for field in live.differences(resource)]
+    paths = [field.path for field in live.find_differences(resource)]
     changes_routing = any(field_paths.is_routing(path) for path in paths)
     changes_more = any(not field_paths.is_routing(path) for path in paths)
     return changes_routing and changes_more
 
 
-def provider(settings: Settings) -> Provider:
+def build_provider(settings: Settings) -> Provider:
     """Return the only provider, which is bound to this organisation.
 
     It reads the key from its environment, so no key enters the state. It finds the cluster with the
@@ -118,7 +119,7 @@ def _lacks_secret(resource: Resource, secrets: Secrets) -> bool:
     return False
 
 
-def _declaration(
+def _build_declaration(
     resource: Resource, rows: _Rows, live: LiveResource | None, secrets: Secrets, blocked: set[str]
 ) -> Declaration:
     """Return the inputs of one host for the provider, and whether to import or replace it.
@@ -133,9 +134,9 @@ def _declaration(
             f"host {resource.host} has to stay unchanged, but pic could not read all of its"
             " settings. Run pic again"
         )
-    wanted = _wanted(resource, rows, live)
-    if live and renamed(live) and (resource.leaves or resource.keeps_rename):
-        wanted = _as_renamed(wanted, rows.published, live)
+    wanted = _build_wanted_resource(resource, rows, live)
+    if live and get_new_host_name(live) and (resource.leaves or resource.keeps_rename):
+        wanted = _with_dashboard_host(wanted, rows.published, live)
     properties = {**inputs.encode(wanted), OBJECT: "/".join(resource.key)}
     if routing.why:
         properties[UNREAD] = routing.why
@@ -154,7 +155,7 @@ def _declaration(
     return Declaration(resource.host, properties, import_id, creates_first=is_replaced)
 
 
-def _as_renamed(wanted: Wanted, published: Published, live: LiveResource) -> Wanted:
+def _with_dashboard_host(wanted: Wanted, published: Published, live: LiveResource) -> Wanted:
     """Return `wanted` with the host name that someone has given the resource in the dashboard.
 
     To move the resource back would publish the old name again.
@@ -167,7 +168,7 @@ def _as_renamed(wanted: Wanted, published: Published, live: LiveResource) -> Wan
     )
 
 
-def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wanted:
+def _build_wanted_resource(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wanted:
     """Return what should be in Pangolin for a host.
 
     Raises:
@@ -179,57 +180,59 @@ def _wanted(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wante
     base = http.domain_name or ""
     host = f"{http.subdomain}.{base}" if http.subdomain else base
     # The name of an untracked host has its object after the host.
-    port = Port.named(resource.host.partition("/")[0])
+    port = Port.parse(resource.host.partition("/")[0])
     host = port.name if port else host
     pangolin_id = live.pangolin_id if live else NO_ID
-    placed = sites.placed(published, resource, pangolin_id)
-    detail = published.detail(pangolin_id)
+    placed = sites.spread_over_sites(published, resource, pangolin_id)
+    detail = published.get_detail(pangolin_id)
     if resource.held and live and not live.routing.is_read:
         placed = []  # the provider leaves them
-    domain = "" if port else _domain_id(resource, published, is_live=live is not None)
+    domain = "" if port else _find_domain_id(resource, published, is_live=live is not None)
     if not (domain or port) or placed is None:
         missing = "site" if domain or port else "base domain"
-        raise invalid(f"host {host}: its {missing} is no longer in the organisation. Run pic again")
+        raise make_invalid_error(
+            f"host {host}: its {missing} is no longer in the organisation. Run pic again"
+        )
     parts = members.with_provider_id(spec.access, published, detail)
     return Wanted(
         host=host,
-        nice_id=_nice_id(resource, host, rows, live),
+        nice_id=_choose_nice_id(resource, host, rows, live),
         domain_id=domain,
         subdomain=None if port else http.subdomain,
         targets=tuple(replace(it, site=site, method=it.method or "http") for site, it in placed),
         sso=bool(http.sso),
         block=bool(http.block_access),
         enabled=spec.enabled is not False,
-        **access.wanted(parts, published.members, detail),
+        **access.build_wanted_fields(parts, published.members, detail),
     )
 
 
-def _domain_id(resource: Resource, published: Published, *, is_live: bool) -> str:
+def _find_domain_id(resource: Resource, published: Published, *, is_live: bool) -> str:
     """Return the id of a host's base domain; empty if a new host's base domain does not exist."""
     http = resource.spec.http
     if http.domain_id:
         return http.domain_id
-    domain = published.domain_named(http.domain_name or "")
+    domain = published.find_verified_domain(http.domain_name or "")
     if domain and domain.id:
         return domain.id
     # Only a move needs the id, so a host that has lost its base domain can still be closed.
     return _NO_DOMAIN if is_live else ""
 
 
-def marker(label: str, stack_id: str) -> str:
+def format_marker_prefix(label: str, stack_id: str) -> str:
     """Return what the niceIds of a stack begin with.
 
     Args:
         label: The value of its stack label.
         stack_id: Its `pic:stackId`.
     """
-    return naming.prefix(label.removeprefix(f"{PROJECT}."), stack_id)
+    return naming.format_prefix(label.removeprefix(f"{PROJECT}."), stack_id)
 
 
-def _nice_id(resource: Resource, host: str, rows: _Rows, live: LiveResource | None) -> str:
+def _choose_nice_id(resource: Resource, host: str, rows: _Rows, live: LiveResource | None) -> str:
     """Return the niceId to declare: one made of the stack's name, its id and a hash of the host."""
     stack = resource.labels.get(names.STACK_LABEL, "").removeprefix(f"{PROJECT}.")
-    nice = naming.nice_id(stack, resource.labels.get(names.STACK_ID_LABEL, ""), host)
+    nice = naming.format_nice_id(stack, resource.labels.get(names.STACK_ID_LABEL, ""), host)
     own = live.pangolin_id if live else NO_ID
     # A second resource of the host, which only waits for its deletion, keeps its own.
     # A public and a private one may have the same.

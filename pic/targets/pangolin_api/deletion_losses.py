@@ -22,11 +22,11 @@ _UNREAD = "any settings from Pangolin's dashboard that pic has not read"
 _NAMED_ELSEWHERE = ("headers", "responseHeaders", HOST_HEADER.field, forwarding.CHECK_REQUEST)
 
 
-def add_losses(plan: Plan, request: PlanRequest, desired: Desired) -> Plan:
+def with_deletion_losses(plan: Plan, request: PlanRequest, desired: Desired) -> Plan:
     """Return a plan that names these losses, and that has the run read those resources in full."""
     hosts = HostSubjects(request, Inventory(request.snapshot.live, request.memory), planned={})
     losses = {}
-    for host in hosts.removed(staying=plan.hosts):
+    for host in hosts.find_removed(staying=plan.hosts):
         if host.live and (host.port or hosts.is_disabled_explicitly(host, desired)):
             losses[host.id] = _list_losses(host.live, host.entry.access, request)
     return replace(plan, deletion_losses=losses, at_stake=plan.at_stake.union(losses))
@@ -35,19 +35,19 @@ def add_losses(plan: Plan, request: PlanRequest, desired: Desired) -> Plan:
 def _list_losses(live: LiveResource, own: Access, request: PlanRequest) -> tuple[str, ...]:
     """Return a phrase for each thing that pic has not set. `own` is what pic has set."""
     published = request.snapshot.published
-    detail = published.detail(live.pangolin_id) if published else None
-    losses = [] if live.port else hand_made.in_words(live, request.memory)
+    detail = published.get_detail(live.pangolin_id) if published else None
+    losses = [] if live.port else hand_made.describe_settings(live, request.memory)
     # A private resource has none of these settings.
     if detail and not live.policy.private:
-        losses += _list_settings(detail, own)
+        losses += _list_dashboard_settings(detail, own)
     if detail is None or live.read_failure:
         losses.append(_UNREAD)
     return tuple(dict.fromkeys(losses))
 
 
-def _list_settings(detail: Detail, own: Access) -> list[str]:
+def _list_dashboard_settings(detail: Detail, own: Access) -> list[str]:
     """Return the settings from the dashboard that change how requests reach the backends."""
-    left_out = {*_NAMED_ELSEWHERE, *own.pass_through.by_field()}
+    left_out = {*_NAMED_ELSEWHERE, *own.pass_through.index_by_field()}
     settings = [label for field, label in detail.forwarding.items() if field not in left_out]
     if not own.checked:
         checked = (backend for backend in detail.targets if backend.health)

@@ -6,9 +6,9 @@ A deployment needs these actions only for some features, so a key without them g
 from collections.abc import Iterator, Sequence
 
 from pic.model.published import PublicResource
-from pic.report.findings import Finding, warned
+from pic.report.findings import Finding, make_warning
 from pic.targets.pangolin_api.client.reading import POLICY_ACTION, Reader
-from pic.targets.pangolin_api.doctor_features import forbidden, permissions
+from pic.targets.pangolin_api.doctor_features import describe_permissions, probe_permission
 
 AUDIT = "pangolin audit"
 # Each action, with the end of a path that needs it.
@@ -22,20 +22,22 @@ OF_RESOURCE = {
 OF_ORG = {"listAccessTokens": "access-tokens", "listRoles": "roles", "listUsers": "users"}
 
 
-def examine(reader: Reader, resources: Sequence[PublicResource]) -> Iterator[Finding]:
+def check_audit_permissions(
+    reader: Reader, resources: Sequence[PublicResource]
+) -> Iterator[Finding]:
     """Yield a warning if the key lacks some of the actions. Any resource serves to try them."""
     paths: dict[str, str] = {}
     if resources:
-        resource = reader.path(resources[0].id)
+        resource = reader.format_resource_path(resources[0].id)
         paths = {action: f"{resource}/{end}" for action, end in OF_RESOURCE.items()}
     paths |= {action: f"{reader.org_path}/{end}" for action, end in OF_ORG.items()}
-    lacking = [action for action, path in paths.items() if forbidden(reader, action, ("GET", path))]
+    lacking = [
+        action for action, path in paths.items() if probe_permission(reader, action, ("GET", path))
+    ]
     if not lacking:
         return
-    message = (
-        f"the key lacks {permissions(*lacking)}, so pic cannot always tell who gets into a host"
-    )
+    message = f"the key lacks {describe_permissions(*lacking)}, so pic cannot always tell who gets into a host"
     advice = "edit the key in the dashboard of Pangolin under Organization > API Keys"
     if not resources:
-        advice += f". Also check that it has {permissions(*OF_RESOURCE)}"
-    yield warned(AUDIT, message, advice)
+        advice += f". Also check that it has {describe_permissions(*OF_RESOURCE)}"
+    yield make_warning(AUDIT, message, advice)

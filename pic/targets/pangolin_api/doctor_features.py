@@ -16,7 +16,7 @@ from pic.core.json_values import Raw
 from pic.model.access import CREDENTIALS as CREDENTIAL_LABELS
 from pic.model.ports import Port
 from pic.model.published import PublicResource
-from pic.report.findings import USAGE, Finding, failed, passed, skipped, warned
+from pic.report.findings import USAGE, Finding, make_failure, make_pass, make_skip, make_warning
 from pic.settings.parse import Settings
 from pic.settings.ports import allows
 from pic.snapshot import assemble
@@ -42,37 +42,39 @@ _LISTS = {
 _OF_PRIVATE = {"roles": self_test.PRIVATE_ROLES, "users": self_test.PRIVATE_USERS}
 
 
-def sources(context: DoctorContext, settings: Settings) -> RawSnapshot:
+def read_sources(context: DoctorContext, settings: Settings) -> RawSnapshot:
     """Return the objects of the cluster; none if it cannot be read, which other checks report."""
     try:
-        access = listing.resolve(settings, context.environment)
-        transport = listing.connect_to(access, Timeouts(read=context.seconds, retries=0))
-        return needs.relevant_objects(listing.read_snapshot(transport, settings), settings)
+        access = listing.resolve_access(settings, context.environment)
+        transport = listing.connect_to_cluster(access, Timeouts(read=context.seconds, retries=0))
+        return needs.select_relevant_objects(listing.read_snapshot(transport, settings), settings)
     except ClusterError:
         return RawSnapshot()
 
 
-def examine(
+def check_features(
     reader: Reader, raw: RawSnapshot, ours: Sequence[PublicResource], settings: Settings
 ) -> Iterator[Finding]:
     """Yield a finding for each feature that the objects of a cluster use."""
-    used = needs.of(raw)
+    used = needs.find_needs(raw)
     if used.credentials and settings.read_secrets:
-        yield from _locks(reader, [credentials.ROUTES[it] for it in sorted(used.credentials)], ours)
+        yield from _check_credential_permissions(
+            reader, [credentials.ROUTES[it] for it in sorted(used.credentials)], ours
+        )
     if used.private:
-        yield _private(reader)
+        yield _check_private_permissions(reader)
     else:
-        yield from _private_names(reader)
+        yield from _check_private_listing(reader)
     if settings.port_policy:
-        yield from _ports(raw, settings)
+        yield from _make_port_reminder(raw, settings)
 
 
-def in_use(raw: RawSnapshot, settings: Settings) -> set[str]:
+def list_used_features(raw: RawSnapshot, settings: Settings) -> set[str]:
     """Return the optional features of the self-test that the sources or the register use."""
-    used = needs.of(raw)
-    parts = needs.parts_in_use(raw)
+    used = needs.find_needs(raw)
+    parts = needs.list_used_parts(raw)
     features = {_LISTS[it] for it in parts if it in _LISTS}
-    features |= {self_test.PORTS[protocol] for protocol, _ in _asked_ports(raw, settings)}
+    features |= {self_test.PORTS[protocol] for protocol, _ in _list_asked_ports(raw, settings)}
     if settings.read_secrets:
         features |= {CREDENTIAL_LABELS[it] for it in used.credentials}
     if used.response_headers:
@@ -83,7 +85,7 @@ def in_use(raw: RawSnapshot, settings: Settings) -> set[str]:
     return features
 
 
-def forbidden(
+def probe_permission(
     reader: Reader, action: str, request: tuple[str, str], body: Raw | None = None
 ) -> str:
     """Send a request, and return Pangolin's error if the key lacks `action`; otherwise "".
@@ -94,90 +96,94 @@ def forbidden(
     method, path = request
     content = None if method == "GET" else (body or {})
     try:
-        reader.request(method, path, action, content)
+        reader.send_request(method, path, action, content)
     except PangolinError as error:
         return str(error) if error.kind is FailureClass.AUTH else ""
     return ""
 
 
-def permissions(*actions: str) -> str:
+def describe_permissions(*actions: str) -> str:
     """Return actions of a key by the names that the dashboard of Pangolin gives them."""
-    *first, last = (f'"{responses.label(it)}"' for it in actions)
+    *first, last = (f'"{responses.format_action_label(it)}"' for it in actions)
     return f"the permissions {', '.join(first)} and {last}" if first else f"the permission {last}"
 
 
-def _locks(
+def _check_credential_permissions(
     reader: Reader, routes: Sequence[credentials.CredentialEndpoint], ours: Sequence[PublicResource]
 ) -> Iterator[Finding]:
     """Yield whether the key may set each lock in `routes`, tried on a host of this stack."""
-    actions = permissions(*(route.action for route in routes))
+    actions = describe_permissions(*(route.action for route in routes))
     row = next((it for it in ours if it.http), None)
     if row is None:
-        yield skipped(
+        yield make_skip(
             CREDENTIALS, f"pic needs a deployed host to check whether the key has {actions}"
         )
         return
     problems = []
     for route in routes:
-        request = ("POST", f"{reader.path(row.id)}{route.path}")
-        if why := forbidden(reader, route.action, request, _INVALID_CREDENTIAL_BODY):
+        request = ("POST", f"{reader.format_resource_path(row.id)}{route.path}")
+        if why := probe_permission(reader, route.action, request, _INVALID_CREDENTIAL_BODY):
             problems.append(why)
-    yield from (failed(CREDENTIALS, problem, exit_code=USAGE) for problem in problems)
+    yield from (make_failure(CREDENTIALS, problem, exit_code=USAGE) for problem in problems)
     if not problems:
-        yield passed(CREDENTIALS, f"the key has {actions}")
+        yield make_pass(CREDENTIALS, f"the key has {actions}")
 
 
-def _private(reader: Reader) -> Finding:
+def _check_private_permissions(reader: Reader) -> Finding:
     """Check that the key may list and create private resources."""
     try:
-        count = len(private.resources(reader))
+        count = len(private.fetch_resources(reader))
     except PangolinError as error:
-        return failed(PRIVATE, str(error), exit_code=USAGE)
-    if problem := forbidden(reader, private.CREATE, ("PUT", f"{reader.org_path}/site-resource")):
-        return failed(PRIVATE, problem, exit_code=USAGE)
-    tried = permissions(private.CREATE)
-    untried = permissions(private.UPDATE, private.DELETE)
+        return make_failure(PRIVATE, str(error), exit_code=USAGE)
+    if problem := probe_permission(
+        reader, private.CREATE, ("PUT", f"{reader.org_path}/site-resource")
+    ):
+        return make_failure(PRIVATE, problem, exit_code=USAGE)
+    tried = describe_permissions(private.CREATE)
+    untried = describe_permissions(private.UPDATE, private.DELETE)
     advice = f"only a deployment shows whether the key has {untried}"
-    return passed(PRIVATE, f"the key has {tried}, and sees {count} private resources", advice)
+    return make_pass(PRIVATE, f"the key has {tried}, and sees {count} private resources", advice)
 
 
-def _private_names(reader: Reader) -> Iterator[Finding]:
+def _check_private_listing(reader: Reader) -> Iterator[Finding]:
     """Advise a stack without private hosts, if its key hides the private resources of others."""
     blind = "pic cannot see whether a new host takes the name of a private resource"
     try:
-        private.resources(reader)
+        private.fetch_resources(reader)
     except NoRouteError:
         return  # this Pangolin has none
     except PangolinError as error:
         if not self_test.lacks_action(error):
-            yield skipped(PRIVATE, f"{blind}. {error}")
+            yield make_skip(PRIVATE, f"{blind}. {error}")
             return
-        advice = f'tick "{responses.label(private.LIST)}" for the key in the dashboard of Pangolin'
-        yield warned(PRIVATE, f"{blind}, because the key lacks {permissions(private.LIST)}", advice)
+        advice = f'tick "{responses.format_action_label(private.LIST)}" for the key in the dashboard of Pangolin'
+        yield make_warning(
+            PRIVATE, f"{blind}, because the key lacks {describe_permissions(private.LIST)}", advice
+        )
 
 
-def _asked_ports(raw: RawSnapshot, settings: Settings) -> set[Port]:
+def _list_asked_ports(raw: RawSnapshot, settings: Settings) -> set[Port]:
     """Return the public ports that Services ask for, and that the port policy allows them."""
     return {
         rule.port
-        for source in assemble.snapshot(raw).ingresses
+        for source in assemble.build_snapshot(raw).ingresses
         for rule in source.rules
         if rule.port and allows(settings.port_policy, source.namespace, rule.port)
     }
 
 
-def _ports(raw: RawSnapshot, settings: Settings) -> Iterator[Finding]:
+def _make_port_reminder(raw: RawSnapshot, settings: Settings) -> Iterator[Finding]:
     """Yield a reminder of what public ports need on Pangolin's server, which pic cannot check."""
-    asked = _asked_ports(raw, settings)
+    asked = _list_asked_ports(raw, settings)
     if not asked:
         return
     # Pangolin accepts a port without its entry point, and only Traefik's log tells.
     points = ", ".join(
         f"{protocol}-{number} at :{number}/{protocol}" for protocol, number in sorted(asked)
     )
-    yield skipped(
+    yield make_skip(
         PORTS,
         "pic cannot see whether Pangolin has flags.allow_raw_resources: true, and whether"
-        f" Traefik's static configuration has the entry points {points} ({wording.command('help')}"
+        f" Traefik's static configuration has the entry points {points} ({wording.format_command('help')}"
         " ports)",
     )

@@ -10,14 +10,14 @@ the marker of that name. Until that write, each run decides anew, so a killed ru
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable
 
-from pic.model.ingress import services_at
+from pic.model.ingress import parse_service_addresses
 from pic.model.plan import LiveResource, Snapshot
 from pic.planning.hosts import claiming
 from pic.planning.hosts.claims import Claim
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory, PlanRequest
-from pic.targets.pangolin_api.host import renamed
+from pic.targets.pangolin_api.host import get_new_host_name
 from pic.targets.pangolin_api.rules import ApiRules
 
 
@@ -28,28 +28,30 @@ def find_renames(snapshot: Snapshot, memory: Memory) -> dict[str, str]:
     """
     request = PlanRequest(snapshot, memory.limits.settings, memory.ownership.stack, memory)
     inventory = Inventory(snapshot.live, memory)
-    claims = claiming.claims_of(request, ApiRules(snapshot, {}), inventory, NoticeLog())
+    claims = claiming.collect_claims(request, ApiRules(snapshot, {}), inventory, NoticeLog())
     allowed_claims: dict[str, list[Claim]] = defaultdict(list)
     for claim in (*claims.of_hosts, *claims.of_ports):
         allowed_claims[claim.host].append(claim)
     refused = {(refusal.ingress.namespace, refusal.host) for refusal in claims.refused}
-    resource_counts = Counter(name for live in snapshot.live for name in (live.host, renamed(live)))
+    resource_counts = Counter(
+        name for live in snapshot.live for name in (live.host, get_new_host_name(live))
+    )
 
     new_names = {}
-    for live in filter(renamed, inventory.ours):
-        old_name, new_name = live.host, renamed(live)
-        if resource_counts[new_name] > 1 or len(inventory.ours_for(old_name)) > 1:
+    for live in filter(get_new_host_name, inventory.ours):
+        old_name, new_name = live.host, get_new_host_name(live)
+        if resource_counts[new_name] > 1 or len(inventory.get_own_objects(old_name)) > 1:
             continue  # pic never merges two resources.
         owners = _find_owners(live, memory)
-        if any(claim.is_of(owners) for claim in allowed_claims[old_name]):
+        if any(claim.is_from(owners) for claim in allowed_claims[old_name]):
             continue
         if any((owner, old_name) in refused for owner in owners):
             continue
-        new_claims = [claim for claim in allowed_claims[new_name] if claim.is_of(owners)]
+        new_claims = [claim for claim in allowed_claims[new_name] if claim.is_from(owners)]
         if (
             new_claims
             and _keeps_visibility(live, new_claims)
-            and _is_free(new_name, owners, memory)
+            and _is_name_free(new_name, owners, memory)
         ):
             new_names[old_name] = new_name
     return new_names
@@ -60,7 +62,7 @@ def _find_owners(live: LiveResource, memory: Memory) -> Collection[str]:
     entry = memory.register.hosts.get(live.host)
     if entry and entry.owners:
         return entry.owners
-    backends = services_at(backend.ip for backend in live.spec.targets)
+    backends = parse_service_addresses(backend.ip for backend in live.spec.targets)
     return {backend.namespace for backend in backends}
 
 
@@ -69,12 +71,12 @@ def _keeps_visibility(live: LiveResource, claims: Iterable[Claim]) -> bool:
     return live.pangolin_id.private == any(claim.options.access.private for claim in claims)
 
 
-def _is_free(host: str, owners: Collection[str], memory: Memory) -> bool:
+def _is_name_free(host: str, owners: Collection[str], memory: Memory) -> bool:
     """Say whether no other stack or namespace has a name, or a reservation that counts."""
-    entry = memory.entry(host)
+    entry = memory.find_entry(host)
     if entry is None:
         return True
-    if memory.inherited(host) and not entry.gone:
+    if memory.find_inherited_entry(host) and not entry.gone:
         return False
     if not set(owners).isdisjoint(entry.owners or (entry.namespace,)):
         return True

@@ -8,8 +8,8 @@ word for a backend on a site.
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from pic.core.json_values import Raw, integer, text
-from pic.model.access import NO_HEADERS, HeaderNames, header_lines, header_names
+from pic.core.json_values import Raw, as_int, as_str
+from pic.model.access import NO_HEADERS, HeaderNames, format_header_lines, list_header_names
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.pass_through import BOOLEAN, HOST_HEADER, OPTIONS
 from pic.model.plan import Resource, Snapshot
@@ -23,7 +23,7 @@ CHECK_REQUEST = "hcMethod"
 _UNREAD = "the settings that pic has not read"
 
 
-def of(fields: Raw, *, is_port: bool) -> dict[str, str]:
+def describe_settings(fields: Raw, *, is_port: bool) -> dict[str, str]:
     """Return a phrase for each setting that is not as on a new resource, by Pangolin's field.
 
     An example is `{"ssl": "HTTPS switched off"}`. `fields` is the resource as Pangolin answers.
@@ -32,10 +32,10 @@ def of(fields: Raw, *, is_port: bool) -> dict[str, str]:
     for option in OPTIONS:
         if option.type is BOOLEAN and _is_on(fields, option.field):
             phrases[option.field] = option.title
-    balancing = text(fields.get("loadBalancingStrategy"))
+    balancing = as_str(fields.get("loadBalancingStrategy"))
     if balancing not in ("", "wrr"):
         phrases["loadBalancingStrategy"] = f"load balancing by {balancing}"
-    phrases.update(_of_port(fields) if is_port else _of_host(fields))
+    phrases.update(_describe_port_settings(fields) if is_port else _describe_host_settings(fields))
     return phrases
 
 
@@ -43,9 +43,9 @@ def _is_on(fields: Raw, name: str) -> bool:
     return fields.get(name) in (True, 1)
 
 
-def _of_port(fields: Raw) -> Iterator[tuple[str, str]]:
+def _describe_port_settings(fields: Raw) -> Iterator[tuple[str, str]]:
     """Yield the field and the phrase of each changed setting of a TCP or UDP resource."""
-    version = integer(fields.get("proxyProtocolVersion")) or 1
+    version = as_int(fields.get("proxyProtocolVersion")) or 1
     is_udp = "udp" in (fields.get("mode"), fields.get("protocol"))
     # The proxy ignores the setting for UDP.
     if _is_on(fields, PROXY_PROTOCOL) and not is_udp:
@@ -54,15 +54,20 @@ def _of_port(fields: Raw) -> Iterator[tuple[str, str]]:
         yield "enableProxy", "its proxy switched off"
 
 
-def _of_host(fields: Raw) -> Iterator[tuple[str, str]]:
+def _describe_host_settings(fields: Raw) -> Iterator[tuple[str, str]]:
     """Yield the field and the phrase of each changed setting of an HTTP resource."""
     titles_and_values = {
-        it.field: (it.title, text(fields.get(it.field))) for it in OPTIONS if it.type is not BOOLEAN
+        it.field: (it.title, as_str(fields.get(it.field)))
+        for it in OPTIONS
+        if it.type is not BOOLEAN
     }
     titles_and_values |= {
-        "headers": ("request headers", _header_names(fields.get("headers"))),
-        "responseHeaders": ("response headers", _header_names(fields.get("responseHeaders"))),
-        "postAuthPath": ("the path after a login", text(fields.get("postAuthPath"))),
+        "headers": ("request headers", _format_header_names(fields.get("headers"))),
+        "responseHeaders": (
+            "response headers",
+            _format_header_names(fields.get("responseHeaders")),
+        ),
+        "postAuthPath": ("the path after a login", as_str(fields.get("postAuthPath"))),
     }
     phrases = {
         name: f"{title} ({value})" if value else ""
@@ -80,22 +85,22 @@ def _of_host(fields: Raw) -> Iterator[tuple[str, str]]:
         yield "matchBaseDomain", "the match of its base domain"
 
 
-def _header_names(rows: object) -> str:
-    return ", ".join(header_names(header_lines(rows)))
+def _format_header_names(rows: object) -> str:
+    return ", ".join(list_header_names(format_header_lines(rows)))
 
 
-def headers_of(fields: Raw) -> HeaderNames:
+def parse_header_names(fields: Raw) -> HeaderNames:
     """Return which headers a resource sets."""
     found = HeaderNames(
-        request=header_names(header_lines(fields.get("headers"))),
-        response=header_names(header_lines(fields.get("responseHeaders"))),
+        request=list_header_names(format_header_lines(fields.get("headers"))),
+        response=list_header_names(format_header_lines(fields.get("responseHeaders"))),
         host=bool(fields.get(HOST_HEADER.field)),
     )
     # The watcher keeps a reading of every host, and most have no header.
     return NO_HEADERS if found == NO_HEADERS else found
 
 
-def fates(
+def list_kept_and_lost_settings(
     published: Published, number: ResourceId, resource: Resource
 ) -> tuple[list[str], list[str]]:
     """Return the settings that a resource keeps when a plan takes it over, and those it loses.
@@ -106,21 +111,21 @@ def fates(
     `number` is the id of the live resource, and `resource` is its planned form. Each setting is a
     phrase for a report, such as "the disabled target 10.0.0.5:80".
     """
-    detail = published.detail(number)
+    detail = published.get_detail(number)
     if detail is None:
         return [_UNREAD], []
     asked = resource.spec.access
     headers = {"headers": asked.headers, "responseHeaders": asked.response_headers}
-    left_out = set(asked.pass_through.by_field())
+    left_out = set(asked.pass_through.index_by_field())
     left_out.update(field for field, lines in headers.items() if lines is not None)
-    placed = sites.placed(published, resource, number) or ()
-    planned = {_target_identity(site, backend): backend for site, backend in placed}
+    placed = sites.spread_over_sites(published, resource, number) or ()
+    planned = {_make_backend_key(site, backend): backend for site, backend in placed}
     is_checked = any(it.health and it.health.enabled for it in resource.spec.targets)
     if not is_checked:
         left_out.add(CHECK_REQUEST)
     keeps_checks = all(
-        _keeps_check(backend, planned.get(_target_identity(site, backend)))
-        for site, backend in sites.in_force(detail.targets)
+        _keeps_check(backend, planned.get(_make_backend_key(site, backend)))
+        for site, backend in sites.list_enabled_backends(detail.targets)
     )
     # Each item has the words for a setting, and whether the setting stays.
     settings = [
@@ -128,9 +133,9 @@ def fates(
         for field, phrase in detail.forwarding.items()
         if field not in left_out
     ]
-    for site, backend in sites.in_force(detail.targets):
-        settings += _fates_of_check(
-            backend, planned.get(_target_identity(site, backend)), is_checked=is_checked
+    for site, backend in sites.list_enabled_backends(detail.targets):
+        settings += _describe_health_check_outcome(
+            backend, planned.get(_make_backend_key(site, backend)), is_checked=is_checked
         )
     disabled = (it for it in detail.targets if not it.enabled)
     wanted = {(it.ip, it.port) for it in resource.spec.targets}
@@ -157,15 +162,15 @@ def with_losses(resources: Iterable[Resource], snapshot: Snapshot) -> Iterator[R
     lives = {it.key: it for it in snapshot.live}
     for resource in resources:
         live = lives.get(resource.key)
-        detail = published.detail(live.pangolin_id) if live else None
+        detail = published.get_detail(live.pangolin_id) if live else None
         if live and detail and (live.offered or detail.disabled_rules):
-            _, lost = fates(published, live.pangolin_id, resource)
+            _, lost = list_kept_and_lost_settings(published, live.pangolin_id, resource)
             yield replace(resource, losses=tuple(lost))
         else:
             yield resource
 
 
-def _target_identity(site: int, backend: Backend) -> tuple[int, Backend]:
+def _make_backend_key(site: int, backend: Backend) -> tuple[int, Backend]:
     """Return what makes a target the same one in Pangolin, as `client.targets.compare` has it."""
     address = Backend(backend.ip, backend.port, backend.method or "http")
     return site, replace(address, path=backend.path, match=backend.match)
@@ -178,7 +183,7 @@ def _keeps_check(live: Backend, planned: Backend | None) -> bool:
     return planned is not None and (planned.health is None or planned.health.is_met_by(live.health))
 
 
-def _fates_of_check(
+def _describe_health_check_outcome(
     live: Backend, planned: Backend | None, *, is_checked: bool
 ) -> Iterator[tuple[str, bool]]:
     """Yield a phrase for the health check of a live target, with whether the check stays.

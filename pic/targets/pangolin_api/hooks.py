@@ -4,12 +4,12 @@ from collections.abc import Sequence
 
 from pic.model.ingress import Owner
 from pic.model.plan import Plan, Snapshot
-from pic.targets.base.hooks import Owners, TargetHooks, saying
+from pic.targets.base.hooks import Owners, TargetHooks, make_event_hook
 
 
-def _owners(snapshot: Snapshot, plan: Plan) -> Owners:
+def _find_event_owners(snapshot: Snapshot, plan: Plan) -> Owners:
     """Return who gets the Events of each host: its planned sources, else its live ones."""
-    ingresses = snapshot.sources_by_key()
+    ingresses = snapshot.index_sources()
     owners: dict[str, Sequence[Owner]] = {}
     for live in (it for it in snapshot.live if it.pangolin_id):
         keys = (source.about.key for source in live.sources)
@@ -20,10 +20,10 @@ def _owners(snapshot: Snapshot, plan: Plan) -> Owners:
 
 HOOKS = TargetHooks(
     "Pangolin",
-    saying("{host} is published by Pangolin"),
-    saying("{host} is changed in Pangolin"),
-    saying(
+    make_event_hook("{host} is published by Pangolin"),
+    make_event_hook("{host} is changed in Pangolin"),
+    make_event_hook(
         "{host} is no longer published: its resource in Pangolin is deleted",
     ),
-    owners=_owners,
+    owners=_find_event_owners,
 )

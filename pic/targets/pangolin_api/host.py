@@ -33,14 +33,14 @@ class PangolinHost(LiveResource):
     kind = IN_PANGOLIN
     is_observed = True
 
-    def differences(self, resource: Resource) -> Iterator[FieldChange]:
+    def find_differences(self, resource: Resource) -> Iterator[FieldChange]:
         """Yield the fields in which this live host differs from the planned `resource`.
 
         Pangolin has no labels and no owners to compare. A take-over (`offered`), a host name that
         someone has changed, and access that pic could not read count as differences too.
         """
         listed_only = not self.routing.is_read
-        for change in spec_changes.between(resource.spec, self.spec, listed_only=listed_only):
+        for change in spec_changes.compare_specs(resource.spec, self.spec, listed_only=listed_only):
             # pic neither reads nor writes the lists under a shared policy, so it cannot empty one.
             if not (self.policy.shared and change.old is None and change.new == []):
                 yield change
@@ -57,9 +57,9 @@ class PangolinHost(LiveResource):
         if self.access.why and (resource.adopts or not resource.held):
             yield UNKNOWN_ACCESS
 
-    def knowledge(self, part: Part) -> Knowledge:
+    def get_knowledge(self, part: Part) -> Knowledge:
         """Return whether a part of `policy` was read, is only remembered, or is unknown."""
-        if why := self.policy.unread(part):
+        if why := self.policy.get_unread_reason(part):
             return Knowledge(Basis.UNKNOWN, why=why)
         if part in self.policy.remembered:
             return Knowledge(Basis.REMEMBERED, self.remembered_at)
@@ -86,6 +86,6 @@ class PangolinHost(LiveResource):
         return Ref(KIND, *self.key, shown=f"Host {self.host}")
 
 
-def renamed(live: LiveResource) -> str:
+def get_new_host_name(live: LiveResource) -> str:
     """Return the host that someone has given a resource in the dashboard; else empty."""
     return live.renamed if isinstance(live, PangolinHost) else ""

@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypeVar, cast
 
-from pic.core.json_values import text
+from pic.core.json_values import as_str
 from pic.model.access import Access
 from pic.model.policy import MEMBERS, AccessPolicy, Part
 from pic.model.published import Detail, DetailLevel, HostReading, Members, Published, Question
@@ -42,7 +42,7 @@ class ApiHostReader:
         """How many requests it has sent."""
         return self._reader.connection.sent
 
-    def batch_size(self, budget: int) -> int:
+    def compute_batch_size(self, budget: int) -> int:
         """Return how many hosts to read at once, so that even the costliest stay in a budget."""
         hosts = (budget - _SHARED_REQUESTS) // policies.MOST_REQUESTS
         return max(0, min(IN_FLIGHT, hosts))
@@ -54,12 +54,12 @@ class ApiHostReader:
             PangolinError: Pangolin does not answer.
         """
         if self._members is None and any(it.level is DetailLevel.WHOLE for it in questions):
-            self._members = reading.members(self._reader)
+            self._members = reading.fetch_members(self._reader)
         with ThreadPoolExecutor(IN_FLIGHT) as pool:
-            results = list(pool.map(partial(self._answer, now=now), questions))
+            results = list(pool.map(partial(self._read_host, now=now), questions))
         return {it.question.row.id: it for it in results if it}
 
-    def _answer(self, question: Question, now: str) -> HostReading | None:
+    def _read_host(self, question: Question, now: str) -> HostReading | None:
         """Read one resource; None if it does not exist any more.
 
         If Pangolin rejects a request, the reading has the reason in `problem`.
@@ -67,41 +67,47 @@ class ApiHostReader:
         try:
             if question.level in _LISTS:
                 lists = _LISTS[question.level]
-                policy = policies.read(self._reader, question.row, self._members, lists)
+                policy = policies.fetch_policy(self._reader, question.row, self._members, lists)
                 return HostReading(question, now, policy)
-            live, policy = self._resource(question)
+            live, policy = self._fetch_settings_and_policy(question)
         except GoneError:
             return None
         except RejectedError as error:
             # The run goes on without this host: a block needs only the list.
-            return HostReading(question, now, problem=str(error), failure=_failure(error))
+            return HostReading(question, now, problem=str(error), failure=_describe_failure(error))
         if isinstance(live, RejectedError):
-            failure = _failure(live) or _failure_in(policy)
+            failure = _describe_failure(live) or _find_read_failure(policy)
             return HostReading(
                 question=question, at=now, policy=policy, problem=str(live), failure=failure
             )
-        detail = _detail(live, access.of(live, question.managed, self._members))
+        detail = _build_detail(
+            live, access.convert_live_access(live, question.managed, self._members)
+        )
         problem = ""
         # Of one without targets, the next update sends every switch that is unknown.
         if live.targets or live.unread:
-            problem = readback.unknown(live, question.managed)
+            problem = readback.describe_unknown_access(live, question.managed)
         detail = replace(
-            detail, access=self._interned(detail.access), role_ids=self._interned(detail.role_ids)
+            detail,
+            access=self._intern_value(detail.access),
+            role_ids=self._intern_value(detail.role_ids),
         )
         return HostReading(
             question=question,
             at=now,
-            policy=self._interned(policy),
+            policy=self._intern_value(policy),
             detail=detail,
             problem=problem,
-            failure=_failure_in(policy),
+            failure=_find_read_failure(policy),
         )
 
-    def _interned(self, value: T) -> T:
+    def _intern_value(self, value: T) -> T:
         """Return one object for equal values. The watcher keeps a reading of every host."""
         return cast("T", self._interned_by_repr.setdefault(repr(value), value))
 
-    def _resource(self, question: Question) -> tuple[model.Live | RejectedError, AccessPolicy]:
+    def _fetch_settings_and_policy(
+        self, question: Question
+    ) -> tuple[model.Live | RejectedError, AccessPolicy]:
         """Read the settings of a resource and its policy, for the levels SETTINGS and WHOLE.
 
         At the level WHOLE, Pangolin's refusal may stand in place of the settings.
@@ -110,23 +116,23 @@ class ApiHostReader:
         row = question.row
         managed = question.managed
         if question.level is DetailLevel.WHOLE:
-            return policies.whole(reader, row, self._members, managed)
-        reader = reader.for_host(row)
-        live = policies.existing(reader, row, managed)
-        return live, policies.completed(reader, live, row, self._members, managed)
+            return policies.fetch_resource_and_policy(reader, row, self._members, managed)
+        reader = reader.make_resource_reader(row)
+        live = policies.fetch_existing_resource(reader, row, managed)
+        return live, policies.fetch_rest_of_policy(reader, live, row, self._members, managed)
 
 
-def _failure(error: RejectedError) -> str:
+def _describe_failure(error: RejectedError) -> str:
     """Return the message of an error; empty if the key may not send the request."""
     return "" if is_not_allowed(error) else str(error)
 
 
-def _failure_in(policy: AccessPolicy) -> str:
+def _find_read_failure(policy: AccessPolicy) -> str:
     """Return why pic could not read a part that the key may list; empty if there is none."""
     return next((why for part, why in policy.unknown.items() if part not in policy.unlistable), "")
 
 
-def answered(
+def fetch_readings(
     published: Published,
     questions: Sequence[Question],
     recent: Mapping[ResourceId, HostReading],
@@ -143,8 +149,8 @@ def answered(
     readings = {}
     for question in questions:
         earlier = recent.get(question.row.id)
-        if earlier and earlier.answers(question):
-            readings[question.row.id] = _narrowed(earlier, question)
+        if earlier and earlier.covers(question):
+            readings[question.row.id] = _narrow_reading(earlier, question)
     readings |= reader.read([it for it in questions if it.row.id not in readings], now)
     gone = {it.row.id for it in questions} - readings.keys()
     return replace(
@@ -154,7 +160,7 @@ def answered(
     )
 
 
-def _narrowed(earlier: HostReading, question: Question) -> HostReading:
+def _narrow_reading(earlier: HostReading, question: Question) -> HostReading:
     """Return an earlier, deeper reading, cut down to what `question` asks for.
 
     The plan, and the digests by which users approve changes, must be those of a run without the
@@ -168,29 +174,29 @@ def _narrowed(earlier: HostReading, question: Question) -> HostReading:
             unasked.update(it for it in policies.LISTS if it not in _LISTS[question.level])
         else:
             unasked.update(it for it in MEMBERS if getattr(question.managed, it) is None)
-    policy = earlier.policy.taking(policies.listed(question.row), unasked)
+    policy = earlier.policy.with_parts_from(policies.build_listed_policy(question.row), unasked)
     if question.level in _LISTS:
         return HostReading(question, earlier.at, policy)
     return replace(earlier, question=question, policy=policy)
 
 
-def _detail(live: model.Live, asked: Access) -> Detail:
+def _build_detail(live: model.Live, asked: Access) -> Detail:
     """Return the settings of a resource as planning needs them. `asked` is its access, as read."""
     fields = live.fields
     in_force = live.rules_in_force
-    phrases = forwarding.of(fields, is_port=bool(live.port))
+    phrases = forwarding.describe_settings(fields, is_port=bool(live.port))
     if any(targets.has_own_request(it.fields) for it in live.targets):
         phrases[forwarding.CHECK_REQUEST] = "the method, scheme or host name of a health check"
     vital_checks = {}
     for live_backend in live.targets:
-        if parts := targets.vital_parts(live_backend.fields):
-            backend = targets.backend_of(live_backend.fields)
+        if parts := targets.list_vital_check_parts(live_backend.fields):
+            backend = targets.decode_backend(live_backend.fields)
             vital_checks[backend.ip, backend.port, backend.path] = parts
     return Detail(
-        enabled=live.flag(model.ENABLED) is not False,
-        sso=live.flag(model.SSO),
-        domain_id=text(fields.get("domainId")),
-        targets=tuple(targets.backend_of(live_backend.fields) for live_backend in live.targets),
+        enabled=live.get_flag(model.ENABLED) is not False,
+        sso=live.get_flag(model.SSO),
+        domain_id=as_str(fields.get("domainId")),
+        targets=tuple(targets.decode_backend(live_backend.fields) for live_backend in live.targets),
         access=asked,
         policy=live.policy or 0,
         hides_users=live.hides_users is not None,
@@ -199,5 +205,5 @@ def _detail(live: model.Live, asked: Access) -> Detail:
         forwarding=phrases,
         vital_checks=vital_checks,
         disabled_rules=tuple(it.planned for _, it in live.rules if it not in in_force),
-        headers=forwarding.headers_of(fields),
+        headers=forwarding.parse_header_names(fields),
     )

@@ -7,17 +7,17 @@ reads each host of the stack on its own, and not only Pangolin's list of resourc
 from datetime import timedelta
 
 from pic.model.published import Known, Published
-from pic.model.register import Register, moment
+from pic.model.register import Register, parse_time
 from pic.planning.ownership.memory import matches_settings
 from pic.settings.parse import Settings
 
 
-def is_due(known: Known, now: str, age: timedelta) -> bool:
+def is_deep_read_due(known: Known, now: str, age: timedelta) -> bool:
     """Say whether the last deep read is at least `age` old; always True if `now` is unknown."""
-    return not now or moment(known.read) + age <= moment(now)
+    return not now or parse_time(known.read) + age <= parse_time(now)
 
 
-def after(
+def compute_after_run(
     stored: Register, published: Published | None, settings: Settings, now: str
 ) -> Known | None:
     """Return what the register should say of the organisation after a run.

@@ -19,15 +19,15 @@ from pic.model.policy import Part
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
-from pic.planning.ownership.inventory import live_form
-from pic.planning.ownership.memory import OWN_KINDS, Memory, recall
+from pic.planning.ownership.inventory import make_live_form
+from pic.planning.ownership.memory import OWN_KINDS, Memory, assemble_memory
 from pic.planning.sources import annotations
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 from pic.targets.pangolin_api import owners, specs
 from pic.targets.pangolin_api.client import naming
-from pic.targets.pangolin_api.declaration import marker
-from pic.targets.pangolin_api.host import PangolinHost, renamed
+from pic.targets.pangolin_api.declaration import format_marker_prefix
+from pic.targets.pangolin_api.host import PangolinHost, get_new_host_name
 from pic.targets.pangolin_api.rules import can_be_taken_over
 
 # How the niceId of a resource begins that a stack of pic made.
@@ -51,38 +51,38 @@ class Markers:
     migrates: bool = False
 
 
-def observed(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
+def resolve_ownership(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     """Return a snapshot with the resources in Pangolin, judged by the markers of this stack."""
     ownership = memory.ownership
     if memory.new_names:
         # The memory has followed the renames of an earlier look, which knew less than this one.
         lives = tuple(live for live in snapshot.live if not live.former_host)
-        memory = recall(replace(snapshot, live=lives), ownership, settings)
+        memory = assemble_memory(replace(snapshot, live=lives), ownership, settings)
     # `ownership.earlier` is the label of the stack in `pic:adoptFrom`. Its register has its id.
     earlier_register = (snapshot.registers or {}).get(ownership.earlier)
     buckets = earlier_register.buckets.values() if earlier_register else ()
     earlier_ids = sorted({it.stack_id for it in buckets} - {""})
     markers = Markers(
-        marker(ownership.stack, ownership.stack_id),
-        marker(ownership.earlier, earlier_ids[0]) if earlier_ids else "",
+        format_marker_prefix(ownership.stack, ownership.stack_id),
+        format_marker_prefix(ownership.earlier, earlier_ids[0]) if earlier_ids else "",
         migrates=settings.migrates,
     )
-    snapshot = with_live(snapshot, memory, markers)
-    if any(map(renamed, snapshot.live)):
+    snapshot = with_live_hosts(snapshot, memory, markers)
+    if any(map(get_new_host_name, snapshot.live)):
         from pic.targets.pangolin_api import followed_renames  # noqa: PLC0415 - few runs need it
 
         if new_names := followed_renames.find_renames(snapshot, memory):
-            return with_live(snapshot, memory.follow_renames(new_names), markers)
+            return with_live_hosts(snapshot, memory.follow_renames(new_names), markers)
     return snapshot
 
 
-def with_live(snapshot: Snapshot, memory: Memory, markers: Markers) -> Snapshot:
+def with_live_hosts(snapshot: Snapshot, memory: Memory, markers: Markers) -> Snapshot:
     """Return a snapshot whose live resources include those in Pangolin.
 
     The PangolinResources that this stack has made for an operator move from `live` to `operated`.
     """
     objects = [live for live in snapshot.live if not live.pangolin_id]
-    ours = {live.key: live for live in objects if memory.kind_of(live) in OWN_KINDS}
+    ours = {live.key: live for live in objects if memory.classify_owner(live) in OWN_KINDS}
     operated = {live.key: live for live in snapshot.operated} | ours
     others = tuple(live for live in objects if live.key not in ours)
     snapshot = replace(snapshot, live=others, operated=tuple(operated.values()))
@@ -96,10 +96,12 @@ def with_live(snapshot: Snapshot, memory: Memory, markers: Markers) -> Snapshot:
         markers=markers,
         sources=sources,
     )
-    return replace(snapshot, live=(*snapshot.live, *conversion.live()))
+    return replace(snapshot, live=(*snapshot.live, *conversion.convert_rows()))
 
 
-def taken_over(snapshot: Snapshot, resources: Iterable[Resource]) -> Mapping[str, PublicResource]:
+def find_operator_takeovers(
+    snapshot: Snapshot, resources: Iterable[Resource]
+) -> Mapping[str, PublicResource]:
     """Return what an operator made in Pangolin and a plan takes over, by host."""
     rows = {row.id: row for row in (snapshot.published or Published()).resources}
     moving = {live.host for live in snapshot.operated}
@@ -111,7 +113,7 @@ def taken_over(snapshot: Snapshot, resources: Iterable[Resource]) -> Mapping[str
     }
 
 
-def with_unlisted(snapshot: Snapshot, planned: tuple[Resource, ...]) -> tuple[Resource, ...]:
+def with_unlisted_hosts(snapshot: Snapshot, planned: tuple[Resource, ...]) -> tuple[Resource, ...]:
     """Return the planned hosts, with each private host unchanged while pic cannot list them."""
     if not snapshot.private_unread:
         return planned
@@ -120,11 +122,11 @@ def with_unlisted(snapshot: Snapshot, planned: tuple[Resource, ...]) -> tuple[Re
         if live.pangolin_id == UNLISTED:
             asked = by_host.get(live.host)
             owners = asked.owners if asked and asked.key == live.key else ()
-            by_host[live.host] = replace(live_form(live), owners=owners, adopts=False)
+            by_host[live.host] = replace(make_live_form(live), owners=owners, adopts=False)
     return tuple(by_host[host] for host in sorted(by_host))
 
 
-def still_with_operator(
+def find_operated_hosts(
     snapshot: Snapshot, memory: Memory, settings: Settings
 ) -> Mapping[str, LiveResource]:
     """Return this stack's PangolinResources whose hosts an operator still publishes, by host.
@@ -141,7 +143,7 @@ def still_with_operator(
     return {live.host: live for live in snapshot.operated if live.host not in moved}
 
 
-def of_row(
+def convert_row(
     published: Published,
     row: PublicResource,
     entry: HostEntry,
@@ -155,13 +157,13 @@ def of_row(
     the resource, and that `pic:takeOver` names its host.
     """
     reading = published.readings.get(row.id)
-    detail = published.detail(row.id)
+    detail = published.get_detail(row.id)
     unread = reading.problem if reading else ""
     if not unread and detail is None:
-        unread = specs.unlisted(row)
+        unread = specs.describe_unknown_login(row)
     # A create that was killed leaves Pangolin's default login, which nobody has asked for.
     is_made = offered or bool(row.targets) or row.nice_id.startswith(MARK)
-    spec = specs.spec(published, row, entry, is_made=is_made)
+    spec = specs.build_live_spec(published, row, entry, is_made=is_made)
     read_at = reading.at if reading else ""
     access = Knowledge(Basis.UNKNOWN, why=unread) if unread else Knowledge()
     routing = Knowledge(Basis.REMEMBERED, published.deep_read)
@@ -178,13 +180,14 @@ def of_row(
         spec=spec,
         pangolin_id=row.id,
         routing=routing,
-        found=specs.policy(published, row, entry, spec),
+        found=specs.build_live_policy(published, row, entry, spec),
         access=access,
         offered=offered,
         headers=detail.headers if detail else NO_HEADERS,
         read_failure=reading.failure if reading else "",
         credential_ids=row.credential_ids,
-        suspended=row.name == naming.suspended(row.host) or (row.enabled and not spec.enabled),
+        suspended=row.name == naming.format_suspended_name(row.host)
+        or (row.enabled and not spec.enabled),
         read_at=read_at,
         remembered_at=published.deep_read,
     )
@@ -200,22 +203,24 @@ class _Conversion:
     markers: Markers
     sources: owners.Owners
 
-    def live(self) -> Iterator[LiveResource]:
+    def convert_rows(self) -> Iterator[LiveResource]:
         """Yield a live host for each relevant row, and the private hosts that pic cannot list."""
-        ingresses = self.snapshot.sources_by_key()
+        ingresses = self.snapshot.index_sources()
         taken: set[tuple[str, str]] = set()
-        rows = list(self._relevant())
-        public = _public_by_host(rows)
+        rows = list(self._select_relevant_rows())
+        public = _group_public_by_host(rows)
         current_hosts = {row.id: row.host for row in rows}
-        for row in sorted(map(self._with_original_host, rows), key=self._order):
-            stack = self._stack(row)
+        for row in sorted(map(self._with_original_host, rows), key=self._make_sort_key):
+            stack = self._find_owning_stack(row)
             if not stack:
-                yield self._foreign(row)
+                yield self._convert_foreign_row(row)
                 continue
             if current_hosts[row.id] != row.host:
                 live = self._convert_renamed(row, current_hosts[row.id], ingresses)
             else:
-                live = self._host_of_stack(row, self._entry(row), stack, ingresses)
+                live = self._convert_owned_row(
+                    row, self._find_or_infer_entry(row), stack, ingresses
+                )
                 if duplicates := [it for it in public.get(row.host, ()) if it.id != row.id]:
                     live = _with_duplicate(live, duplicates[0])
             if live.key in taken:
@@ -224,7 +229,7 @@ class _Conversion:
             taken.add(live.key)
             yield live
         if self.published.private_unread:
-            yield from self._unlisted(ingresses, taken)
+            yield from self._build_unlisted_hosts(ingresses, taken)
 
     def _convert_renamed(
         self, row: PublicResource, new_name: str, ingresses: Mapping[tuple[str, str], Ingress]
@@ -235,24 +240,28 @@ class _Conversion:
         """
         stack = self.memory.ownership.stack
         if self.memory.new_names.get(row.host) != new_name:
-            live = self._host_of_stack(row, self._entry(row), stack, ingresses)
+            live = self._convert_owned_row(row, self._find_or_infer_entry(row), stack, ingresses)
             return replace(live, renamed=new_name)
         new_row = replace(row, host=new_name)
         # These names say that pic itself has shut the resource, and may open it again.
-        for make_name in (naming.changing, naming.suspended):
+        for make_name in (naming.format_temporary_block_name, naming.format_suspended_name):
             if row.name == make_name(row.host):
                 new_row = replace(new_row, name=make_name(new_name))
-        live = self._host_of_stack(new_row, self._entry(new_row), stack, ingresses)
+        live = self._convert_owned_row(
+            new_row, self._find_or_infer_entry(new_row), stack, ingresses
+        )
         return replace(live, former_host=row.host)
 
     def _with_original_host(self, row: PublicResource) -> PublicResource:
         """Return a resource of ours with the host that pic gave it, if someone has changed that."""
-        if not row.nice_id.startswith(self.markers.own) or naming.is_for(row.nice_id, row.host):
+        if not row.nice_id.startswith(self.markers.own) or naming.is_for_host(
+            row.nice_id, row.host
+        ):
             return row
         hosts = (*self.memory.register.hosts, *self.sources.claimants)
-        return replace(row, host=owners.made_for(row, hosts))
+        return replace(row, host=owners.find_original_host(row, hosts))
 
-    def _relevant(self) -> Iterable[PublicResource]:
+    def _select_relevant_rows(self) -> Iterable[PublicResource]:
         """Return the rows, without those of other stacks that this one cannot ask for."""
         rows = self.published.resources
         markers = self.markers
@@ -267,7 +276,7 @@ class _Conversion:
             if row.host in asked or row.nice_id.startswith(ours) or not row.nice_id.startswith(MARK)
         )
 
-    def _unlisted(
+    def _build_unlisted_hosts(
         self, ingresses: Mapping[tuple[str, str], Ingress], listed: Collection[tuple[str, str]]
     ) -> Iterator[LiveResource]:
         """Yield the private hosts as the register has them, while Pangolin withholds their list.
@@ -277,15 +286,15 @@ class _Conversion:
         for host, entry in sorted(self.memory.register.hosts.items()):
             if entry.access.private and not entry.gone and entry.key not in listed:
                 row = PublicResource(id=UNLISTED, nice_id=self.markers.own, name=host, host=host)
-                live = self._host_of_stack(row, entry, self.memory.ownership.stack, ingresses)
-                tunnel = TunnelRef.of_entry(entry)
+                live = self._convert_owned_row(row, entry, self.memory.ownership.stack, ingresses)
+                tunnel = TunnelRef.from_entry(entry)
                 if tunnel:
                     tunnel = replace(tunnel, namespace=None)  # a site has no namespace
                 spec = replace(live.spec, tunnel=tunnel)
                 unknown = Knowledge(Basis.UNKNOWN, why=self.published.private_unread)
                 yield replace(live, spec=spec, routing=unknown, access=unknown)
 
-    def _order(self, row: PublicResource) -> tuple[bool, bool, int]:
+    def _make_sort_key(self, row: PublicResource) -> tuple[bool, bool, int]:
         """Return a sort key by which the first of two resources of a host is its real one.
 
         A resource with this stack's marker comes first, then the one that is public or private as
@@ -295,7 +304,7 @@ class _Conversion:
         is_other_kind = row.private != bool(entry and entry.access.private)
         return not row.nice_id.startswith(self.markers.own), is_other_kind, row.id
 
-    def _stack(self, row: PublicResource) -> str:
+    def _find_owning_stack(self, row: PublicResource) -> str:
         """Return the label of the stack that owns a resource: this one, or that in `pic:adoptFrom`.
 
         The result is empty for any other resource. `has_new_id` says that `pic:adoptFrom` names
@@ -307,14 +316,14 @@ class _Conversion:
             return ownership.stack
         if (
             self.memory.has_new_id
-            and self._id_of_namesake(row)
+            and self._parse_namesake_id(row)
             and row.host in self.memory.register.hosts
         ):
             return ownership.stack
         is_earlier = bool(self.markers.earlier) and row.nice_id.startswith(self.markers.earlier)
         return ownership.earlier if is_earlier else ""
 
-    def _id_of_namesake(self, row: PublicResource) -> str:
+    def _parse_namesake_id(self, row: PublicResource) -> str:
         """Return the stack id in a resource's niceId if that has this stack's name; else ""."""
         name = self.memory.ownership.stack.removeprefix(f"{PROJECT}.")
         if naming.is_of_stack(row.nice_id, name):
@@ -337,17 +346,17 @@ class _Conversion:
         is_bare = naming.is_unfinished(row) and not row.private
         return is_bare and row.host in self.memory.register.hosts
 
-    def _entry(self, row: PublicResource) -> HostEntry:
+    def _find_or_infer_entry(self, row: PublicResource) -> HostEntry:
         """Return the register's entry for a resource's host, or one with an inferred owner."""
         entry = self.memory.register.hosts.get(row.host)
         if entry is None:
-            return self.sources.entry(row)
+            return self.sources.infer_entry(row)
         if not self.memory.is_inferred(row.host):
             return entry
         # The owner is guessed anew in each run, but pic may have set a first login since.
-        return replace(self.sources.entry(row), access=entry.access)
+        return replace(self.sources.infer_entry(row), access=entry.access)
 
-    def _host_of_stack(
+    def _convert_owned_row(
         self,
         row: PublicResource,
         entry: HostEntry,
@@ -356,20 +365,20 @@ class _Conversion:
     ) -> PangolinHost:
         """Return a resource as a live host with the labels of `stack` and of the entry's source."""
         kind, _, name = entry.source.partition("/")
-        ingress = ingresses.get(names.source_key(kind, entry.namespace, name))
+        ingress = ingresses.get(names.make_source_key(kind, entry.namespace, name))
         owner = Owner(entry.namespace, name, ingress.uid if ingress else "", kind or names.INGRESS)
-        labels = owner.labels(
+        labels = owner.make_labels(
             stack,
             self.memory.ownership.stack_id if stack == self.memory.ownership.stack else "",
         )
-        return of_row(self.published, row, entry, labels)
+        return convert_row(self.published, row, entry, labels)
 
-    def _foreign(self, row: PublicResource) -> LiveResource:
+    def _convert_foreign_row(self, row: PublicResource) -> LiveResource:
         """Return a resource of another stack, or of none, as a live host without a namespace."""
         is_stack = row.nice_id.startswith(MARK)
         # The label of another stack, whose name nothing here says.
         labels = {names.STACK_LABEL: row.nice_id} if is_stack else {}
-        if other_id := self._id_of_namesake(row):
+        if other_id := self._parse_namesake_id(row):
             labels[names.STACK_ID_LABEL] = other_id
         return PangolinHost(
             namespace="",
@@ -383,7 +392,7 @@ class _Conversion:
         )
 
 
-def _public_by_host(rows: Sequence[PublicResource]) -> Mapping[str, list[PublicResource]]:
+def _group_public_by_host(rows: Sequence[PublicResource]) -> Mapping[str, list[PublicResource]]:
     public: dict[str, list[PublicResource]] = {}
     for row in rows:
         if not row.private:
@@ -398,10 +407,12 @@ def _with_duplicate(live: PangolinHost, duplicate: PublicResource) -> PangolinHo
         " and may decide instead"
     )
     return replace(
-        live, ambiguity=why, found=live.policy.failing({Part.RULES: why, Part.BLOCKED: why})
+        live,
+        ambiguity=why,
+        found=live.policy.with_unknown_parts({Part.RULES: why, Part.BLOCKED: why}),
     )
 
 
 def _may_rename(source: Ingress) -> bool:
     """Say whether a source may ask for a host that none of its rules names."""
-    return bool(source.route) or annotations.read(source.annotations).moves
+    return bool(source.route) or annotations.read(source.annotations).renames_hosts

@@ -13,13 +13,13 @@ from pic.model.notices import Problem, Reason
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.published import Detail, Members, Published
 from pic.planning.sources.access_values import ADMIN
-from pic.targets.pangolin_api.client.responses import label
+from pic.targets.pangolin_api.client.responses import format_action_label
 
 _BY_ID = "#"
 _MOST_NAMES = 10
 
 
-def problem(access: Access, published: Published | None, host: str) -> Problem | None:
+def find_access_problem(access: Access, published: Published | None, host: str) -> Problem | None:
     """Return which role, user or kind of rule does not exist; None if pic knows of none."""
     for rule in access.rules or ():
         if published and rule.kind and rule.match in published.missing_rule_kinds:
@@ -34,11 +34,11 @@ def problem(access: Access, published: Published | None, host: str) -> Problem |
         if getattr(access, part):
             message = f"sso-{part} cannot be set, since pic cannot list the {part}: {why}"
             return Problem(Reason.ACCESS_NOT_MANAGED, message, host, unread=why)
-    text = next(_problems(access, published.members, published.org), None)
+    text = next(_describe_unusable_names(access, published.members, published.org), None)
     return Problem(Reason.INVALID_ANNOTATION, text, host) if text else None
 
 
-def drop_unknown(
+def drop_unknown_members(
     access: Access, deployed: Access, published: Published | None, host: str
 ) -> tuple[Access, list[Problem]]:
     """Return the access without the unknown roles and users, and a problem for each such list.
@@ -50,7 +50,7 @@ def drop_unknown(
         return access, []
     members = published.members
     problems = []
-    for part, find_id in (("roles", role_id), ("users", user_id)):
+    for part, find_id in (("roles", find_role_id), ("users", find_user_id)):
         names = getattr(access, part) or ()
         unknown = tuple(name for name in names if find_id(members, name) is None)
         if not unknown or part in members.unread:
@@ -59,7 +59,9 @@ def drop_unknown(
         meant = set(unknown) if part == "roles" else _guess_users(unknown, members)
         if _is_unchanged(set(getattr(deployed, part) or ()), set(known), meant):
             continue
-        why = next(_problems(_with_list(Access(), part, unknown), members, published.org))
+        why = next(
+            _describe_unusable_names(_with_list(Access(), part, unknown), members, published.org)
+        )
         message = f"{why}. pic applies the list without {', '.join(unknown[:_MOST_NAMES])}"
         if len(unknown) > _MOST_NAMES:
             message += f" and {len(unknown) - _MOST_NAMES} more"
@@ -84,7 +86,7 @@ def _with_list(access: Access, part: str, names: tuple[str, ...]) -> Access:
     return replace(access, **lists)
 
 
-def _problems(access: Access, members: Members, org: str) -> Iterator[str]:
+def _describe_unusable_names(access: Access, members: Members, org: str) -> Iterator[str]:
     """Yield a message for each name in `sso-roles` and `sso-users` that pic cannot use."""
     admins = {role.name for role in members.roles if role.admin}
     roles = [ADMIN, *sorted(role.name for role in members.roles if not role.admin)]
@@ -94,8 +96,10 @@ def _problems(access: Access, members: Members, org: str) -> Iterator[str]:
                 f"sso-roles names {name}, the role of administrators, which you must write as"
                 f" {ADMIN}"
             )
-        elif role_id(members, name) is None:
-            yield _missing("sso-roles", name, f"organisation {org} has no such role", roles)
+        elif find_role_id(members, name) is None:
+            yield _describe_missing_name(
+                "sso-roles", name, f"organisation {org} has no such role", roles
+            )
     for name in access.users or ():
         count = len(_find_users(members, name))
         if count == 0:
@@ -110,12 +114,12 @@ def _problems(access: Access, members: Members, org: str) -> Iterator[str]:
             )
 
 
-def _missing(annotation: str, name: str, why: str, known: Sequence[str]) -> str:
+def _describe_missing_name(annotation: str, name: str, why: str, known: Sequence[str]) -> str:
     others = f", or use one of {', '.join(known[:_MOST_NAMES])}" if known else ""
     return f"{annotation} names {name}, but {why}. Create it{others}"
 
 
-def canonical(access: Access, published: Published | None) -> Access:
+def normalise_user_names(access: Access, published: Published | None) -> Access:
     """Return the access with each user spelt as pic reads it back: by email, else by username.
 
     Otherwise `Ann@example.com` in an annotation would always differ from the live host.
@@ -125,12 +129,12 @@ def canonical(access: Access, published: Published | None) -> Access:
     members = published.members
     names = set()
     for name in access.users:
-        identifier = user_id(members, name)
-        names.add(user_name(members, identifier) if identifier else name)
+        identifier = find_user_id(members, name)
+        names.add(find_user_name(members, identifier) if identifier else name)
     return replace(access, users=tuple(sorted(names)))
 
 
-def role_id(members: Members, name: str) -> int | None:
+def find_role_id(members: Members, name: str) -> int | None:
     """Return the id of a role that can be named; None if there is none or several."""
     if name.startswith(_BY_ID) and name[1:].isdecimal():
         return int(name[1:])
@@ -138,7 +142,7 @@ def role_id(members: Members, name: str) -> int | None:
     return ids[0] if len(ids) == 1 else None
 
 
-def user_id(members: Members, name: str) -> str | None:
+def find_user_id(members: Members, name: str) -> str | None:
     """Return the id of the user with an email, else with a name; None if none or several."""
     ids = _find_users(members, name)
     return ids[0] if len(ids) == 1 else None
@@ -152,20 +156,20 @@ def _find_users(members: Members, name: str) -> list[str]:
     return by_email or [user.id for user in members.users if user.username == name]
 
 
-def role_name(members: Members | None, number: int) -> str:
+def find_role_name(members: Members | None, number: int) -> str:
     """Return the name of a role; its number if it is not known."""
     roles = members.roles if members else ()
     return next((role.name for role in roles if role.id == number), f"{_BY_ID}{number}")
 
 
-def user_name(members: Members | None, identifier: str) -> str:
+def find_user_name(members: Members | None, identifier: str) -> str:
     """Return the email of a user, else the name; the id if it is not known."""
     users = members.users if members else ()
     names = (it.email.lower() or it.username for it in users if it.id == identifier)
     return next(names, f"{_BY_ID}{identifier}")
 
 
-def provider_problem(access: Access, published: Published | None, host: str) -> Problem | None:
+def find_provider_problem(access: Access, published: Published | None, host: str) -> Problem | None:
     """Return why pic cannot set the identity provider; None if it can, or if nothing says it."""
     name = access.pass_through.provider
     if not name or not published or published.providers is None or published.providers.get(name):
@@ -176,11 +180,11 @@ def provider_problem(access: Access, published: Published | None, host: str) -> 
     own = published.own_providers
     holder = "Pangolin" if own is None else f"organisation {published.org}"
     why = f"{holder} has either no identity provider or several with that name"
-    message = _missing("sso-provider", name, why, own or ())
+    message = _describe_missing_name("sso-provider", name, why, own or ())
     if own is None and name in published.providers:
         message = (
             f"sso-provider names {name}, but Pangolin has several identity providers with that"
-            f' name. Rename yours, or tick "{label("listIdps")}" for the key if the dashboard'
+            f' name. Rename yours, or tick "{format_action_label("listIdps")}" for the key if the dashboard'
             " offers it, so that pic searches only those of your organisation"
         )
     return Problem(Reason.INVALID_ANNOTATION, message, host)
@@ -209,4 +213,4 @@ def with_provider_id(access: Access, published: Published, live: Detail | None) 
 
 
 def _with_provider(access: Access, provider: str | None) -> Access:
-    return replace(access, pass_through=access.pass_through.updated({SSO_PROVIDER: provider}))
+    return replace(access, pass_through=access.pass_through.with_values({SSO_PROVIDER: provider}))

@@ -8,7 +8,7 @@ which a stack remembers its hosts. A lock is a password, a PIN or basic authenti
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.model.access import CREDENTIALS, NAMES
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.plan import Plan, Snapshot
@@ -17,11 +17,11 @@ from pic.model.rule_kinds import NEWER_KINDS
 from pic.planning.ownership.memory import Memory, matches_settings
 from pic.planning.sources import access_values
 from pic.planning.sources.annotations import LONGEST_LIST, PREFIX
-from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS, optional_kinds
+from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS, select_optional_kinds
 from pic.settings.parse import Settings
 from pic.snapshot import failures, register
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.loose import part, word
+from pic.snapshot.loose import get_map, get_str
 
 _RULES = f"{PREFIX}rules"
 _VISIBILITY = f"{PREFIX}visibility"
@@ -63,34 +63,34 @@ class Needs:
 NOTHING = Needs()
 
 
-def relevant_objects(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
+def select_relevant_objects(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
     """Return the snapshot with only those objects that can ask this stack for a feature.
 
     pic reads some kinds, or some namespaces, only to judge what a proxy serves. In a stack of
     Ingresses, an HTTPRoute with `sso-roles` must not make pic list the roles.
     """
     objects = dict(raw.objects)
-    for kind in optional_kinds(settings):
-        needed = kind.needed_namespaces(settings)
+    for kind in select_optional_kinds(settings):
+        needed = kind.list_needed_namespaces(settings)
         bodies = objects.get(kind.name, ()) if needed else ()
-        objects[kind.name] = [it for it in bodies if word(it, "metadata", "namespace") in needed]
+        objects[kind.name] = [it for it in bodies if get_str(it, "metadata", "namespace") in needed]
     return replace(raw, objects=objects)
 
 
-def of(raw: RawSnapshot) -> Needs:
+def find_needs(raw: RawSnapshot) -> Needs:
     """Return what to ask Pangolin for, judging by the sources and the registers of a cluster."""
-    annotations = _annotations(raw)
-    remembered, is_damaged = _remembered_parts(raw)
-    used = remembered | _annotated_parts(annotations)
+    annotations = _list_source_annotations(raw)
+    remembered, is_damaged = _list_remembered_parts(raw)
+    used = remembered | _list_annotated_parts(annotations)
     may_be_private = any(
-        _may_be_private(text(it[_VISIBILITY])) for it in annotations if _VISIBILITY in it
+        _may_be_private(as_str(it[_VISIBILITY])) for it in annotations if _VISIBILITY in it
     )
     # Many sources have the same rules, and each text is parsed only once.
-    rule_lists = {text(it[_RULES]) for it in annotations if _RULES in it}
+    rule_lists = {as_str(it[_RULES]) for it in annotations if _RULES in it}
     return Needs(
         members="roles" in used or "users" in used or is_damaged,
         private="private" in used or may_be_private,
-        response_headers=any(it.get("responseHeaderModifier") for it in _route_filters(raw)),
+        response_headers=any(it.get("responseHeaderModifier") for it in _list_route_filters(raw)),
         credentials=used.intersection(CREDENTIALS),
         # A damaged entry may be that of a private host. Unlike `private`, `names` makes no new host
         # wait if the key may not list the private resources.
@@ -100,16 +100,16 @@ def of(raw: RawSnapshot) -> Needs:
     )
 
 
-def parts_in_use(raw: RawSnapshot) -> frozenset[str]:
+def list_used_parts(raw: RawSnapshot) -> frozenset[str]:
     """Return the fields of `Access` that a register has, and the lists and locks of sources."""
-    remembered, _ = _remembered_parts(raw)
-    return remembered | _annotated_parts(_annotations(raw))
+    remembered, _ = _list_remembered_parts(raw)
+    return remembered | _list_annotated_parts(_list_source_annotations(raw))
 
 
-def _remembered_parts(raw: RawSnapshot) -> tuple[frozenset[str], bool]:
+def _list_remembered_parts(raw: RawSnapshot) -> tuple[frozenset[str], bool]:
     """Return the fields of `Access` that pic remembers, and whether a register entry is damaged."""
     config_maps = raw.objects.get(CONFIG_MAP, ())
-    parts, is_damaged = register.access_parts(config_maps)
+    parts, is_damaged = register.scan_access_parts(config_maps)
     # If a run ended before it removed the roles of a host, only its record of writes names them.
     for writes in failures.read_writes(config_maps).values():
         for to_clear in writes.unconfirmed.values():
@@ -117,7 +117,7 @@ def _remembered_parts(raw: RawSnapshot) -> tuple[frozenset[str], bool]:
     return parts, is_damaged
 
 
-def _annotated_parts(annotations: Sequence[Raw]) -> frozenset[str]:
+def _list_annotated_parts(annotations: Sequence[Raw]) -> frozenset[str]:
     """Return the lists and locks of `Access` whose annotation some source has, with any value."""
     keys = {key for of_source in annotations for key in of_source}
     return frozenset(field for field, name in _ANNOTATIONS.items() if PREFIX + name in keys)
@@ -140,33 +140,33 @@ def _has_newer_kind(rule_list: str) -> bool:
     if len(rule_list) > LONGEST_LIST:
         return False
     try:
-        rules = access_values.rules(rule_list.strip())
+        rules = access_values.parse_rules(rule_list.strip())
     except access_values.UnusableError:
         return False
     return any(rule.kind in NEWER_KINDS for rule in rules)
 
 
-def _annotations(raw: RawSnapshot) -> list[Raw]:
+def _list_source_annotations(raw: RawSnapshot) -> list[Raw]:
     """Return the annotations of each Ingress, HTTPRoute and Gateway."""
     bodies = (body for kind in (INGRESS, HTTP_ROUTE, GATEWAY) for body in raw.objects.get(kind, ()))
-    return [part(body, "metadata", "annotations") for body in bodies]
+    return [get_map(body, "metadata", "annotations") for body in bodies]
 
 
-def _route_filters(raw: RawSnapshot) -> Iterator[Raw]:
+def _list_route_filters(raw: RawSnapshot) -> Iterator[Raw]:
     """Yield the filters of all HTTPRoutes: those of their rules, and those of their backends."""
     for body in raw.objects.get(HTTP_ROUTE, ()):
-        for rule in _maps(part(body, "spec"), "rules"):
-            for holder in (rule, *_maps(rule, "backendRefs")):
-                yield from _maps(holder, "filters")
+        for rule in _list_maps(get_map(body, "spec"), "rules"):
+            for holder in (rule, *_list_maps(rule, "backendRefs")):
+                yield from _list_maps(holder, "filters")
 
 
-def _maps(holder: Raw, name: str) -> Iterator[Raw]:
+def _list_maps(holder: Raw, name: str) -> Iterator[Raw]:
     """Return the items of the list `holder[name]`. An item that is no map counts as empty."""
     value = holder.get(name)
-    return map(part, value if isinstance(value, list) else ())
+    return map(get_map, value if isinstance(value, list) else ())
 
 
-def missing(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory) -> Needs:
+def find_unmet_needs(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory) -> Needs:
     """Return the lists that the plan or pic's memory needs, and that the run has not read yet.
 
     `of` sees only the cluster, before any plan. The memory also has the hosts that only Pulumi's

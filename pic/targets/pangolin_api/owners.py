@@ -13,7 +13,7 @@ from dataclasses import replace
 from functools import cached_property
 
 from pic.model import names
-from pic.model.ingress import Ingress, Owner, ServiceBackend, services_at
+from pic.model.ingress import Ingress, Owner, ServiceBackend, parse_service_addresses
 from pic.model.plan import Snapshot
 from pic.model.published import PublicResource
 from pic.model.register import HostEntry
@@ -40,7 +40,7 @@ class Owners:
         for ingress in sorted(self._snapshot.ingresses, key=lambda it: it.age):
             for rule in ingress.rules:
                 try:
-                    host = rule.host if rule.port else names.normalise(rule.host)
+                    host = rule.host if rule.port else names.normalise_host(rule.host)
                 except names.UnusableHostError:
                     continue
                 found.setdefault(host, []).append(ingress)
@@ -57,25 +57,25 @@ class Owners:
         memory = self._memory
         request = PlanRequest(snapshot, memory.limits.settings, memory.ownership.stack, memory)
         inventory = Inventory(snapshot.live, memory)
-        claims = claiming.claims_of(request, ApiRules(snapshot, {}), inventory, NoticeLog())
+        claims = claiming.collect_claims(request, ApiRules(snapshot, {}), inventory, NoticeLog())
         found: dict[str, list[Claim]] = {}
         for claim in sorted(claims.of_hosts, key=lambda it: it.ingress.age):
             found.setdefault(claim.host, []).append(claim)
         return found
 
-    def entry(self, row: PublicResource) -> HostEntry:
+    def infer_entry(self, row: PublicResource) -> HostEntry:
         """Return a register entry that gives a resource to the oldest source that may adopt it.
 
         Without such a source, the resource is in the namespace of its backends. It gets no
         namespace if a claim that may not adopt it would find it there.
         """
-        backends = services_at(it.ip for it in row.targets)
+        backends = parse_service_addresses(it.ip for it in row.targets)
         claims = self._claims.get(row.host, ())
         # The routes of one Gateway share the host's object, so each of them would get the host.
         contested = {it.ingress.home for it in claims if not _may_adopt(it, backends)}
         for claim in claims:
             if claim.ingress.home not in contested:
-                return _entry(row.host, claim.ingress.owner)
+                return _build_entry(row.host, claim.ingress.owner)
         namespace = min((it.namespace for it in backends), default="")
         # As with a host, any source may adopt a port that leads nowhere.
         if row.port and not backends and row.host in self.claimants:
@@ -85,7 +85,7 @@ class Owners:
             namespace = ""
         # A source that makes no claim may still close the host, or switch it off.
         sources = (it.owner for it in self.claimants.get(row.host, ()) if it.namespace == namespace)
-        return _entry(row.host, next(sources, Owner(namespace, "", "")))
+        return _build_entry(row.host, next(sources, Owner(namespace, "", "")))
 
 
 def _may_adopt(claim: Claim, backends: Collection[ServiceBackend]) -> bool:
@@ -99,11 +99,11 @@ def _may_adopt(claim: Claim, backends: Collection[ServiceBackend]) -> bool:
     return any(replace(it, port=None) in backends for it in asked if isinstance(it, ServiceBackend))
 
 
-def _entry(host: str, owner: Owner) -> HostEntry:
-    name = names.object_name(owner.namespace, owner.name, host)
+def _build_entry(host: str, owner: Owner) -> HostEntry:
+    name = names.make_object_name(owner.namespace, owner.name, host)
     return HostEntry(host, owner.namespace, name, owner.entry if owner.name else "")
 
 
-def made_for(row: PublicResource, hosts: Iterable[str]) -> str:
+def find_original_host(row: PublicResource, hosts: Iterable[str]) -> str:
     """Return the host among `hosts` whose hash is in a resource's niceId; else its present host."""
-    return next((it for it in hosts if naming.is_for(row.nice_id, it)), row.host)
+    return next((it for it in hosts if naming.is_for_host(row.nice_id, it)), row.host)

@@ -16,7 +16,7 @@ from pic.cluster.newt_secrets import NewtCredentials, NewtSecret
 from pic.core import http, wording
 from pic.core.errors import FailureClass, PangolinError, SettingsError
 from pic.core.remedies import RenameSite, UseSite
-from pic.model.plan import listed_sites
+from pic.model.plan import parse_site_list
 from pic.model.published import Site
 from pic.settings.parse import Settings
 from pic.targets.pangolin_api.client import client, responses
@@ -25,7 +25,7 @@ from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     NoRouteError,
     RejectedError,
-    invalid,
+    make_invalid_error,
 )
 from pic.targets.pangolin_api.client.reading import Reader
 
@@ -36,7 +36,7 @@ _GET_SITE = "getSite"
 _UNKNOWN_NICE_ID = 'Unrecognized key: "niceId"'
 
 
-def connect(settings: Settings, environment: Mapping[str, str]) -> Reader:
+def connect_to_pangolin(settings: Settings, environment: Mapping[str, str]) -> Reader:
     """Connect to the organisation of a stack.
 
     Raises:
@@ -44,7 +44,7 @@ def connect(settings: Settings, environment: Mapping[str, str]) -> Reader:
     """
     server = client.ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
     reader = client.connect(server, environment, TIMEOUTS).reader
-    reader.domains()
+    reader.fetch_domains()
     return reader
 
 
@@ -60,21 +60,21 @@ def check_endpoint(url: str, ca: str, setting: str) -> None:
         PangolinError: Something else answers there, or nothing.
     """
     try:
-        context = http.tls(ca_file=ca) if urlsplit(url).scheme == "https" else None
+        context = http.make_tls_context(ca_file=ca) if urlsplit(url).scheme == "https" else None
     except OSError as error:
         problem = (
-            f"{wording.setting('pangolinCa')} cannot be used ({error}), so set it to certificates"
+            f"{wording.name_setting('pangolinCa')} cannot be used ({error}), so set it to certificates"
             " in PEM"
         )
-        raise invalid(problem) from error
+        raise make_invalid_error(problem) from error
     request = http.Request("GET", f"{url.rstrip('/')}/api/v1/", {"User-Agent": "pic"}, None)
     try:
-        response = http.send(http.pool(context), http.Policy(TIMEOUTS, _LARGEST), request)
+        response = http.send(http.make_pool(context), http.Policy(TIMEOUTS, _LARGEST), request)
     except http.NoResponseError as error:
         problem = f"does not answer ({error.root})"
         is_down = not isinstance(error.root, ssl.SSLCertVerificationError)
     else:
-        if response.object_or_quote()[0] == {"message": "Healthy"}:
+        if response.decode_or_quote()[0] == {"message": "Healthy"}:
             return
         problem = f"does not answer as Pangolin's dashboard does (status {response.status})"
         is_down = response.status >= 500
@@ -85,7 +85,7 @@ def check_endpoint(url: str, ca: str, setting: str) -> None:
     )
 
 
-def provide(reader: Reader, name: str, secret: NewtSecret) -> bool:
+def ensure_site(reader: Reader, name: str, secret: NewtSecret) -> bool:
     """Make sure that a site and the Secret of its newt exist, and say whether the site is new.
 
     Raises:
@@ -94,49 +94,49 @@ def provide(reader: Reader, name: str, secret: NewtSecret) -> bool:
         ClusterError: The Secret cannot be read or written.
     """
     # The list comes first. Whoever has created a site in it had stored the Secret before.
-    sites = reader.sites()
-    site = _named(sites, name)
+    sites = reader.fetch_sites()
+    site = _find_site(sites, name)
     credentials = secret.read()
     if site and not credentials:
         raise SettingsError(
             [
                 f"the site {name} exists in Pangolin, but the {secret} with the credentials of its"
                 " newt does not, and Pangolin cannot show them again, so restore that Secret,"
-                f" {wording.step(RenameSite())}, or {wording.step(UseSite())} if you run its newt"
+                f" {wording.advise(RenameSite())}, or {wording.advise(UseSite())} if you run its newt"
                 " yourself"
             ]
         )
     credentials = credentials or secret.create()
     _refuse_other_site(reader, sites, name, secret, credentials)
     is_new = site is None
-    site = site or _create(reader, name, credentials)
+    site = site or _create_site(reader, name, credentials)
     if credentials.site != (reference := f"{reader.org}/{site.id}"):
-        secret.bind(reference)
+        secret.record_site(reference)
     return is_new
 
 
-def require(reader: Reader, reference: str) -> None:
+def require_sites(reader: Reader, reference: str) -> None:
     """Check that the sites of `pic:defaultTunnel` exist.
 
     Raises:
         SettingsError: One of them does not.
     """
-    sites = reader.sites()
-    if _named(sites, reference):
+    sites = reader.fetch_sites()
+    if _find_site(sites, reference):
         return
-    for name in listed_sites(reference):
-        if not _named(sites, name):
+    for name in parse_site_list(reference):
+        if not _find_site(sites, name):
             known = ", ".join(sorted(it.nice_id for it in sites)) or "it has none"
             problem = f"organisation {reader.org} has no site {name}"
             raise SettingsError(
                 [
-                    f"{problem}, so set {wording.setting('defaultTunnel')} to one of its sites"
+                    f"{problem}, so set {wording.name_setting('defaultTunnel')} to one of its sites"
                     f" ({known})"
                 ]
             )
 
 
-def _named(sites: Sequence[Site], name: str) -> Site | None:
+def _find_site(sites: Sequence[Site], name: str) -> Site | None:
     """Return the site with `name` as its niceId, else as its display name; else None."""
     by_name = (it for it in sites if it.name == name)
     return next((it for it in sites if it.nice_id == name), next(by_name, None))
@@ -157,7 +157,7 @@ def _refuse_other_site(
         return
     bound_org, _, number = credentials.site.rpartition("/")
     bound = next((it for it in sites if str(it.id) == number), None)
-    site = _named(sites, name)
+    site = _find_site(sites, name)
     # After Pangolin is restored from a backup, another site may get the number. The newt decides.
     has_newt = {it: _has_newt(reader, it, credentials) for it in {bound, site} if it}
     if site and has_newt[site]:
@@ -175,23 +175,23 @@ def _refuse_other_site(
         problem = (
             f"was made for site number {number}, which is now {bound.nice_id}. If Pangolin was"
             " restored from a backup, that may be another site, and pic can tell once the key has"
-            f' "{responses.label(_GET_SITE)}". If the site was renamed, rename it back or'
+            f' "{responses.format_action_label(_GET_SITE)}". If the site was renamed, rename it back or'
         )
     else:
         problem = f"belongs to a deleted site, and not to today's site {name}, so"
-    raise SettingsError([f"the {secret} {problem} {wording.step(RenameSite())}"])
+    raise SettingsError([f"the {secret} {problem} {wording.advise(RenameSite())}"])
 
 
 def _has_newt(reader: Reader, site: Site, credentials: NewtCredentials) -> bool | None:
     """Say whether the credentials are those of a site; None if Pangolin does not tell this key."""
     try:
-        row = reader.get(f"/site/{site.id}", _GET_SITE)
+        row = reader.fetch_data(f"/site/{site.id}", _GET_SITE)
     except (RejectedError, NoRouteError):
         return None
     return row["newtId"] == credentials.id if "newtId" in row else None
 
 
-def _create(reader: Reader, name: str, credentials: NewtCredentials) -> Site:
+def _create_site(reader: Reader, name: str, credentials: NewtCredentials) -> Site:
     """Create a newt site with the given credentials, and return it as Pangolin lists it."""
     path = f"{reader.org_path}/site"
     body = {
@@ -202,14 +202,16 @@ def _create(reader: Reader, name: str, credentials: NewtCredentials) -> Site:
         "secret": credentials.secret,
     }
     response = reader.connection.send("PUT", path, body)
-    if response.status == 400 and _UNKNOWN_NICE_ID in responses.message_of(response):
-        raise invalid(
+    if response.status == 400 and _UNKNOWN_NICE_ID in responses.quote_message(response):
+        raise make_invalid_error(
             "this Pangolin is too old for pic to create a site, so update it to 1.18 or later, or"
-            f" create the site in the dashboard and {wording.step(UseSite())}"
+            f" create the site in the dashboard and {wording.advise(UseSite())}"
         )
     # Another pod, or a request of a killed one, may have created it with the same credentials.
     with suppress(ConflictError):
-        responses.data(responses.masked(response, credentials.secret), f"PUT {path}", "createSite")
-    if site := _named(reader.sites(), name):
+        responses.require_data(
+            responses.mask_secret(response, credentials.secret), f"PUT {path}", "createSite"
+        )
+    if site := _find_site(reader.fetch_sites(), name):
         return site
     raise PangolinError(f"Pangolin does not list the new site {name}, so see the log of Pangolin")

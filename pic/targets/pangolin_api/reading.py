@@ -22,13 +22,13 @@ from pic.settings.parse import Settings
 from pic.targets.base.interface import ReadTimeouts
 from pic.targets.pangolin_api.client import client, identity_providers, private
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts
-from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError, invalid
+from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError, make_invalid_error
 from pic.targets.pangolin_api.client.openapi import Dialect
-from pic.targets.pangolin_api.client.reading import Reader, dialect
+from pic.targets.pangolin_api.client.reading import Reader, fetch_dialect
 from pic.targets.pangolin_api.needs import NOTHING, Needs
 
 
-def connect(
+def open_reader(
     settings: Settings,
     environment: Mapping[str, str],
     timeouts: ReadTimeouts | None,
@@ -48,7 +48,7 @@ def connect(
     return client.connect(server, environment, waits, remembered_dialect).reader
 
 
-def read(
+def fetch_published(
     settings: Settings,
     environment: Mapping[str, str],
     timeouts: ReadTimeouts | None = None,
@@ -72,10 +72,10 @@ def read(
     Raises:
         PangolinError: It cannot be read completely.
     """
-    reader, rows = _resources(settings, environment, timeouts, resource_segment)
-    sites = reader.sites()
-    domains = reader.domains()
-    refuse_nothing(settings, rows or sites or domains)
+    reader, rows = _connect_and_fetch_resources(settings, environment, timeouts, resource_segment)
+    sites = reader.fetch_sites()
+    domains = reader.fetch_domains()
+    refuse_empty_organisation(settings, rows or sites or domains)
     published = Published(
         url=settings.pangolin_url,
         org=settings.pangolin_org,
@@ -84,20 +84,20 @@ def read(
         resources=tuple(row for row in rows if row.host),
         resource_segment=reader.dialect.resource_segment,
     )
-    return with_needs(reader, published, needs)
+    return fetch_needed_lists(reader, published, needs)
 
 
-def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
+def fetch_needed_lists(reader: Reader, published: Published, needs: Needs) -> Published:
     """Return `published` with the lists in `needs`, which only some stacks need.
 
     Raises:
         PangolinError: Pangolin does not answer.
     """
     if needs.members:
-        published = replace(published, members=members(reader))
+        published = replace(published, members=fetch_members(reader))
     if needs.providers:
         try:
-            found = identity_providers.read(reader)
+            found = identity_providers.fetch_providers(reader)
             published = replace(published, providers=found.ids, own_providers=found.own)
         except PangolinError as error:
             # Only the hosts that name a provider have to wait.
@@ -105,7 +105,7 @@ def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
     if needs.response_headers or needs.rule_kinds:
         # The dialect says what this Pangolin can do. One that pic remembers has only
         # `resource_segment`, and no fields in `update`, so pic then reads the description of the API.
-        described = reader.dialect if reader.dialect.update else dialect(reader.connection)
+        described = reader.dialect if reader.dialect.update else fetch_dialect(reader.connection)
         missing = frozenset(
             kind.name
             for kind in NEWER_KINDS
@@ -115,18 +115,18 @@ def with_needs(reader: Reader, published: Published, needs: Needs) -> Published:
             published, response_headers=described.response_headers, missing_rule_kinds=missing
         )
     if needs.private or needs.names:
-        return _with_private(reader, published, is_needed=needs.private)
+        return _fetch_and_merge_private(reader, published, is_needed=needs.private)
     return published
 
 
-def _with_private(reader: Reader, published: Published, *, is_needed: bool) -> Published:
+def _fetch_and_merge_private(reader: Reader, published: Published, *, is_needed: bool) -> Published:
     """Return `published` with the private resources, or with the note that they are unread.
 
     If they are unread, the private hosts and the new ones wait. A stack that does not use private
     hosts (`is_needed`) is spared that, unless the error is temporary.
     """
     try:
-        rows = _private(reader)
+        rows = _fetch_private_hosts(reader)
     except (RejectedError, NoRouteError) as error:
         # The key of a stack without private hosts need not have the permission to list them.
         is_excused = not is_needed and error.kind is not FailureClass.TEMPORARY
@@ -136,11 +136,11 @@ def _with_private(reader: Reader, published: Published, *, is_needed: bool) -> P
     return replace(published, resources=(*published.resources, *rows), private_asked=True)
 
 
-def _private(reader: Reader) -> tuple[PublicResource, ...]:
-    return tuple(row for row in private.resources(reader) if row.host)
+def _fetch_private_hosts(reader: Reader) -> tuple[PublicResource, ...]:
+    return tuple(row for row in private.fetch_resources(reader) if row.host)
 
 
-def _resources(
+def _connect_and_fetch_resources(
     settings: Settings,
     environment: Mapping[str, str],
     timeouts: ReadTimeouts | None,
@@ -150,13 +150,13 @@ def _resources(
     if resource_segment:
         # An update of Pangolin may have changed the word.
         with contextlib.suppress(NoRouteError):
-            reader = connect(settings, environment, timeouts, resource_segment)
-            return reader, reader.resources()
-    reader = connect(settings, environment, timeouts)
-    return reader, reader.resources()
+            reader = open_reader(settings, environment, timeouts, resource_segment)
+            return reader, reader.fetch_resources()
+    reader = open_reader(settings, environment, timeouts)
+    return reader, reader.fetch_resources()
 
 
-def listed(
+def fetch_current_resources(
     settings: Settings, environment: Mapping[str, str], before: Published
 ) -> tuple[PublicResource, ...]:
     """Return the resources that there are now, whoever made them.
@@ -169,33 +169,33 @@ def listed(
     Raises:
         PangolinError: They cannot be read completely.
     """
-    reader = connect(settings, environment, None, before.resource_segment)
-    more = _private(reader) if any(row.private for row in before.resources) else ()
-    return (*reader.resources(), *more)
+    reader = open_reader(settings, environment, None, before.resource_segment)
+    more = _fetch_private_hosts(reader) if any(row.private for row in before.resources) else ()
+    return (*reader.fetch_resources(), *more)
 
 
-def refuse_nothing(settings: Settings, rows: Sequence[object]) -> None:
+def refuse_empty_organisation(settings: Settings, rows: Sequence[object]) -> None:
     """Raise a `PangolinError` if all the lists of an organisation together have no `rows`."""
     if rows:
         return
     # With a root key, Pangolin answers so for an organisation that does not exist.
-    raise invalid(
+    raise make_invalid_error(
         f"organisation {settings.pangolin_org} has no site, no base domain and no resource: check"
-        f" {wording.setting('pangolinOrg')}"
+        f" {wording.name_setting('pangolinOrg')}"
     )
 
 
-def members(reader: Reader) -> Members:
+def fetch_members(reader: Reader) -> Members:
     """List roles and users. Without them, only the hosts that name some have to wait."""
     roles: tuple[Role, ...] = ()
     users: tuple[User, ...] = ()
     unread: dict[str, str] = {}
     try:
-        roles = reader.roles()
+        roles = reader.fetch_roles()
     except RejectedError as error:
         unread["roles"] = str(error)
     try:
-        users = reader.users()
+        users = reader.fetch_users()
     except RejectedError as error:
         unread["users"] = str(error)
     return Members(roles, users, unread)

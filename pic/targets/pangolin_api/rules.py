@@ -17,7 +17,7 @@ from pic.model.access import Access
 from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Notice, Problem, Reason
 from pic.model.operators import Organization
-from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef, listed_sites
+from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef, parse_site_list
 from pic.model.ports import Port
 from pic.model.published import PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
@@ -25,7 +25,7 @@ from pic.planning.hosts.rules import Applicant, DomainPlacement, HostRules, Reso
 from pic.planning.ownership.memory import Memory, OwnerKind
 from pic.targets.pangolin_api import members
 from pic.targets.pangolin_api.client import naming
-from pic.targets.pangolin_api.host import renamed
+from pic.targets.pangolin_api.host import get_new_host_name
 
 OFFLINE = "offline"
 # A blueprint makes its resource again whenever it is applied, and does not know pic's.
@@ -53,66 +53,70 @@ class ApiRules(HostRules):
         super().__init__(snapshot)
         self._snapshot = snapshot
         self._published = snapshot.published
-        self._organization = organization(snapshot.published) if snapshot.published else None
+        self._organization = build_organisation(snapshot.published) if snapshot.published else None
         self._still_with_operator = still_with_operator
         self._found: dict[str, ResolvedTunnel | Problem] = {}
         self._memory = memory
 
-    def find(self, reference: str, namespace: str) -> ResolvedTunnel | Problem:
+    def find_tunnel(self, reference: str, namespace: str) -> ResolvedTunnel | Problem:
         """Find a site or a list of them, whatever the namespace is, or say which is missing."""
         del namespace
         if reference not in self._found:
-            self._found[reference] = self._find(reference)
+            self._found[reference] = self._resolve_reference(reference)
         return self._found[reference]
 
-    def _find(self, reference: str) -> ResolvedTunnel | Problem:
+    def _resolve_reference(self, reference: str) -> ResolvedTunnel | Problem:
         """Resolve a reference such as `home` or `home,office` to sites, or return a problem."""
         published = self._published
         # The name and the niceId of a site may have a comma or a slash.
-        listed = listed_sites(reference)
-        is_one = len(listed) == 1 or (published and published.site_named(reference))
+        listed = parse_site_list(reference)
+        is_one = len(listed) == 1 or (published and published.find_sites_by_name(reference))
         names = (reference,) if is_one else listed
-        if any("/" in it and not (published and published.site_named(it)) for it in names):
-            return _problem(
+        if any("/" in it and not (published and published.find_sites_by_name(it)) for it in names):
+            return _make_tunnel_problem(
                 f"tunnel {reference} names a namespace, but Pangolin's sites have none. Name"
                 " the site alone"
             )
         if not is_one and not all(names):
-            return _problem(f"the list of sites {reference[:80]!r} has an empty name. Remove it")
+            return _make_tunnel_problem(
+                f"the list of sites {reference[:80]!r} has an empty name. Remove it"
+            )
         # A plan from files knows no site, so every name counts as correct.
         if published is None:
-            return ResolvedTunnel(TunnelRef.of_sites(names))
+            return ResolvedTunnel(TunnelRef.from_sites(names))
         sites: list[Site] = []
         for name in names:
-            matches = published.site_named(name)
+            matches = published.find_sites_by_name(name)
             if len(matches) != 1:
-                return _missing(name, matches, published)
-            if why := unusable(matches[0]):
-                return _problem(why)
+                return _make_site_lookup_problem(name, matches, published)
+            if why := describe_unusable_site(matches[0]):
+                return _make_tunnel_problem(why)
             sites += matches
         waiting = "" if all(site.online for site in sites) else OFFLINE
-        ref = TunnelRef.of_sites(site.reference for site in sites)
+        ref = TunnelRef.from_sites(site.reference for site in sites)
         return ResolvedTunnel(ref, self._organization, waiting)
 
-    def not_ready(self, tunnel: ResolvedTunnel) -> str:
+    def describe_unready_tunnel(self, tunnel: ResolvedTunnel) -> str:
         """Return the message for a tunnel of which some or all sites are offline."""
-        sites = self._sites(tunnel.ref)
+        sites = self._list_tunnel_sites(tunnel.ref)
         offline = [site.nice_id for site in sites if not site.online]
         if online := [site.nice_id for site in sites if site.online]:
-            return f"only {', '.join(online)} can answer, because {_are_offline(offline)}"
+            return (
+                f"only {', '.join(online)} can answer, because {_describe_offline_sites(offline)}"
+            )
         return (
-            f"{_are_offline(offline)}. The hosts are published, but do not answer until"
+            f"{_describe_offline_sites(offline)}. The hosts are published, but do not answer until"
             f" {'it' if len(offline) == 1 else 'one'} is online"
         )
 
-    def checks_health(self, tunnel: TunnelRef) -> bool:
+    def can_check_health(self, tunnel: TunnelRef) -> bool:
         """Say whether every known site of a tunnel can check health, as only a newt can."""
-        return all(site.checks for site in self._sites(tunnel))
+        return all(site.checks for site in self._list_tunnel_sites(tunnel))
 
-    def _sites(self, tunnel: TunnelRef) -> list[Site]:
-        return (self._published or Published()).sites_of(tunnel.sites)
+    def _list_tunnel_sites(self, tunnel: TunnelRef) -> list[Site]:
+        return (self._published or Published()).resolve_sites(tunnel.sites)
 
-    def uncovered(self, placement: DomainPlacement) -> Problem | None:
+    def check_domain_coverage(self, placement: DomainPlacement) -> Problem | None:
         """Return a problem if no verified base domain covers a host. Pangolin would accept it."""
         host = placement.host
         org = placement.organization
@@ -127,7 +131,7 @@ class ApiRules(HostRules):
         )
         return Problem(Reason.DOMAIN_NOT_VERIFIED, message, host)
 
-    def reserved(self, host: str) -> Problem | None:
+    def check_host_reservation(self, host: str) -> Problem | None:
         """Return why a host may not be published yet; None if it may.
 
         An operator still publishes the host for this stack, a renamed resource has its name or its
@@ -137,10 +141,10 @@ class ApiRules(HostRules):
             return Problem(Reason.HOST_CONFLICT, message, host)
         live = self._still_with_operator.get(host)
         if live is None:
-            return self._maybe_private(host)
+            return self._check_unread_private_names(host)
         message = (
             f"PangolinResource {'/'.join(live.key)} of this stack still exposes {host} through the"
-            f" operator. List pangolin as well in {wording.setting('targets')}, so that pic takes"
+            f" operator. List pangolin as well in {wording.name_setting('targets')}, so that pic takes"
             " the host over"
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
@@ -155,7 +159,7 @@ class ApiRules(HostRules):
                     f"{live.former_host} is not published yet, because its resource is still"
                     f" becoming {live.host}. Run pic again after this deployment"
                 )
-            elif new_name := renamed(live):
+            elif new_name := get_new_host_name(live):
                 messages[new_name] = (
                     f"someone has renamed the resource of {live.host} to {new_name} in Pangolin's"
                     f" dashboard. pic follows that only if the namespace of {live.host} asks for"
@@ -164,10 +168,10 @@ class ApiRules(HostRules):
                 )
         return messages
 
-    def _maybe_private(self, host: str) -> Problem | None:
+    def _check_unread_private_names(self, host: str) -> Problem | None:
         """Return a problem if pic cannot list the private resources. One may have the name."""
         why = self._snapshot.private_unread
-        if not why or Port.named(host):
+        if not why or Port.parse(host):
             return None
         message = (
             f"{host} is not published yet, because a private resource may have that name. pic"
@@ -175,7 +179,7 @@ class ApiRules(HostRules):
         )
         return Problem(Reason.ACCESS_NOT_MANAGED, message, host, unread=why)
 
-    def taken(
+    def make_conflict_problem(
         self, applicant: Applicant, other: LiveResource, kind: OwnerKind, way_out: str
     ) -> Problem | None:
         """Return the conflict with `other`, a resource in Pangolin that has the applicant's host.
@@ -188,23 +192,23 @@ class ApiRules(HostRules):
         host = applicant.host
         noun = "private resource" if other.pangolin_id.private else "resource"
         if kind is OwnerKind.OTHER_STACK:
-            advice = self._advice_for_other_stack(applicant, other)
+            advice = self._describe_other_stack_remedy(applicant, other)
         elif kind is OwnerKind.EARLIER:
             advice = (
-                f"it belongs to the stack in {wording.setting('adoptFrom')}. Remove the host from"
+                f"it belongs to the stack in {wording.name_setting('adoptFrom')}. Remove the host from"
                 " that stack"
             )
         else:
-            advice = self._advice_for_foreign(applicant, other)
+            advice = self._describe_foreign_remedy(applicant, other)
         if other.refusal:
-            advice = f"{wording.setting('takeOver')} cannot take it over: {other.refusal}"
+            advice = f"{wording.name_setting('takeOver')} cannot take it over: {other.refusal}"
         message = (
             f"the {noun} {other.spec.name!r} ({other.name}) of Pangolin"
             f" already exposes {host}, and {way_out or advice}"
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
 
-    def _advice_for_other_stack(self, applicant: Applicant, other: LiveResource) -> str:
+    def _describe_other_stack_remedy(self, applicant: Applicant, other: LiveResource) -> str:
         """Return what to do about a resource of another stack, which may be abandoned.
 
         The advice names `pic:adoptFrom` only where this stack could adopt the host. If no register
@@ -212,40 +216,40 @@ class ApiRules(HostRules):
         needed too.
         """
         host = applicant.host
-        others = self._memory.other_entries(host) if self._memory else ()
+        others = self._memory.list_other_stack_entries(host) if self._memory else ()
         stack = next((it.stack for it in others if it.is_same_target and not it.entry.gone), "")
         maker = f"stack {stack}" if stack else "another stack of pic"
         way_out = f"{maker} created it. Remove the host from that stack"
-        last = self._memory.last_entry(host) if self._memory else None
+        last = self._memory.find_last_entry(host) if self._memory else None
         if wording.is_component() or (last and last.namespace != applicant.namespace):
             # A stack adopts a host only within its namespace, and a component adopts none.
             return (
                 f"{way_out}. If that stack will never run again, destroy it (see"
-                f" {wording.command('help')} state#an-abandoned-stack)"
+                f" {wording.format_command('help')} state#an-abandoned-stack)"
             )
-        name = stack.partition(".")[2] or naming.stack_of(other.name)
+        name = stack.partition(".")[2] or naming.parse_stack_name(other.name)
         # Of foreign resources, only those of a stack with this stack's name have that label.
         is_of_namesake = STACK_ID_LABEL in other.labels
         if is_of_namesake and not stack:
             return (
                 "a stack with this name and another id created it. Remove the host from that stack."
-                f" If that was this stack, see {wording.command('help')} state#a-new-cluster"
+                f" If that was this stack, see {wording.format_command('help')} state#a-new-cluster"
             )
         if not name or is_of_namesake:
             return way_out
         if (other.pangolin_id.private or applicant.is_private) and not stack:
             return way_out
-        also = "" if stack else f" and {wording.setting('takeOver')} to {host}"
+        also = "" if stack else f" and {wording.name_setting('takeOver')} to {host}"
         return (
-            f"{way_out}. If that stack will never run again, set {wording.setting('adoptFrom')} to"
+            f"{way_out}. If that stack will never run again, set {wording.name_setting('adoptFrom')} to"
             f" {name}{also}"
         )
 
     @cached_property
     def _hindrances(self) -> Mapping[ResourceId, str]:
-        return hindrances(self._snapshot)
+        return find_takeover_hindrances(self._snapshot)
 
-    def _advice_for_foreign(self, applicant: Applicant, other: LiveResource) -> str:
+    def _describe_foreign_remedy(self, applicant: Applicant, other: LiveResource) -> str:
         """Return what to do about a resource that no stack made."""
         noun = "port" if other.port else "host"
         # pic takes a resource over only for a public host.
@@ -253,32 +257,32 @@ class ApiRules(HostRules):
             return _WAY_OUT.format(noun)
         return (
             f"pic did not create it. To keep it, ask the platform team to add {applicant.host} to"
-            f" {wording.setting('takeOver')} (see {wording.command('import')}). Otherwise use"
+            f" {wording.name_setting('takeOver')} (see {wording.format_command('import')}). Otherwise use"
             f" another {noun}, or delete it in Pangolin's dashboard"
         )
 
-    def unknown_member(self, access: Access, host: str) -> Problem | None:
+    def check_members(self, access: Access, host: str) -> Problem | None:
         """Return which role, user or identity provider does not exist, or that pic cannot tell."""
         if access.private and (why := self._snapshot.private_unread):
             message = (
                 f"{host} cannot be private, since pic cannot list the private resources: {why}"
             )
             return Problem(Reason.ACCESS_NOT_MANAGED, message, host, unread=why)
-        problem = members.problem(access, self._published, host)
-        return problem or members.provider_problem(access, self._published, host)
+        problem = members.find_access_problem(access, self._published, host)
+        return problem or members.find_provider_problem(access, self._published, host)
 
     def drop_unknown_members(
         self, access: Access, deployed: Access, host: str
     ) -> tuple[Access, list[Problem]]:
         """Return a live host's access without the unknown names of edited lists, and why."""
-        return members.drop_unknown(access, deployed, self._published, host)
+        return members.drop_unknown_members(access, deployed, self._published, host)
 
-    def canonical(self, access: Access) -> Access:
+    def normalise_users(self, access: Access) -> Access:
         """Return the access with each user spelt as pic reads it back from Pangolin."""
-        return members.canonical(access, self._published)
+        return members.normalise_user_names(access, self._published)
 
 
-def unusable(site: Site) -> str:
+def describe_unusable_site(site: Site) -> str:
     """Return why no host of pic can be on a site; empty if one can."""
     if not site.wireguard:
         return ""
@@ -293,11 +297,11 @@ def can_be_taken_over(row: PublicResource) -> bool:
     return not row.private and (row.http or row.port is not None)
 
 
-def hindrances(snapshot: Snapshot) -> dict[ResourceId, str]:
+def find_takeover_hindrances(snapshot: Snapshot) -> dict[ResourceId, str]:
     """Return why `pic:takeOver` cannot take a resource, with the remedy, for each such resource."""
     rows = (snapshot.published or Published()).resources
     counts = Counter(it.host for it in rows)
-    renamed_hosts = {it.host for it in snapshot.live if renamed(it)}
+    renamed_hosts = {it.host for it in snapshot.live if get_new_host_name(it)}
     renamed_hosts.update(live.former_host for live in snapshot.live if live.former_host)
     found = {}
     for row in rows:
@@ -317,7 +321,7 @@ def hindrances(snapshot: Snapshot) -> dict[ResourceId, str]:
     return found
 
 
-def _are_offline(sites: Sequence[str]) -> str:
+def _describe_offline_sites(sites: Sequence[str]) -> str:
     return (
         f"site {sites[0]} is offline"
         if len(sites) == 1
@@ -325,7 +329,7 @@ def _are_offline(sites: Sequence[str]) -> str:
     )
 
 
-def organization(published: Published) -> Organization:
+def build_organisation(published: Published) -> Organization:
     """Return the organisation with its verified base domains."""
     verified = [domain for domain in published.domains if domain.verified]
     return Organization(
@@ -337,7 +341,7 @@ def organization(published: Published) -> Organization:
     )
 
 
-def taking_over(host: str, row: PublicResource) -> str:
+def describe_operator_takeover(host: str, row: PublicResource) -> str:
     """Return the message that a host moves from its operator to pic."""
     return (
         f"pic takes over {row.nice_id} ({row.name}) of Pangolin, which an operator made for {host}."
@@ -345,7 +349,7 @@ def taking_over(host: str, row: PublicResource) -> str:
     )
 
 
-def unmanaged(resource: Resource, live: LiveResource) -> Notice:
+def make_unmanaged_access_notice(resource: Resource, live: LiveResource) -> Notice:
     """Return the notice that a shared policy controls a host, or that its access is unknown."""
     message = (
         f"pic does not know who has access to {resource.host}: {live.access.why or live.ambiguity}"
@@ -354,30 +358,32 @@ def unmanaged(resource: Resource, live: LiveResource) -> Notice:
         message += f". {DELETE_OTHERS}"
     elif not live.access.why:
         message = (
-            f"{shared_policy(live)}, so pic can only block the host. To let the"
+            f"{describe_shared_policy(live)}, so pic can only block the host. To let the"
             " annotations decide, detach the policy in the dashboard of Pangolin"
         )
     about = resource.owners[0].about if resource.owners else replace(live.about, kind="Resource")
     return Notice(Reason.ACCESS_NOT_MANAGED, about, message, resource.host)
 
 
-def shared_policy(live: LiveResource) -> str:
+def describe_shared_policy(live: LiveResource) -> str:
     """Return which shared policy decides at a host."""
     has = "with" if live.spec.http.sso else "without"
     number = live.policy.shared
     return f"shared policy {number} of Pangolin, {has} sso, controls access to {live.host}"
 
 
-def _problem(message: str) -> Problem:
+def _make_tunnel_problem(message: str) -> Problem:
     return Problem(Reason.TUNNEL_NOT_FOUND, message)
 
 
-def _missing(reference: str, matches: tuple[Site, ...], published: Published) -> Problem:
+def _make_site_lookup_problem(
+    reference: str, matches: tuple[Site, ...], published: Published
+) -> Problem:
     """Return the problem that a reference matches no site, or several sites (`matches`)."""
     names = sorted(site.nice_id for site in matches or published.sites)
     listed = ", ".join(names[:_MOST_NAMES])
     if matches:
-        return _problem(
+        return _make_tunnel_problem(
             f"several sites of organisation {published.org} are named {reference[:80]!r}. Use one"
             f" of their niceIds: {listed}"
         )
@@ -385,6 +391,6 @@ def _missing(reference: str, matches: tuple[Site, ...], published: Published) ->
     others = f"The niceIds of its sites are {listed}. " if names else ""
     message = (
         f"organisation {published.org} has no site {reference[:80]!r}."
-        f" {others}{wording.sentence(remedy)}"
+        f" {others}{wording.format_sentence(remedy)}"
     )
     return Problem(Reason.TUNNEL_NOT_FOUND, message, remedy=remedy)

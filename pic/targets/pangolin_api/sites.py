@@ -15,7 +15,7 @@ from pic.model.published import BY_ID, PublicBackend, Published
 from pic.model.resource_id import ResourceId
 
 
-def site_name(published: Published, number: int) -> str:
+def find_site_name(published: Published, number: int) -> str:
     """Return the reference to a site; its number if it does not exist any more."""
     for site in published.sites:
         if site.id == number:
@@ -23,14 +23,14 @@ def site_name(published: Published, number: int) -> str:
     return f"{BY_ID}{number}"
 
 
-def site_id(published: Published, reference: str) -> int | None:
+def find_site_id(published: Published, reference: str) -> int | None:
     """Return the id of one site of a live or planned tunnel; None if it does not exist."""
     if reference.startswith(BY_ID):
         return int(reference.removeprefix(BY_ID))
     return next((site.id for site in published.sites if site.reference == reference), None)
 
 
-def placed(
+def spread_over_sites(
     published: Published, resource: Resource, number: ResourceId
 ) -> list[tuple[int, Backend]] | None:
     """Return the targets of a resource, each with the id of its site; None if a site is gone.
@@ -41,21 +41,21 @@ def placed(
         number: The id of its live resource; `NO_ID` if it has none.
     """
     spec = resource.spec
-    detail = published.detail(number)
+    detail = published.get_detail(number)
     if detail and (spec.tunnel is None or (resource.held and len(spec.tunnel.sites) > 1)):
         # A killed run may leave a host without a target, or between two sites. If the host has to
         # stay unchanged (`held`), it keeps exactly its live targets.
-        return in_force(detail.targets)
+        return list_enabled_backends(detail.targets)
     if spec.tunnel is None:
         return None
-    ids = [site_id(published, name) for name in spec.tunnel.sites]
+    ids = [find_site_id(published, name) for name in spec.tunnel.sites]
     existing = [it for it in ids if it is not None]
     if existing != ids:
         return None
     return [(site, backend) for site in existing for backend in spec.targets]
 
 
-def folded(
+def merge_across_sites(
     published: Published, backends: Iterable[tuple[int, Backend]]
 ) -> tuple[TunnelRef | None, tuple[Backend, ...]]:
     """Return the sites of some targets, and each backend once: the reverse of `placed`.
@@ -65,17 +65,17 @@ def folded(
     by_site: dict[int, list[Backend]] = defaultdict(list)
     ordered = list(backends)
     if len(ordered) > 1:
-        ordered.sort(key=lambda it: serialise.order(it[1]))
+        ordered.sort(key=lambda it: serialise.rank_backend(it[1]))
     for site, backend in ordered:
         by_site[site].append(backend)
     if len(by_site) == 1:
         [only_site] = by_site
-        return TunnelRef(site_name(published, only_site)), tuple(by_site[only_site])
+        return TunnelRef(find_site_name(published, only_site)), tuple(by_site[only_site])
     # A check that pic did not set is no difference, also where only one site has it.
     distinct_lists = {tuple(replace(it, health=None) for it in own) for own in by_site.values()}
     if len(distinct_lists) != 1:
         return None, tuple(backend for _, backend in ordered)
-    tunnel = TunnelRef.of_sites(site_name(published, site) for site in by_site)
+    tunnel = TunnelRef.from_sites(find_site_name(published, site) for site in by_site)
     merged = []
     # Each site has a copy of each backend, and the copies can differ only in their health check.
     for copies in zip(*by_site.values(), strict=True):
@@ -84,12 +84,12 @@ def folded(
     return tunnel, tuple(merged)
 
 
-def in_force(backends: Iterable[PublicBackend | Backend]) -> list[tuple[int, Backend]]:
+def list_enabled_backends(backends: Iterable[PublicBackend | Backend]) -> list[tuple[int, Backend]]:
     """Return the enabled targets of a live resource, each with the id of its site."""
-    return [(it.site, _as_planned(it)) for it in backends if it.enabled]
+    return [(it.site, _convert_to_planned(it)) for it in backends if it.enabled]
 
 
-def _as_planned(backend: PublicBackend | Backend) -> Backend:
+def _convert_to_planned(backend: PublicBackend | Backend) -> Backend:
     """Return a live target without the fields that a plan lacks, to compare it with the plan."""
     if isinstance(backend, PublicBackend):
         return Backend(backend.ip, backend.port)

@@ -10,7 +10,7 @@ from pic.model.access import NO_ACCESS, as_json
 from pic.model.backends import Backend
 from pic.model.plan import FieldChange, HttpConfig, Spec
 from pic.model.serialise import Json
-from pic.planning.changes import comparable_json, paired, unequal
+from pic.planning.changes import align_backends, find_unequal_fields, serialise_for_comparison
 
 _ADDRESS = attrgetter("ip", "port")
 _BASE_DOMAIN: dict[str, Any] = dict.fromkeys(("domain_name", "domain_id", "subdomain"))
@@ -21,7 +21,7 @@ _LISTED_FIELDS = attrgetter(
 )
 
 
-def between(planned: Spec, live: Spec, *, listed_only: bool) -> Iterator[FieldChange]:
+def compare_specs(planned: Spec, live: Spec, *, listed_only: bool) -> Iterator[FieldChange]:
     """Yield the planned fields whose live value differs.
 
     Args:
@@ -31,12 +31,12 @@ def between(planned: Spec, live: Spec, *, listed_only: bool) -> Iterator[FieldCh
     """
     if (listed_only and _agrees_with_list(planned, live)) or planned == live:
         return
-    new = _comparable(planned, listed_only=listed_only)
-    old = _comparable(live, listed_only=listed_only)
-    old = replace(old, targets=paired(new.targets, old.targets))
-    absent = _null_target_fields((*new.targets, *old.targets))
-    for path, (value, found) in unequal(
-        _api_json(new, absent), _api_json(old, absent), field_paths.SPEC
+    new = _make_comparable(planned, listed_only=listed_only)
+    old = _make_comparable(live, listed_only=listed_only)
+    old = replace(old, targets=align_backends(new.targets, old.targets))
+    absent = _build_null_backend_fields((*new.targets, *old.targets))
+    for path, (value, found) in find_unequal_fields(
+        _serialise_spec(new, absent), _serialise_spec(old, absent), field_paths.SPEC
     ):
         yield FieldChange(path, found, value)
 
@@ -53,7 +53,7 @@ def _agrees_with_list(planned: Spec, live: Spec) -> bool:
     )
 
 
-def _comparable(spec: Spec, *, listed_only: bool) -> Spec:
+def _make_comparable(spec: Spec, *, listed_only: bool) -> Spec:
     """Return a copy of a spec without the fields that must not count as differences.
 
     The base domain is left out, because both specs are for the same host name.
@@ -69,7 +69,7 @@ def _comparable(spec: Spec, *, listed_only: bool) -> Spec:
     return replace(spec, protocol=None, http=http, targets=backends, access=access)
 
 
-def _null_target_fields(backends: tuple[Backend, ...]) -> Json:
+def _build_null_backend_fields(backends: tuple[Backend, ...]) -> Json:
     """Return the keys to set to null in each target that lacks them.
 
     Only the planned keys are compared, so the removal of a rewrite or of a health check shows only
@@ -84,10 +84,12 @@ def _null_target_fields(backends: tuple[Backend, ...]) -> Json:
     return absent
 
 
-def _api_json(spec: Spec, absent: Json) -> Json:
+def _serialise_spec(spec: Spec, absent: Json) -> Json:
     """Return a spec as JSON with its access settings. `absent` has defaults for its targets."""
-    view = comparable_json(spec)
+    view = serialise_for_comparison(spec)
     if "targets" in view:
-        view["targets"] = [{"path": None, **absent, **serialise.target(it)} for it in spec.targets]
+        view["targets"] = [
+            {"path": None, **absent, **serialise.dump_backend(it)} for it in spec.targets
+        ]
     # Empty access settings stay in the JSON, because they ask to delete the live value.
     return {**view, "access": as_json(spec.access)}

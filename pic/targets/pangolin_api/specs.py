@@ -22,7 +22,9 @@ _NO_WHITELIST = Access(emails=())
 _NO_LOGIN = HttpConfig(sso=False, block_access=False)
 
 
-def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made: bool) -> Spec:
+def build_live_spec(
+    published: Published, row: PublicResource, entry: HostEntry, *, is_made: bool
+) -> Spec:
     """Return what a resource is now.
 
     Args:
@@ -31,8 +33,10 @@ def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made
         entry: What pic remembers of its host.
         is_made: Whether its login is meant. Pangolin creates each resource with one.
     """
-    detail = published.detail(row.id)
-    tunnel, backends = sites.folded(published, sites.in_force((detail or row).targets))
+    detail = published.get_detail(row.id)
+    tunnel, backends = sites.merge_across_sites(
+        published, sites.list_enabled_backends((detail or row).targets)
+    )
     enabled = (detail or row).enabled
     if port := row.port:
         return Spec(
@@ -43,10 +47,14 @@ def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made
             http=_NO_LOGIN,
             targets=backends,
         )
-    read = _read_policy(published, row)
-    access = _access(published, detail, entry) if detail else _remembered(row, entry, read)
-    http = _http(published, row, entry, is_made=is_made)
-    if row.name == naming.changing(row.host):
+    read = _get_read_policy(published, row)
+    access = (
+        _merge_read_access(published, detail, entry)
+        if detail
+        else _build_remembered_access(row, entry, read)
+    )
+    http = _build_http_config(published, row, entry, is_made=is_made)
+    if row.name == naming.format_temporary_block_name(row.host):
         # A killed run left its own block. The guard must not take that for one that was asked for.
         enabled = False
         http = replace(http, block_access=entry.block_access)
@@ -57,11 +65,13 @@ def spec(published: Published, row: PublicResource, entry: HostEntry, *, is_made
         tunnel=tunnel,
         http=http,
         targets=backends,
-        access=_as_listed(access, row),
+        access=_correct_access_by_row(access, row),
     )
 
 
-def policy(published: Published, row: PublicResource, entry: HostEntry, has: Spec) -> AccessPolicy:
+def build_live_policy(
+    published: Published, row: PublicResource, entry: HostEntry, has: Spec
+) -> AccessPolicy:
     """Return who gets into a resource. What was not read of it is as pic remembers it.
 
     Args:
@@ -70,8 +80,8 @@ def policy(published: Published, row: PublicResource, entry: HostEntry, has: Spe
         entry: What pic remembers of its host.
         has: What `spec` has returned for it.
     """
-    read = _read_policy(published, row)
-    found = read or policies.listed(row)
+    read = _get_read_policy(published, row)
+    found = read or policies.build_listed_policy(row)
     own = has.policy
     remembered = entry.policy
     # Pangolin shows that there is a lock, and only pic knows from which Secret it was set.
@@ -86,8 +96,8 @@ def policy(published: Published, row: PublicResource, entry: HostEntry, has: Spe
         if not found.is_read(part) and not getattr(found, part):
             source = own if part in own.managed else remembered
             values[part.value] = getattr(source, part) or ()
-    if Part.RULES in found.remembered and remembered.unread(Part.RULES):
-        found = found.failing({Part.RULES: remembered.unread(Part.RULES)})
+    if Part.RULES in found.remembered and remembered.get_unread_reason(Part.RULES):
+        found = found.with_unknown_parts({Part.RULES: remembered.get_unread_reason(Part.RULES)})
     if published.members:
         # Without the lists of the organisation, its roles and users are only ids.
         for name in published.members.unread.keys() & own.managed:
@@ -96,18 +106,18 @@ def policy(published: Published, row: PublicResource, entry: HostEntry, has: Spe
     return replace(found, **values, shared=shared, managed=entry.declared.managed)
 
 
-def unlisted(row: PublicResource) -> str:
+def describe_unknown_login(row: PublicResource) -> str:
     """Return a message if Pangolin's list does not say whether a host has a login; else ""."""
     is_silent = None in (row.sso, row.whitelist) and not row.port
     return "the list of Pangolin does not say whether it has a login" if is_silent else ""
 
 
-def _read_policy(published: Published, row: PublicResource) -> AccessPolicy | None:
+def _get_read_policy(published: Published, row: PublicResource) -> AccessPolicy | None:
     reading = published.readings.get(row.id)
     return reading.policy if reading else None
 
 
-def _access(published: Published, detail: Detail, entry: HostEntry) -> Access:
+def _merge_read_access(published: Published, detail: Detail, entry: HostEntry) -> Access:
     """Return what was read, and what pic has set where Pangolin does not show it."""
     access = members.with_provider_name(detail.access, published)
     unread = (published.members or Members()).unread
@@ -118,10 +128,12 @@ def _access(published: Published, detail: Detail, entry: HostEntry) -> Access:
         access = replace(access, users=tuple(sorted(users)))
     # Without the lists of the organisation, its roles and users are only ids.
     unnamed: dict[str, Any] = dict.fromkeys(unread)
-    return replace(access, **unnamed).filled_from(replace(entry.access, checked=None))
+    return replace(access, **unnamed).with_defaults(replace(entry.access, checked=None))
 
 
-def _remembered(row: PublicResource, entry: HostEntry, read: AccessPolicy | None) -> Access:
+def _build_remembered_access(
+    row: PublicResource, entry: HostEntry, read: AccessPolicy | None
+) -> Access:
     """Return the access of a resource whose settings were not read, from the register's entry.
 
     Rules that were read replace the remembered ones, and a whitelist that the list shows as off is
@@ -135,7 +147,7 @@ def _remembered(row: PublicResource, entry: HostEntry, read: AccessPolicy | None
     return _NO_WHITELIST if access is NO_ACCESS else replace(access, emails=())
 
 
-def _as_listed(access: Access, row: PublicResource) -> Access:
+def _correct_access_by_row(access: Access, row: PublicResource) -> Access:
     """Correct what pic remembers by the locks and the visibility that a resource has."""
     if access is _NO_WHITELIST and not row.private:
         return access
@@ -147,19 +159,19 @@ def _as_listed(access: Access, row: PublicResource) -> Access:
     return replace(access, **parts) if parts else access
 
 
-def _http(
+def _build_http_config(
     published: Published, row: PublicResource, entry: HostEntry, *, is_made: bool
 ) -> HttpConfig:
     """Return the base domain, subdomain, login and block. `is_made` is as in `spec`."""
-    detail = published.detail(row.id)
+    detail = published.get_detail(row.id)
     domains = {domain.id: domain.base for domain in published.domains}
     base = domains.get(detail.domain_id, "") if detail else ""
-    base = base or names.suffix_of(row.host, tuple(domains.values())) or row.host
+    base = base or names.find_longest_domain(row.host, tuple(domains.values())) or row.host
     return HttpConfig(
         base,
-        names.subdomain(row.host, base),
+        names.strip_domain(row.host, base),
         sso=_has_sso(row, detail, entry) if is_made else entry.sso,
-        block_access=_is_blocked(row, _read_policy(published, row), entry),
+        block_access=_is_blocked(row, _get_read_policy(published, row), entry),
         domain_id=detail.domain_id if detail else None,
     )
 

@@ -11,35 +11,37 @@ from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.provider import inputs
 
 
-def decode(host: str, entry: StateResource, published: Published | None) -> Resource:
+def decode_resource(host: str, entry: StateResource, published: Published | None) -> Resource:
     """Return the resource that a deployment declared.
 
     Without the organisation, as for the history, it has only who passes and where requests go.
     """
-    spec = _spec(inputs.decode(entry.inputs), published)
+    spec = _build_spec(inputs.decode(entry.inputs), published)
     namespace, name = entry.key
     return Resource(
         host=host, namespace=namespace, name=name, owners=(), labels={}, spec=spec, held=True
     )
 
 
-def _spec(wanted: Wanted, published: Published | None) -> Spec:
+def _build_spec(wanted: Wanted, published: Published | None) -> Spec:
     """Return the provider's inputs `wanted` as the spec of a plan.
 
     `published` supplies the names of sites, roles and users. Without it, the spec has no tunnel.
     """
     http = HttpConfig(sso=wanted.sso, block_access=wanted.block)
-    placed = [(it.site, _as_planned(wanted, it)) for it in wanted.targets]
+    placed = [(it.site, _convert_to_planned(wanted, it)) for it in wanted.targets]
     if published is None:
         # A backend on several sites is one.
         once = dict.fromkeys(
             Backend(ip=it.ip, port=it.port, method=it.method, path=it.path, match=it.match)
             for _, it in placed
         )
-        parts = access.of_wanted(wanted, None)
+        parts = access.convert_wanted_access(wanted, None)
         return Spec(enabled=wanted.enabled, http=http, targets=tuple(once), access=parts)
-    tunnel, backends = sites.folded(published, placed)
-    parts = members.with_provider_name(access.of_wanted(wanted, published.members), published)
+    tunnel, backends = sites.merge_across_sites(published, placed)
+    parts = members.with_provider_name(
+        access.convert_wanted_access(wanted, published.members), published
+    )
     return Spec(
         enabled=wanted.enabled,
         name=wanted.host,
@@ -51,6 +53,6 @@ def _spec(wanted: Wanted, published: Published | None) -> Spec:
     )
 
 
-def _as_planned(wanted: Wanted, backend: Backend) -> Backend:
+def _convert_to_planned(wanted: Wanted, backend: Backend) -> Backend:
     """Return a backend as a plan has it: without its site, and for a port without a method."""
     return replace(backend, site=0, enabled=True, method=None if wanted.port else backend.method)

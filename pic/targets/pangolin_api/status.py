@@ -6,15 +6,22 @@ from dataclasses import replace
 from pic.cluster.status import StatusRow
 from pic.core.remedies import Deploy
 from pic.model.plan import LiveResource, Spec
-from pic.model.problems import HostProblem, Link, ReadyState, not_in_force, remark, unverified
+from pic.model.problems import (
+    HostProblem,
+    Link,
+    ReadyState,
+    make_not_in_force,
+    make_remark,
+    make_unverified,
+)
 from pic.model.published import PublicResource, Published
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.sources.paths import served_path
+from pic.planning.sources.paths import choose_served_path
 from pic.targets.base.interface import StatusRequest
 from pic.targets.pangolin_api import forwarding, rules
-from pic.targets.pangolin_api.host import renamed
+from pic.targets.pangolin_api.host import get_new_host_name
 from pic.targets.pangolin_api.live import UNLISTED
-from pic.targets.pangolin_api.sites import site_name
+from pic.targets.pangolin_api.sites import find_site_name
 
 DISABLED = "disabled"
 BLOCKED = "blocked"
@@ -23,7 +30,7 @@ _ONLINE = "online"
 _UNHEALTHY = "unhealthy"
 
 
-def rows(request: StatusRequest) -> Iterator[StatusRow]:
+def list_rows(request: StatusRequest) -> Iterator[StatusRow]:
     """Yield a row of `pic status` for each host of this stack.
 
     A host whose paths pic has not read shows those of the plan.
@@ -41,21 +48,25 @@ def rows(request: StatusRequest) -> Iterator[StatusRow]:
                 readiness=ReadyState.READY,
                 is_direct=True,
             )
-            yield row.having(unverified(message))
+            yield row.with_problems(make_unverified(message))
         elif live.pangolin_id:
             planned = specs.get(live.key, Spec(enabled=False))
-            row = _row(live, listed[live.pangolin_id], published, planned)
+            row = _build_row(live, listed[live.pangolin_id], published, planned)
             if (live.namespace, live.host) in request.closed_ports and live.key not in specs:
-                problem = not_in_force("it is still open, although its Service asks to close it")
-                row = row.having(problem.cured_by(Deploy()))
+                problem = make_not_in_force(
+                    "it is still open, although its Service asks to close it"
+                )
+                row = row.with_problems(problem.with_remedy(Deploy()))
             yield row
 
 
-def _row(live: LiveResource, row: PublicResource, published: Published, planned: Spec) -> StatusRow:
+def _build_row(
+    live: LiveResource, row: PublicResource, published: Published, planned: Spec
+) -> StatusRow:
     """Return the status of one host. `row` is its resource as Pangolin's list shows it."""
-    sites = _sites(row, published)
-    problems = [*_problems(live, row, planned), *_of_sites(sites), *_of_targets(row)]
-    detail = published.detail(row.id)
+    sites = _compute_site_states(row, published)
+    problems = [*_check_resource(live, row, planned), *_check_sites(sites), *_check_backends(row)]
+    detail = published.get_detail(row.id)
     sent = detail.forwarding.get(forwarding.PROXY_PROTOCOL) if detail else None
     if sent:
         note = f"it sends {sent}, which its backend must expect: the dashboard sets that"
@@ -76,38 +87,44 @@ def _row(live: LiveResource, row: PublicResource, published: Published, planned:
         phase=phase,
         url=f"{'https' if row.ssl else 'http'}://{live.host}" if has_url else "",
         access="" if live.access.why else live.policy.label,
-        path=served_path((live.spec if live.routing.is_read else planned).targets),
+        path=choose_served_path((live.spec if live.routing.is_read else planned).targets),
         ruled=bool(live.policy.rules or live.policy.shared),
         sites=tuple(sorted(sites.items())) if len(sites) > 1 else (),
         is_direct=True,
-    ).having(*problems)
+    ).with_problems(*problems)
 
 
-def _problems(live: LiveResource, row: PublicResource, planned: Spec) -> Iterator[HostProblem]:
+def _check_resource(
+    live: LiveResource, row: PublicResource, planned: Spec
+) -> Iterator[HostProblem]:
     """Yield whether a resource is disabled, renamed, without HTTPS, or under a shared policy."""
     if not row.enabled:
-        problem = _error("it is disabled in Pangolin", "Enable it in the dashboard")
+        problem = _make_resource_error("it is disabled in Pangolin", "Enable it in the dashboard")
         # A plan that does not mention the switch enables the host.
         if planned.enabled is not False:
-            problem = problem.cured_by(Deploy())
+            problem = problem.with_remedy(Deploy())
         advice = (
             f"{problem.advice}. To keep the host closed, set the annotation"
             " pangolin.ingress.k8s.io/block-access"
         )
         yield replace(problem, advice=advice)
-    if renamed(live):
-        yield _error(f"someone has moved it to {renamed(live)}").cured_by(Deploy())
+    if get_new_host_name(live):
+        yield _make_resource_error(
+            f"someone has moved it to {get_new_host_name(live)}"
+        ).with_remedy(Deploy())
     if not row.ssl and not row.private and not row.port:
-        yield _error("HTTPS is switched off in Pangolin", "Switch it on in the dashboard")
+        yield _make_resource_error(
+            "HTTPS is switched off in Pangolin", "Switch it on in the dashboard"
+        )
     if live.policy.shared:
-        yield remark(rules.shared_policy(live))
+        yield make_remark(rules.describe_shared_policy(live))
 
 
-def _error(message: str, advice: str = "") -> HostProblem:
+def _make_resource_error(message: str, advice: str = "") -> HostProblem:
     return HostProblem(Link.RESOURCE, ReadyState.ERROR, message, advice=advice)
 
 
-def _of_targets(row: PublicResource) -> Iterator[HostProblem]:
+def _check_backends(row: PublicResource) -> Iterator[HostProblem]:
     """Yield a problem if a resource has no enabled backend, or if health checks fail."""
     backends = [backend for backend in row.targets if backend.enabled]
     if not backends:
@@ -121,7 +138,7 @@ def _of_targets(row: PublicResource) -> Iterator[HostProblem]:
         yield HostProblem(Link.ENDPOINTS, state, message, advice=advice)
 
 
-def _sites(row: PublicResource, published: Published) -> Mapping[str, str]:
+def _compute_site_states(row: PublicResource, published: Published) -> Mapping[str, str]:
     """Return the state of each site of a resource, by its niceId."""
     offline = {it.id for it in published.sites if not it.online}
     backends = [backend for backend in row.targets if backend.enabled]
@@ -129,10 +146,10 @@ def _sites(row: PublicResource, published: Published) -> Mapping[str, str]:
     for backend in backends:
         if backend.health == _UNHEALTHY and states[backend.site] == _ONLINE:
             states[backend.site] = _UNHEALTHY
-    return {site_name(published, site): states[site] for site in sorted(states)}
+    return {find_site_name(published, site): states[site] for site in sorted(states)}
 
 
-def _of_sites(sites: Mapping[str, str]) -> Iterator[HostProblem]:
+def _check_sites(sites: Mapping[str, str]) -> Iterator[HostProblem]:
     """Yield a problem for each offline site. It is an error only if all sites are offline."""
     offline = [name for name, state in sites.items() if state == rules.OFFLINE]
     readiness = ReadyState.ERROR if len(offline) == len(sites) else ReadyState.PENDING

@@ -11,19 +11,19 @@ marker, a niceId that begins with `pic-`. From then on, the setting means nothin
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 
-from pic.core.text import enumerated
+from pic.core.text import join_with_and
 from pic.model import names
 from pic.model.notices import Notice, Reason, Ref, Stop
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.policy import MEMBERS, OPEN, PART_LABELS
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
-from pic.model.unmanaged import in_words
+from pic.model.unmanaged import describe_protections
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory, PlanRequest
-from pic.planning.plan import desired_hosts
+from pic.planning.plan import plan_desired_hosts
 from pic.settings.parse import ForeignProtection, Settings
-from pic.settings.stack_file import short_name
+from pic.settings.stack_file import shorten_stack_name
 from pic.targets.pangolin_api import forwarding, rules
 from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.client import naming
@@ -32,7 +32,7 @@ _SETTING = Ref("Setting", "", "takeOver")
 _NOT_PUBLIC = Stop(message="that works only for a public host")
 
 
-def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
+def with_offered_resources(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     """Return a snapshot in which each resource to take over is the live host of its source.
 
     Two trial plans decide. The first leaves the resources out, to find the source that would get
@@ -41,15 +41,15 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     `refusal`.
     """
     published = snapshot.published or Published()
-    named = _named_by_setting(snapshot, settings)
+    named = _select_named_resources(snapshot, settings)
     if not named:
         return snapshot
-    hindrances = rules.hindrances(snapshot)
+    hindrances = rules.find_takeover_hindrances(snapshot)
     rows = {it.host: it for it in named if it.id not in hindrances}
     obstacles: dict[str, Stop] = {}
     other_lives = tuple(it for it in snapshot.live if not it.pangolin_id or it.host not in rows)
 
-    def trial_plan(*lives: LiveResource) -> Iterator[Resource]:
+    def compute_trial_plan(*lives: LiveResource) -> Iterator[Resource]:
         trial = replace(snapshot, live=(*other_lives, *lives))
         # What a proxy's filters mean for a host depends on the login that its resource keeps.
         stack = memory.ownership.stack
@@ -64,17 +64,19 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
             memory=memory,
             knows_logins=bool(lives),
         )
-        host_rules = rules.ApiRules(trial, publishing.still_with_operator(trial, memory, settings))
-        desired = desired_hosts(request, host_rules, NoticeLog())
+        host_rules = rules.ApiRules(trial, publishing.find_operated_hosts(trial, memory, settings))
+        desired = plan_desired_hosts(request, host_rules, NoticeLog())
         # The real plan stops at the conflict, so only a trial finds what else is in the way.
         obstacles.update(desired.obstacles)
         return (it for it in desired.resources if it.host in rows)
 
     # Only planning knows who gets a host: classes, policies and precedence decide.
-    offers = {it.host: _as_live_host_of(published, rows[it.host], it) for it in trial_plan()}
+    offers = {
+        it.host: _build_offered_host(published, rows[it.host], it) for it in compute_trial_plan()
+    }
     taken = {
         offers[it.host].pangolin_id: offers[it.host]
-        for it in trial_plan(*offers.values())
+        for it in compute_trial_plan(*offers.values())
         if it.host in offers and _is_written_to(it, offers[it.host])
     }
     refusals = {
@@ -87,7 +89,7 @@ def offered(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     return replace(snapshot, live=tuple(taken.get(it.pangolin_id, it) for it in lives))
 
 
-def _named_by_setting(snapshot: Snapshot, settings: Settings) -> list[PublicResource]:
+def _select_named_resources(snapshot: Snapshot, settings: Settings) -> list[PublicResource]:
     """Return the resources whose hosts `pic:takeOver` names, unless another stack keeps them.
 
     A resource counts if no stack made it, or if the stack in `pic:adoptFrom` did. Without that
@@ -97,7 +99,7 @@ def _named_by_setting(snapshot: Snapshot, settings: Settings) -> list[PublicReso
     if not settings.take_over:
         return []
     hosts = frozenset(settings.take_over)
-    earlier = short_name(settings.adopt_from)
+    earlier = shorten_stack_name(settings.adopt_from)
     ids = {
         it.pangolin_id
         for it in snapshot.live
@@ -108,7 +110,9 @@ def _named_by_setting(snapshot: Snapshot, settings: Settings) -> list[PublicReso
     return [row for row in rows if row.host in hosts and row.id in ids]
 
 
-def _as_live_host_of(published: Published, row: PublicResource, resource: Resource) -> LiveResource:
+def _build_offered_host(
+    published: Published, row: PublicResource, resource: Resource
+) -> LiveResource:
     """Return Pangolin's resource `row` with the key and the labels of the planned `resource`.
 
     A disabled resource is shown as blocked, so that a plan without a block counts as opening it.
@@ -116,8 +120,8 @@ def _as_live_host_of(published: Published, row: PublicResource, resource: Resour
     entry = HostEntry(row.host, *resource.key)
     # The label with the stack's id stays empty. It would say that a run has created the resource,
     # and so has written a register.
-    labels = resource.owners[0].labels(resource.labels[names.STACK_LABEL], "")
-    live = publishing.of_row(published, row, entry, labels, offered=True)
+    labels = resource.owners[0].make_labels(resource.labels[names.STACK_LABEL], "")
+    live = publishing.convert_row(published, row, entry, labels, offered=True)
     if live.spec.enabled:
         return live
     # pic enables each of its resources, so only a block keeps visitors out as before.
@@ -133,7 +137,7 @@ def _is_written_to(resource: Resource, live: LiveResource) -> bool:
     return not resource.held and resource.key == live.key and not resource.spec.access.private
 
 
-def notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Iterator[Notice]:
+def list_notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Iterator[Notice]:
     """Yield whether the final plan takes or leaves each resource that `pic:takeOver` names.
 
     A host in `conflicts`, or with a change that waits for approval, is not reported as left.
@@ -141,12 +145,14 @@ def notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Ite
     snapshot = request.snapshot
     planned = {it.key: it for it in plan.resources}
     offers = {it.pangolin_id: it for it in snapshot.live if it.offered and it.key in planned}
-    for row in _named_by_setting(snapshot, request.settings):
+    for row in _select_named_resources(snapshot, request.settings):
         title = f"the resource {row.name!r} ({row.nice_id}) of Pangolin"
         if live := offers.get(row.id):
             resource = planned[live.key]
-            kept, _ = forwarding.fates(snapshot.published or Published(), row.id, resource)
-            stays = enumerated(("its id", *kept, *_kept_protection(resource, live)))
+            kept, _ = forwarding.list_kept_and_lost_settings(
+                snapshot.published or Published(), row.id, resource
+            )
+            stays = join_with_and(("its id", *kept, *_describe_kept_protection(resource, live)))
             message = (
                 f"pic takes over {title}. The resource gets a new niceId and name, and the"
                 " backends of the Ingress, route or Service that asks for it. Deleting that"
@@ -158,7 +164,9 @@ def notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Ite
             yield Notice(Reason.LEFT_BEHIND, _SETTING, message, row.host)
 
 
-def left_behind(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -> Iterator[Notice]:
+def list_left_behind_notices(
+    request: PlanRequest, plan: Plan, conflicts: Collection[str]
+) -> Iterator[Notice]:
     """Yield a warning for each resource of others that has a host which pic removes.
 
     The warning lasts while the name stays reserved. A host that a source asks for, or that the
@@ -167,7 +175,7 @@ def left_behind(request: PlanRequest, plan: Plan, conflicts: Collection[str]) ->
     memory = request.memory
     removed = memory.register.hosts.keys() - {*plan.hosts, *conflicts, *request.settings.take_over}
     for live in request.snapshot.live:
-        if live.is_foreign and live.host in removed and memory.entry(live.host):
+        if live.is_foreign and live.host in removed and memory.find_entry(live.host):
             message = (
                 f"this stack no longer exposes {live.host}, but the resource {live.spec.name!r}"
                 f" ({live.name}) of Pangolin still has that host. {rules.DELETE_OTHERS}"
@@ -175,7 +183,7 @@ def left_behind(request: PlanRequest, plan: Plan, conflicts: Collection[str]) ->
             yield Notice(Reason.LEFT_BEHIND, Ref("Host", "", live.host), message, live.host)
 
 
-def _kept_protection(resource: Resource, live: LiveResource) -> Iterator[str]:
+def _describe_kept_protection(resource: Resource, live: LiveResource) -> Iterator[str]:
     """Yield the words for each protection that a resource has now, and keeps after its take-over.
 
     They complete the sentence "The resource keeps ...". pic enables each resource that it takes
@@ -190,10 +198,10 @@ def _kept_protection(resource: Resource, live: LiveResource) -> Iterator[str]:
         yield "its login (sso)"
     if current.blocked and planned.blocked:
         yield "its block" if live.spec.enabled else "a block in place of being disabled"
-    yield from unmanaged(resource, live)
+    yield from describe_unmanaged_protection(resource, live)
 
 
-def unmanaged(resource: Resource, live: LiveResource) -> Iterator[str]:
+def describe_unmanaged_protection(resource: Resource, live: LiveResource) -> Iterator[str]:
     """Yield the words for each protection that a resource keeps, although no annotation sets it.
 
     An example is a password from Pangolin's dashboard. The last item names the settings that pic
@@ -201,8 +209,8 @@ def unmanaged(resource: Resource, live: LiveResource) -> Iterator[str]:
     """
     current = live.policy
     set_by_annotations = resource.spec.policy.managed
-    not_annotated = current.taking(OPEN, set_by_annotations)
-    yield from in_words(not_annotated)
+    not_annotated = current.with_parts_from(OPEN, set_by_annotations)
+    yield from describe_protections(not_annotated)
     unknown = {*current.remembered, *current.unknown}
     if not current.sso:
         # Roles and users matter only with `sso`.

@@ -26,13 +26,13 @@ from pic.planning.desired import Desired
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import unconfirmed_writes
 from pic.planning.ownership.memory import Memory, PlanRequest, matches_settings
-from pic.planning.plan import desired_hosts
+from pic.planning.plan import plan_desired_hosts
 from pic.report.findings import Finding
 from pic.settings.kinds import (
     BY_NAME,
     CONFIG_MAP,
     RESOURCE,
-    register_namespace,
+    choose_register_namespace,
 )
 from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission
@@ -60,10 +60,10 @@ from pic.targets.pangolin_api import (
     take_over,
 )
 from pic.targets.pangolin_api import live as publishing
-from pic.targets.pangolin_api.client.connection import api_key
+from pic.targets.pangolin_api.client.connection import read_api_key
 from pic.targets.pangolin_api.hooks import HOOKS
 from pic.targets.pangolin_api.host import PangolinHost
-from pic.targets.pangolin_api.provider.resource import differences
+from pic.targets.pangolin_api.provider.resource import list_differences
 
 if TYPE_CHECKING:
     from pic.cluster.status import StatusRow
@@ -90,7 +90,7 @@ class PangolinApi(Target):
         """
         if not settings.pangolin_url or raw.published is not None:
             return raw
-        remembered = _known_organisation(raw, settings)
+        remembered = _find_known_organisation(raw, settings)
         interval = timedelta(hours=settings.deep_read_hours)
         last_deep_read = ""
         is_deep_read_due = False
@@ -98,14 +98,14 @@ class PangolinApi(Target):
         resource_segment = ""
         if remembered is not None:
             last_deep_read = remembered.read
-            is_deep_read_due = known.is_due(remembered, raw.now, interval)
+            is_deep_read_due = known.is_deep_read_due(remembered, raw.now, interval)
             if not is_deep_read_due:
                 resource_segment = remembered.resource_segment
         try:
             # Roles, users and private resources are listed only if the cluster uses them.
-            relevant_objects = needs.relevant_objects(raw, settings)
-            extra_lists = needs.of(relevant_objects)
-            published = reading.read(
+            relevant_objects = needs.select_relevant_objects(raw, settings)
+            extra_lists = needs.find_needs(relevant_objects)
+            published = reading.fetch_published(
                 settings, environment, timeouts, resource_segment, needs=extra_lists
             )
         except PangolinError as error:
@@ -126,21 +126,23 @@ class PangolinApi(Target):
         published = snapshot.published
         if published is None:
             return snapshot
-        missing_lists = needs.missing(snapshot, published, plan, request.memory)
-        wanted = detail_levels.what_to_read(snapshot, plan, request.memory, request.read_options)
+        missing_lists = needs.find_unmet_needs(snapshot, published, plan, request.memory)
+        wanted = detail_levels.choose_details_to_read(
+            snapshot, plan, request.memory, request.read_options
+        )
         # No question is asked twice, so that planning ends whatever the answer was.
-        questions = [it for it in wanted if it.level > published.level(it.row.id)]
+        questions = [it for it in wanted if it.level > published.get_level(it.row.id)]
         if missing_lists == needs.NOTHING and not questions:
             return snapshot
         try:
-            reader = reading.connect(
+            reader = reading.open_reader(
                 settings, request.environment, request.timeouts, published.resource_segment
             )
             if missing_lists != needs.NOTHING:
-                more = reading.with_needs(reader, published, missing_lists)
+                more = reading.fetch_needed_lists(reader, published, missing_lists)
             else:
                 hosts = request.reader or host_reading.ApiHostReader(reader, published.members)
-                more = host_reading.answered(
+                more = host_reading.fetch_readings(
                     published, questions, request.recent, hosts, snapshot.now
                 )
         except PangolinError as error:
@@ -148,7 +150,7 @@ class PangolinApi(Target):
             return replace(snapshot, published=None, unread={**snapshot.unread, self.name: why})
         return replace(snapshot, published=more)
 
-    def host_reader(
+    def open_host_reader(
         self,
         published: Published,
         settings: Settings,
@@ -156,25 +158,27 @@ class PangolinApi(Target):
         timeouts: ReadTimeouts | None,
     ) -> host_reading.ApiHostReader:
         """Connect, in order to read single resources."""
-        reader = reading.connect(settings, environment, timeouts, published.resource_segment)
+        reader = reading.open_reader(settings, environment, timeouts, published.resource_segment)
         return host_reading.ApiHostReader(reader, published.members)
 
-    def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
+    def resolve_ownership(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         """Add what Pangolin has to the live resources, with labels on those of this stack."""
-        snapshot = publishing.observed(snapshot, memory, settings)
-        return take_over.offered(snapshot, memory, settings)
+        snapshot = publishing.resolve_ownership(snapshot, memory, settings)
+        return take_over.with_offered_resources(snapshot, memory, settings)
 
-    def status(self, request: StatusRequest) -> Iterator["StatusRow"]:
+    def list_status_rows(self, request: StatusRequest) -> Iterator["StatusRow"]:
         """Yield what Pangolin says of each of our hosts."""
         from pic.targets.pangolin_api import status  # noqa: PLC0415 - only one verb needs it
 
-        return status.rows(request)
+        return status.list_rows(request)
 
-    def exposed(
+    def fetch_exposed_resources(
         self, snapshot: Snapshot, settings: Settings, environment: Mapping[str, str]
     ) -> Sequence[PublicResource]:
         """Return the resources that Pangolin has now."""
-        return reading.listed(settings, environment, snapshot.published or Published())
+        return reading.fetch_current_resources(
+            settings, environment, snapshot.published or Published()
+        )
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Desired:
         """Return the desired state: one resource for each host.
@@ -186,21 +190,21 @@ class PangolinApi(Target):
         snapshot = request.snapshot
         memory = request.memory
         settings = request.settings
-        still_with_operator = publishing.still_with_operator(snapshot, memory, settings)
+        still_with_operator = publishing.find_operated_hosts(snapshot, memory, settings)
         host_rules = rules.ApiRules(snapshot, still_with_operator, memory)
-        desired = desired_hosts(request, host_rules, notices)
+        desired = plan_desired_hosts(request, host_rules, notices)
         asked = unconfirmed_writes.with_access_cleared(desired.resources, snapshot, memory)
         with_losses = tuple(forwarding.with_losses(asked, snapshot))
-        planned = publishing.with_unlisted(snapshot, with_losses)
-        taken_from_operator = publishing.taken_over(snapshot, planned)
+        planned = publishing.with_unlisted_hosts(snapshot, with_losses)
+        taken_from_operator = publishing.find_operator_takeovers(snapshot, planned)
         unmanaged = {
             it.key: it for it in snapshot.live if it.policy.shared or it.access.why or it.ambiguity
         }
         for resource in planned:
             if live := unmanaged.get(resource.key):
-                notices.put(rules.unmanaged(resource, live))
+                notices.put(rules.make_unmanaged_access_notice(resource, live))
             if row := taken_from_operator.get(resource.host):
-                message = rules.taking_over(resource.host, row)
+                message = rules.describe_operator_takeover(resource.host, row)
                 about = Ref("PangolinResource", *resource.key)
                 reason = Reason.RESOURCE_TAKEN_OVER
                 notices.put(Notice(reason, about, message, resource.host))
@@ -210,46 +214,48 @@ class PangolinApi(Target):
         ]
         return replace(desired, resources=planned, unread_lists=(*desired.unread_lists, *unread))
 
-    def finish(
+    def finish_plan(
         self, request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
     ) -> Plan:
         """Report what is taken over, lost or left, and note the last deep read in the register."""
-        notices.put(*take_over.notices(request, plan, desired.conflicts))
-        notices.put(*take_over.left_behind(request, plan, desired.conflicts))
+        notices.put(*take_over.list_notices(request, plan, desired.conflicts))
+        notices.put(*take_over.list_left_behind_notices(request, plan, desired.conflicts))
         # The guard may have held a change for approval, which changes what the host loses.
         resources = forwarding.with_losses(plan.resources, request.snapshot)
         plan = replace(plan, resources=tuple(resources))
         if desired.removal_reasons or plan.held:
             from pic.targets.pangolin_api import deletion_losses  # noqa: PLC0415 - few runs need it
 
-            plan = deletion_losses.add_losses(plan, request, desired)
+            plan = deletion_losses.with_deletion_losses(plan, request, desired)
         if plan.register is None:
             return plan
         memory = request.memory
-        after = known.after(memory.stored, request.snapshot.published, request.settings, memory.now)
+        after = known.compute_after_run(
+            memory.stored, request.snapshot.published, request.settings, memory.now
+        )
         return replace(plan, register=replace(plan.register, known=after))
 
-    def problems(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
+    def check_settings(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
         """Return which of URL, organisation, key and register are missing."""
         needed = (
             (
                 settings.pangolin_url,
-                f"{wording.setting('pangolinUrl')} is not set: set it to the URL of the"
+                f"{wording.name_setting('pangolinUrl')} is not set: set it to the URL of the"
                 " Integration API, such as https://api.example.com",
             ),
             (
                 settings.pangolin_org,
-                f"{wording.setting('pangolinOrg')} is not set: set it to the id of the"
+                f"{wording.name_setting('pangolinOrg')} is not set: set it to the id of the"
                 " organisation, which the dashboard shows in its URL",
             ),
             (
                 settings.stack_id,
-                f"{wording.setting('stackId')} is not set: {wording.step(Init('stackId'))}",
+                f"{wording.name_setting('stackId')} is not set: {wording.advise(Init('stackId'))}",
             ),
             (
-                register_namespace(settings),
+                choose_register_namespace(settings),
                 (
-                    f"{wording.setting('registerNamespace')} is not set, so pic cannot record"
+                    f"{wording.name_setting('registerNamespace')} is not set, so pic cannot record"
                     " which namespace owns a host. Set it to a namespace that only the platform"
                     " team can write to"
                 ),
@@ -257,18 +263,19 @@ class PangolinApi(Target):
         )
         missing = [problem for value, problem in needed if not value]
         try:
-            api_key(environment)
+            read_api_key(environment)
         except PangolinError as error:
             missing.append(str(error))
         return [
-            f"{wording.setting('targets')} has pangolin-api, and {problem}" for problem in missing
+            f"{wording.name_setting('targets')} has pangolin-api, and {problem}"
+            for problem in missing
         ]
 
-    def conditions(self, settings: Settings) -> Mapping[str, str]:
+    def get_connection_settings(self, settings: Settings) -> Mapping[str, str]:
         """Return the URL of the API and the organisation."""
         return {"pangolinUrl": settings.pangolin_url, "pangolinOrg": settings.pangolin_org}
 
-    def review(
+    def review_setup(
         self,
         file: StackFile,
         settings: Settings,
@@ -282,7 +289,7 @@ class PangolinApi(Target):
 
         return setup.review(file, settings, environment, ask, has_site=has_site)
 
-    def permissions(self, settings: Settings) -> Iterator[Permission]:
+    def list_permissions(self, settings: Settings) -> Iterator[Permission]:
         """Yield the Kubernetes permissions with which pic sees an operator and its hosts."""
         kind = BY_NAME[RESOURCE]
         reason = "optional, to see which hosts an operator exposes"
@@ -293,20 +300,20 @@ class PangolinApi(Target):
 
     def declare(self, plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
         """Return the resources of a plan as declarations."""
-        return declaration.declarations(plan, snapshot, settings)
+        return declaration.build_declarations(plan, snapshot, settings)
 
-    def differs(self, old: Raw, new: Raw) -> bool:
+    def has_changed_inputs(self, old: Raw, new: Raw) -> bool:
         """Say whether the provider would find a difference between two sets of inputs.
 
         Two spellings of the same value count as equal.
         """
-        return any(differences(old, new))
+        return any(list_differences(old, new))
 
-    def hooks(self) -> TargetHooks:
+    def load_hooks(self) -> TargetHooks:
         """Return the Events of hosts."""
         return HOOKS
 
-    def at_once(self, plan: Plan, changes: Changes, usual: int) -> int:
+    def choose_parallelism(self, plan: Plan, changes: Changes, usual: int) -> int:
         """Return how many steps the engine may run in parallel: one more for each updated host.
 
         An update may pause until the caches of Pangolin's proxy expire, and must not keep other
@@ -315,7 +322,9 @@ class PangolinApi(Target):
         del plan
         return usual + len(changes.updated)
 
-    def as_deployed(self, resource: Resource, number: int, settings: Settings) -> LiveResource:
+    def predict_live_resource(
+        self, resource: Resource, number: int, settings: Settings
+    ) -> LiveResource:
         """Return a planned resource as pic would read it back with the id `number`."""
         del settings
         labels = resource.labels
@@ -338,18 +347,20 @@ class PangolinApi(Target):
 
     def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:
         """Return a host as the last deployment declared it, from Pulumi's state."""
-        return state.decode(host, entry, published)
+        return state.decode_resource(host, entry, published)
 
     def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
         """Check the plugin, the URL, the key and its actions, sites and base domains."""
         from pic.targets.pangolin_api import doctor, doctor_features  # noqa: PLC0415 - as above
 
-        yield from doctor.examine(context, settings, doctor_features.sources(context, settings))
+        yield from doctor.check_pangolin(
+            context, settings, doctor_features.read_sources(context, settings)
+        )
 
 
-def _known_organisation(raw: RawSnapshot, settings: Settings) -> Known | None:
+def _find_known_organisation(raw: RawSnapshot, settings: Settings) -> Known | None:
     """Return what the register of this stack says of this organisation."""
-    found = register.organisations(raw.objects.get(CONFIG_MAP, ()))
+    found = register.parse_organisations(raw.objects.get(CONFIG_MAP, ()))
     return next((it for it in found if matches_settings(it, settings)), None)
 
 

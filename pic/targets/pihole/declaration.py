@@ -12,25 +12,27 @@ DELETE_TIMEOUT = "5m"
 RECORDS_AT_ONCE = 512
 
 
-def declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
+def build_declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
     """Return the declarations of all records of a plan. The engine imports those that are live."""
     addresses: dict[str, set[str]] = {}
     for live in snapshot.records or ():
         if live.ours:
-            addresses.setdefault(model.record_id(live), set()).add(live.ip)
+            addresses.setdefault(model.make_record_id(live), set()).add(live.ip)
     return Declarations(
         model.RECORD_TYPE,
         "",  # Pulumi.yaml names the plugin, so no version is needed.
         # It reads the password from its environment, so no password enters the state.
-        Provider("pihole", "pihole", provider_config.write(settings, snapshot.cluster_id)),
+        Provider(
+            "pihole", "pihole", provider_config.serialise_settings(settings, snapshot.cluster_id)
+        ),
         DELETE_TIMEOUT,
-        [_declaration(record, addresses) for record in plan.records],
+        [_build_declaration(record, addresses) for record in plan.records],
         RECORDS_AT_ONCE,
     )
 
 
-def _declaration(record: Record, addresses: dict[str, set[str]]) -> Declaration:
-    name = model.record_id(record)
+def _build_declaration(record: Record, addresses: dict[str, set[str]]) -> Declaration:
+    name = model.make_record_id(record)
     # The engine imports a record with another address and then updates it. With several live
     # addresses it could import any of them. So it creates the record, and the provider resolves
     # the conflict.

@@ -10,23 +10,23 @@ from pic.cluster import listing
 from pic.cluster.listing import Timeouts
 from pic.core import wording
 from pic.core.errors import ClusterError, FailureClass, PiholeError
-from pic.core.json_values import Raw, mapping, sequence
+from pic.core.json_values import Raw, as_list, as_map
 from pic.core.remedies import Deploy
-from pic.model.plan import record_id
+from pic.model.plan import make_record_id
 from pic.report.findings import (
     USAGE,
     Finding,
-    failed,
-    passed,
+    make_failure,
+    make_pass,
+    make_skip,
+    make_warning,
     run_check,
-    skipped,
-    warned,
 )
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import PiholeApi, Settings
 from pic.snapshot import register
 from pic.targets.base import plugin_check
-from pic.targets.base.doctor_context import DoctorContext, failed_by
+from pic.targets.base.doctor_context import DoctorContext, make_error_finding
 from pic.targets.pihole import live as record_ownership
 from pic.targets.pihole.client import connect, dns_local, hosts_lines, requests, responses, v6
 from pic.targets.pihole.client import lines as hosts_line
@@ -58,7 +58,7 @@ _STATUS_BEFORE_LOGIN = (200, 401, 403)
 TIMEOUTS = Timeouts(connect=5.0)
 
 
-def examine(
+def check_pihole(
     context: DoctorContext, settings: Settings, sleep: Callable[[float], None] = time.sleep
 ) -> Iterator[Finding]:
     """Yield the findings on the Pi-hole of a stack.
@@ -68,42 +68,44 @@ def examine(
         settings: Where Pi-hole is.
         sleep: Waits between two attempts to log in.
     """
-    yield from run_check(PLUGIN, lambda: plugin_check.examine(context, "pihole", PLUGIN))
+    yield from run_check(
+        PLUGIN, lambda: plugin_check.check_provider_starts(context, "pihole", PLUGIN)
+    )
     http = HttpTimeouts(CONNECT_SECONDS, context.seconds)
     timeouts = connect.SessionTimeouts(LockTimeouts(context.seconds), http, sleep)
     try:
-        client = connect.new_client(settings, timeouts)
-        reached = _interface(client, settings.pihole_api)
+        client = connect.make_client(settings, timeouts)
+        reached = _check_interface(client, settings.pihole_api)
     except PiholeError as error:
-        yield from _no_answer(error)
+        yield from _make_no_response_findings(error)
         return
     yield reached
-    yield _tls(client, settings)
+    yield _check_tls(client, settings)
     try:
         if settings.pihole_api is PiholeApi.V6:
-            secret = connect.password(context.environment)
-            with connect.logged_in(client, secret, timeouts) as session:
+            secret = connect.read_password(context.environment)
+            with connect.lock_and_log_in(client, secret, timeouts) as session:
                 # The session must not stay open while the caller handles a finding.
-                findings = list(_session(session, settings, context.environment))
+                findings = list(_check_after_login(session, settings, context.environment))
             yield from findings
         else:
-            yield from _dns_local(settings, context.environment, timeouts)
+            yield from _check_dns_local(settings, context.environment, timeouts)
     except PiholeError as error:
-        yield failed_by(LOGIN, error)
-        yield from (skipped(name, "the login failed") for name in AFTER_LOGIN)
+        yield make_error_finding(LOGIN, error)
+        yield from (make_skip(name, "the login failed") for name in AFTER_LOGIN)
 
 
-def _no_answer(error: PiholeError) -> Iterator[Finding]:
+def _make_no_response_findings(error: PiholeError) -> Iterator[Finding]:
     # Nothing but the certificate can be a matter of trust before a login.
     failing = TLS if error.kind is FailureClass.AUTH else REACHED
     for name in (REACHED, TLS, LOGIN, *AFTER_LOGIN):
         if name == failing:
-            yield failed_by(name, error)
+            yield make_error_finding(name, error)
         else:
-            yield skipped(name, "Pi-hole does not answer")
+            yield make_skip(name, "Pi-hole does not answer")
 
 
-def _interface(client: PiholeClient, api: PiholeApi) -> Finding:
+def _check_interface(client: PiholeClient, api: PiholeApi) -> Finding:
     """Return that Pi-hole answers with the interface of the settings.
 
     Raises:
@@ -114,127 +116,129 @@ def _interface(client: PiholeClient, api: PiholeApi) -> Finding:
     if response.status not in _STATUS_BEFORE_LOGIN or (is_v6 and "session" not in response.data):
         raise PiholeError(
             f"{client.url} answers, but without the interface {api.value} (HTTP {response.status})."
-            f" Check {wording.setting('piholeUrl')} and {wording.setting('piholeApi')}",
+            f" Check {wording.name_setting('piholeUrl')} and {wording.name_setting('piholeApi')}",
             kind=FailureClass.INVALID if response.status < 500 else FailureClass.TEMPORARY,
         )
-    return passed(REACHED, f"{client.url} answers with the interface {api.value}")
+    return make_pass(REACHED, f"{client.url} answers with the interface {api.value}")
 
 
-def _tls(client: PiholeClient, settings: Settings) -> Finding:
+def _check_tls(client: PiholeClient, settings: Settings) -> Finding:
     if not client.url.startswith("https://"):
         advice = "set an https URL, unless you trust the network"
-        return warned(TLS, "without TLS, pic sends the password as plain text", advice)
+        return make_warning(TLS, "without TLS, pic sends the password as plain text", advice)
     if settings.pihole_insecure:
-        advice = (
-            f"set {wording.setting('piholeCa')} and {wording.setting('piholeServerName')} instead"
-        )
-        return warned(
+        advice = f"set {wording.name_setting('piholeCa')} and {wording.name_setting('piholeServerName')} instead"
+        return make_warning(
             TLS,
-            f"pic accepts any certificate, because of {wording.setting('piholeInsecure')}",
+            f"pic accepts any certificate, because of {wording.name_setting('piholeInsecure')}",
             advice,
         )
-    return passed(TLS, "pic accepts the certificate")
+    return make_pass(TLS, "pic accepts the certificate")
 
 
-def _session(
+def _check_after_login(
     session: Session, settings: Settings, environment: Mapping[str, str]
 ) -> Iterator[Finding]:
     response = session.request("GET", SESSIONS)
     if response.status == 200:
-        yield from _with_sessions(session, response.data)
+        yield from _check_with_session_list(session, response.data)
     elif response.status == 403:
         # FTL 6.9 refuses the list to a password that may only read. The login has worked.
-        yield passed(LOGIN, "Pi-hole accepts the password")
-        yield from run_check(RIGHTS, lambda: _rights_without_sessions(session))
-        yield skipped(SEATS, "Pi-hole does not show its sessions to this password")
+        yield make_pass(LOGIN, "Pi-hole accepts the password")
+        yield from run_check(RIGHTS, lambda: _check_rights_without_sessions(session))
+        yield make_skip(SEATS, "Pi-hole does not show its sessions to this password")
     else:
-        raise responses.refusal(response, "reading its sessions")
-    yield from run_check(RECORDS, lambda: _records(session, settings, environment))
+        raise responses.make_refusal_error(response, "reading its sessions")
+    yield from run_check(RECORDS, lambda: _check_records(session, settings, environment))
 
 
-def _with_sessions(session: Session, content: Raw) -> Iterator[Finding]:
-    entries = [mapping(entry, "session") for entry in sequence(content.get("sessions"), "sessions")]
+def _check_with_session_list(session: Session, content: Raw) -> Iterator[Finding]:
+    entries = [as_map(entry, "session") for entry in as_list(content.get("sessions"), "sessions")]
     own = next((entry for entry in entries if entry.get("current_session") is True), None)
-    password = _password_kind(own)
-    yield passed(LOGIN, f"Pi-hole accepts {password}")
-    yield from run_check(RIGHTS, lambda: _rights(session, password))
-    yield from run_check(SEATS, lambda: _seats(session, len(entries) - (own is not None)))
+    password = _classify_password(own)
+    yield make_pass(LOGIN, f"Pi-hole accepts {password}")
+    yield from run_check(RIGHTS, lambda: _check_rights(session, password))
+    yield from run_check(SEATS, lambda: _check_seats(session, len(entries) - (own is not None)))
 
 
-def _rights_without_sessions(session: Session) -> Iterator[Finding]:
-    if _setting(session, "app_sudo"):
+def _check_rights_without_sessions(session: Session) -> Iterator[Finding]:
+    if _read_api_setting(session, "app_sudo"):
         # An app password could list them now, so this is the CLI password, or a proxy refuses.
-        yield skipped(RIGHTS, "Pi-hole does not show which kind of password this is")
+        yield make_skip(RIGHTS, "Pi-hole does not show which kind of password this is")
     else:
-        yield from _rights(session, APP)
+        yield from _check_rights(session, APP)
 
 
-def _password_kind(session: Mapping[str, object] | None) -> str:
+def _classify_password(session: Mapping[str, object] | None) -> str:
     if session is None:
         # A Pi-hole without a password does not count sessions.
         return ANY
     return CLI if session.get("cli") is True else APP if session.get("app") is True else WEB
 
 
-def _rights(session: Session, password: str) -> Iterator[Finding]:
+def _check_rights(session: Session, password: str) -> Iterator[Finding]:
     problem = ""
     if password == CLI:
-        problem = responses.cli_session_reads_only()
-    elif password == APP and not _setting(session, "app_sudo"):
-        by_variable = _setting(session, "app_sudo", "flags", "env_var") is True
+        problem = responses.describe_read_only_cli_password()
+    elif password == APP and not _read_api_setting(session, "app_sudo"):
+        by_variable = _read_api_setting(session, "app_sudo", "flags", "env_var") is True
         problem = (
-            responses.app_sudo_by_variable() if by_variable else responses.app_session_reads_only()
+            responses.describe_app_sudo_variable()
+            if by_variable
+            else responses.describe_read_only_app_password()
         )
     if problem:
-        yield failed(RIGHTS, problem, exit_code=USAGE)
+        yield make_failure(RIGHTS, problem, exit_code=USAGE)
         return
     try:
         v6.check_rights(session)
     except PiholeError as error:
-        yield failed_by(RIGHTS, error)
+        yield make_error_finding(RIGHTS, error)
         return
-    yield passed(RIGHTS, "pic may write the local DNS records")
+    yield make_pass(RIGHTS, "pic may write the local DNS records")
 
 
-def _seats(session: Session, used: int) -> Iterator[Finding]:
+def _check_seats(session: Session, used: int) -> Iterator[Finding]:
     """Judge the sessions of others: the one of the doctor ends at once."""
-    limit = _setting(session, "max_sessions")
+    limit = _read_api_setting(session, "max_sessions")
     message = f"{used} of {limit} sessions are in use, not counting this check"
     advice = ""
     if limit == 1:
         advice = "raise webserver.api.max_sessions, so that pic and a browser can both log in"
     elif used and limit == used + 1:
         advice = "log out of some sessions in Settings, Web interface / API"
-    yield (warned if advice else passed)(SEATS, message, advice)
+    yield (make_warning if advice else make_pass)(SEATS, message, advice)
 
 
-def _setting(session: Session, name: str, *detail: str) -> object:
+def _read_api_setting(session: Session, name: str, *detail: str) -> object:
     """Return a setting of the API, or with `detail` what Pi-hole says about it."""
     query = "?detailed=true" if detail else ""
     response = session.get(f"{API}/{name}{query}", "reading its configuration")
-    return v6.config_value(response, "webserver", "api", name, *detail)
+    return v6.get_config_value(response, "webserver", "api", name, *detail)
 
 
-def _records(
+def _check_records(
     session: Session, settings: Settings, environment: Mapping[str, str]
 ) -> Iterator[Finding]:
-    rules = hosts_lines.rules_for(settings.cluster_id, settings.stack_id)
+    rules = hosts_lines.make_rules(settings.cluster_id, settings.stack_id)
     pihole = v6.V6(session, rules)
-    lines = pihole.lines()
-    if blocked := _blocking(lines):
-        yield failed(RECORDS, blocked, exit_code=USAGE)
+    lines = pihole.read_lines()
+    if blocked := _describe_blocking_line(lines):
+        yield make_failure(RECORDS, blocked, exit_code=USAGE)
         return
-    records = hosts_lines.records(lines, rules)
+    records = hosts_lines.parse_records(lines, rules)
     if not settings.cluster_id:
         message = (
-            f"{len(records)} records. Without {wording.setting('clusterId')}, pic cannot tell its"
+            f"{len(records)} records. Without {wording.name_setting('clusterId')}, pic cannot tell its"
             " own"
         )
-        yield skipped(RECORDS, message)
+        yield make_skip(RECORDS, message)
         return
-    made = remembered_records(settings, environment)
+    made = read_registered_record_ids(settings, environment)
     # As in a run, the register says which lines of earlier versions are those of this stack.
-    records = record_ownership.judged(records, {it.rpartition("/")[0] for it in made} or None)
+    records = record_ownership.decide_legacy_by_hosts(
+        records, {it.rpartition("/")[0] for it in made} or None
+    )
     legacy = sum(it.legacy for it in records)
     ours = sum(it.ours and not it.legacy for it in records)
     foreign = len(records) - ours - legacy
@@ -242,31 +246,34 @@ def _records(
     message = f"{ours} belong to this {whose}, {foreign} do not"
     if legacy:
         message += f", {legacy} have the marker that all stacks of the cluster share"
-    shadows = pihole.shadows()
+    shadows = pihole.read_shadows()
     shadowed = sorted({it.host for it in records if it.ours and it.host in shadows})
     advice = [
         f"{host} has no effect, because Pi-hole answers with {shadows[host]}" for host in shadowed
     ]
-    advice += [*_fullness(lines, rules), *_lost(sorted(made - set(map(record_id, records))))]
-    advice += _doubtful(lines, rules)
+    advice += [
+        *_describe_long_list(lines, rules),
+        *_describe_lost_records(sorted(made - set(map(make_record_id, records)))),
+    ]
+    advice += _describe_doubtful_lines(lines, rules)
     others = ["pic does not change the records of others"] if foreign else []
-    yield (warned if advice else passed)(RECORDS, message, "; ".join([*others, *advice]))
+    yield (make_warning if advice else make_pass)(RECORDS, message, "; ".join([*others, *advice]))
 
 
-def _lost(names: Sequence[str]) -> Iterator[str]:
+def _describe_lost_records(names: Sequence[str]) -> Iterator[str]:
     """Yield advice on records that Pi-hole has lost, as one does that cannot save them."""
     if names:
         yield (
             f"{len(names)} of pic's records are missing, such as {names[0]}."
-            f" {wording.sentence(Deploy())}. If they disappear at each start of Pi-hole, mount the"
+            f" {wording.format_sentence(Deploy())}. If they disappear at each start of Pi-hole, mount the"
             " folder /etc/pihole and not the file pihole.toml"
         )
 
 
-def _blocking(lines: Sequence[str]) -> str:
+def _describe_blocking_line(lines: Sequence[str]) -> str:
     """Return what is wrong with the first line for which Pi-hole refuses every change."""
     for index, text in enumerate(lines):
-        if problem := hosts_line.problem(text, utf8=True):
+        if problem := hosts_line.describe_problem(text, utf8=True):
             return (
                 f"Pi-hole refuses every change because of dns.hosts[{index}], {text!r}: {problem}."
                 " Correct or remove the line in pihole.toml or in the web interface"
@@ -274,28 +281,30 @@ def _blocking(lines: Sequence[str]) -> str:
     return ""
 
 
-def _doubtful(lines: Sequence[str], rules: hosts_lines.Rules) -> Iterator[str]:
+def _describe_doubtful_lines(lines: Sequence[str], rules: hosts_lines.Rules) -> Iterator[str]:
     """Yield advice on lines that pic has lost to an edit, or that only some Pi-holes accept."""
     for index, text in enumerate(lines):
         line = hosts_line.parse(text)
-        if line and 0 < hosts_line.written_names(line, rules.marker) < len(line.names):
+        if line and 0 < hosts_line.count_written_names(line, rules.marker) < len(line.names):
             yield (
                 f"dns.hosts[{index}], with {line.names[0]}, has more names than pic wrote, so pic"
                 " leaves it alone. Delete the line, put your own names on another, and"
-                f" {wording.step(Deploy())}"
+                f" {wording.advise(Deploy())}"
             )
-        elif hosts_line.problem(text):
+        elif hosts_line.describe_problem(text):
             yield (
                 f"dns.hosts[{index}] has a name that is not ASCII. FTL 6.7 refuses every change"
-                f" because of it, so write it in punycode if {wording.command('up')} fails"
+                f" because of it, so write it in punycode if {wording.format_command('up')} fails"
             )
 
 
-def _fullness(lines: Sequence[str], rules: hosts_lines.Rules) -> Iterator[str]:
+def _describe_long_list(lines: Sequence[str], rules: hosts_lines.Rules) -> Iterator[str]:
     """Yield advice on a list that soon does not fit into one request."""
-    if requests.list_size(lines) > requests.LARGEST_FOR_WEB:
+    if requests.compute_body_size(lines) > requests.LARGEST_FOR_WEB:
         yield 'the list is too long for the page "All settings" to save. Edit pihole.toml instead'
-    share = requests.list_size(hosts_line.compact(lines, rules.marker)) / requests.LARGEST_BODY
+    share = (
+        requests.compute_body_size(hosts_line.compact(lines, rules.marker)) / requests.LARGEST_BODY
+    )
     if share > _NEARLY_FULL:
         yield (
             f"the list takes {share:.0%} of what fits into one request. pic changes a longer"
@@ -303,22 +312,24 @@ def _fullness(lines: Sequence[str], rules: hosts_lines.Rules) -> Iterator[str]:
         )
 
 
-def _dns_local(
+def _check_dns_local(
     settings: Settings, environment: Mapping[str, str], timeouts: connect.SessionTimeouts
 ) -> Iterator[Finding]:
     """Read the records: this interface offers nothing else to check."""
     # Reading needs no cluster id, but a session asks for one.
-    reading = connect.read(settings, settings.cluster_id or "unknown", environment, timeouts)
-    yield passed(LOGIN, "Pi-hole accepts the token")
-    yield skipped(RIGHTS, "this interface shows the rights only at a write")
-    yield skipped(SEATS, "this interface has no sessions")
+    reading = connect.read_contents(
+        settings, settings.cluster_id or "unknown", environment, timeouts
+    )
+    yield make_pass(LOGIN, "Pi-hole accepts the token")
+    yield make_skip(RIGHTS, "this interface shows the rights only at a write")
+    yield make_skip(SEATS, "this interface has no sessions")
     message = (
         f"{len(reading.records)} records. Only the register and the state show which are pic's"
     )
-    yield passed(RECORDS, message)
+    yield make_pass(RECORDS, message)
 
 
-def remembered_records(
+def read_registered_record_ids(
     settings: Settings, environment: Mapping[str, str], timeouts: Timeouts = TIMEOUTS
 ) -> frozenset[str]:
     """Return the ids of the records that the register of the stack has.

@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 
 from pic.backend.state import StackState
-from pic.model.plan import Family, LiveRecord, Snapshot, record_id
+from pic.model.plan import Family, LiveRecord, Snapshot, make_record_id
 from pic.model.register import RegisterStatus
 from pic.planning.dns import requests as dns_requests
 from pic.planning.ownership import markers
@@ -18,7 +18,7 @@ from pic.planning.ownership.memory import Memory
 from pic.settings.parse import PiholeApi, Settings
 
 
-def observed(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
+def decide_owners_by_register(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
     """Return a snapshot in which the register decides whose the DNS records are.
 
     Where there is a register, or the state was read, a record without a marker, or with the one of
@@ -27,12 +27,16 @@ def observed(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot
     if not snapshot.records:
         return snapshot
     if settings.pihole_api is PiholeApi.DNS_LOCAL:
-        return replace(snapshot, records=unmarked(snapshot, memory, settings))
-    snapshot = replace(snapshot, records=markers.with_doubts(snapshot, memory, settings))
-    return replace(snapshot, records=remembered(snapshot, memory))
+        return replace(snapshot, records=decide_unmarked_by_memory(snapshot, memory, settings))
+    snapshot = replace(
+        snapshot, records=markers.list_records_with_doubts(snapshot, memory, settings)
+    )
+    return replace(snapshot, records=decide_legacy_by_memory(snapshot, memory))
 
 
-def observed_in_state(snapshot: Snapshot, state: StackState | None, settings: Settings) -> Snapshot:
+def decide_owners_by_state(
+    snapshot: Snapshot, state: StackState | None, settings: Settings
+) -> Snapshot:
     """Return a snapshot in which the state decides what no marker says; else the same one.
 
     The state lists the records that pic registered, also where the register does not know them.
@@ -40,23 +44,28 @@ def observed_in_state(snapshot: Snapshot, state: StackState | None, settings: Se
     records = snapshot.records or ()
     if settings.pihole_api is not PiholeApi.DNS_LOCAL:
         if any(live.legacy for live in records):
-            return replace(snapshot, records=judged(records, state.unmarked_hosts if state else ()))
+            return replace(
+                snapshot,
+                records=decide_legacy_by_hosts(records, state.unmarked_hosts if state else ()),
+            )
     elif state is not None:
-        marked = claimed(records, {it.host for it in state.records.values()})
+        marked = decide_unmarked_by_hosts(records, {it.host for it in state.records.values()})
         if marked != tuple(records):
             return replace(snapshot, records=marked)
     return snapshot
 
 
-def remembered(snapshot: Snapshot, memory: Memory) -> tuple[LiveRecord, ...]:
+def decide_legacy_by_memory(snapshot: Snapshot, memory: Memory) -> tuple[LiveRecord, ...]:
     """Return the records of a snapshot, decided by what pic remembers, if it does."""
     entries = memory.register.records.values()
     hosts = {entry.host for entry in entries if not entry.gone}
     begun = memory.stored.status is RegisterStatus.READ or snapshot.state is not None
-    return judged(snapshot.records or (), hosts if begun else None)
+    return decide_legacy_by_hosts(snapshot.records or (), hosts if begun else None)
 
 
-def unmarked(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple[LiveRecord, ...]:
+def decide_unmarked_by_memory(
+    snapshot: Snapshot, memory: Memory, settings: Settings
+) -> tuple[LiveRecord, ...]:
     """Return the records of an interface that has no markers, decided by what pic remembers.
 
     The register proves a record only with the address that it remembers: an entry may be older than
@@ -68,17 +77,19 @@ def unmarked(snapshot: Snapshot, memory: Memory, settings: Settings) -> tuple[Li
     hosts = {entry.host for entry in snapshot.state.records} if snapshot.state else set()
     if memory.stored.status is RegisterStatus.READ or snapshot.state is not None:
         entries = {(it.record, it.ip) for it in memory.register.records.values() if not it.gone}
-        return claimed(
-            [replace(it, ours=(record_id(it), it.ip) in entries) for it in records], hosts
+        return decide_unmarked_by_hosts(
+            [replace(it, ours=(make_record_id(it), it.ip) in entries) for it in records], hosts
         )
-    requests = dns_requests.annotated_requests(snapshot, settings)
+    requests = dns_requests.find_annotated_requests(snapshot, settings)
     return tuple(
         replace(record, ours=True, legacy=True) if requests.agree_on(record) else record
         for record in records
     )
 
 
-def claimed(records: Iterable[LiveRecord], hosts: Collection[str]) -> tuple[LiveRecord, ...]:
+def decide_unmarked_by_hosts(
+    records: Iterable[LiveRecord], hosts: Collection[str]
+) -> tuple[LiveRecord, ...]:
     """Return records without markers, with those of the hosts in the state as ours."""
     return tuple(
         replace(it, ours=it.host in hosts or (it.ours and not it.legacy), legacy=False)
@@ -86,7 +97,9 @@ def claimed(records: Iterable[LiveRecord], hosts: Collection[str]) -> tuple[Live
     )
 
 
-def judged(records: Sequence[LiveRecord], hosts: Collection[str] | None) -> tuple[LiveRecord, ...]:
+def decide_legacy_by_hosts(
+    records: Sequence[LiveRecord], hosts: Collection[str] | None
+) -> tuple[LiveRecord, ...]:
     """Return records with those of the earlier marker decided.
 
     A record that is not ours keeps `legacy`, so that a second call may still claim it.
@@ -101,22 +114,22 @@ def judged(records: Sequence[LiveRecord], hosts: Collection[str] | None) -> tupl
     # Where this stack has a record with its own marker, it made no other.
     replaced = {record.key for record in records if record.ours and not record.legacy}
     return tuple(
-        _decided(record, ours=record.host in hosts and record.key not in replaced)
+        _with_legacy_ownership(record, ours=record.host in hosts and record.key not in replaced)
         for record in records
     )
 
 
-def _decided(record: LiveRecord, *, ours: bool) -> LiveRecord:
+def _with_legacy_ownership(record: LiveRecord, *, ours: bool) -> LiveRecord:
     return replace(record, ours=ours, legacy=not ours) if record.legacy else record
 
 
-def own_records(
+def select_own_records(
     state: StackState, records: Sequence[LiveRecord], *, marked: bool = True
 ) -> list[LiveRecord]:
     """Return our records. Where the marker leaves doubt, or there is none, the state decides."""
     declared = {(record.host, Family.of(record.ip)) for record in state.records.values()}
     return [
         it
-        for it in judged(records, state.unmarked_hosts)
+        for it in decide_legacy_by_hosts(records, state.unmarked_hosts)
         if (it.ours and not it.doubt) or ((it.doubt or not marked) and it.key in declared)
     ]

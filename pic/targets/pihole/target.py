@@ -15,7 +15,7 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons, markers
 from pic.planning.ownership.memory import Memory, PlanRequest
 from pic.report.findings import Finding
-from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, watched_namespaces
+from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, list_watched_namespaces
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.settings.permissions import Permission
 from pic.snapshot.assemble import RawSnapshot
@@ -24,7 +24,11 @@ from pic.targets.base.interface import Declarations, ReadTimeouts, Target
 from pic.targets.pihole import declaration
 from pic.targets.pihole.client import connect, http, lock
 from pic.targets.pihole.hooks import HOOKS
-from pic.targets.pihole.live import observed, observed_in_state, own_records
+from pic.targets.pihole.live import (
+    decide_owners_by_register,
+    decide_owners_by_state,
+    select_own_records,
+)
 
 if TYPE_CHECKING:
     from pic.settings.stack_file import StackFile
@@ -47,9 +51,9 @@ class PiholeTarget(Target):
         """Add the records of Pi-hole, or the reason why they could not be read."""
         if not settings.pihole_url:
             return raw
-        session = None if timeouts is None else _session_timeouts(timeouts)
+        session = None if timeouts is None else _make_session_timeouts(timeouts)
         try:
-            reading = connect.read(settings, raw.cluster_id, environment, session)
+            reading = connect.read_contents(settings, raw.cluster_id, environment, session)
         except PiholeError as error:
             why = UnresponsiveTarget(settings.pihole_url, error)
             return replace(raw, unread={**raw.unread, self.name: why})
@@ -57,28 +61,32 @@ class PiholeTarget(Target):
 
     def ping(self, settings: Settings, timeouts: ReadTimeouts) -> bool:
         """Ask Pi-hole, unless a run on this machine is working with it."""
-        return connect.ping(settings, _session_timeouts(replace(timeouts, lock=0.0)))
+        return connect.ping(settings, _make_session_timeouts(replace(timeouts, lock=0.0)))
 
-    def observe(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
+    def resolve_ownership(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
         """Decide by the register whose the records are."""
-        return observed(snapshot, memory, settings)
+        return decide_owners_by_register(snapshot, memory, settings)
 
-    def observe_state(
+    def resolve_ownership_by_state(
         self, snapshot: Snapshot, state: StackState | None, settings: Settings
     ) -> Snapshot:
         """Take the records of the state as ours, if their markers do not say so."""
-        return observed_in_state(snapshot, state, settings)
+        return decide_owners_by_state(snapshot, state, settings)
 
     def plan(self, request: PlanRequest, notices: NoticeLog) -> Desired:
         """Return one record for each host and address family."""
-        desired = dns_records.plan(request.snapshot, request.settings, notices, request.memory)
-        dns_records.report_lost(request, desired.records, notices)
+        desired = dns_records.plan_records(
+            request.snapshot, request.settings, notices, request.memory
+        )
+        dns_records.report_lost_records(request, desired.records, notices)
         live = request.snapshot.records or ()
         url = request.settings.pihole_url
-        notices.put(*markers.notices(live, desired.records, url))
-        return replace(desired, removal_reasons=change_reasons.of_records(request, desired))
+        notices.put(*markers.make_left_record_notices(live, desired.records, url))
+        return replace(
+            desired, removal_reasons=change_reasons.explain_record_removals(request, desired)
+        )
 
-    def problems(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
+    def check_settings(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
         """Return which of URL, address and password are missing."""
         or_url = ", or PIHOLE_URL"
         or_address = ", or DEFAULT_TARGET_IP,"
@@ -86,10 +94,15 @@ class PiholeTarget(Target):
             # A component takes no setting from the environment.
             or_url = or_address = ""
         needed = (
-            (settings.pihole_url, f"{wording.setting('piholeUrl')} is not set: set it{or_url}"),
             (
-                settings.pihole_target_ip or settings.controllers or settings.reads(HTTP_ROUTE),
-                f"{wording.setting('piholeTargetIp')} is not set: set it{or_address} to the IPv4"
+                settings.pihole_url,
+                f"{wording.name_setting('piholeUrl')} is not set: set it{or_url}",
+            ),
+            (
+                settings.pihole_target_ip
+                or settings.controllers
+                or settings.reads_kind(HTTP_ROUTE),
+                f"{wording.name_setting('piholeTargetIp')} is not set: set it{or_address} to the IPv4"
                 " address for records whose Ingress names none. With the value status, each record"
                 " gets the address of its ingress controller",
             ),
@@ -101,12 +114,12 @@ class PiholeTarget(Target):
             ),
         )
         return [
-            f"{wording.setting('targets')} has pihole, and {problem}"
+            f"{wording.name_setting('targets')} has pihole, and {problem}"
             for value, problem in needed
             if not value
         ]
 
-    def review(
+    def review_setup(
         self,
         file: "StackFile",
         settings: Settings,
@@ -119,51 +132,51 @@ class PiholeTarget(Target):
         del file, ask, has_site
         from pic.targets.pihole import setup  # noqa: PLC0415 - only `pic init` needs it
 
-        return setup.review(settings, environment, self.problems(settings, environment))
+        return setup.check_login(settings, environment, self.check_settings(settings, environment))
 
-    def conditions(self, settings: Settings) -> Mapping[str, str]:
+    def get_connection_settings(self, settings: Settings) -> Mapping[str, str]:
         """Return the URL of Pi-hole and the API that pic uses."""
         return {"piholeUrl": settings.pihole_url, "piholeApi": str(settings.pihole_api)}
 
-    def permissions(self, settings: Settings) -> Iterator[Permission]:
+    def list_permissions(self, settings: Settings) -> Iterator[Permission]:
         """Yield `patch` on Ingresses: pic annotates them with the hosts that Pi-hole has."""
         if settings.pihole_annotate:
             kind = BY_NAME[INGRESS]
-            for namespace in watched_namespaces(settings):
+            for namespace in list_watched_namespaces(settings):
                 reason = "to record which hosts Pi-hole has"
                 yield Permission(kind.group, kind.plural, "patch", reason, namespace)
 
     def declare(self, plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
         """Return the records of a plan as declarations."""
-        return declaration.declarations(plan, snapshot, settings)
+        return declaration.build_declarations(plan, snapshot, settings)
 
-    def hooks(self) -> TargetHooks:
+    def load_hooks(self) -> TargetHooks:
         """Return the Events of records."""
         return HOOKS
 
-    def at_once(self, plan: Plan, changes: Changes, usual: int) -> int:
+    def choose_parallelism(self, plan: Plan, changes: Changes, usual: int) -> int:
         """Ask for many steps in a run with records: the provider batches them."""
         return declaration.RECORDS_AT_ONCE if plan.records or changes.records else usual
 
-    def marks(self, settings: Settings) -> bool:
+    def uses_markers(self, settings: Settings) -> bool:
         """Say whether the interface has comments."""
         return settings.pihole_api is not PiholeApi.DNS_LOCAL
 
-    def own_records(
+    def select_own_records(
         self, state: StackState, records: Sequence[LiveRecord], settings: Settings
     ) -> Sequence[LiveRecord]:
         """Return those that a marker or the state proves."""
-        return own_records(state, records, marked=self.marks(settings))
+        return select_own_records(state, records, marked=self.uses_markers(settings))
 
     def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
         """Check that the plugin starts, and that pic can log in to Pi-hole and write there."""
         # It imports the client of Pi-hole, which only `pic doctor` needs here.
         from pic.targets.pihole import doctor  # noqa: PLC0415
 
-        yield from doctor.examine(context, settings)
+        yield from doctor.check_pihole(context, settings)
 
 
-def _session_timeouts(timeouts: ReadTimeouts) -> connect.SessionTimeouts:
+def _make_session_timeouts(timeouts: ReadTimeouts) -> connect.SessionTimeouts:
     # Sending a request may take as long as its answer.
     request = http.HttpTimeouts(timeouts.connect, timeouts.response, timeouts.response)
     return connect.SessionTimeouts(lock.LockTimeouts(timeouts.lock), request)

@@ -10,9 +10,9 @@ from pic.cluster.mailbox import Approval, Mailbox
 from pic.core import logs
 from pic.core.errors import ClusterError
 from pic.core.logs import Log
-from pic.model.register import expired
+from pic.model.register import has_expired
 from pic.run.stack_config import StackConfig
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import choose_register_namespace
 from pic.settings.stack_file import PROJECT
 
 # An approval that found no watcher must not let the same change through weeks later.
@@ -22,10 +22,10 @@ _MOST = 100
 DIGEST = re.compile("[0-9a-f]{12}([0-9a-f]{4})?")
 
 
-def mailbox_of(transport: Transport, config: StackConfig) -> Mailbox:
+def make_mailbox(transport: Transport, config: StackConfig) -> Mailbox:
     """Return the mailbox of a stack."""
     stack = config.label.removeprefix(f"{PROJECT}.")
-    return Mailbox(transport, register_namespace(config.settings), stack)
+    return Mailbox(transport, choose_register_namespace(config.settings), stack)
 
 
 @dataclass
@@ -48,10 +48,10 @@ class PendingApprovals:
         approved = (it.digest for it in self._waiting)
         return ",".join(filter(None, (self.config.settings.acknowledge, *approved)))
 
-    def check(self) -> bool:
+    def refresh(self) -> bool:
         """Read the approvals, and say whether `digests` has changed. This never fails."""
         try:
-            found = [it for it in self._mailbox.approvals() if DIGEST.fullmatch(it.digest)]
+            found = [it for it in self._mailbox.read_approvals() if DIGEST.fullmatch(it.digest)]
         except (StatusError, ClusterError) as error:
             if not self._has_warned:
                 self.log(logs.WARN, f"the watcher cannot read approvals: {error}")
@@ -61,11 +61,11 @@ class PendingApprovals:
             self._has_warned = False
         now = self.transport.now()
         for approval in found:
-            if approval.uid not in self._spent and expired(approval.since, now, VALID):
+            if approval.uid not in self._spent and has_expired(approval.since, now, VALID):
                 self._spent.add(approval.uid)
                 self.log(logs.WARN, f"the approval of the digest {approval.digest} has expired")
         ended = [it for it in found if it.uid in self._spent]
-        self._remove(ended)
+        self._delete_approvals(ended)
         before = self._waiting
         self._waiting = [it for it in found if it not in ended][:_MOST]
         for approval in self._waiting:
@@ -78,14 +78,14 @@ class PendingApprovals:
         spent = self._waiting
         self._waiting = []
         self._spent.update(it.uid for it in spent)
-        self._remove(spent)
+        self._delete_approvals(spent)
         return bool(spent)
 
-    def _remove(self, approvals: list[Approval]) -> None:
+    def _delete_approvals(self, approvals: list[Approval]) -> None:
         for approval in approvals:
             with suppress(StatusError, ClusterError):
-                self._mailbox.remove(approval)
+                self._mailbox.delete_approval(approval)
 
     @property
     def _mailbox(self) -> Mailbox:
-        return mailbox_of(self.transport, self.config)
+        return make_mailbox(self.transport, self.config)

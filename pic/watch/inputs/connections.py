@@ -27,7 +27,7 @@ class Connections:
         self.silent: Mapping[str, TargetError] = {}
         self._stamps = self._read_stamps()
 
-    def have_new_secret(self) -> bool:
+    def poll_secret_files(self) -> bool:
         """Say whether the file of a key or password has changed since the last call."""
         before = self._stamps
         self._stamps = self._read_stamps()
@@ -36,7 +36,7 @@ class Connections:
     def ping(self) -> bool:
         """Ask each target whether it is there, and say whether a silent one is back."""
         silent = {}
-        for target in targets.active(self.settings):
+        for target in targets.load_active_targets(self.settings):
             name = str(target.name)
             try:
                 has_asked = target.ping(self.settings, TIMEOUTS)
@@ -51,11 +51,11 @@ class Connections:
 
     def _read_stamps(self) -> list[tuple[int, ...]]:
         variables = credentials.API_KEY, credentials.PIHOLE_PASSWORD
-        files = [credentials.file_of(it, self.environment) for it in variables]
-        return [_stamp(Path(file)) for file in files if file]
+        files = [credentials.get_file_path(it, self.environment) for it in variables]
+        return [_read_file_stamp(Path(file)) for file in files if file]
 
 
-def _stamp(file: Path) -> tuple[int, ...]:
+def _read_file_stamp(file: Path) -> tuple[int, ...]:
     try:
         # This follows the link that Kubernetes swaps when it updates a mounted Secret.
         status = file.stat()

@@ -21,18 +21,18 @@ from pic.cluster.listing import (
     Listing,
     StatusError,
     list_pages,
-    listing_error,
+    make_listing_error,
     read_register,
-    read_served,
+    read_served_version,
 )
 from pic.core import logs
 from pic.core.errors import ClusterError
-from pic.core.json_values import MalformedError, Raw, integer, mapping, text
+from pic.core.json_values import MalformedError, Raw, as_int, as_map, as_str
 from pic.core.logs import Log
 from pic.settings.kinds import CONFIG_MAP, RESOURCE
 from pic.settings.parse import Settings
 from pic.snapshot import neighbours
-from pic.watch.inputs.store import Objects, ObjectStore, object_key, pack
+from pic.watch.inputs.store import Objects, ObjectStore, format_object_key, pack_object
 
 GONE = 410
 # A page is in memory as maps and lists, which take three times the memory of packed objects.
@@ -90,7 +90,7 @@ class FollowerTimes:
     silence: float = 30.0
     quiet: float = 25.0
 
-    def pause(self, failures: int) -> float:
+    def compute_pause(self, failures: int) -> float:
         """Return the pause after a number of failures in a row.
 
         Half of it is random, so that the followers do not all come back at the same moment.
@@ -101,7 +101,7 @@ class FollowerTimes:
 
 
 @contextmanager
-def following(  # noqa: PLR0913
+def follow_collections(  # noqa: PLR0913
     listings: Sequence[Listing],
     transport: ApiTransport,
     store: ObjectStore,
@@ -123,7 +123,7 @@ def following(  # noqa: PLR0913
         threading.Thread(target=follower.run, name=str(follower.listing)) for follower in followers
     ]
     stopping = threading.Event()
-    asking = partial(_ask_while_quiet, transport, store, times.quiet, stopping)
+    asking = partial(_ping_while_quiet, transport, store, times.quiet, stopping)
     threads.append(threading.Thread(target=asking, name="contact"))
     for thread in threads:
         thread.start()
@@ -137,7 +137,7 @@ def following(  # noqa: PLR0913
             thread.join()
 
 
-def _ask_while_quiet(
+def _ping_while_quiet(
     transport: ApiTransport, store: ObjectStore, quiet: float, stopping: threading.Event
 ) -> None:
     """Keep the time of the last contact current: an API server need not send any bookmark."""
@@ -190,38 +190,38 @@ class Follower:
     def run(self) -> None:
         """Follow the collection until `stop` is called."""
         while not self._stopping.is_set():
-            self._attempt(self._watch if self._version else self._list)
+            self._try_step(self._watch_collection if self._version else self._reload_collection)
 
-    def _attempt(self, step: Callable[[], None]) -> None:
+    def _try_step(self, step: Callable[[], None]) -> None:
         try:
             step()
         except (StatusError, ClusterError, MalformedError) as error:
-            self._handle(error)
+            self._handle_error(error)
 
-    def _handle(self, error: Exception) -> None:
+    def _handle_error(self, error: Exception) -> None:
         self._failures += 1
-        if _status(error) == GONE or self._failures % RELIST_AFTER == 0:
+        if _get_http_status(error) == GONE or self._failures % RELIST_AFTER == 0:
             self._version = ""
         # 410 is part of normal operation: the API server keeps the changes of a few minutes only.
         # So it is not a problem to report, and the first one needs no pause.
-        if _status(error) != GONE:
-            self._report(error)
+        if _get_http_status(error) != GONE:
+            self._report_error(error)
         elif self._failures == 1:
             return
-        self._stopping.wait(self._times.pause(self._failures))
+        self._stopping.wait(self._times.compute_pause(self._failures))
 
-    def _report(self, error: Exception) -> None:
+    def _report_error(self, error: Exception) -> None:
         """Mark the collection as not synced and log why, unless `stop` caused the error."""
         # A connection may break at any time. That is a problem only if the next one fails as well.
         is_normal = isinstance(error, ClusterError) and self._failures == 1
         if not is_normal and not self._stopping.is_set():
             self._store.mark_unsynced(self.listing)
-            self._problems.report(self.listing, self._message(error))
+            self._problems.report(self.listing, self._describe_error(error))
 
-    def _message(self, error: Exception) -> str:
+    def _describe_error(self, error: Exception) -> str:
         if isinstance(error, StatusError):
             verb = "watch" if self._version else "list"
-            return str(listing_error(self.listing, verb, error))
+            return str(make_listing_error(self.listing, verb, error))
         return str(error)
 
     def _read_neighbours(self) -> dict[str, str]:
@@ -233,21 +233,21 @@ class Follower:
     def _is_kept(self, raw: Raw) -> bool:
         return not (self.settings and neighbours.is_left_out(raw, self._neighbours, self.settings))
 
-    def _list(self) -> None:
+    def _reload_collection(self) -> None:
         self._neighbours = self._read_neighbours()
-        objects = read_served(self.listing, self._read)
+        objects = read_served_version(self.listing, self._read_objects)
         self._store.replace(self.listing, objects or {})
         self._problems.clear(self.listing)
         if objects is None:
             # There is nothing to watch until its CRD is installed.
             self._stopping.wait(self._times.longest_pause)
 
-    def _read(self, served: Listing) -> Objects:
+    def _read_objects(self, served: Listing) -> Objects:
         objects: Objects = {}
         version = ""
         for page in list_pages(self._transport, served, PAGE_SIZE):
             kept = filter(self._is_kept, page.items)
-            objects.update((object_key(raw), self._pack(raw)) for raw in kept)
+            objects.update((format_object_key(raw), self._pack_object(raw)) for raw in kept)
             version = page.resource_version
         # Without a version, a watch would start at any later state and miss changes.
         if not version:
@@ -256,7 +256,7 @@ class Follower:
         self._served = served
         return objects
 
-    def _watch(self) -> None:
+    def _watch_collection(self) -> None:
         # Random, so that the watches of all followers do not end at the same moment.
         seconds = int(self._times.watch * (4 + self._times.chance()) / 5)
         # Bookmarks move the version forward while no object changes, so that it does not expire.
@@ -267,14 +267,14 @@ class Follower:
             "timeoutSeconds": seconds,
         }
         path = f"{self._served.path}?{urlencode(query)}"
-        stream = self._transport.stream(path, seconds + self._times.silence)
+        stream = self._transport.open_stream(path, seconds + self._times.silence)
         # The API server has accepted the version, so no change was missed.
         self._store.mark_synced(self.listing)
         self._problems.clear(self.listing)
         try:
             with self._lock:
                 self._stream = stream
-            self._consume(stream)
+            self._consume_stream(stream)
         finally:
             with self._lock:
                 self._stream = None
@@ -283,49 +283,51 @@ class Follower:
         if not self._stopping.is_set() and self._read_neighbours() != self._neighbours:
             self._version = ""
 
-    def _consume(self, stream: Stream) -> None:
+    def _consume_stream(self, stream: Stream) -> None:
         # `stop` may have been called before `_stream` was set, when it could not end the stream.
         if self._stopping.is_set():
             return
         is_silent = True
         for line in stream:
-            self._apply(mapping(line, "the event"))
+            self._apply_event(as_map(line, "the event"))
             self._failures = 0
             is_silent = False
         self._failures = 0
         self._silent_watches = self._silent_watches + 1 if is_silent else 0
         if self._silent_watches:
             # A proxy may end every watch at once. Without a pause that would be a busy loop.
-            self._stopping.wait(self._times.pause(self._silent_watches))
+            self._stopping.wait(self._times.compute_pause(self._silent_watches))
 
-    def _apply(self, event: Raw) -> None:
-        raw = mapping(event.get("object"), "object")
+    def _apply_event(self, event: Raw) -> None:
+        raw = as_map(event.get("object"), "object")
         match event.get("type"):
             case "ADDED" | "MODIFIED":
-                packed = self._pack(raw) if self._is_kept(raw) else None
-                self._store.put(self.listing, object_key(raw), packed)
+                packed = self._pack_object(raw) if self._is_kept(raw) else None
+                self._store.put(self.listing, format_object_key(raw), packed)
             case "DELETED":
-                self._store.put(self.listing, object_key(raw), None)
+                self._store.put(self.listing, format_object_key(raw), None)
             case "BOOKMARK":
                 self._store.record_contact()
             case "ERROR":
                 # A version can also expire during a watch, which has answered with 200 by then.
-                _raise(raw)
+                _raise_status_error(raw)
             case other:
-                raise MalformedError(f"watching {self.listing} gave {text(other)!r}, not an event")
+                raise MalformedError(
+                    f"watching {self.listing} gave {as_str(other)!r}, not an event"
+                )
         # Only now, so that the next watch repeats an event that could not be stored.
-        metadata = mapping(raw.get("metadata"), "metadata")
-        self._version = text(metadata.get("resourceVersion")) or self._version
+        metadata = as_map(raw.get("metadata"), "metadata")
+        self._version = as_str(metadata.get("resourceVersion")) or self._version
 
-    def _pack(self, raw: Raw) -> bytes:
-        return pack(self.listing.kind.name, raw)
+    def _pack_object(self, raw: Raw) -> bytes:
+        return pack_object(self.listing.kind.name, raw)
 
 
-def _raise(raw: Raw) -> None:
+def _raise_status_error(raw: Raw) -> None:
     """Raise the Status object of an ERROR event."""
-    code = integer(raw.get("code")) or 500
-    raise StatusError(code, text(raw.get("message")) or "no reason given")
+    code = as_int(raw.get("code")) or 500
+    raise StatusError(code, as_str(raw.get("message")) or "no reason given")
 
 
-def _status(error: Exception) -> int:
+def _get_http_status(error: Exception) -> int:
     return error.status if isinstance(error, StatusError) else 0

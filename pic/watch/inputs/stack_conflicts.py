@@ -10,15 +10,15 @@ from dataclasses import dataclass
 from pic.cluster import listing
 from pic.cluster.listing import Listing, Transport
 from pic.core.errors import ClusterError
-from pic.core.json_values import Raw, mapping, text
+from pic.core.json_values import Raw, as_map, as_str
 from pic.model import names
 from pic.model.notices import Reason
 from pic.model.plan import Family
-from pic.model.register import bucket_of
+from pic.model.register import choose_bucket
 from pic.planning.ownership.memory import OwnerKind
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import choose_register_namespace
 
 _CONFLICTS = (Reason.HOST_CONFLICT, Reason.RECORD_CONFLICT, Reason.RECORD_EXISTS)
 # A lasting conflict must not make each check read whole registers.
@@ -28,7 +28,7 @@ BUCKETS_A_CHECK = 4
 FOLLOW_UPS = frozenset({1, 2, 3, 4, 6, 8, 12, 16, 32, 64})
 
 
-def contested(context: RunContext) -> frozenset[str]:
+def find_contested_hosts(context: RunContext) -> frozenset[str]:
     """Return the hosts that a plan would expose, or give a record, if another stack let it."""
     conflicts = (it for it in context.plan.notices if it.reason in _CONFLICTS)
     asked = {host for notice in conflicts for host in notice.named_hosts}
@@ -36,10 +36,12 @@ def contested(context: RunContext) -> frozenset[str]:
         return frozenset()
     memory = context.memory
     lives = (it for it in context.snapshot.live if it.host in asked)
-    found = {it.host for it in lives if memory.kind_of(it) is OwnerKind.OTHER_STACK}
+    found = {it.host for it in lives if memory.classify_owner(it) is OwnerKind.OTHER_STACK}
     if others := memory.other_stacks:
-        found |= {it for it in asked if others.hosts(it)}
-        found |= {it for it in asked for family in Family if others.records(f"{it}/{family}")}
+        found |= {it for it in asked if others.list_host_entries(it)}
+        found |= {
+            it for it in asked for family in Family if others.list_record_entries(f"{it}/{family}")
+        }
     return frozenset(found)
 
 
@@ -61,43 +63,43 @@ class StackConflicts:
         self._buckets: dict[str, dict[str, object]] = {}
         self._checks = 0
 
-    def wait_for(self, hosts: frozenset[str], config_maps: Collection[Raw]) -> None:
+    def set_awaited_hosts(self, hosts: frozenset[str], config_maps: Collection[Raw]) -> None:
         """Take the hosts of a new plan, and the registers that it was made from."""
-        digits = {bucket_of(it) for it in hosts}
+        digits = {choose_bucket(it) for it in hosts}
         ordered = [it for it in (*self._buckets, *sorted(digits)) if it in digits]
-        buckets = {digit: self._of_others(config_maps, digit) for digit in ordered}
+        buckets = {digit: self._select_foreign_buckets(config_maps, digit) for digit in ordered}
         if (hosts, buckets) != (self.hosts, self._buckets):
             self._checks = 0
         self.hosts = hosts
         self._buckets = buckets
 
-    def check(self) -> bool:
+    def poll_buckets(self) -> bool:
         """Say whether a host may have become free, by one request."""
         self._checks += 1
         digits = list(self._buckets)[:BUCKETS_A_CHECK]
         before = {digit: self._buckets.pop(digit) for digit in digits}
-        found = self._read(digits) or before
+        found = self._read_buckets(digits) or before
         self._buckets.update(found)
         if found != before:
             self._checks = 0
         return found != before or self._checks in FOLLOW_UPS
 
-    def _read(self, digits: Collection[str]) -> dict[str, dict[str, object]]:
+    def _read_buckets(self, digits: Collection[str]) -> dict[str, dict[str, object]]:
         """Return some buckets; none if they cannot be read, which the next plan reports."""
-        namespace = register_namespace(self.config.settings)
+        namespace = choose_register_namespace(self.config.settings)
         selector = f"{names.BUCKET_LABEL} in ({','.join(digits)})"
         collection = Listing(listing.REGISTER, namespace, selector)
         try:
             bodies = listing.list_objects(self.transport, collection) if namespace else []
         except ClusterError:
             return {}
-        return {digit: self._of_others(bodies, digit) for digit in digits}
+        return {digit: self._select_foreign_buckets(bodies, digit) for digit in digits}
 
-    def _of_others(self, config_maps: Iterable[Raw], digit: str) -> dict[str, object]:
+    def _select_foreign_buckets(self, config_maps: Iterable[Raw], digit: str) -> dict[str, object]:
         found: dict[str, object] = {}
         for body in config_maps:
-            labels = mapping(mapping(body.get("metadata"), "metadata").get("labels"), "labels")
-            stack = text(labels.get(names.STACK_LABEL))
+            labels = as_map(as_map(body.get("metadata"), "metadata").get("labels"), "labels")
+            stack = as_str(labels.get(names.STACK_LABEL))
             if labels.get(names.BUCKET_LABEL) == digit and stack != self.config.label:
                 found[stack] = body.get("data")
         return found

@@ -12,28 +12,28 @@ from dataclasses import dataclass, field
 from typing import overload
 
 from pic.cluster.listing import Listing
-from pic.core.json_values import Raw, mapping, text
+from pic.core.json_values import Raw, as_map, as_str
 from pic.snapshot import projection
 
 Objects = dict[str, bytes]
 """Packed objects by namespace and name."""
 
 
-def pack(kind: str, raw: Raw) -> bytes:
+def pack_object(kind: str, raw: Raw) -> bytes:
     """Return the parts of an object that planning reads, as JSON."""
     # Sorted keys, so that equal objects have equal bytes.
     projected = projection.PROJECTIONS[kind](raw)
     return json.dumps(projected, separators=(",", ":"), sort_keys=True).encode()
 
 
-def object_key(raw: Raw) -> str:
+def format_object_key(raw: Raw) -> str:
     """Return the namespace and name of an object, as `namespace/name`.
 
     Raises:
         MalformedError: The object has no metadata, or they are not a map.
     """
-    metadata = mapping(raw.get("metadata"), "metadata")
-    return f"{text(metadata.get('namespace'))}/{text(metadata.get('name'))}"
+    metadata = as_map(raw.get("metadata"), "metadata")
+    return f"{as_str(metadata.get('namespace'))}/{as_str(metadata.get('name'))}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +54,7 @@ class UnpackedObjects(Sequence[Raw]):
         """Return one object, or a part of the sequence."""
         if isinstance(index, slice):
             return UnpackedObjects(self.packed[index])
-        return mapping(json.loads(self.packed[index]), "object")
+        return as_map(json.loads(self.packed[index]), "object")
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,7 +110,7 @@ class ObjectStore:
             changed = not self._synced[listing] or self._objects[listing] != objects
             self._objects[listing] = objects
             self._synced[listing] = True
-            self._record(changed=changed)
+            self._record_response(changed=changed)
         # Also without a change, because the store may be complete now.
         self._wake()
 
@@ -123,7 +123,7 @@ class ObjectStore:
                 self._weight += math.inf if changed else 0
             else:
                 self._objects[listing][key] = packed
-            self._record(changed=changed)
+            self._record_response(changed=changed)
         if changed:
             self._wake()
 
@@ -149,7 +149,7 @@ class ObjectStore:
         with self._lock:
             was_synced = self._synced[listing]
             self._synced[listing] = True
-            self._record(changed=False)
+            self._record_response(changed=False)
         if not was_synced:
             self._wake()
 
@@ -172,7 +172,7 @@ class ObjectStore:
         with self._lock:
             return self._change_count
 
-    def objects(self) -> tuple[int, Mapping[str, Sequence[Raw]]]:
+    def list_objects(self) -> tuple[int, Mapping[str, Sequence[Raw]]]:
         """Return the number of changes so far, and all objects by kind."""
         with self._lock:
             kinds: dict[str, list[bytes]] = {}
@@ -182,7 +182,7 @@ class ObjectStore:
             unpacked = {kind: UnpackedObjects(packed) for kind, packed in kinds.items()}
             return self._change_count, unpacked
 
-    def _record(self, *, changed: bool) -> None:
+    def _record_response(self, *, changed: bool) -> None:
         self._contact_at = now = self._clock()
         if changed:
             self._change_count += 1

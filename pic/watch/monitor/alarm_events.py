@@ -9,7 +9,7 @@ from pic.cluster.listing import StatusError, Timeouts, Transport
 from pic.core import logs
 from pic.core.errors import ClusterError
 from pic.core.logs import Log
-from pic.core.text import visible
+from pic.core.text import make_visible
 from pic.model.ingress import Owner
 from pic.model.notices import Level
 from pic.model.problems import Risk
@@ -61,17 +61,19 @@ class AlarmEvents:
         due = [key for key in keys if max(self._due_at[key], self._paused_until) <= now]
         # The longest wait first, so that retries do not keep the other Events back.
         due.sort(key=lambda key: self._due_at[key])
-        for key in islice(shares.in_turns(due, lambda key: key[0].namespace), EVENTS_A_ROUND):
-            self._due_at[key] = now + self._post(key)
+        for key in islice(
+            shares.interleave_namespaces(due, lambda key: key[0].namespace), EVENTS_A_ROUND
+        ):
+            self._due_at[key] = now + self._post_event(key)
             self._paused_until = self.clock() + PAUSE_SECONDS
             if self.clock() - now >= ROUND_SECONDS:
                 break
         return max(self._paused_until, min(self._due_at.values(), default=NEVER))
 
-    def _post(self, key: _Key) -> float:
+    def _post_event(self, key: _Key) -> float:
         """Post one Event, and return the seconds until it is due again."""
         source, host, risk, causes = key
-        message = visible(f"{host}: {causes}")
+        message = make_visible(f"{host}: {causes}")
         try:
             events.post(self.transport, source, Level.WARNING, REASONS[risk], message)
         except (StatusError, ClusterError) as error:

@@ -31,34 +31,34 @@ class Alarms:
         self._last_findings = UNKNOWN
         self._is_answering = False
 
-    def evaluated(self, findings: Findings, *, run_follows: bool) -> None:
+    def record_evaluation(self, findings: Findings, *, run_follows: bool) -> None:
         """Take in what an evaluation has found in a new reading of the target."""
         for host, alarm in list(self.raised.items()):
             if host not in findings.risks and findings.have_checked(host, alarm):
                 del self.raised[host]
-                self.log(logs.INFO, ENDED, ingress=_names(alarm), host=host)
+                self.log(logs.INFO, ENDED, ingress=_format_sources(alarm), host=host)
         self._waiting = {}
         for host, finding in findings.risks.items():
             is_new = host not in self.raised and self._tried.get(host) != finding.message
             if is_new and run_follows and host in findings.changing:
                 self._waiting[host] = finding
             else:
-                self._raise(host, finding)
+                self._raise_alarm(host, finding)
         self._tried = {}
         self._is_answering = findings.answered
         if findings.answered:
             self._last_findings = findings
 
-    def run_ended(self, report: RunReport) -> None:
+    def record_run_end(self, report: RunReport) -> None:
         """Raise what a run has failed to mend. The next reading decides about the rest."""
         for host, finding in self._waiting.items():
             if report.has_failed_for(host):
-                self._raise(host, finding)
+                self._raise_alarm(host, finding)
             else:
                 self._tried[host] = finding.message
         self._waiting = {}
 
-    def _raise(self, host: str, finding: ProtectionFault) -> None:
+    def _raise_alarm(self, host: str, finding: ProtectionFault) -> None:
         earlier = self.raised.get(host)
         if earlier and earlier.risk is Risk.NOT_IN_FORCE and finding.risk is Risk.UNVERIFIED:
             # A host that was seen open is no safer because pic cannot read it now.
@@ -66,7 +66,7 @@ class Alarms:
         if earlier and earlier.risk is finding.risk:
             finding = replace(finding, remembered=finding.remembered & earlier.remembered)
         if earlier is None or (earlier.risk, earlier.message) != (finding.risk, finding.message):
-            fields = {"ingress": _names(finding), "host": host, "text": finding.message}
+            fields = {"ingress": _format_sources(finding), "host": host, "text": finding.message}
             self.log(logs.WARN, BEGUN[finding.risk], **fields)
         self.raised[host] = finding
 
@@ -85,5 +85,5 @@ class Alarms:
         )
 
 
-def _names(finding: ProtectionFault) -> str:
+def _format_sources(finding: ProtectionFault) -> str:
     return ",".join(it.about.short for it in finding.sources)

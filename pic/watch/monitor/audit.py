@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pic.core.errors import TargetError
 from pic.model.published import DetailLevel, HostReading, Published, Question
 from pic.model.resource_id import ResourceId
-from pic.planning.detail_levels import ReadMode, ReadOptions, what_to_read
+from pic.planning.detail_levels import ReadMode, ReadOptions, choose_details_to_read
 from pic.run.audit_comparison import AuditComparison
 from pic.run.run_context import RunContext
 from pic.targets.base.interface import HostReader
@@ -53,10 +53,10 @@ class Audit:
 
     @property
     def is_busy(self) -> bool:
-        """Whether `step` has hosts to read."""
+        """Whether `read_next_hosts` has hosts to read."""
         return bool(self._rotation.queue)
 
-    def resync(self) -> None:
+    def begin_turn(self) -> None:
         """Begin a turn with a new budget, unless the last one goes on."""
         self.recent = {}
         self.is_late = self.is_busy
@@ -64,9 +64,9 @@ class Audit:
             self._requests_left = self.budget
             rows = [it.row for it in self._questions.values()]
             urgent = {it.id for it in rows if it.host in self._faulty or not self._is_whole(it.id)}
-            self._rotation.begin(rows, urgent)
+            self._rotation.begin_turn(rows, urgent)
 
-    def step(self, now: str) -> None:
+    def read_next_hosts(self, now: str) -> None:
         """Read the next few hosts.
 
         Raises:
@@ -81,7 +81,7 @@ class Audit:
         if not self.is_busy:
             self._end_turn()
 
-    def planned(
+    def record_plan(
         self, audited: AuditComparison, faulty: Collection[str], protecting: RunContext | None
     ) -> None:
         """Take in a new plan, the hosts that it shows in error, and the plan of a refused run."""
@@ -95,23 +95,23 @@ class Audit:
             self._end_turn()
             return
         to_run = protecting if protecting and not protecting.lacks_hosts else planned
-        whole = what_to_read(
+        whole = choose_details_to_read(
             to_run.snapshot, to_run.plan, to_run.memory, ReadOptions(ReadMode.REPORT)
         )
         self._questions = {it.row.id: it for it in whole}
-        self._rotation.follow(self._questions)
+        self._rotation.set_resources(self._questions)
         self.readings = dict(observed.readings)
         self.doubted = audited.doubted
         self._faulty = faulty
         self._changing = planned.changes.names
-        self._unsettled = _unsettled(planned, (it.row.host for it in whole))
+        self._unsettled = _find_unsettled_hosts(planned, (it.row.host for it in whole))
 
-        self._keep_recent(to_run.snapshot.published or self.published)
+        self._keep_recent_readings(to_run.snapshot.published or self.published)
         if not self.is_busy:
             self._end_turn()
-            self._spend_the_rest()
+            self._spend_remaining_budget()
 
-    def run_ended(self, *, has_deployed: bool) -> None:
+    def record_run_end(self, *, has_deployed: bool) -> None:
         """Forget what the run has outdated. A doubt stays until a run has dealt with it."""
         self._was_deployed = has_deployed
         for resource, question in self._questions.items():
@@ -120,7 +120,7 @@ class Audit:
             if has_deployed and question.row.host in self._changing:
                 self.readings.pop(resource, None)
 
-    def leader_changed(self) -> None:
+    def record_leader_change(self) -> None:
         """End the turn, and let no plan rely on a reading from before another watcher's runs."""
         self._end_turn()
         self.recent = {}
@@ -129,43 +129,43 @@ class Audit:
         """Go on with a new reader, which takes the key as it is now."""
         self._reader = None
 
-    def handover(self, *, is_current: bool) -> Handover:
+    def build_handover(self, *, is_current: bool) -> Handover:
         """Return what the status is made from; the lists only if they have just been read."""
         return Handover(self.readings, self.published if is_current else None)
 
-    def _keep_recent(self, published: Published) -> None:
+    def _keep_recent_readings(self, published: Published) -> None:
         """Keep the readings of a plan, and the deeper ones of a turn that goes on."""
         self.recent = dict(self.recent) if self.is_busy else {}
         for resource, reading in published.readings.items():
             of_turn = self.recent.get(resource)
-            if of_turn is None or not of_turn.answers(reading.question):
+            if of_turn is None or not of_turn.covers(reading.question):
                 self.recent[resource] = reading
 
-    def _spend_the_rest(self) -> None:
+    def _spend_remaining_budget(self) -> None:
         """Read new and changed hosts at once, as far as the budget of this resync lasts."""
         if self._was_deployed and self._requests_left > 0:
             rows = (it.row for it in self._questions.values())
-            self._rotation.begin(it for it in rows if not self._is_whole(it.id))
+            self._rotation.begin_turn(it for it in rows if not self._is_whole(it.id))
         self._was_deployed = False
 
     def _read_batch(self, now: str) -> None:
         if self._reader is None:
             self._reader = self.connect(self.published or Published())
-        size = self._reader.batch_size(self._requests_left)
+        size = self._reader.compute_batch_size(self._requests_left)
         if size == 0:
             self._requests_left = 0
             self._end_turn()
             return
-        batch = self._rotation.take(size)
+        batch = self._rotation.take_batch(size)
         sent = self._reader.requests
         readings = self._reader.read([self._questions[it] for it in batch], now)
         self._requests_left -= self._reader.requests - sent
-        self._rotation.answered(batch)
+        self._rotation.record_response(batch)
         for resource, reading in readings.items():
             earlier = self.readings.get(resource)
             if reading.problem and not (earlier and earlier.problem):
                 # The cause may pass, and the host is in error until it is read again.
-                self._rotation.ask_again(resource)
+                self._rotation.prioritise_resource(resource)
         self.readings.update(readings)
         self.recent.update(readings)
 
@@ -179,7 +179,7 @@ class Audit:
         return reading is not None and reading.question.level is DetailLevel.WHOLE
 
 
-def _unsettled(planned: RunContext, hosts: Iterable[str]) -> set[str]:
+def _find_unsettled_hosts(planned: RunContext, hosts: Iterable[str]) -> set[str]:
     """Return the hosts that the next run may write to."""
     plan = planned.plan
     memory = planned.memory

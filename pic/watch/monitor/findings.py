@@ -8,7 +8,7 @@ from pic.model.knowledge import Basis
 from pic.model.plan import LiveResource
 from pic.model.policy import AccessPolicy, Part
 from pic.model.problems import ReadyState, Risk
-from pic.model.register import moment
+from pic.model.register import parse_time
 from pic.planning.ownership.inventory import Inventory
 from pic.run import plan_log, plan_steps, published_status
 from pic.run.run_context import RunContext
@@ -72,15 +72,15 @@ class Findings:
 UNKNOWN = Findings(answered=False)
 
 
-def of(context: RunContext) -> Findings:
+def collect(context: RunContext) -> Findings:
     """Return what the rows of `pic status` would show."""
-    values = plan_log.invalid_values(context.plan.notices, context.snapshot.ingresses)
+    values = plan_log.collect_invalid_values(context.plan.notices, context.snapshot.ingresses)
     if context.lacks_hosts:
-        waiting = dict(_undeployed(context))
+        waiting = dict(_find_undeployed_protections(context))
         return Findings(waiting, changing=frozenset(waiting), answered=False, invalid_values=values)
     lives = list(Inventory(context.snapshot.live, context.memory).ours)
-    rows = published_status.report(context).rows
-    remembered = _remembered(lives)
+    rows = published_status.build_report(context).rows
+    remembered = _collect_remembered_parts(lives)
     sources = _Sources(context, lives)
     risks = {}
     for row in rows:
@@ -89,12 +89,14 @@ def of(context: RunContext) -> Findings:
             risks[row.host] = ProtectionFault(
                 Risk.NOT_IN_FORCE if is_certain else Risk.UNVERIFIED,
                 "; ".join(it.text for it in problems),
-                sources.of(row.host),
+                sources.find_owners(row.host),
                 remembered.get(row.host, frozenset()),
             )
     errors = frozenset(row.host for row in rows if row.readiness is ReadyState.ERROR)
     changing = context.changes.names & {*errors, *risks}
-    audit = _progress(context, lives) if context.snapshot.schema.partial_list else None
+    audit = (
+        _compute_audit_progress(context, lives) if context.snapshot.schema.partial_list else None
+    )
     return Findings(risks, errors, changing, remembered, audit, invalid_values=values)
 
 
@@ -102,18 +104,18 @@ class _Sources:
     """Finds the objects of the cluster that ask for a host."""
 
     def __init__(self, context: RunContext, lives: list[LiveResource]) -> None:
-        self._existing = context.snapshot.sources_by_key()
+        self._existing = context.snapshot.index_sources()
         self._behind_proxy = context.log.desired.behind_proxy
         self._owners = {it.host: it.sources for it in lives}
         self._owners |= {it.host: it.owners for it in context.plan.resources if it.owners}
 
-    def of(self, host: str) -> tuple[Owner, ...]:
+    def find_owners(self, host: str) -> tuple[Owner, ...]:
         keys = {it.about.key for it in self._owners.get(host, ())}
         keys |= {it.key for it in self._behind_proxy.get(host, ())}
         return tuple(self._existing[key].owner for key in sorted(keys) if key in self._existing)
 
 
-def _remembered(lives: list[LiveResource]) -> dict[str, frozenset[Part]]:
+def _collect_remembered_parts(lives: list[LiveResource]) -> dict[str, frozenset[Part]]:
     # Most hosts have equal sets, and share one to save memory.
     shared: dict[frozenset[Part], frozenset[Part]] = {}
     by_host = {}
@@ -123,23 +125,23 @@ def _remembered(lives: list[LiveResource]) -> dict[str, frozenset[Part]]:
     return by_host
 
 
-def _progress(context: RunContext, lives: list[LiveResource]) -> AuditProgress:
+def _compute_audit_progress(context: RunContext, lives: list[LiveResource]) -> AuditProgress:
     known = [live.routing for live in lives]
     times = [it.at or context.snapshot.now for it in known if it.basis is Basis.READ]
-    oldest = min((moment(it).timestamp() for it in set(times)), default=None)
+    oldest = min((parse_time(it).timestamp() for it in set(times)), default=None)
     return AuditProgress(oldest, len(known) - len(times))
 
 
-def _undeployed(context: RunContext) -> Iterator[tuple[str, ProtectionFault]]:
+def _find_undeployed_protections(context: RunContext) -> Iterator[tuple[str, ProtectionFault]]:
     """Yield the hosts whose new protection waits for a Pangolin that pic cannot read."""
     # The plan of such a context has no hosts. One as from files shows what the sources ask for.
     snapshot = replace(context.snapshot, unread={})
     entries = context.memory.register.hosts
-    for resource in plan_steps.plan_for(context.config, snapshot).resources:
+    for resource in plan_steps.build_plan(context.config, snapshot).resources:
         entry = entries.get(resource.host)
         if entry is None or entry.gone or entry.namespace != resource.namespace:
             continue
-        if added := _added(resource.spec.policy, entry.policy):
+        if added := _find_added_protection(resource.spec.policy, entry.policy):
             message = f"its {added} is not deployed, because pic cannot read Pangolin"
             yield (
                 resource.host,
@@ -147,7 +149,7 @@ def _undeployed(context: RunContext) -> Iterator[tuple[str, ProtectionFault]]:
             )
 
 
-def _added(asked: AccessPolicy, deployed: AccessPolicy) -> str:
+def _find_added_protection(asked: AccessPolicy, deployed: AccessPolicy) -> str:
     if deployed.blocked:
         return ""
     is_added = {

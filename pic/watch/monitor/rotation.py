@@ -28,21 +28,23 @@ class Rotation:
     # Those of the batches that got no answer. Any one of them may be the cause.
     _suspects: set[ResourceId] = field(default_factory=set)
 
-    def follow(self, resources: Collection[ResourceId]) -> None:
+    def set_resources(self, resources: Collection[ResourceId]) -> None:
         """Take in which resources the stack has now."""
         self._asked_in = {it: self._asked_in.get(it, _NEVER_ASKED) for it in resources}
         self._suspects.intersection_update(resources)
         self.queue = [it for it in self.queue if it in resources]
 
-    def begin(self, rows: Iterable[PublicResource], urgent: Collection[ResourceId] = ()) -> None:
+    def begin_turn(
+        self, rows: Iterable[PublicResource], urgent: Collection[ResourceId] = ()
+    ) -> None:
         """Begin a turn through some of the resources."""
         self._turn += 1
-        waiting = [row.id for row in sorted(rows, key=self._place)]
+        waiting = [row.id for row in sorted(rows, key=self._rank_row)]
         # A suspect in front could end every turn at its beginning.
         first = [it for it in waiting if it in urgent and it not in self._suspects][:MOST_URGENT]
         self.queue = first + [it for it in waiting if it not in first]
 
-    def take(self, size: int) -> list[ResourceId]:
+    def take_batch(self, size: int) -> list[ResourceId]:
         """Return the next batch. It counts as asked, and as suspect until it is `answered`."""
         if not self._suspects.isdisjoint(self.queue[:size]):
             size = 1
@@ -52,15 +54,15 @@ class Rotation:
         self._suspects.update(batch)
         return batch
 
-    def answered(self, batch: Iterable[ResourceId]) -> None:
+    def record_response(self, batch: Iterable[ResourceId]) -> None:
         """Note that Pangolin has answered for a whole batch."""
         self._suspects.difference_update(batch)
 
-    def ask_again(self, resource: ResourceId) -> None:
+    def prioritise_resource(self, resource: ResourceId) -> None:
         """Let a resource come early in the next turn."""
         self._asked_in[resource] = _ASK_AGAIN
 
-    def _place(self, row: PublicResource) -> tuple[int, bool, bool, int]:
+    def _rank_row(self, row: PublicResource) -> tuple[int, bool, bool, int]:
         """Sort by the time since the last reading, and then put hosts with a login first."""
         has_login = bool(row.sso or row.whitelist or row.credentials or row.private)
         # The hash differs in each process, so a watcher that often restarts still reads all hosts.

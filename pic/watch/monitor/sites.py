@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterator
 
 from pic.model.notices import Reason
-from pic.model.plan import listed_sites
+from pic.model.plan import parse_site_list
 from pic.model.published import Published
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.claims import Claim
@@ -16,7 +16,7 @@ MOST_MISSING = 20
 LONGEST_NAME = 80
 
 
-def used(context: RunContext) -> frozenset[str]:
+def find_used_sites(context: RunContext) -> frozenset[str]:
     """Return the sites of the hosts by `Site.reference`, and deleted ones as sources name them."""
     published = context.snapshot.published
     plan = context.plan
@@ -24,48 +24,48 @@ def used(context: RunContext) -> frozenset[str]:
         return frozenset()
     tunnels = (it.spec.tunnel for it in plan.resources)
     references = {site for tunnel in tunnels if tunnel for site in tunnel.sites}
-    sites = {site.reference for site in published.sites_of(references)}
+    sites = {site.reference for site in published.resolve_sites(references)}
     if any(notice.reason is Reason.TUNNEL_NOT_FOUND for notice in plan.notices):
-        missing = sorted({name[:LONGEST_NAME] for name in _deleted(context, published)})
+        missing = sorted({name[:LONGEST_NAME] for name in _find_deleted_sites(context, published)})
         sites.update(missing[:MOST_MISSING])
     return frozenset(sites)
 
 
-def _deleted(context: RunContext, published: Published) -> Iterator[str]:
+def _find_deleted_sites(context: RunContext, published: Published) -> Iterator[str]:
     """Yield the missing sites of hosts that pic has published, and a missing default site."""
     # Pangolin deletes the targets with their site, so only the sources still have its name.
     log = FullDecisionLog()
-    plan_steps.plan_for(context.config, context.snapshot, log)
+    plan_steps.build_plan(context.config, context.snapshot, log)
     existing = {site.id for site in published.sites}
     serving = {row.host: {it.site for it in row.targets} & existing for row in published.resources}
     entries = context.memory.register.hosts.values()
     known = {(it.host, namespace) for it in entries for namespace in it.owners}
     known |= {(it.host, it.namespace) for it in context.plan.resources}
     for source in context.snapshot.ingresses:
-        for selected in log.every(Selected, source.key):
-            found, missing = _look_up(selected.tunnel, published)
+        for selected in log.get_decisions(Selected, source.key):
+            found, missing = _resolve_tunnel(selected.tunnel, published)
             is_default = selected.tunnel == context.settings.default_tunnel
-            for claim in log.every(Claim, source.key):
+            for claim in log.get_decisions(Claim, source.key):
                 # A new host, or one that still leads through another site, has only a wrong name.
                 is_elsewhere = bool(serving.get(claim.host, set()) - found)
                 if not is_elsewhere and (is_default or (claim.host, source.namespace) in known):
                     yield from missing
 
 
-def _look_up(tunnel: str, published: Published) -> tuple[set[int], list[str]]:
+def _resolve_tunnel(tunnel: str, published: Published) -> tuple[set[int], list[str]]:
     """Return the ids of the sites of a tunnel, and the names that no site has."""
     # The name of a site may have a comma.
-    names = (tunnel,) if published.site_named(tunnel) else listed_sites(tunnel)
-    found = {site.id for name in names for site in published.site_named(name)}
-    return found, [name for name in names if name and not published.site_named(name)]
+    names = (tunnel,) if published.find_sites_by_name(tunnel) else parse_site_list(tunnel)
+    found = {site.id for name in names for site in published.find_sites_by_name(name)}
+    return found, [name for name in names if name and not published.find_sites_by_name(name)]
 
 
-def online(published: Published | None, references: Collection[str]) -> dict[str, bool]:
+def find_online_states(published: Published | None, references: Collection[str]) -> dict[str, bool]:
     """Return whether each site is online, by its niceId. A site that does not exist is not."""
     if published is None:
         return {}
     states = dict.fromkeys(references, False)
-    for site in published.sites_of(references):
+    for site in published.resolve_sites(references):
         states.pop(site.reference, None)
         # A local site is no tunnel, so nothing reports its state.
         if site.checks or site.wireguard:

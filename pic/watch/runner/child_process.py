@@ -28,7 +28,7 @@ class ChildProcess:
         environment: The environment of the child.
         log: Logs the standard output of the child.
         wake: Called once the child has ended.
-        stdin: Its standard input. `subprocess.PIPE` stays open for `tell`.
+        stdin: Its standard input. `subprocess.PIPE` stays open for `send_input`.
 
     Attributes:
         exit_code: None while the child runs.
@@ -61,7 +61,7 @@ class ChildProcess:
         self._reader = threading.Thread(target=self._log_output, args=(self._process.stdout,))
         self._reader.start()
 
-    def tell(self, text: str) -> None:
+    def send_input(self, text: str) -> None:
         """Write a short text to the standard input of a child that listens, and close that."""
         # The exit code reports a child that has ended.
         if (pipe := self._process.stdin) and not pipe.closed:
@@ -80,7 +80,7 @@ class ChildProcess:
 
     def wait(self) -> int:
         """Wait until the child has ended, and return its exit code."""
-        self.tell("")
+        self.send_input("")
         self._reader.join()
         return self._process.wait()
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 
 from pic.core import logs
 from pic.core.errors import FailedError, RefusedError, SettingsError
-from pic.core.json_values import Raw, integer, mapping, sequence, string_map, text
+from pic.core.json_values import Raw, as_int, as_list, as_map, as_str, as_str_map
 from pic.run.plan_log import LogLine
 
 RATE_LIMITED = "rateLimited"
@@ -50,38 +50,38 @@ class RunReport:
         return host in self.failed_hosts
 
 
-def read(content: str, exit_code: int) -> RunReport:
+def parse(content: str, exit_code: int) -> RunReport:
     """Read a report; if it is missing or malformed, only the exit code of the process counts."""
     try:
-        return _parse(mapping(json.loads(content), "the report"), exit_code)
+        return _build_report(as_map(json.loads(content), "the report"), exit_code)
     except ValueError:
         raw = {"version": 1, "exitCode": exit_code, "error": "the run ended without a report"}
-        return _parse(raw, exit_code)
+        return _build_report(raw, exit_code)
 
 
-def _parse(raw: Raw, exit_code: int) -> RunReport:
+def _build_report(raw: Raw, exit_code: int) -> RunReport:
     failures = [
-        mapping(failure, "failures[]") for failure in sequence(raw.get("failures"), "failures")
+        as_map(failure, "failures[]") for failure in as_list(raw.get("failures"), "failures")
     ]
-    classes = {text(failure.get("class")) for failure in failures}
+    classes = {as_str(failure.get("class")) for failure in failures}
     waits = [
-        integer(it.get("retryAfter")) or 0 for it in failures if it.get("class") == RATE_LIMITED
+        as_int(it.get("retryAfter")) or 0 for it in failures if it.get("class") == RATE_LIMITED
     ]
-    unfinished = frozenset(map(text, sequence(raw.get("unfinished"), "unfinished")))
+    unfinished = frozenset(map(as_str, as_list(raw.get("unfinished"), "unfinished")))
     return RunReport(
         exit_code,
         retry_after=max(waits, default=None),
         temporary=bool(unfinished) or _is_temporary(exit_code, classes),
-        deployed=mapping(raw.get("deployed"), "deployed") or None if exit_code == 0 else None,
+        deployed=as_map(raw.get("deployed"), "deployed") or None if exit_code == 0 else None,
         raw=raw,
-        lines=tuple(_line(mapping(it, "log[]")) for it in sequence(raw.get("log"), "log")),
-        failed_hosts=unfinished.union(text(failure.get("host")) for failure in failures),
+        lines=tuple(_parse_log_line(as_map(it, "log[]")) for it in as_list(raw.get("log"), "log")),
+        failed_hosts=unfinished.union(as_str(failure.get("host")) for failure in failures),
     )
 
 
-def _line(raw: Raw) -> LogLine:
-    level = integer(raw.get("level")) or logs.WARN
-    return LogLine(level, text(raw.get("message")), string_map(raw.get("fields"), "log[].fields"))
+def _parse_log_line(raw: Raw) -> LogLine:
+    level = as_int(raw.get("level")) or logs.WARN
+    return LogLine(level, as_str(raw.get("message")), as_str_map(raw.get("fields"), "log[].fields"))
 
 
 def _is_temporary(exit_code: int, classes: set[str]) -> bool:

@@ -66,7 +66,7 @@ class Runs:
 
     @property
     def running(self) -> bool:
-        """A run has started, and `check` has not returned its report yet."""
+        """A run has started, and `poll` has not returned its report yet."""
         return self._run is not None
 
     def start(self, now: float, doubted: Collection[ResourceId] = ()) -> None:
@@ -76,7 +76,7 @@ class Runs:
         environment = {**self.environment, watched_run.VARIABLE: "1"}
         process = ChildProcess(command, environment, self.log, self.wake, stdin=subprocess.PIPE)
         self._run = _Run(process, folder, deadline=now + self.limits.run)
-        process.tell(watched_run.encode(doubted))
+        process.send_input(watched_run.format_start_line(doubted))
 
     def stop(self, now: float, reason: str) -> None:
         """Ask the run to stop, unless it was asked before."""
@@ -88,13 +88,13 @@ class Runs:
             run.deadline = now + self.limits.grace
             run.interrupted = True
 
-    def check(self, now: float) -> tuple[RunReport | None, float]:
+    def poll(self, now: float) -> tuple[RunReport | None, float]:
         """Return the report if the run has ended, and when to check again otherwise."""
         run = self._run
         if run is None:
             return None, now
         if run.process.exit_code is not None:
-            return self._finish(run), now
+            return self._finish_run(run), now
         if now >= run.deadline and run.interrupted:
             self.log(logs.ERROR, f"killing the run: it did not stop within {self.limits.grace:g} s")
             run.process.terminate()
@@ -102,11 +102,11 @@ class Runs:
             self.stop(now, f"it takes longer than {self.limits.run:g} s")
         return None, run.deadline
 
-    def _finish(self, run: _Run) -> RunReport:
+    def _finish_run(self, run: _Run) -> RunReport:
         exit_code = run.process.wait()
         # A run that was killed has written no report.
         file = Path(run.folder.name) / REPORT_FILE
         content = file.read_text(encoding="utf-8") if file.exists() else ""
         run.folder.cleanup()
         self._run = None
-        return run_report.read(content, exit_code)
+        return run_report.parse(content, exit_code)

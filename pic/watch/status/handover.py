@@ -32,7 +32,7 @@ class Handover:
 
 
 @contextmanager
-def as_file(handover: Handover) -> Iterator[IO[bytes]]:
+def write_temporary_file(handover: Handover) -> Iterator[IO[bytes]]:
     """Yield a file to start the process with. A pipe would block until that has loaded."""
     with tempfile.TemporaryFile() as file:
         pickle.dump(handover, file)

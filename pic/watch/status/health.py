@@ -57,22 +57,22 @@ class Health:
         self._values = MetricValues(version)
         self._sites_read_at = now
 
-    def beat(self, now: float) -> None:
+    def record_beat(self, now: float) -> None:
         """Report that the loop has begun another round."""
         with self._lock:
             self._state.beat_at = now
 
-    def contact(self, now: float) -> None:
+    def record_contact(self, now: float) -> None:
         """Report that the API server has answered."""
         with self._lock:
             self._state.contact_at = now
 
-    def synced(self, kind: str, *, ok: bool) -> None:
+    def record_sync(self, kind: str, *, ok: bool) -> None:
         """Report whether the store has all objects of a kind."""
         with self._lock:
             self._state.synced[kind] = ok
 
-    def leading(self, *, yes: bool, obstacle: str = "") -> None:
+    def record_leadership(self, *, yes: bool, obstacle: str = "") -> None:
         """Report whether this watcher leads; without an election it does.
 
         A standby drops the values that it had as the leader, because the new leader reports them.
@@ -103,32 +103,36 @@ class Health:
             self._state.obstacle = obstacle
             self._values.leader = yes
 
-    def leader_seen(self, *, is_live: bool) -> None:
+    def record_other_leader(self, *, is_live: bool) -> None:
         """Report whether another watcher has lately renewed the Lease."""
         with self._lock:
             self._state.has_live_leader = is_live
 
-    def targets_read(self, unread: Mapping[str, TargetError]) -> None:
+    def record_unread_targets(self, unread: Mapping[str, TargetError]) -> None:
         """Report which targets an evaluation could not read."""
         with self._lock:
-            self._state.unread = {name: faults.unanswered(it) for name, it in unread.items()}
+            self._state.unread = {
+                name: faults.make_unresponsive_fault(it) for name, it in unread.items()
+            }
 
-    def targets_pinged(self, silent: Mapping[str, TargetError]) -> None:
+    def record_silent_targets(self, silent: Mapping[str, TargetError]) -> None:
         """Report which targets did not answer a ping."""
         with self._lock:
-            self._state.silent = {name: faults.unanswered(it) for name, it in silent.items()}
+            self._state.silent = {
+                name: faults.make_unresponsive_fault(it) for name, it in silent.items()
+            }
 
-    def queue(self, oldest_change_at: float | None) -> None:
+    def record_oldest_change(self, oldest_change_at: float | None) -> None:
         """Report since when the oldest change waits for a run; None if no change waits."""
         with self._lock:
             self._state.oldest_change_at = oldest_change_at
 
-    def run_started(self, now: float) -> None:
+    def record_run_start(self, now: float) -> None:
         """Report that a run starts."""
         with self._lock:
             self._state.run_started_at = self._state.checked_at = now
 
-    def run_ended(self, now: float, report: Mapping[str, object]) -> None:
+    def record_run_end(self, now: float, report: Mapping[str, object]) -> None:
         """Report how a run ended, or that an evaluation found nothing to do.
 
         Args:
@@ -136,8 +140,8 @@ class Health:
             report: What `pic up --report` has written. A report without an exit code, as of a run
                 that was killed, counts as an error.
         """
-        outcome = metrics.run_outcome(report.get("exitCode"), report.get("changed"))
-        failing = faults.of_run(report, self._targets)
+        outcome = metrics.classify_run(report.get("exitCode"), report.get("changed"))
+        failing = faults.find_run_faults(report, self._targets)
         with self._lock:
             started_at = self._state.run_started_at
             self._state.run_started_at = None
@@ -149,16 +153,16 @@ class Health:
             values.runs = {**values.runs, outcome: values.runs.get(outcome, 0) + 1}
             # Without a start it was an evaluation that found nothing to do. Those are not timed.
             if started_at is not None:
-                values.durations = values.durations.plus(max(0.0, now - started_at))
+                values.durations = values.durations.with_duration(max(0.0, now - started_at))
             if isinstance(missed := report.get("unexpected"), list):
                 values.unexpected += len(missed)
             if report.get("exitCode") == 0:
                 values.last_success = self._wall()
 
-    def evaluated(self, plan: Plan, notices: Sequence[Notice], refused: int = 0) -> None:
+    def record_evaluation(self, plan: Plan, notices: Sequence[Notice], refused: int = 0) -> None:
         """Report a plan, its notices, and how many removals the guard refuses."""
         unread = {read_failure.target for read_failure in plan.unread if not read_failure.partly}
-        hosts = probes.host_counts(plan, notices, set(self._targets) - unread)
+        hosts = probes.count_hosts(plan, notices, set(self._targets) - unread)
         counts = Counter(notice.reason.value for notice in notices)
         held = Counter(change.verdict.value for change in plan.held)
         if not unread:
@@ -175,13 +179,13 @@ class Health:
                 removals_refused=None if unread and not refused else refused,
             )
 
-    def sites_read(self, online: Mapping[str, bool]) -> None:
+    def record_site_states(self, online: Mapping[str, bool]) -> None:
         """Report whether each site is online, as Pangolin has just said it."""
         with self._lock:
             self._sites_read_at = self._clock()
             self._values.sites = online
 
-    def hosts_checked(self, live: HostValues) -> None:
+    def record_host_values(self, live: HostValues) -> None:
         """Report the alarms, the hosts in error, and how far the audit has come."""
         with self._lock:
             self._values.live = live
@@ -206,18 +210,18 @@ class Health:
         with self._lock:
             return {it.cause for it in self._state.faults.values() if self._state.leading}
 
-    def alive(self) -> list[ProbeLine]:
+    def check_liveness(self) -> list[ProbeLine]:
         """Return the checks of liveness; if one fails, the process needs a restart."""
         # A restart helps only if this process hangs. It would not help an API server that is down.
         now = self._clock()
         with self._lock:
             return [probes.check_age("loop", self._state.beat_at, now, self._max_ages.beat)]
 
-    def ready(self) -> list[ProbeLine]:
+    def check_readiness(self) -> list[ProbeLine]:
         """Return the checks of readiness; if one fails, the stack may be out of date."""
         now = self._clock()
         with self._lock:
-            return list(probes.ready(self._state, now, self._max_ages, self._targets))
+            return list(probes.check_readiness(self._state, now, self._max_ages, self._targets))
 
 
 @contextmanager
@@ -232,18 +236,20 @@ def serve(address: tuple[str, int], health: Health, more: Pages = NO_PAGES) -> I
     Raises:
         SettingsError: The address cannot be used.
     """
-    collectors = metrics.registry(lambda: health.values)
+    collectors = metrics.build_registry(lambda: health.values)
     pages: Pages = {
         **more,
-        "/healthz": lambda: _page(health.alive()),
-        "/readyz": lambda: _page(health.ready()),
-        "/metrics": lambda: HttpPage(HTTPStatus.OK, metrics.exposition(collectors), EXPOSITION),
+        "/healthz": lambda: _build_probe_page(health.check_liveness()),
+        "/readyz": lambda: _build_probe_page(health.check_readiness()),
+        "/metrics": lambda: HttpPage(
+            HTTPStatus.OK, metrics.render_exposition(collectors), EXPOSITION
+        ),
     }
     with http_server.serve(address, pages) as port:
         yield port
 
 
-def _page(checks: Sequence[ProbeLine]) -> HttpPage:
+def _build_probe_page(checks: Sequence[ProbeLine]) -> HttpPage:
     ok = all(check.ok for check in checks)
     body = "".join(f"{check}\n" for check in checks).encode()
     return HttpPage(HTTPStatus.OK if ok else HTTPStatus.SERVICE_UNAVAILABLE, body)

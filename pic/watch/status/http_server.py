@@ -51,7 +51,7 @@ def serve(address: tuple[str, int], pages: Pages, seconds: float = CLIENT_SECOND
     Raises:
         SettingsError: The address cannot be used.
     """
-    server = _bind(address, pages, seconds)
+    server = _bind_server(address, pages, seconds)
     thread = threading.Thread(
         target=server.serve_forever, args=(POLL_SECONDS,), name="web", daemon=True
     )
@@ -65,7 +65,7 @@ def serve(address: tuple[str, int], pages: Pages, seconds: float = CLIENT_SECOND
         server.server_close()  # waits for the threads of the connections
 
 
-def _bind(address: tuple[str, int], pages: Pages, seconds: float) -> "_Server":
+def _bind_server(address: tuple[str, int], pages: Pages, seconds: float) -> "_Server":
     try:
         return _Server(address, pages, seconds)
     except (OSError, OverflowError) as error:
@@ -130,7 +130,7 @@ class _Server(ThreadingHTTPServer):
         """Log nothing when a client disconnects."""
 
 
-def _opened(body: bytes | Path) -> IO[bytes]:
+def _open_body(body: bytes | Path) -> IO[bytes]:
     return body.open("rb") if isinstance(body, Path) else io.BytesIO(body)
 
 
@@ -143,7 +143,7 @@ class _Handler(BaseHTTPRequestHandler):
         """Answer with a page."""
         path = self.path.partition("?")[0]
         page = self.server.pages.get(path)
-        self._answer(page() if page else HttpPage(HTTPStatus.NOT_FOUND, b"page not found\n"))
+        self._send_page(page() if page else HttpPage(HTTPStatus.NOT_FOUND, b"page not found\n"))
 
     do_HEAD = do_GET  # noqa: N815 - the library's name
 
@@ -151,18 +151,18 @@ class _Handler(BaseHTTPRequestHandler):
         """Answer a malformed request, or one with another method, in one line."""
         del explain
         if code == HTTPStatus.NOT_IMPLEMENTED:
-            self._answer(HttpPage(HTTPStatus.METHOD_NOT_ALLOWED, b"use GET or HEAD\n"))
+            self._send_page(HttpPage(HTTPStatus.METHOD_NOT_ALLOWED, b"use GET or HEAD\n"))
         else:
-            self._answer(HttpPage(code, f"{message or HTTPStatus(code).phrase}\n".encode()))
+            self._send_page(HttpPage(code, f"{message or HTTPStatus(code).phrase}\n".encode()))
 
-    def _answer(self, page: HttpPage) -> None:
+    def _send_page(self, page: HttpPage) -> None:
         # The base class takes a malformed request for HTTP/0.9, whose answers have no status line.
         self.request_version = self.protocol_version
         self.send_response_only(page.status)
         if page.status == HTTPStatus.METHOD_NOT_ALLOWED:
             self.send_header("Allow", ", ".join(ALLOWED_METHODS))
         self.send_header("Content-Type", page.content_type)
-        with _opened(page.body) as body:
+        with _open_body(page.body) as body:
             self.send_header("Content-Length", str(body.seek(0, io.SEEK_END)))
             self.end_headers()
             body.seek(0)

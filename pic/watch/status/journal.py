@@ -23,7 +23,7 @@ class Journal:
         self._only_of_run: set[int] = set()
         self._was_unread = False
 
-    def read_targets(self, read_failures: Iterable[ReadFailure]) -> None:
+    def log_read_failures(self, read_failures: Iterable[ReadFailure]) -> None:
         """Log that Pangolin has stopped answering. A run may wait for minutes before it says so."""
         # Pi-hole has a notice for that.
         unread = [it for it in read_failures if CAPABILITIES[it.target].hosts and not it.partly]
@@ -31,19 +31,19 @@ class Journal:
             self.log(logs.WARN, str(unread[0]))
         self._was_unread = bool(unread)
 
-    def planned(self, lines: Iterable[LogLine], *, is_whole: bool) -> None:
+    def log_plan(self, lines: Iterable[LogLine], *, is_whole: bool) -> None:
         """Log what is new in a plan. One that lacks a target ends no earlier line."""
-        current = self._log_new(lines)
+        current = self._log_new_lines(lines)
         self._of_plan = current if is_whole else self._of_plan | current
         self._only_of_run -= current
 
-    def run_ended(self, lines: Iterable[LogLine], *, is_whole: bool) -> None:
+    def log_run_report(self, lines: Iterable[LogLine], *, is_whole: bool) -> None:
         """Log what is new in the report of a run. One that has failed ends no earlier line."""
-        current = self._log_new(lines) - self._of_plan
+        current = self._log_new_lines(lines) - self._of_plan
         self._only_of_run = current if is_whole else self._only_of_run | current
 
-    def _log_new(self, lines: Iterable[LogLine]) -> set[int]:
-        current = {_key(line): line for line in lines}
+    def _log_new_lines(self, lines: Iterable[LogLine]) -> set[int]:
+        current = {_hash_line(line): line for line in lines}
         for key, line in current.items():
             if line.fields.get("reason") == Reason.LOGIN_SKIPPED:
                 continue  # the alarm of the host says the same
@@ -52,6 +52,6 @@ class Journal:
         return set(current)
 
 
-def _key(line: LogLine) -> int:
+def _hash_line(line: LogLine) -> int:
     # The reason of a held change may count other changes, so only its digest identifies it.
     return hash(line.fields.get("digest") or (line.message, *sorted(line.fields.items())))

@@ -29,7 +29,7 @@ class Histogram:
     counts: tuple[int, ...] = (0,) * (len(BUCKETS) + 1)
     total: float = 0.0
 
-    def plus(self, seconds: float) -> "Histogram":
+    def with_duration(self, seconds: float) -> "Histogram":
         """Return this histogram with one more duration."""
         index = sum(seconds > bound for bound in BUCKETS)
         counts = (*self.counts[:index], self.counts[index] + 1, *self.counts[index + 1 :])
@@ -92,21 +92,21 @@ class MetricValues:
     live: HostValues = field(default_factory=HostValues)
 
 
-def run_outcome(exit_code: object, changed: object) -> str:
+def classify_run(exit_code: object, changed: object) -> str:
     """Return the outcome of a run, one of `OUTCOMES`, from the fields of its report."""
     if exit_code == 0:
         return "changed" if changed else "unchanged"
     return _BY_EXIT_CODE.get(exit_code, "error") if isinstance(exit_code, int) else "error"
 
 
-def families(values: MetricValues) -> Iterable[Metric]:
+def build_families(values: MetricValues) -> Iterable[Metric]:
     """Return all metrics of pic."""
     live = values.live
     # The library adds the suffix `_info` or `_total` to the names where Prometheus expects it.
     # A gauge with the value None has no sample.
     return (
         InfoMetricFamily("pic_build", "The version of pic.", {"version": values.version}),
-        _runs(values),
+        _build_runs_counter(values),
         HistogramMetricFamily(
             "pic_run_duration_seconds",
             "How long the runs took that the watcher started.",
@@ -119,21 +119,23 @@ def families(values: MetricValues) -> Iterable[Metric]:
             "When the cluster last matched its Ingresses, as Unix time.",
             values.last_success,
         ),
-        _hosts(values),
-        _gauge("pic_notices", "Notices of the last plan, by reason.", "reason", values.notices),
-        _gauge(
+        _build_hosts_gauge(values),
+        _build_gauge(
+            "pic_notices", "Notices of the last plan, by reason.", "reason", values.notices
+        ),
+        _build_gauge(
             "pic_held",
             "Changes that wait for an acknowledgement, by verdict.",
             "verdict",
             values.held,
         ),
-        _gauge(
+        _build_gauge(
             "pic_site_online",
             "1 if a site that hosts use is connected to Pangolin, 0 if it is not.",
             "site",
             values.sites,
         ),
-        _gauge(
+        _build_gauge(
             "pic_protection_alarms",
             "Hosts whose protection is not in force or cannot be verified, by risk.",
             "risk",
@@ -167,14 +169,14 @@ def families(values: MetricValues) -> Iterable[Metric]:
     )
 
 
-def _runs(values: MetricValues) -> Metric:
+def _build_runs_counter(values: MetricValues) -> Metric:
     family = CounterMetricFamily("pic_runs", "Runs that ended, by outcome.", labels=["outcome"])
     for name in OUTCOMES:
         family.add_metric([name], values.runs.get(name, 0))
     return family
 
 
-def _hosts(values: MetricValues) -> Metric:
+def _build_hosts_gauge(values: MetricValues) -> Metric:
     family = GaugeMetricFamily(
         "pic_hosts",
         "Hosts of the last plan, by target and state.",
@@ -185,7 +187,7 @@ def _hosts(values: MetricValues) -> Metric:
     return family
 
 
-def _gauge(name: str, description: str, label: str, samples: Mapping[str, float]) -> Metric:
+def _build_gauge(name: str, description: str, label: str, samples: Mapping[str, float]) -> Metric:
     """Return a gauge with one sample for each value of its label."""
     family = GaugeMetricFamily(name, description, labels=[label])
     for value, number in sorted(samples.items()):
@@ -198,10 +200,10 @@ class _PicCollector(Collector):
         self._read = read
 
     def collect(self) -> Iterable[Metric]:
-        return families(self._read())
+        return build_families(self._read())
 
 
-def registry(read: Callable[[], MetricValues]) -> CollectorRegistry:
+def build_registry(read: Callable[[], MetricValues]) -> CollectorRegistry:
     """Return a registry with the metrics of pic and of this process.
 
     Args:
@@ -213,6 +215,6 @@ def registry(read: Callable[[], MetricValues]) -> CollectorRegistry:
     return collectors
 
 
-def exposition(collectors: CollectorRegistry) -> bytes:
+def render_exposition(collectors: CollectorRegistry) -> bytes:
     """Return the answer to a scrape, in the Prometheus text format 0.0.4."""
     return generate_latest(collectors)

@@ -60,29 +60,29 @@ class PageMaker:
         self._made_at: float | None = None
         self._exit_code = 1
 
-    def answer(self) -> HttpPage:
+    def serve_page(self) -> HttpPage:
         """Return the page, or that it is being made."""
         with self._lock:
             is_making = self._maker is not None and self._maker.is_alive()
             is_old = self._made_at is None or self.clock() - self._made_at >= LONGEST_AGE
             if is_old and not is_making:
-                self._start()
+                self._start_maker_thread()
             if is_old or is_making:
                 return HttpPage(HTTPStatus.SERVICE_UNAVAILABLE, _WAIT, HTML)
             if self._exit_code:
                 return HttpPage(HTTPStatus.INTERNAL_SERVER_ERROR, _FAILED)
             return HttpPage(HTTPStatus.OK, self._page, HTML)
 
-    def _start(self) -> None:
+    def _start_maker_thread(self) -> None:
         """Start to make a page."""
         started = threading.Event()
         # The thread that starts a child must live as long as it (`ChildProcess`), which that of a
         # request does not.
-        self._maker = threading.Thread(target=self._make, args=(started,), name="page")
+        self._maker = threading.Thread(target=self._write_page, args=(started,), name="page")
         self._maker.start()
         started.wait()
 
-    def _make(self, started: threading.Event) -> None:
+    def _write_page(self, started: threading.Event) -> None:
         self._exit_code = 1
         self._made_at = self.clock()
         half = self.folder / "half.html"
@@ -118,7 +118,7 @@ class PageMaker:
 
 
 @contextmanager
-def making(command: Command, environment: Mapping[str, str]) -> Iterator[PageMaker]:
+def open_page_maker(command: Command, environment: Mapping[str, str]) -> Iterator[PageMaker]:
     """Make pages until the block ends.
 
     Args:

@@ -95,63 +95,67 @@ class HealthState:
         return {**unread, **(self.failing or {}), **self.silent}
 
 
-def ready(
+def check_readiness(
     state: HealthState, now: float, max_ages: MaxAges, targets: Sequence[str]
 ) -> Iterator[ProbeLine]:
     """Yield the checks of readiness."""
     if state.obstacle:
-        yield _failed("leader", f"cannot get the Lease: {state.obstacle}; see the log")
+        yield _make_failed_line("leader", f"cannot get the Lease: {state.obstacle}; see the log")
         return
     if not state.leading:
-        yield _standby(state)
+        yield _check_standby(state)
         return
     yield ProbeLine("leader", ok=True)
     yield check_age("api", state.contact_at, now, max_ages.contact)
     if not state.synced:
-        yield _failed("caches", "none yet")
+        yield _make_failed_line("caches", "none yet")
     for kind, ok in sorted(state.synced.items()):
         yield ProbeLine(f"cache {kind}", ok, "" if ok else "not synced")
     faults = state.faults
     if RUN in faults:
-        yield _failed("run", faults[RUN].reason)
+        yield _make_failed_line("run", faults[RUN].reason)
     elif state.failing is None:
-        yield _failed("run", "none has ended yet")
+        yield _make_failed_line("run", "none has ended yet")
     else:
         yield check_age("run", state.checked_at, now, max_ages.run)
     for target in targets:
-        yield _target(f"target {target}", faults.get(target), is_tried=state.failing is not None)
+        yield _check_target(
+            f"target {target}", faults.get(target), is_tried=state.failing is not None
+        )
 
 
-def _target(name: str, fault: Fault | None, *, is_tried: bool) -> ProbeLine:
+def _check_target(name: str, fault: Fault | None, *, is_tried: bool) -> ProbeLine:
     if fault:
-        return _failed(name, fault.reason)
+        return _make_failed_line(name, fault.reason)
     return ProbeLine(name, is_tried, "" if is_tried else "not tried yet")
 
 
-def _failed(name: str, reason: str) -> ProbeLine:
+def _make_failed_line(name: str, reason: str) -> ProbeLine:
     return ProbeLine(name, ok=False, reason=reason)
 
 
-def _standby(state: HealthState) -> ProbeLine:
+def _check_standby(state: HealthState) -> ProbeLine:
     if state.leading is None:
-        return _failed("leader", "not known yet")
+        return _make_failed_line("leader", "not known yet")
     # A standby does nothing that could be checked, so it is ready only behind a watcher that lives.
     if state.has_live_leader:
         return ProbeLine("leader", ok=True, reason="standby")
-    return _failed("leader", "waiting for the Lease to be renewed or to expire")
+    return _make_failed_line("leader", "waiting for the Lease to be renewed or to expire")
 
 
 def check_age(name: str, last: float | None, now: float, max_age: float) -> ProbeLine:
     """Check that something happened, and not too long ago."""
     if last is None:
-        return _failed(name, "none yet")
+        return _make_failed_line(name, "none yet")
     age = max(0.0, now - last)
     if age <= max_age:
         return ProbeLine(name, ok=True)
-    return _failed(name, f"the last one was {age:.0f} s ago, and the limit is {max_age:.0f} s")
+    return _make_failed_line(
+        name, f"the last one was {age:.0f} s ago, and the limit is {max_age:.0f} s"
+    )
 
 
-def host_counts(
+def count_hosts(
     plan: Plan, notices: Iterable[Notice], targets: Iterable[str]
 ) -> dict[tuple[str, str], int]:
     """Count hosts by target and state.

@@ -11,7 +11,7 @@ from pic.core.logs import Log
 from pic.model.plan import Plan
 from pic.watch.runner.child_process import ChildProcess
 from pic.watch.schedule import NEVER, EvaluationResult
-from pic.watch.status.handover import HANDOVER_VARIABLE, Handover, as_file
+from pic.watch.status.handover import HANDOVER_VARIABLE, Handover, write_temporary_file
 
 # Gives the process the error of the last run, which no object in the cluster shows.
 ERROR_VARIABLE = "PIC_LAST_ERROR"
@@ -45,13 +45,13 @@ class Publisher:
         self._error = ""
         self._digest = ""
 
-    def evaluated(
+    def record_evaluation(
         self, evaluation: EvaluationResult, plan: Plan | None, *, is_resync: bool
     ) -> None:
         """Take in an evaluation, and its plan if it has made one."""
         seen = hash((evaluation, plan.held, plan.sources)) if plan else self._seen
         if evaluation.in_sync and self._error:
-            self.run_ended("")
+            self.record_run_end("")
         if seen != self._seen:
             self._seen = seen
             self._retry = FIRST_RETRY
@@ -59,14 +59,14 @@ class Publisher:
         elif is_resync:
             self._due_at = -NEVER
 
-    def run_ended(self, error: str, digest: str = "") -> None:
+    def record_run_end(self, error: str, digest: str = "") -> None:
         """Take in the end of a run, with its error and the digest that would approve it."""
         self._digest = digest
         self._error = error[:_LONGEST_ERROR]
         self._retry = FIRST_RETRY
         self._due_at = -NEVER
 
-    def check(self, now: float) -> float:
+    def publish_if_due(self, now: float) -> float:
         """Start the process if that is due, and return when to check again."""
         if self._child and self._child.exit_code is not None:
             if self._child.wait():
@@ -81,7 +81,7 @@ class Publisher:
                 DIGEST_VARIABLE: self._digest,
                 HANDOVER_VARIABLE: "1",
             }
-            with as_file(self.handover) as file:
+            with write_temporary_file(self.handover) as file:
                 self._child = ChildProcess(
                     self.command, environment, self.log, self.wake, stdin=file
                 )

@@ -31,9 +31,9 @@ class Unready:
     pod: Owner | None = None
     _told: frozenset[str] = field(default=frozenset(), init=False)
 
-    def tell(self, causes: Collection[str]) -> None:
+    def report_causes(self, causes: Collection[str]) -> None:
         """Take in all causes that apply now. This never fails."""
-        current = frozenset(map(_one_line, causes))
+        current = frozenset(map(_sanitise_cause, causes))
         for cause in sorted(current - self._told):
             message = f"this watcher is not ready: {cause}"
             self.log(logs.WARN, message)
@@ -44,5 +44,5 @@ class Unready:
         self._told = current
 
 
-def _one_line(cause: str) -> str:
+def _sanitise_cause(cause: str) -> str:
     return _USER_INFO.sub("://…@", " ".join(cause.split()))

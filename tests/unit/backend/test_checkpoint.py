@@ -25,19 +25,19 @@ def engine_with(root: Path, files: dict[str, str], *answers: CliAnswer) -> Engin
 def test_a_plain_state_takes_no_cli(tmp_path: Path) -> None:
     engine = engine_with(tmp_path, {"prod.json": PLAIN})
 
-    assert engine.outputs() == engine.state().outputs == {"digest": "file"}
+    assert engine.read_outputs() == engine.read_state().outputs == {"digest": "file"}
 
 
 def test_outputs_beyond_the_head_of_the_file_are_read_too(tmp_path: Path) -> None:
     engine = engine_with(tmp_path, {"prod.json": PLAIN.replace("file", "long" * 20_000)})
 
-    assert engine.outputs() == {"digest": "long" * 20_000}
+    assert engine.read_outputs() == {"digest": "long" * 20_000}
 
 
 def test_the_outputs_of_many_hosts_are_read_without_the_resources() -> None:
     content = PLAIN.replace("file", "x" * 3_000_000).replace("}]", "}, not decoded]")
 
-    assert checkpoint.outputs(content.encode()) == {"digest": "x" * 3_000_000}
+    assert checkpoint.parse_outputs(content.encode()) == {"digest": "x" * 3_000_000}
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,7 @@ def test_the_cli_reads_any_other(tmp_path: Path, files: dict[str, str]) -> None:
     exported = {"deployment": {"resources": [{**STACK, "outputs": {"digest": "cli"}}]}}
     engine = engine_with(tmp_path, files, CliAnswer(json.dumps(exported)))
 
-    assert engine.outputs() == {"digest": "cli"}
+    assert engine.read_outputs() == {"digest": "cli"}
 
 
 @pytest.mark.parametrize("url", ["s3://bucket", "https://pulumi.example"])
@@ -70,7 +70,7 @@ def test_the_cli_reports_a_state_that_cannot_be_read(tmp_path: Path) -> None:
 
 
 def test_a_new_stack_in_a_folder_takes_no_cli(tmp_path: Path) -> None:
-    assert engine_with(tmp_path, {"prod-2.json": PLAIN}).outputs() is None
+    assert engine_with(tmp_path, {"prod-2.json": PLAIN}).read_outputs() is None
 
 
 def test_only_a_folder_that_pic_can_list_shows_that_a_stack_is_absent(tmp_path: Path) -> None:

@@ -52,7 +52,7 @@ def children(parent, host):
 
 
 def found(*entries):
-    return components.find(components.entries(states.export(STACK, *entries)))
+    return components.find(components.list_resources(states.export(STACK, *entries)))
 
 
 def test_a_checkpoint_is_that_of_the_project_that_was_asked_for(tmp_path):
@@ -63,7 +63,7 @@ def test_a_checkpoint_is_that_of_the_project_that_was_asked_for(tmp_path):
 
     def project_of(stack):
         content = checkpoint.read(f"file://{tmp_path}", stack, {})
-        return content and checkpoint.outputs(content)["project"]
+        return content and checkpoint.parse_outputs(content)["project"]
 
     assert project_of("organization/infra/prod") == "infra"
     assert project_of("organization/pic/prod") == project_of("prod") == "pic"
@@ -80,7 +80,7 @@ def test_the_resources_of_the_user_are_not_those_of_a_component():
     ]
 
     (only,) = found(*users, public, *children(public, A)).values()
-    state = components.as_stack(only.children, {})
+    state = components.build_stack_state(only.children, {})
 
     assert only.children == children(public, A)
     assert (list(state.resources), list(state.buckets), state.contexts) == ([A], ["a"], set())
@@ -92,14 +92,17 @@ def test_two_components_have_their_own_children():
 
     both = found(group, first, second, *children(first, A), *children(second, B))
 
-    hosts = {it.name: list(components.as_stack(it.children, {}).resources) for it in both.values()}
+    hosts = {
+        it.name: list(components.build_stack_state(it.children, {}).resources)
+        for it in both.values()
+    }
     assert hosts == {"public": [A], "inner": [B]}
 
 
 def test_the_children_are_read_as_a_stack_of_pic():
     parent = component("public")
 
-    state = components.as_stack(children(parent, A), {"digest": "d"})
+    state = components.build_stack_state(children(parent, A), {"digest": "d"})
 
     assert {host: it.key for host, it in state.resources.items()} == {A: ("prod", "pic-a")}
     assert {key: it.host for key, it in state.records.items()} == {f"{A}/A": A}
@@ -108,7 +111,7 @@ def test_the_children_are_read_as_a_stack_of_pic():
 
 @pytest.mark.parametrize("export", [{}, {"deployment": {}}, states.export(STACK)])
 def test_a_state_may_have_no_component(export):
-    assert components.find(components.entries(export)) == {}
+    assert components.find(components.list_resources(export)) == {}
 
 
 def test_a_component_whose_first_run_failed_has_children_but_no_record():
@@ -136,7 +139,9 @@ def test_a_record_is_read_as_it_was_stored(sources):
 
 def test_the_record_of_a_later_version_is_not_guessed_at():
     with pytest.raises(MalformedError) as raised:
-        components.record({components.OUTPUT: {**RECORD.stored, "format": components.FORMAT + 1}})
+        components.parse_record(
+            {components.OUTPUT: {**RECORD.stored, "format": components.FORMAT + 1}}
+        )
     assert says(raised.value)
 
 
@@ -147,10 +152,10 @@ def test_the_record_of_a_later_version_is_not_guessed_at():
 )
 def test_a_record_of_another_shape_is_an_error(wrong):
     with pytest.raises(MalformedError):
-        components.record({components.OUTPUT: {**RECORD.stored, **wrong}})
+        components.parse_record({components.OUTPUT: {**RECORD.stored, **wrong}})
 
 
 @pytest.mark.parametrize("deployment", ["x", {"resources": "x"}, {"resources": ["x"]}], ids=str)
 def test_a_state_of_another_shape_is_an_error(deployment):
     with pytest.raises(MalformedError):
-        components.entries({"deployment": deployment})
+        components.list_resources({"deployment": deployment})

@@ -43,25 +43,25 @@ def owner(machine: FakeMachine) -> Callable[..., LockOwner]:
     """Return a function that judges a lock by records, on this machine with the name `here`."""
 
     def judge(lock: Lock, *records: RunRecord) -> LockOwner:
-        return Judge(records, host="here", proc=machine.proc).owner(lock)
+        return Judge(records, host="here", proc=machine.proc).classify_owner(lock)
 
     return judge
 
 
 def test_all_locks_in_the_message_of_the_cli_are_read() -> None:
-    assert locks.parse(MESSAGE) == (ONE, Lock("DOM\\a b", "there.org", 12, NOW))
+    assert locks.parse_message(MESSAGE) == (ONE, Lock("DOM\\a b", "there.org", 12, NOW))
 
 
 def test_a_time_without_a_zone_is_utc() -> None:
-    assert locks.parse(MESSAGE.replace("00Z", "00").replace("+01:00", "Z")) == (
+    assert locks.parse_message(MESSAGE.replace("00Z", "00").replace("+01:00", "Z")) == (
         ONE,
         Lock("DOM\\a b", "there.org", 12, NOW + timedelta(hours=1)),
     )
 
 
 def test_a_lock_without_an_owner_differs_from_another_error() -> None:
-    assert locks.parse("error: the stack is currently locked by a stranger") == ()
-    assert locks.parse("error: no stack named 'prod' found") is None
+    assert locks.parse_message("error: the stack is currently locked by a stranger") == ()
+    assert locks.parse_message("error: no stack named 'prod' found") is None
 
 
 def test_a_lock_is_shown_with_its_owner_and_its_time() -> None:
@@ -162,8 +162,8 @@ def content(**fields: object) -> str:
 def test_a_lock_file_is_read() -> None:
     moment = NOW + timedelta(seconds=0.9)
 
-    assert locks.read(content()) == replace(ONE, since=moment)
-    assert locks.read(content(timestamp="2026-01-01T13:00:00.9+01:00")).since == moment
+    assert locks.parse_file(content()) == replace(ONE, since=moment)
+    assert locks.parse_file(content(timestamp="2026-01-01T13:00:00.9+01:00")).since == moment
 
 
 def test_exactly_the_dead_lock_is_removed(tmp_path: Path, machine: FakeMachine) -> None:

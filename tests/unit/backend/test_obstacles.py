@@ -50,10 +50,10 @@ OF_USERS = [
 
 @pytest.mark.parametrize("entries", OF_USERS)
 def test_what_pic_does_not_declare_is_an_obstacle_and_nothing_else(entries: list[Entry]) -> None:
-    found = state.read(export(stack(), *OF_PIC, DEFAULT, *entries))
+    found = state.parse(export(stack(), *OF_PIC, DEFAULT, *entries))
 
     assert found.obstacles == Obstacles(tuple(sorted(it["urn"] for it in entries)))
-    assert found == state.read(export(stack(), *OF_PIC))
+    assert found == state.parse(export(stack(), *OF_PIC))
 
 
 @pytest.mark.parametrize("entries", OF_USERS)
@@ -72,8 +72,11 @@ def test_a_run_with_nothing_to_do_sees_it_too_in_any_backend(
 
     engine.prefetch_outputs()
 
-    assert engine.obstacles() == Obstacles(tuple(sorted(it["urn"] for it in entries)))
-    assert (engine.outputs(), len(cli.command_lines)) == ({"digest": "d"}, 0 if has_file else 1)
+    assert engine.read_obstacles() == Obstacles(tuple(sorted(it["urn"] for it in entries)))
+    assert (engine.read_outputs(), len(cli.command_lines)) == (
+        {"digest": "d"},
+        0 if has_file else 1,
+    )
 
 
 def test_a_state_of_pic_alone_is_not_decoded() -> None:
@@ -88,7 +91,7 @@ def test_the_name_or_the_provider_of_pic_makes_nothing_pics() -> None:
     bucket = entry(CONFIG_MAP, "register-a", cluster)
     imported = entry(PUBLIC_TYPE, "mine", PANGOLIN, inputs={"host": "mine.example.com"})
 
-    found = obstacles.of([stack(), cluster, bucket, PANGOLIN, imported])
+    found = obstacles.find([stack(), cluster, bucket, PANGOLIN, imported])
 
     assert found.resources == (bucket["urn"], imported["urn"], cluster["urn"])
 
@@ -98,9 +101,9 @@ def test_every_output_of_pic_is_known() -> None:
 
 
 def test_the_refusal_names_resources_and_outputs_and_the_way() -> None:
-    found = obstacles.of([stack(url="x"), *OF_PIC, DEFAULT, NAMESPACE])
+    found = obstacles.find([stack(url="x"), *OF_PIC, DEFAULT, NAMESPACE])
 
-    kind, message = error_of(lambda: found.refuse("prod"))
+    kind, message = error_of(lambda: found.require_none("prod"))
 
     assert kind is RefusedError
     assert says(
@@ -111,14 +114,14 @@ def test_the_refusal_names_resources_and_outputs_and_the_way() -> None:
 def test_a_long_refusal_counts_the_rest() -> None:
     found = Obstacles(outputs=tuple(map(str, range(23))))
 
-    _, message = error_of(lambda: found.refuse("prod"))
+    _, message = error_of(lambda: found.require_none("prod"))
 
     assert re.findall(r"\d+", message) == [*map(str, range(20)), "3"]
     assert says(message)
 
 
 def test_a_state_without_its_stack_gets_the_remedy() -> None:
-    kind, message = error_of(lambda: obstacles.of(OF_PIC).refuse("prod"))
+    kind, message = error_of(lambda: obstacles.find(OF_PIC).require_none("prod"))
 
     assert kind is EngineError
     assert says(message, "cluster", REPAIR)
@@ -142,7 +145,7 @@ def test_a_complaint_of_the_cli_about_the_state_becomes_a_remedy(
     answer = CliAnswer(err=complaint, code=255)
     engine = make_engine(FakeCli(answer, answer))
 
-    [(kind, message)] = {error_of(engine.state), error_of(lambda: engine.up(empty_program))}
+    [(kind, message)] = {error_of(engine.read_state), error_of(lambda: engine.up(empty_program))}
 
     assert kind is EngineError
     assert says(message, "prod", remedy)
@@ -157,7 +160,7 @@ def test_every_step_of_the_engine_is_counted() -> None:
 
 def test_a_lost_folder_of_the_state_has_a_next_step():
     complaint = 'error: unable to open state directory "file://state": no such file or directory'
-    assert "mkdir state" in obstacles.diagnosis("prod", complaint)[1]
+    assert "mkdir state" in obstacles.diagnose_complaint("prod", complaint)[1]
 
 
 def test_a_state_that_cannot_be_written_is_explained() -> None:
@@ -166,4 +169,4 @@ def test_a_state_that_cannot_be_written_is_explained() -> None:
         " /state/.pulumi: permission denied"
     )
 
-    assert says(obstacles.diagnosis("prod", complaint), "/state/.pulumi", "volume")
+    assert says(obstacles.diagnose_complaint("prod", complaint), "/state/.pulumi", "volume")

@@ -6,7 +6,7 @@ from semver import VersionInfo
 
 from pic.backend import plugins
 from pic.core.errors import EngineError
-from pic.targets.base.serving import installed_version
+from pic.targets.base.serving import read_provider_version
 from tests.support.wording import says
 
 # What `pulumi plugin install resource NAME VERSION … --file FILE` does to the cache.
@@ -40,14 +40,14 @@ def calls(tmp_path):
 
 
 def start(environment, folder, **more):
-    command = [plugins.launcher("pihole", environment), "127.0.0.1:1"]
+    command = [plugins.get_launcher_path("pihole", environment), "127.0.0.1:1"]
     env = {**environment, **more}
     return subprocess.run(command, cwd=folder, env=env, capture_output=True, text=True, check=False)
 
 
 def test_the_version_is_below_the_reported_one_and_every_release_of_another_package():
     assert VersionInfo.parse(plugins.VERSION) < VersionInfo.parse("0.0.0")
-    assert VersionInfo.parse(plugins.VERSION) < VersionInfo.parse(installed_version())
+    assert VersionInfo.parse(plugins.VERSION) < VersionInfo.parse(read_provider_version())
 
 
 def test_the_cli_runs_once_for_each_package_of_pic(tmp_path, environment):
@@ -119,8 +119,8 @@ def test_a_missing_cli_is_named(tmp_path):
 
 
 def test_a_launcher_that_cannot_be_written_is_an_error(environment):
-    (plugins.launcher("pihole", environment) / "in the way").mkdir(parents=True)
+    (plugins.get_launcher_path("pihole", environment) / "in the way").mkdir(parents=True)
 
     with pytest.raises(EngineError) as raised:
         plugins.install(["pihole"], environment)
-    assert says(raised.value, plugins.launcher("pihole", environment))
+    assert says(raised.value, plugins.get_launcher_path("pihole", environment))

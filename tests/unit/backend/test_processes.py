@@ -26,16 +26,16 @@ OURS = Process(Machine("boot", "pid:[1]"), 7, 100)
 
 def test_a_process_runs_until_no_process_has_its_id_and_its_start(machine: FakeMachine) -> None:
     machine.start(7, 100)
-    assert processes.fate(OURS, machine.proc) is ProcessState.RUNNING
+    assert processes.read_state(OURS, machine.proc) is ProcessState.RUNNING
 
     machine.leave_zombie(7)
-    assert processes.fate(OURS, machine.proc) is ProcessState.ENDED
+    assert processes.read_state(OURS, machine.proc) is ProcessState.ENDED
 
     machine.start(7, 101, name="odd ) name (")
-    assert processes.fate(OURS, machine.proc) is ProcessState.ENDED
+    assert processes.read_state(OURS, machine.proc) is ProcessState.ENDED
 
     machine.end(7)
-    assert processes.fate(OURS, machine.proc) is ProcessState.ENDED
+    assert processes.read_state(OURS, machine.proc) is ProcessState.ENDED
 
 
 @pytest.mark.parametrize(
@@ -44,25 +44,27 @@ def test_a_process_runs_until_no_process_has_its_id_and_its_start(machine: FakeM
 def test_the_fate_of_a_process_in_another_boot_or_pid_namespace_is_unknown(
     machine: FakeMachine, elsewhere: Machine
 ) -> None:
-    assert processes.fate(replace(OURS, machine=elsewhere), machine.proc) is ProcessState.UNKNOWN
+    assert (
+        processes.read_state(replace(OURS, machine=elsewhere), machine.proc) is ProcessState.UNKNOWN
+    )
 
 
 def test_a_system_that_does_not_tell_has_no_machine(tmp_path: Path) -> None:
-    assert processes.this_machine(tmp_path) is None
-    assert processes.fate(OURS, tmp_path) is ProcessState.UNKNOWN
+    assert processes.identify_machine(tmp_path) is None
+    assert processes.read_state(OURS, tmp_path) is ProcessState.UNKNOWN
 
 
 def test_the_real_system_tells_running_processes_from_ended_ones() -> None:
-    machine, start = processes.this_machine(), processes.start_of(os.getpid())
+    machine, start = processes.identify_machine(), processes.read_start_ticks(os.getpid())
 
     assert machine is not None
     assert start is not None
-    assert processes.fate(Process(machine, os.getpid(), start)) is ProcessState.RUNNING
-    assert processes.fate(Process(machine, ended_process_id(), start)) is ProcessState.ENDED
-    assert processes.age(start) >= 0
+    assert processes.read_state(Process(machine, os.getpid(), start)) is ProcessState.RUNNING
+    assert processes.read_state(Process(machine, ended_process_id(), start)) is ProcessState.ENDED
+    assert processes.compute_age(start) >= 0
     with subprocess.Popen([sys.executable, "-c", ""], stdin=subprocess.DEVNULL) as process:
         os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
-        assert processes.start_of(process.pid) is None
+        assert processes.read_start_ticks(process.pid) is None
 
 
 def test_the_cli_above_a_program_is_the_nearest_that_is_no_language_host(
@@ -75,7 +77,7 @@ def test_the_cli_above_a_program_is_the_nearest_that_is_no_language_host(
     machine.start(9, name="bash")
     machine.start(10, name="python3", parent=9)
 
-    above = [processes.cli_above(pid, machine.proc) for pid in (7, 1, 10, 4711)]
+    above = [processes.find_parent_cli(pid, machine.proc) for pid in (7, 1, 10, 4711)]
 
     assert above == [5, 1, 0, 0]
 
@@ -91,11 +93,11 @@ def test_only_a_running_process_is_a_cli(machine: FakeMachine) -> None:
 def test_the_command_line_has_no_program(machine: FakeMachine) -> None:
     machine.start(2, arguments=("up", "--yes"))
 
-    assert processes.arguments(2, machine.proc)[:2] == ("up", "--yes")
-    assert processes.arguments(3, machine.proc) == ()
+    assert processes.read_arguments(2, machine.proc)[:2] == ("up", "--yes")
+    assert processes.read_arguments(3, machine.proc) == ()
 
 
 def test_a_cli_that_is_not_found_has_an_unknown_command_line(monkeypatch) -> None:
     monkeypatch.setattr(processes, "is_cli", lambda *_: False)
 
-    assert processes.command_line() is None
+    assert processes.read_cli_arguments() is None

@@ -67,7 +67,7 @@ def test_the_first_event_of_the_engine_ends_the_time_in_which_it_took_its_lock(
 ) -> None:
     recording = run_records.begin(folder, KEY)
     assert recording.path is not None
-    add(recording.path, pid=os.getpid(), start=processes.start_of(os.getpid()))
+    add(recording.path, pid=os.getpid(), start=processes.read_start_ticks(os.getpid()))
 
     recording.confirm()
     confirmed = only(run_records.read(folder, KEY))

@@ -27,7 +27,7 @@ def test_the_state_has_the_resources_by_host_and_the_outputs_of_the_stack() -> N
     inputs = {"spec": {"name": A}}
     replaced = resource_entry(B, "old", delete=True)
 
-    stack_state = state.read(
+    stack_state = state.parse(
         export_of(
             stack,
             provider,
@@ -51,7 +51,7 @@ def test_the_state_has_the_resources_by_host_and_the_outputs_of_the_stack() -> N
     "export", [{}, {"deployment": None}, {"deployment": {"resources": None}}, export_of()]
 )
 def test_a_stack_that_was_never_deployed_has_an_empty_state(export: dict[str, Any]) -> None:
-    assert state.read(export) == StackState()
+    assert state.parse(export) == StackState()
     assert StackState().identities == frozenset()
 
 
@@ -60,7 +60,7 @@ def test_a_stack_that_was_never_deployed_has_an_empty_state(export: dict[str, An
 )
 def test_an_export_of_another_shape_is_an_error(export: dict[str, Any]) -> None:
     with pytest.raises(MalformedError):
-        state.read(export)
+        state.parse(export)
 
 
 def test_the_state_has_the_records_by_id() -> None:
@@ -68,7 +68,7 @@ def test_the_state_has_the_records_by_id() -> None:
     record_urn = f"urn:pulumi:prod::pic::{kind}::{A}/A"
     record = {"type": kind, "urn": record_urn, "id": f"{A}/A", "outputs": values}
 
-    stack_state = state.read(export_of(record, {**record, "delete": True, "outputs": None}))
+    stack_state = state.parse(export_of(record, {**record, "delete": True, "outputs": None}))
 
     assert stack_state == StackState(records={f"{A}/A": StateRecord(record_urn, A, "10.0.0.1")})
 
@@ -80,7 +80,7 @@ def test_24_the_state_has_the_markers_of_records_and_the_hosts_without_one() -> 
         for outputs in (marked, {"host": B, "ip": "10.0.0.2"})
     ]
 
-    stack_state = state.read(export_of(*entries))
+    stack_state = state.parse(export_of(*entries))
 
     assert [record.marker for record in stack_state.records.values()] == ["k8s:c.s", ""]
     assert stack_state.unmarked_hosts == {B}
@@ -89,7 +89,7 @@ def test_24_the_state_has_the_markers_of_records_and_the_hosts_without_one() -> 
 def test_a_pending_creation_of_others_is_not_for_pic_to_drop() -> None:
     def pending(*kinds: str) -> int:
         begun = [{"resource": {"urn": f"urn:pulumi:a::pic::{it}::b", "type": it}} for it in kinds]
-        return state.read({"deployment": {"pending_operations": begun}}).pending
+        return state.parse({"deployment": {"pending_operations": begun}}).pending
 
     own = "pangolin:index:PublicResource"
 

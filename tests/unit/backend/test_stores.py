@@ -12,7 +12,7 @@ import psycopg
 import pytest
 from obstore.store import MemoryStore
 
-from pic.backend.stores import FolderStore, absolute, open_store
+from pic.backend.stores import FolderStore, make_absolute_url, open_store
 from pic.core.errors import EngineError
 from tests.support.wording import says
 
@@ -69,8 +69,8 @@ def test_the_tilde_is_the_home_of_the_user_whatever_HOME_is(  # noqa: N802
     monkeypatch.setenv("HOME", "/elsewhere")
     home = pwd.getpwuid(os.getuid()).pw_dir
 
-    assert absolute("file://~", Path("/")) == f"file://{home}"
-    assert absolute("file://~/state", Path("/")) == f"file://{home}/state"
+    assert make_absolute_url("file://~", Path("/")) == f"file://{home}"
+    assert make_absolute_url("file://~/state", Path("/")) == f"file://{home}/state"
 
 
 def test_the_tilde_of_a_user_without_a_name_is_HOME(  # noqa: N802
@@ -79,7 +79,7 @@ def test_the_tilde_of_a_user_without_a_name_is_HOME(  # noqa: N802
     monkeypatch.setenv("HOME", "/elsewhere")
     monkeypatch.setattr(os, "getuid", lambda: 2**31 - 7)
 
-    assert absolute("file://~/state", Path("/")) == "file:///elsewhere/state"
+    assert make_absolute_url("file://~/state", Path("/")) == "file:///elsewhere/state"
 
 
 def test_a_missing_file_does_not_count_as_removed(tmp_path: Path) -> None:
@@ -88,7 +88,7 @@ def test_a_missing_file_does_not_count_as_removed(tmp_path: Path) -> None:
         (tmp_path / "a" / name).touch()
 
     assert FolderStore(tmp_path).remove("a", ["1", "2"]) == 1
-    assert FolderStore(tmp_path).names("a") == []
+    assert FolderStore(tmp_path).list_files("a") == []
 
 
 def test_a_file_is_read_unless_it_has_just_gone(tmp_path: Path) -> None:
@@ -103,7 +103,7 @@ def test_a_file_is_read_unless_it_has_just_gone(tmp_path: Path) -> None:
 def test_a_folder_that_cannot_be_listed_is_an_error(tmp_path: Path) -> None:
     (tmp_path / "a").touch()
 
-    assert error_of(lambda: FolderStore(tmp_path).names("a")) == (
+    assert error_of(lambda: FolderStore(tmp_path).list_files("a")) == (
         f"[Errno 20] Not a directory: '{tmp_path}/a'"
     )
 
@@ -114,7 +114,11 @@ def test_a_folder_that_cannot_be_listed_is_an_error(tmp_path: Path) -> None:
 @pytest.mark.parametrize("url", ["https://api.pulumi.com", "http://localhost:3000", ""])
 def test_the_history_of_a_service_is_not_pruned(url: str) -> None:
     with open_store(url) as store:
-        assert (store.names("a"), store.read("a", "b"), store.remove("a", ["b"])) == ([], None, 0)
+        assert (store.list_files("a"), store.read("a", "b"), store.remove("a", ["b"])) == (
+            [],
+            None,
+            0,
+        )
 
 
 @pytest.mark.parametrize(
@@ -155,12 +159,15 @@ def test_objects_of_a_bucket_are_listed_read_and_removed_below_the_path_of_the_u
     )
 
     with open_store("s3://states/deep?prefix=team/", {}, lambda _: fake) as store:
-        assert sorted(store.names("a")) == ["1", "2"]
+        assert sorted(store.list_files("a")) == ["1", "2"]
         assert (store.read("a", "1"), store.read("a", "3")) == (b"1", None)
         written = memory.head("team/deep/.pulumi/a/1")["last_modified"]
-        assert (store.modified("a", "1"), store.modified("a", "3")) == (written, None)
+        assert (store.read_modified_time("a", "1"), store.read_modified_time("a", "3")) == (
+            written,
+            None,
+        )
         assert store.remove("a", ["1"]) == 1
-        assert store.names("a") == ["2"]
+        assert store.list_files("a") == ["2"]
 
 
 def test_a_bucket_that_cannot_be_opened_is_an_error() -> None:
@@ -214,10 +221,10 @@ def test_rows_of_a_table_are_listed_read_and_removed_below_the_name_of_the_datab
     url = "postgres://db/states?table=Ours.State"
 
     with open_store(url, {}, lambda _: library(lambda **_: connection)) as store:
-        assert store.names("a") == ["1", "2"]
+        assert store.list_files("a") == ["1", "2"]
         # The column has the type bytea in old tables, and json in new ones.
         assert [store.read("a", name) for name in ("1", "2", "3")] == [b"one", b"two", None]
-        assert store.modified("a", "3") is None
+        assert store.read_modified_time("a", "3") is None
         assert store.remove("a", ["1", "3"]) == 1
     assert connection.statements == [
         ('SELECT key FROM "ours"."state" WHERE starts_with(key, %s)', "states/.pulumi/a/"),

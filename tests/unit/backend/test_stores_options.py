@@ -7,7 +7,7 @@ from urllib.parse import parse_qsl, urlsplit
 
 import pytest
 
-from pic.backend.stores import bucket_options, table_options
+from pic.backend.stores import build_bucket_options, build_table_options
 from pic.core.errors import EngineError
 from tests.support.wording import says
 
@@ -16,7 +16,7 @@ KEYWORDS = {"host", "port", "user", "password", "dbname", "sslmode", "connect_ti
 
 def bucket_of(url: str) -> dict[str, Any]:
     parts = urlsplit(url)
-    return bucket_options(parts, dict(parse_qsl(parts.query)))
+    return build_bucket_options(parts, dict(parse_qsl(parts.query)))
 
 
 BUCKET = {
@@ -62,7 +62,7 @@ def test_credentials_in_the_url_of_a_bucket_are_an_error(name: str) -> None:
 
 def table_of(url: str, **environment: str) -> dict[str, Any]:
     parts = urlsplit(url)
-    return table_options(parts, dict(parse_qsl(parts.query)), environment, KEYWORDS)
+    return build_table_options(parts, dict(parse_qsl(parts.query)), environment, KEYWORDS)
 
 
 DATABASE = {"host": "localhost", "sslmode": "require", "connect_timeout": 10}

@@ -20,17 +20,19 @@ from pic.backend import stores
 def test_spellings_of_one_backend_have_one_key(spellings: tuple[str, str]) -> None:
     first, second = spellings
 
-    assert stores.stack_key(first, "prod") == stores.stack_key(second, "organization/pic/prod")
-    assert "secret" not in stores.normalised(first)
+    assert stores.make_stack_key(first, "prod") == stores.make_stack_key(
+        second, "organization/pic/prod"
+    )
+    assert "secret" not in stores.normalise_url(first)
 
 
 def test_a_folder_has_one_key_whatever_leads_to_it(tmp_path: Path) -> None:
     (tmp_path / "state").mkdir()
     (tmp_path / "link").symlink_to(tmp_path / "state")
-    key = stores.stack_key(f"file://{tmp_path}/state", "prod")
+    key = stores.make_stack_key(f"file://{tmp_path}/state", "prod")
 
-    assert stores.stack_key(f"file://{tmp_path}/link/", "prod") == key
-    assert stores.stack_key(f"file://{tmp_path}/x/../state?no_tmp_dir=true", "prod") == key
+    assert stores.make_stack_key(f"file://{tmp_path}/link/", "prod") == key
+    assert stores.make_stack_key(f"file://{tmp_path}/x/../state?no_tmp_dir=true", "prod") == key
 
 
 def test_other_backends_and_stacks_have_other_keys(tmp_path: Path) -> None:
@@ -39,7 +41,7 @@ def test_other_backends_and_stacks_have_other_keys(tmp_path: Path) -> None:
         *("s3://states?prefix=team/", "s3://states?endpoint=one", "postgres://db/pulumi"),
         *("postgres://db/pulumi?table=other", "gs://states"),
     )  # fmt: skip
-    keys = {stores.stack_key(url, "prod") for url in urls}
+    keys = {stores.make_stack_key(url, "prod") for url in urls}
 
     assert len(keys) == len(urls)
-    assert stores.stack_key(urls[0], "dev") not in keys
+    assert stores.make_stack_key(urls[0], "dev") not in keys

@@ -23,7 +23,7 @@ WHOLE = json.dumps({"pid": 7, "username": "u", "hostname": "h", "timestamp": THE
 
 
 def store_with(root, files):
-    folder = root / locks.folder("prod")
+    folder = root / locks.get_stack_folder("prod")
     folder.mkdir(parents=True)
     for name, content in files.items():
         (folder / name).write_text(content)
@@ -46,7 +46,10 @@ def test_an_old_unreadable_lock_goes_and_a_whole_one_stays(tmp_path, files):
 
     assert unreadable_locks.remove(store, "prod", Judge([], LATER))
 
-    assert sorted(store.names(locks.folder("prod"))) == ["whole.json", "whole.json.attrs"]
+    assert sorted(store.list_files(locks.get_stack_folder("prod"))) == [
+        "whole.json",
+        "whole.json.attrs",
+    ]
     assert not unreadable_locks.remove(store, "prod", Judge([], LATER))
 
 
@@ -67,7 +70,7 @@ def test_a_lock_that_a_live_run_may_be_writing_stays_and_is_explained(tmp_path, 
         unreadable_locks.remove(store, "prod", judges[case])
 
     assert says(raised.value, "x.json", "--steal-locks", "pic:lockTimeout")
-    assert store.names(locks.folder("prod")) == ["x.json"]
+    assert store.list_files(locks.get_stack_folder("prod")) == ["x.json"]
 
 
 @pytest.mark.parametrize(

@@ -220,7 +220,7 @@ def test_files_alone_need_no_state_and_count_as_a_whole(pic, checkout):
 @pytest.mark.parametrize("more", ["", "stackConfigDir: stacks\n"])
 def test_a_stack_file_for_pic_counts_without_the_state(pic, checkout, more):
     checkout.write("Pulumi.yaml", PROJECT + more)
-    StackFile(checkout.root, "dev").merge(REMEMBERING)
+    StackFile(checkout.root, "dev").write_settings(REMEMBERING)
 
     assert OTHER in pic("diff", PATH="")[1]
     assert pic("admission")[0] == 0
@@ -246,13 +246,15 @@ def test_the_flag_is_refused_in_a_project_of_pic(pic, checkout):
     assert pic("diff", "--exposure=public")[:2] == (2, "")
 
 
-@pytest.mark.parametrize("verb", sorted(set(foreign.alternatives()) - {"doctor"}))
+@pytest.mark.parametrize("verb", sorted(set(foreign.describe_alternatives()) - {"doctor"}))
 def test_another_verb_says_what_takes_its_place(pic, checkout, verb):
     before = files(checkout.root)
 
     code = 2 if verb in ("history", "page", "admission") else 3
 
-    assert complains(pic(verb, "--stack=dev"), code, f"pic {verb}", foreign.alternatives()[verb])
+    assert complains(
+        pic(verb, "--stack=dev"), code, f"pic {verb}", foreign.describe_alternatives()[verb]
+    )
     assert files(checkout.root) == before
 
 

@@ -78,7 +78,7 @@ def test_a_project_file_that_cannot_be_read_is_not_taken_for_pics(
 def test_a_state_with_a_namespace_starts_no_engine(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: Capture, verb: str
 ) -> None:
-    engine = FakeEngine(tmp_path, {}, state.read(states.export(*ENTRIES)))
+    engine = FakeEngine(tmp_path, {}, state.parse(states.export(*ENTRIES)))
     use_engine(monkeypatch, engine)
 
     assert complains(run_pic(capsys, verb), 3, *NAMED)
@@ -88,7 +88,7 @@ def test_a_state_with_a_namespace_starts_no_engine(
 class HastyEngine(FakeEngine):
     """An engine whose first look at the state finds nothing."""
 
-    def obstacles(self) -> Obstacles:
+    def read_obstacles(self) -> Obstacles:
         return Obstacles()
 
 
@@ -96,7 +96,7 @@ class HastyEngine(FakeEngine):
 def test_the_whole_state_is_checked_again_under_the_lock(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: Capture, verb: str
 ) -> None:
-    engine = HastyEngine(tmp_path, {}, state.read(states.export(*ENTRIES)))
+    engine = HastyEngine(tmp_path, {}, state.parse(states.export(*ENTRIES)))
     use_engine(monkeypatch, engine)
 
     code, _, err = run_pic(capsys, verb)

@@ -98,10 +98,10 @@ def test_the_help_names_every_verb_and_every_exit_code(capsys: Capture) -> None:
     code, text = help_text(capsys)
 
     assert code == 0
-    assert text.endswith(main.epilog() + "\n")
+    assert text.endswith(main.format_epilog() + "\n")
     verbs = text.partition("\noptions:\n")[0]
     assert sorted(re.findall(r"^  (\w+) ", verbs, re.MULTILINE)) == sorted(VERBS)
-    codes = text[text.index(main.epilog()) :]
+    codes = text[text.index(main.format_epilog()) :]
     assert re.findall(r"^  (\d+) +(.+)$", codes, re.MULTILINE) == [
         (str(code), meaning) for code, meaning in EXIT_CODES.items()
     ]
@@ -214,7 +214,7 @@ def test_a_plan_of_standard_input(capsys: Capture, monkeypatch: pytest.MonkeyPat
 
 
 def test_a_variable_that_differs_from_a_setting_is_a_notice(root: Path, capsys: Capture) -> None:
-    StackFile(root, "prod").merge({"backendScheme": "http"})
+    StackFile(root, "prod").write_settings({"backendScheme": "http"})
 
     _, out, _ = run_pic(capsys, *PLAN_FILES, "--stack", "prod", PIC_BACKEND_SCHEME="https")
 
@@ -253,13 +253,13 @@ def test_all_invalid_settings_are_reported_at_once_without_a_traceback(capsys: C
 
 def test_with_several_stacks_the_user_has_to_name_one(root: Path, capsys: Capture) -> None:
     for stack in ("prod", "dev"):
-        StackFile(root, stack).merge({"adopt": True})
+        StackFile(root, stack).write_settings({"adopt": True})
 
     assert complains(run_pic(capsys, "plan"), 2, "--stack", "dev", "prod")
 
 
 def test_an_unreachable_cluster_is_exit_code_5(root: Path, capsys: Capture) -> None:
-    StackFile(root, "prod").merge({"adopt": True})
+    StackFile(root, "prod").write_settings({"adopt": True})
 
     assert complains(run_pic(capsys, "plan"), 5, "KUBECONFIG", "pic:context")
 
@@ -277,7 +277,7 @@ def api(root: Path) -> Iterator[Api]:
 def test_a_plan_of_the_cluster_prints_progress_on_a_terminal(
     root: Path, capsys: Capture, monkeypatch: pytest.MonkeyPatch, flags: list[str]
 ) -> None:
-    StackFile(root, "prod").merge({"clusterId": CLUSTER, **REMEMBERING})
+    StackFile(root, "prod").write_settings({"clusterId": CLUSTER, **REMEMBERING})
     monkeypatch.setattr("sys.stderr", terminal := Terminal())
 
     code, out, _ = run_pic(capsys, "plan", *flags)

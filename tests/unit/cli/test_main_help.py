@@ -75,7 +75,7 @@ def test_a_page_begins_at_the_named_place(capsys: Capture, topic: str, start: st
 
 @pytest.mark.parametrize("verb", SUMMARIES)
 def test_a_verb_with_a_long_flag_has_the_short_one(verb: str) -> None:
-    parser = main.parser([verb]).verb
+    parser = main.build_parser([verb]).verb
     assert parser
     flags = re.findall(r"^  (?:(-\w)[^\n]*?, )?(--[\w-]+)", parser.format_help(), re.MULTILINE)
 
@@ -88,7 +88,7 @@ def test_a_verb_with_a_long_flag_has_the_short_one(verb: str) -> None:
 def test_short_flags_and_abbreviations_mean_the_long_ones(line: str) -> None:
     words = ["status", *line.split()]
 
-    options = main.parser(words).parse_args(words)
+    options = main.build_parser(words).parse_args(words)
 
     assert (options.stack, options.namespace, options.output) == ("prod", "shop", "json")
 
@@ -113,7 +113,7 @@ def test_the_settings_are_shown_without_the_bars_of_a_table(capsys: Capture) -> 
     ids=["narrow", "wide", "code"],
 )
 def test_a_table_becomes_columns_or_paragraphs(page: str, shown: str) -> None:
-    assert "".join(help_tables.laid_out(page.splitlines(keepends=True))) == shown
+    assert "".join(help_tables.lay_out_tables(page.splitlines(keepends=True))) == shown
 
 
 @pytest.mark.parametrize(
@@ -151,7 +151,7 @@ def test_other_shells_get_the_flags_of_all_verbs(capsys: Capture, shell: str) ->
 
 
 def test_the_bare_command_prints_the_help_and_fails(capsys):
-    assert run_pic(capsys) == (2, "", main.parser([]).format_help())
+    assert run_pic(capsys) == (2, "", main.build_parser([]).format_help())
 
 
 @pytest.mark.parametrize(
@@ -171,4 +171,4 @@ def test_the_help_for_a_section_ends_with_that_section(capsys, topic, headings):
 
 
 def test_a_watcher_logs_times_and_levels_by_default():
-    assert main.parser(["watch"]).parse_args(["watch"]).log_format == "text"
+    assert main.build_parser(["watch"]).parse_args(["watch"]).log_format == "text"

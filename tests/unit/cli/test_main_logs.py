@@ -90,7 +90,7 @@ def test_level_debug_prints_each_action_for_a_person_too(
 def test_level_error_logs_nothing_if_nothing_fails(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
-    StackFile(root, "prod").merge({"logLevel": "error"})
+    StackFile(root, "prod").write_settings({"logLevel": "error"})
     engines(FakeEngine(root, None, None, CREATING))
 
     assert run_pic(capsys, "up", "--log-format", "text")[2] == ""
@@ -235,7 +235,7 @@ def test_an_unexpected_error_is_a_line_of_the_log(
 def test_progress_is_in_a_log_but_not_in_a_redirected_output(
     root: Path, capsys: Capture, form: str | None
 ) -> None:
-    StackFile(root, "prod").merge({"clusterId": CLUSTER, "tunnelNamespaces": "."})
+    StackFile(root, "prod").write_settings({"clusterId": CLUSTER, "tunnelNamespaces": "."})
 
     err = run_pic(capsys, "plan", *(["--log-format", form] if form else []))[2]
 

@@ -42,7 +42,7 @@ def test_the_hint_for_a_flag_does_not_depend_on_the_colours_of_the_help(monkeypa
     words = ["diff", "--ofline"]
 
     with pytest.raises(main.UsageError) as raised:
-        main.parser(words).parse_args(words)
+        main.build_parser(words).parse_args(words)
 
     assert says(raised.value, "--offline")
 
@@ -89,7 +89,7 @@ def test_the_row_of_a_host_that_a_bare_key_leaves_open_says_so(capsys, tmp_path)
         publisher.ingresses(web({}))
         settings = publisher.deploy().settings
         values = {"pangolinUrl": settings.pangolin_url, "pangolinOrg": settings.pangolin_org}
-        StackFile(tmp_path, "prod").merge(
+        StackFile(tmp_path, "prod").write_settings(
             {"targets": "pangolin-api", "clusterId": CLUSTER, **REMEMBERING, **values}
         )
         publisher.ingresses(web({"sso-roles": "Ops"}))
@@ -105,17 +105,17 @@ def test_the_row_of_a_host_that_a_bare_key_leaves_open_says_so(capsys, tmp_path)
 
 @pytest.mark.parametrize("variable", ["PIHOLE_PASSWORD", "PIHOLE_API_TOKEN"])
 def test_a_wrong_password_names_the_variable_that_has_it(variable):
-    with wording.using(wording.Renderer()):
+    with wording.use_renderer(wording.Renderer()):
         renderers.choose(argparse.Namespace(), {variable: "wrong"})
 
-        assert says(responses.wrong_password(), variable)
+        assert says(responses.describe_wrong_password(), variable)
 
 
 def test_a_terminal_gets_a_long_message_in_rows_with_its_command_whole():
     reader, writer = os.openpty()
     termios.tcsetwinsize(writer, (24, 40))
     with os.fdopen(reader, "rb", buffering=0) as shown, os.fdopen(writer, "w") as terminal:
-        logs.configure(None, logs.INFO, terminal, wrap=wrapping.of_message)
+        logs.configure(None, logs.INFO, terminal, wrap=wrapping.wrap_message)
         logs.log(logs.ERROR, LONG)
         text = b""
         while not text.endswith(b".json\r\n"):
@@ -126,7 +126,7 @@ def test_a_terminal_gets_a_long_message_in_rows_with_its_command_whole():
 
 
 def test_a_pipe_gets_a_long_message_in_one_line(capsys):
-    logs.configure(None, logs.INFO, wrap=wrapping.of_message)
+    logs.configure(None, logs.INFO, wrap=wrapping.wrap_message)
 
     logs.log(logs.ERROR, LONG)
 

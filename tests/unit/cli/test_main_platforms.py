@@ -59,7 +59,7 @@ print(json.dumps(results))
 @pytest.fixture
 def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     """Provide a stack whose cluster is in the kubeconfig of a user of Windows."""
-    StackFile(tmp_path, "prod").merge({"clusterId": CLUSTER, **REMEMBERING})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": CLUSTER, **REMEMBERING})
     (tmp_path / ".kube").mkdir()
     monkeypatch.delenv("HOME", raising=False)
     monkeypatch.setenv("USERPROFILE", str(tmp_path))
@@ -109,7 +109,7 @@ def test_on_windows_a_stack_with_a_pihole_names_wsl(
     windows: System, project: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     settings = {"piholeUrl": "http://127.0.0.1:1", "piholeTargetIp": "192.0.2.1"}
-    StackFile(project, "prod").merge({"targets": ["pangolin", "pihole"], **settings})
+    StackFile(project, "prod").write_settings({"targets": ["pangolin", "pihole"], **settings})
     monkeypatch.setenv("PIHOLE_PASSWORD", "unused")
 
     done = windows.run("-m", "pic", "diff", cwd=project)
@@ -157,6 +157,6 @@ def test_on_macos_the_folder_of_locks_does_not_depend_on_the_login(
 ) -> None:
     monkeypatch.setenv("TMPDIR", str(tmp_path))
 
-    folder = macos.output("from pic.core import private_folder; print(private_folder.path({}))")
+    folder = macos.output("from pic.core import private_folder; print(private_folder.locate({}))")
 
     assert Path(folder).parts == ("/", "tmp", f"pic-{os.getuid()}")

@@ -12,11 +12,11 @@ from tests.support.deploying import OLD, Capture, UseEngine
 from tests.support.fakes import FakeEngine, run_pic
 from tests.support.wording import says
 
-DOCS = pages.address("")
+DOCS = pages.format_address("")
 
 
 def page_of(code: int) -> str:
-    return pages.address(f"commands#exit-code-{code}")
+    return pages.format_address(f"commands#exit-code-{code}")
 
 
 @pytest.mark.usefixtures("api")
@@ -30,7 +30,7 @@ def test_a_refusal_leads_to_the_page_on_refusals(
 
     assert code == 3
     refusals, exit_code = err.splitlines()[-2:]
-    assert refusals.endswith(pages.address("held-changes#refusals"))
+    assert refusals.endswith(pages.format_address("held-changes#refusals"))
     assert says(exit_code, 3, page_of(3))
 
 
@@ -82,7 +82,7 @@ def test_an_explanation_leads_to_what_stopped_the_host_and_to_its_notices(
         (refused, "TunnelNotFound", "TunnelNotFound"),
     ):
         assert reason in text.splitlines()[-1]
-        assert text.endswith(f"{pages.address(page)}\n")
+        assert text.endswith(f"{pages.format_address(page)}\n")
     assert DOCS not in run_pic(capsys, "explain", "b.example.com")[1]
     assert DOCS not in run_pic(capsys, "explain", "b.example.com", "--output", "json")[1]
 

@@ -108,7 +108,7 @@ def test_only_a_preview_that_nothing_leads_to_a_cluster_plans_from_the_files(
 ) -> None:
     broken = root / ".kube/config"
     if source == "setting":
-        StackFile(root, "prod").merge({"kubeconfig": str(broken)})
+        StackFile(root, "prod").write_settings({"kubeconfig": str(broken)})
     if source == "home":
         broken.parent.mkdir()
         broken.touch()
@@ -202,7 +202,7 @@ def test_a_branch_that_deletes_everything_is_refused_with_a_report(
 def test_only_the_job_without_secrets_reads_the_settings_of_the_branch(
     forge: FakeForge, root: Path
 ) -> None:
-    StackFile(root, "prod").merge({"maxRemovals": "wrong"})
+    StackFile(root, "prod").write_settings({"maxRemovals": "wrong"})
     push()
 
     assert (job(forge, "diff"), job(forge, "preview"), forge.files) == (2, 0, {})

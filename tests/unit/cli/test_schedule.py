@@ -29,8 +29,8 @@ class Job:
         self.kubeconfig = Path(environment["KUBECONFIG"])
         assert self.kubeconfig.stat().st_mode & 0o077 == 0
         assert "KUBECONFIG_WRITE" not in environment
-        with private_kubeconfig.written("") as self.copy:
-            self.records = private_folder.shared(environment)
+        with private_kubeconfig.write_temporary_file("") as self.copy:
+            self.records = private_folder.locate_parent(environment)
         file = Path(environment["PULUMI_BACKEND_URL"].removeprefix("file://"), CHECKPOINT)
         self.found.append(file.read_bytes() if file.exists() else None)
         file.parent.mkdir(parents=True, exist_ok=True)
@@ -73,12 +73,16 @@ def test_the_next_run_gets_the_state_however_this_one_ends(job, code):
 
 def test_each_kubeconfig_is_where_the_runner_removes_it_but_the_records_are_not(job, tmp_path):
     (temp := tmp_path / "runner").mkdir()
-    system = private_folder.shared({})
+    system = private_folder.locate_parent({})
 
     assert job.run(RUNNER_TEMP=str(temp)) == 0
 
     assert [it.is_relative_to(temp) for it in (job.kubeconfig, job.copy)] == [True, True]
-    assert (job.records, private_folder.shared({}), list(temp.iterdir())) == (system, system, [])
+    assert (job.records, private_folder.locate_parent({}), list(temp.iterdir())) == (
+        system,
+        system,
+        [],
+    )
 
 
 def test_a_missing_folder_of_the_runner_is_named(job, capsys):

@@ -16,25 +16,27 @@ PAINTED = (
 
 
 def test_a_terminal_gets_colours() -> None:
-    assert screen.fitted(REPORT, Terminal(), {}) == PAINTED
-    assert screen.fitted(REPORT, Terminal(), {"NO_COLOR": "", "TERM": "xterm"}) == PAINTED
+    assert screen.format_for_terminal(REPORT, Terminal(), {}) == PAINTED
+    assert (
+        screen.format_for_terminal(REPORT, Terminal(), {"NO_COLOR": "", "TERM": "xterm"}) == PAINTED
+    )
 
 
 @pytest.mark.parametrize("environment", [{"NO_COLOR": "1"}, {"TERM": "dumb"}])
 def test_a_user_can_turn_colours_off(environment: dict[str, str]) -> None:
-    assert screen.fitted(REPORT, Terminal(), environment) == REPORT
+    assert screen.format_for_terminal(REPORT, Terminal(), environment) == REPORT
 
 
 def test_a_file_gets_no_colours_and_has_no_width() -> None:
     closed = io.StringIO()
     closed.close()
 
-    assert screen.fitted(REPORT, io.StringIO(), {}) == REPORT
-    assert screen.fitted(REPORT, closed, {}) == REPORT
-    assert (screen.width(io.StringIO()), screen.width(closed)) == (0, 0)
+    assert screen.format_for_terminal(REPORT, io.StringIO(), {}) == REPORT
+    assert screen.format_for_terminal(REPORT, closed, {}) == REPORT
+    assert (screen.read_width(io.StringIO()), screen.read_width(closed)) == (0, 0)
 
 
 def test_a_terminal_says_its_width(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("COLUMNS", "132")
 
-    assert screen.width(Terminal()) == 132
+    assert screen.read_width(Terminal()) == 132

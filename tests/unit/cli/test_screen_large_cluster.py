@@ -9,7 +9,7 @@ import pytest
 
 from pic.engine.outcome.events import Outcome
 from pic.model.notices import Notice, Reason, Ref
-from pic.report.plans.text import notice_text
+from pic.report.plans.text import format_notice_text
 from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.command_line import lines_with
 from tests.support.deploying import Capture, UseEngine
@@ -143,7 +143,7 @@ def test_up_says_once_what_is_held_and_what_the_engine_repeats(
     # The program tells the engine each warning as a report shows it, but without the level.
     subjects = {"UnknownAnnotation": ("odd", None), "Held": ("web", HOST)}
     warnings = [
-        notice_text(
+        format_notice_text(
             Notice(
                 Reason(reason), Ref("Ingress", "prod", name), it["message"], host, hosts=(OTHER,)
             )

@@ -40,7 +40,7 @@ def home(tmp_path: Path) -> Path:
 def resolve(
     environment: Mapping[str, str], account: Path, settings: Settings | None = None
 ) -> ClusterAccess:
-    return listing.resolve(settings or Settings(), environment, service_account=account)
+    return listing.resolve_access(settings or Settings(), environment, service_account=account)
 
 
 def test_in_a_pod_the_kubeconfig_in_the_home_directory_comes_first(
@@ -92,8 +92,8 @@ def test_another_cluster_of_the_same_name_gets_no_credentials_of_this_one(
     file = tmp_path / "config"
     with serving() as api:
         file.write_text(yaml.safe_dump(kubeconfig(api.server)))
-        access = listing.resolve(Settings(), {"KUBECONFIG": str(file)})
-        transport = listing.connect_to(access, SHORT_TIMEOUTS)
+        access = listing.resolve_access(Settings(), {"KUBECONFIG": str(file)})
+        transport = listing.connect_to_cluster(access, SHORT_TIMEOUTS)
         file.write_text(yaml.safe_dump(with_token(kubeconfig(OTHER), "of-the-other")))
         api.refuse("/x", 401, "who are you")
 
@@ -107,8 +107,8 @@ def test_renewed_credentials_are_those_of_the_same_context(tmp_path: Path) -> No
     file = tmp_path / "config"
     with serving() as api:
         file.write_text(yaml.safe_dump(kubeconfig(api.server)))
-        access = listing.resolve(Settings(), {"KUBECONFIG": str(file)})
-        transport = listing.connect_to(access, SHORT_TIMEOUTS)
+        access = listing.resolve_access(Settings(), {"KUBECONFIG": str(file)})
+        transport = listing.connect_to_cluster(access, SHORT_TIMEOUTS)
         switched = with_token(kubeconfig(api.server, "there", "here"), "renewed")
         file.write_text(yaml.safe_dump(switched))
         api.set_answers("/x", Answer({}, 401), Answer([1]))
@@ -124,11 +124,11 @@ def with_token(config: dict[str, Any], token: str) -> dict[str, Any]:
 def test_a_context_that_is_gone_has_no_new_credentials(tmp_path: Path) -> None:
     file = tmp_path / "config"
     file.write_text(yaml.safe_dump(kubeconfig(OTHER)))
-    access = listing.resolve(Settings(), {"KUBECONFIG": str(file)})
+    access = listing.resolve_access(Settings(), {"KUBECONFIG": str(file)})
     file.unlink()
 
     with pytest.raises(ClusterError) as raised:
-        access.renewed()
+        access.read_current_credentials()
     assert says(raised.value, "'here'")
 
 
@@ -137,7 +137,7 @@ def test_a_rotated_token_of_a_service_account_is_read_again(account: Path) -> No
     access = resolve(POD, account)
     (account / "token").write_text("rotated\n")
 
-    assert access.renewed().authorization == "Bearer rotated"
+    assert access.read_current_credentials().authorization == "Bearer rotated"
 
 
 def test_a_token_of_a_service_account_that_is_not_text_is_not_quoted(account: Path) -> None:
@@ -145,5 +145,5 @@ def test_a_token_of_a_service_account_that_is_not_text_is_not_quoted(account: Pa
     (account / "token").write_bytes(b"\xff")
 
     with pytest.raises(ClusterError) as raised:
-        resolve(POD, account).first()
+        resolve(POD, account).read_initial_credentials()
     assert says(raised.value, account / "token")

@@ -8,7 +8,7 @@ import pytest
 
 from pic.cluster import listing
 from pic.cluster.connection import ServerClock
-from pic.model.register import moment
+from pic.model.register import parse_time
 from pic.settings.parse import Settings
 from tests.support.api import serving
 
@@ -18,7 +18,7 @@ MARGIN = timedelta(minutes=5)
 
 def difference(clock: ServerClock) -> timedelta:
     """Return how far the clock is ahead of the local one."""
-    return moment(clock.now()) - datetime.now(UTC)
+    return parse_time(clock.now()) - datetime.now(UTC)
 
 
 def is_near(value: timedelta, expected: timedelta) -> bool:
@@ -53,4 +53,4 @@ def test_a_transport_has_the_time_of_its_api_server(tmp_path: Path) -> None:
         transport.get(listing.IDENTITY)
 
     assert is_near(difference(transport.clock), timedelta())
-    assert moment(transport.now()).microsecond == 0
+    assert parse_time(transport.now()).microsecond == 0

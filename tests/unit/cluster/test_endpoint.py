@@ -21,13 +21,13 @@ def account(tmp_path: Path) -> Path:
 
 
 def test_a_pod_reads_its_access_from_the_service_account(account: Path) -> None:
-    assert endpoint.in_cluster(POD, account) == ServerAccess(
+    assert endpoint.read_in_cluster_access(POD, account) == ServerAccess(
         "https://10.0.0.1:443", authority="authority", authorization="Bearer secret"
     )
 
 
 def test_an_ipv6_address_is_put_in_brackets(account: Path) -> None:
-    access = endpoint.in_cluster({**POD, "KUBERNETES_SERVICE_HOST": "fd00::1"}, account)
+    access = endpoint.read_in_cluster_access({**POD, "KUBERNETES_SERVICE_HOST": "fd00::1"}, account)
 
     assert access.server == "https://[fd00::1]:443"
 
@@ -48,7 +48,7 @@ def test_a_proxy_is_used_unless_no_proxy_covers_the_host(
 ) -> None:
     environment = {**POD, "HTTPS_PROXY": "http://proxy:3128", "no_proxy": no_proxy}
 
-    assert endpoint.in_cluster(environment, account).proxy == proxy
+    assert endpoint.read_in_cluster_access(environment, account).proxy == proxy
 
 
 def test_no_proxy_with_a_domain_covers_its_hosts(account: Path) -> None:
@@ -59,7 +59,7 @@ def test_no_proxy_with_a_domain_covers_its_hosts(account: Path) -> None:
         "NO_PROXY": ".example.com",
     }
 
-    assert endpoint.in_cluster(environment, account).proxy == ""
+    assert endpoint.read_in_cluster_access(environment, account).proxy == ""
 
 
 def test_the_representation_of_an_access_shows_no_secret() -> None:
@@ -67,7 +67,7 @@ def test_the_representation_of_an_access_shows_no_secret() -> None:
 
 
 def ssl_context(access: ServerAccess) -> ssl.SSLContext:
-    context = endpoint.connection_pool(access).connection_pool_kw["ssl_context"]
+    context = endpoint.make_connection_pool(access).connection_pool_kw["ssl_context"]
     assert isinstance(context, ssl.SSLContext)
     return context
 
@@ -91,7 +91,7 @@ def test_a_client_certificate_without_its_key_is_an_error() -> None:
 
 
 def test_a_pool_uses_the_proxy_and_verifies_the_given_name() -> None:
-    pool = endpoint.connection_pool(
+    pool = endpoint.make_connection_pool(
         ServerAccess("http://a", proxy="http://proxy:1", server_name="b")
     )
 

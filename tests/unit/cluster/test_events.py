@@ -87,7 +87,7 @@ TEXT = EventText(Owner("prod", "web", "uid"), "InvalidHost", "*: no")
 def test_the_name_of_a_warning_derives_from_its_text() -> None:
     recorder = Recorder()
 
-    events.warn(recorder, TEXT)
+    events.post_warning(recorder, TEXT)
 
     [(method, path, body)] = recorder.requests
     del body["firstTimestamp"], body["lastTimestamp"]
@@ -115,14 +115,14 @@ def test_the_name_of_a_warning_derives_from_its_text() -> None:
 def test_a_warning_that_already_exists_is_no_error() -> None:
     recorder = Refusing(409)
 
-    events.warn(recorder, TEXT)
+    events.post_warning(recorder, TEXT)
 
     assert len(recorder.requests) == 1
 
 
 def test_a_warning_that_the_api_server_refuses_is_an_error() -> None:
     with pytest.raises(StatusError):
-        events.warn(Refusing(403), TEXT)
+        events.post_warning(Refusing(403), TEXT)
 
 
 def test_a_warning_has_the_event_type_warning() -> None:

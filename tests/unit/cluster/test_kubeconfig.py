@@ -31,16 +31,16 @@ def test_a_process_of_its_own_reads_the_same_of_a_provider() -> None:
     token = f"e30.{claims}.c2ln"
     pinned = pinned_of({"auth-provider": {"name": "oidc", "config": {"id-token": token}}})
 
-    assert kubeconfig.read(pinned) == f"Bearer {token}"
-    assert kubeconfig.read_in_subprocess(pinned, os.environ) == f"Bearer {token}"
+    assert kubeconfig.fetch_authorization(pinned) == f"Bearer {token}"
+    assert kubeconfig.fetch_authorization_in_subprocess(pinned, os.environ) == f"Bearer {token}"
 
 
 def test_a_provider_without_a_token_is_an_error_also_in_a_process_of_its_own() -> None:
     pinned = pinned_of({"auth-provider": {"name": "unknown"}})
     with pytest.raises(ClusterError) as in_subprocess:
-        kubeconfig.read_in_subprocess(pinned, os.environ)
+        kubeconfig.fetch_authorization_in_subprocess(pinned, os.environ)
     with pytest.raises(SystemExit) as in_process:
-        kubeconfig.main(pinned.as_text())
+        kubeconfig.main(pinned.format_kubeconfig())
 
     assert str(in_subprocess.value) == str(in_process.value)
     assert says(in_subprocess.value)
@@ -49,7 +49,9 @@ def test_a_provider_without_a_token_is_an_error_also_in_a_process_of_its_own() -
 def test_no_credentials_cross_a_network_in_clear() -> None:
     pinned = pinned_of(cluster={"server": "http://one.example.com"})
 
-    assert credentials.read(pinned, {}, kubeconfig.read) == ServerAccess("http://one.example.com")
+    assert credentials.read(pinned, {}, kubeconfig.fetch_authorization) == ServerAccess(
+        "http://one.example.com"
+    )
 
 
 def test_rejected_credentials_are_read_again(tmp_path: Path) -> None:

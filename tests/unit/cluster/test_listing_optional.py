@@ -42,7 +42,7 @@ def serve(api, kind, *bodies):
 def test_the_groups_that_a_cluster_lacks_cost_one_request(api, transport):
     api.set_answers("/apis", Answer({"groups": [{"name": "networking.k8s.io"}]}))
 
-    assert not any(listing.read_optional(transport, CONFIG.settings).values())
+    assert not any(listing.read_optional_objects(transport, CONFIG.settings).values())
     assert [it.path.partition("?")[0].rpartition("/")[2] for it in api.requests] == [
         "apis",
         "ingressclasses",
@@ -53,7 +53,7 @@ def test_a_forbidden_kind_is_unread_if_discovery_is_forbidden_too(api, transport
     for path in ("/apis", TRAEFIK, f"{TRAEFIK}/middlewares"):
         api.refuse(path, 403, "no")
 
-    (body,) = listing.read_optional(transport, CONFIG.settings)["Middleware"]
+    (body,) = listing.read_optional_objects(transport, CONFIG.settings)["Middleware"]
 
     assert body["metadata"] == {"name": "*"}
 
@@ -61,7 +61,7 @@ def test_a_forbidden_kind_is_unread_if_discovery_is_forbidden_too(api, transport
 def test_the_gateways_that_a_run_needs_are_not_added_again(api, transport):
     serve(api, "Gateway", gateway(), gateway(key="lan/internal"))
 
-    found = listing.read_optional(transport, World(gateways=[THROUGH]).config.settings)
+    found = listing.read_optional_objects(transport, World(gateways=[THROUGH]).config.settings)
 
     assert found["Gateway"] == [gateway(key="lan/internal")]
 
@@ -76,8 +76,8 @@ def test_the_gateways_that_a_run_needs_are_not_added_again(api, transport):
     ],
 )
 def test_the_watcher_plans_again_after_a_change(api, transport, kind, spec):
-    config = stack_config.of("prod", parse({"controllers": CONTROLLERS}, {})[0])
-    store = ObjectStore(listing.listings(config.settings), lambda: 1.0, lambda: None)
+    config = stack_config.build("prod", parse({"controllers": CONTROLLERS}, {})[0])
+    store = ObjectStore(listing.build_listings(config.settings), lambda: 1.0, lambda: None)
     evaluator = Evaluator(config, transport, store)
     serve(api, kind, custom(kind))
     refill(evaluator)

@@ -21,7 +21,7 @@ def read(answer, tmp_path, *served):
             api.set_answers(PATH.rpartition("/")[0], Answer({"resources": resources}))
         api.set_answers(PATH, answer)
         transport = listing.connect(SETTINGS, {"KUBECONFIG": api.kubeconfig(tmp_path / "config")})
-        return listing.read_optional(transport, SETTINGS)["SecurityPolicy"]
+        return listing.read_optional_objects(transport, SETTINGS)["SecurityPolicy"]
 
 
 def test_a_policy_is_read(tmp_path):

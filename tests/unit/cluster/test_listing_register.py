@@ -30,6 +30,6 @@ def test_only_what_pic_may_see_counts_as_missing(get, listed, missing, tmp_path)
         else:
             api.refuse(ALL, 403, "no")
         transport = listing.connect(settings, {"KUBECONFIG": api.kubeconfig(tmp_path / "config")})
-        snapshot = assemble.snapshot(listing.read_snapshot(transport, settings))
+        snapshot = assemble.build_snapshot(listing.read_snapshot(transport, settings))
 
     assert [it.name for it in snapshot.namespaces or () if not it.exists] == missing

@@ -8,7 +8,7 @@ from pic.cluster import listing
 from pic.cluster.listing import Listing
 from pic.settings.kinds import BY_NAME, GRANT
 from pic.settings.parse import Settings
-from pic.watch.inputs.follower import FollowerTimes, following
+from pic.watch.inputs.follower import FollowerTimes, follow_collections
 from pic.watch.inputs.store import ObjectStore
 from tests.support.api import GATEWAY_API, Answer, serving
 from tests.support.waiting import until
@@ -38,9 +38,9 @@ def test_a_watcher_finds_a_kind_that_is_installed_later(tmp_path: Path) -> None:
     with serving() as api:
         transport = listing.connect(Settings(), {"KUBECONFIG": api.kubeconfig(tmp_path / "config")})
         api.refuse(OLD, 404, "not served")
-        with following([GRANTS], transport, store, print, times):
+        with follow_collections([GRANTS], transport, store, print, times):
             until(lambda: store.take_updates().complete, "the store is complete without the kind")
             api.set_answers(OLD, Answer(page))
             until(lambda: any(f"{OLD}?watch" in it.path for it in api.requests), "it is watched")
 
-    assert list(store.objects()[1][GRANT]) == [BODY]
+    assert list(store.list_objects()[1][GRANT]) == [BODY]

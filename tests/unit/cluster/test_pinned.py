@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 
-from pic.cluster.pinned import Pinned, pin
+from pic.cluster.pinned import Pinned, pin_context
 from pic.core.errors import ClusterError
 from tests.support.api import kubeconfig
 from tests.support.wording import says
@@ -28,7 +28,7 @@ def with_user(user: dict[str, Any]) -> dict[str, Any]:
 
 def problem(*files: Path, context: str = "") -> str:
     with pytest.raises(ClusterError) as raised:
-        pin(files, context)
+        pin_context(files, context)
     assert "KUBECONFIG" in str(raised.value)
     return str(raised.value)
 
@@ -36,18 +36,18 @@ def problem(*files: Path, context: str = "") -> str:
 def test_the_current_context_is_pinned(tmp_path: Path) -> None:
     file = write(tmp_path / "a", {**kubeconfig(ONE, "x", "y")})
 
-    pinned = pin([file], "")
+    pinned = pin_context([file], "")
 
     assert pinned is not None
     assert (pinned.context, pinned.server) == ("x", ONE)
-    assert pin([file], "y") == Pinned("y", pinned.cluster, pinned.user)
+    assert pin_context([file], "y") == Pinned("y", pinned.cluster, pinned.user)
 
 
 def test_the_first_file_with_a_name_wins(tmp_path: Path) -> None:
     first = write(tmp_path / "a", {"clusters": kubeconfig(ONE)["clusters"]})
     second = write(tmp_path / "b", kubeconfig(TWO, "second"))
 
-    pinned = pin([first, tmp_path / "none", second], "")
+    pinned = pin_context([first, tmp_path / "none", second], "")
 
     assert pinned is not None
     assert (pinned.context, pinned.server) == ("second", ONE)
@@ -57,9 +57,9 @@ def test_without_a_current_context_nothing_is_pinned(tmp_path: Path) -> None:
     content = kubeconfig(ONE)
     del content["current-context"]
 
-    assert pin([write(tmp_path / "a", content)], "") is None
-    assert pin([write(tmp_path / "b", None)], "") is None
-    assert pin([tmp_path / "none"], "") is None
+    assert pin_context([write(tmp_path / "a", content)], "") is None
+    assert pin_context([write(tmp_path / "b", None)], "") is None
+    assert pin_context([tmp_path / "none"], "") is None
 
 
 def test_paths_are_relative_to_their_file(tmp_path: Path) -> None:
@@ -74,7 +74,7 @@ def test_paths_are_relative_to_their_file(tmp_path: Path) -> None:
     content["clusters"][0]["cluster"]["certificate-authority"] = "../ca.pem"
     file = write(tmp_path / "kube" / "config", content)
 
-    pinned = pin([file], "")
+    pinned = pin_context([file], "")
 
     assert pinned is not None
     assert pinned.cluster == {
@@ -98,8 +98,8 @@ def test_an_exec_plugin_keeps_its_command_and_its_environment(tmp_path: Path) ->
     other = {"command": "login", "env": [{"name": "PROFILE", "value": "prod"}]}
     files = [write(tmp_path / "a", with_user({"exec": other})), tmp_path / "none"]
 
-    own = pin([write(tmp_path / "b", with_user({"exec": plugin}))], "")
-    added = pin(files, "")
+    own = pin_context([write(tmp_path / "b", with_user({"exec": plugin}))], "")
+    added = pin_context(files, "")
 
     assert own is not None
     assert added is not None
@@ -109,7 +109,7 @@ def test_an_exec_plugin_keeps_its_command_and_its_environment(tmp_path: Path) ->
 
 
 def test_a_context_without_a_user_sends_no_credentials(tmp_path: Path) -> None:
-    pinned = pin([write(tmp_path / "a", {**kubeconfig(ONE), "users": None})], "")
+    pinned = pin_context([write(tmp_path / "a", {**kubeconfig(ONE), "users": None})], "")
 
     assert pinned is not None
     assert pinned.user == {}
@@ -145,7 +145,7 @@ def test_a_file_that_cannot_be_read_is_an_error(tmp_path: Path) -> None:
 def test_a_pinned_context_is_a_kubeconfig_with_all_its_names() -> None:
     pinned = Pinned("here", {"server": ONE}, {"token": "t"})
 
-    assert yaml.safe_load(pinned.as_text({"old", "here"})) == {
+    assert yaml.safe_load(pinned.format_kubeconfig({"old", "here"})) == {
         "apiVersion": "v1",
         "kind": "Config",
         "current-context": "here",

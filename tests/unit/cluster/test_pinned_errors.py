@@ -21,8 +21,8 @@ SERVER = "http://127.0.0.1:1"
 def refusal(file: Path, *, in_subprocess: bool = False) -> ClusterError:
     environment = {"KUBECONFIG": str(file)}
     with pytest.raises(ClusterError) as raised:
-        listing.connect_to(
-            listing.resolve(Settings(), environment, in_subprocess=in_subprocess)
+        listing.connect_to_cluster(
+            listing.resolve_access(Settings(), environment, in_subprocess=in_subprocess)
         ).get("/version")
     return raised.value
 

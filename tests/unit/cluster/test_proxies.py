@@ -26,4 +26,4 @@ PROXY, SERVER = "http://proxy:3128", "https://api.example.com:6443"
     ],
 )
 def test_the_proxy_of_a_server(server, variables, expected) -> None:
-    assert proxies.of_environment(server, {"HTTPS_PROXY": PROXY, **variables}) == expected
+    assert proxies.choose_proxy(server, {"HTTPS_PROXY": PROXY, **variables}) == expected

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 
 from pic.cluster.listing import PANGOLIN, StatusError
-from pic.cluster.review_access import REVIEWS_PATH, is_allowed, served_kinds
+from pic.cluster.review_access import REVIEWS_PATH, fetch_served_kinds, is_allowed
 from pic.core.errors import ClusterError
 from pic.core.json_values import MalformedError
 from pic.settings.permissions import Permission
@@ -44,23 +44,23 @@ class Server:
 def test_the_kinds_are_those_of_the_api_group() -> None:
     server = Server({"resources": [{"name": "pangolinresources"}, {"name": "pangolintunnels"}]})
 
-    assert served_kinds(server) == {"pangolinresources", "pangolintunnels"}
+    assert fetch_served_kinds(server) == {"pangolinresources", "pangolintunnels"}
 
 
 def test_a_cluster_without_the_api_group_serves_no_kind() -> None:
-    assert served_kinds(Server(StatusError(404, "no such group"))) == set()
+    assert fetch_served_kinds(Server(StatusError(404, "no such group"))) == set()
 
 
 def test_kinds_that_cannot_be_read_are_an_error() -> None:
 
     with pytest.raises(ClusterError) as raised:
-        served_kinds(Server(StatusError(500, "away")))
+        fetch_served_kinds(Server(StatusError(500, "away")))
     assert says(raised.value, "away", 500)
 
 
 def test_kinds_of_another_shape_are_an_error() -> None:
     with pytest.raises(MalformedError) as raised:
-        served_kinds(Server({"resources": "pangolinresources"}))
+        fetch_served_kinds(Server({"resources": "pangolinresources"}))
     assert says(raised.value, "kinds.resources")
 
 

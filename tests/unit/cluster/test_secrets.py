@@ -1,4 +1,4 @@
-"""Tests what pic makes of a Secret, and that nothing but `login` gives its values away."""
+"""Tests what pic makes of a Secret, and that nothing but `read_credential` gives its values away."""
 
 # ruff: noqa: S106 - made-up passwords are what this is about
 
@@ -36,10 +36,10 @@ def test_one_secret_can_serve_every_lock(api, transport):
     put(api, secret(username="anna", password="sés: ame", pincode="012345"))
 
     assert secrets.read(transport, "prod", "door") == Secret("uid-door", "1")
-    assert secrets.login(transport, STAMP, "password") == Login("", "sés: ame")
-    assert secrets.login(transport, STAMP, "pincode") == Login("", "012345")
-    assert secrets.login(transport, STAMP, "basic_auth") == Login("anna", "sés: ame")
-    assert repr(secrets.login(transport, STAMP, "basic_auth")) == "Login()"
+    assert secrets.read_credential(transport, STAMP, "password") == Login("", "sés: ame")
+    assert secrets.read_credential(transport, STAMP, "pincode") == Login("", "012345")
+    assert secrets.read_credential(transport, STAMP, "basic_auth") == Login("anna", "sés: ame")
+    assert repr(secrets.read_credential(transport, STAMP, "basic_auth")) == "Login()"
 
 
 @pytest.mark.parametrize("label", ["", "false", "True"])
@@ -83,14 +83,14 @@ def test_a_flaw_has_its_remedy_and_no_value(api, transport, lock, values, facts)
     assert says(found.flaws[lock], *facts)
     assert [it for it in values.values() if it and str(it).strip() in repr(found)] == []
     with pytest.raises(SecretError, match=re.escape(found.flaws[lock])):
-        secrets.login(transport, STAMP, lock)
+        secrets.read_credential(transport, STAMP, lock)
 
 
 @pytest.mark.parametrize("password", ["wxyz", "x" * 100, "ä" * 100])
 def test_the_limits_themselves_are_allowed(api, transport, password):
     put(api, secret(password=password))
 
-    assert secrets.login(transport, STAMP, "password").value == password
+    assert secrets.read_credential(transport, STAMP, "password").value == password
 
 
 @pytest.mark.parametrize(
@@ -107,7 +107,7 @@ def test_only_the_planned_version_gives_its_value(api, transport, stamp, label):
     put(api, secret(label=label, password="sesame"))
 
     with pytest.raises(SecretError) as raised:
-        secrets.login(transport, stamp, "password")
+        secrets.read_credential(transport, stamp, "password")
     assert says(raised.value, "prod/door")
 
 
@@ -125,7 +125,7 @@ def test_no_error_holds_on_to_a_broken_answer(api, transport, answer):
     api.set_answers(path_of(), answer)
 
     with pytest.raises(SecretError) as caught:
-        secrets.login(transport, STAMP, "password")
+        secrets.read_credential(transport, STAMP, "password")
 
     assert caught.value.__context__ is None
     assert "sesame" not in "".join(traceback.format_exception(caught.value))
@@ -184,7 +184,7 @@ def test_a_hash_or_a_placeholder_is_never_the_password(api, transport, kind):
         assert len(found.flaws) == 3, value
         assert not [at for at in range(len(value) - 6) if value[at : at + 7] in repr(found)]
         with pytest.raises(SecretError, match=re.escape(found.flaws["password"])):
-            secrets.login(transport, STAMP, "password")
+            secrets.read_credential(transport, STAMP, "password")
         flaws |= {*found.flaws.values()}
 
     assert says(sorted(flaws), "password", "pincode")
@@ -207,7 +207,7 @@ def test_a_hash_or_a_placeholder_is_never_the_password(api, transport, kind):
 def test_a_password_may_have_the_characters_of_hashes_and_placeholders(api, transport, password):
     put(api, secret(password=password))
 
-    assert secrets.login(transport, STAMP, "password").value == password
+    assert secrets.read_credential(transport, STAMP, "password").value == password
 
 
 @pytest.mark.parametrize("key", ["auth", "users"])
@@ -248,7 +248,7 @@ def test_an_invisible_character_is_named_and_stays_in_the_value(api, transport, 
     assert mentions(found.warnings["basic_auth"], "key username", "key password", kind)
     assert mentions(found.flaws["pincode"], "prod/door", "key pincode", kind)
     assert not re.search("anna|sesame|123456", repr(found))
-    assert secrets.login(transport, STAMP, "basic_auth") == Login(user, password)
+    assert secrets.read_credential(transport, STAMP, "basic_auth") == Login(user, password)
 
 
 @pytest.mark.parametrize(

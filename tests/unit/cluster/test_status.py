@@ -200,7 +200,7 @@ def test_the_table_has_short_messages_and_none_for_ready_objects() -> None:
         ),
     ]
 
-    text = status.as_text(status.build_report(objects, OURS))
+    text = status.format_report(status.build_report(objects, OURS))
     assert says(
         text, "no [31m long", "…", "long end", "prod/pic-b.example.com", "prod/pic-1e5.example.com"
     )
@@ -210,11 +210,11 @@ def test_the_table_has_short_messages_and_none_for_ready_objects() -> None:
 def test_the_table_has_a_dash_for_each_unknown_value() -> None:
     report = StatusReport((StatusRow("", "n", "x", PENDING, message="gone"),))
 
-    assert says(status.as_text(report), "n/x", "gone", " - ")
+    assert says(status.format_report(report), "n/x", "gone", " - ")
 
 
 def test_a_stack_without_objects_says_so() -> None:
-    assert says(status.as_text(StatusReport()))
+    assert says(status.format_report(StatusReport()))
 
 
 def test_the_json_has_complete_messages() -> None:

@@ -60,7 +60,7 @@ class Operator:
 
     def wait(self, seconds: float, keys: Sequence[tuple[str, str]] = KEYS) -> StatusReport:
         clock = Clock(self.lines.append, lambda: self.seconds, self.sleep)
-        return waiting.wait_for(self.report, keys, seconds, clock)
+        return waiting.wait_until_ready(self.report, keys, seconds, clock)
 
     def report(self) -> StatusReport:
         return build_report(read_resources(self, Settings()), OURS)

@@ -6,7 +6,7 @@ from pic.cluster import write_backs
 from pic.cluster.listing import NETWORKING, StatusError
 from pic.cluster.write_backs import HostsAnnotation, IngressAddress
 from pic.model.ingress import Ingress, Owner
-from pic.model.plan import Plan, Record, Snapshot, record_id
+from pic.model.plan import Plan, Record, Snapshot, make_record_id
 from pic.planning.dns.requests import MANAGED_HOSTS
 from pic.settings.parse import Settings, TargetName
 from tests.support.wording import says
@@ -45,12 +45,15 @@ def test_annotations_and_statuses_are_stale_unless_they_failed() -> None:
     record = Record("a.lan", "10.0.0.1", (Owner("prod", "web", "uid-web"),))
     plan = Plan(records=(record,))
 
-    assert write_backs.stale(Snapshot(ingresses=(WEB, addressed)), plan, settings) == (
+    assert write_backs.find_stale_fields(Snapshot(ingresses=(WEB, addressed)), plan, settings) == (
         HostsAnnotation(WEB, ("a.lan",)),
         IngressAddress(addressed, ""),
     )
     assert (
-        write_backs.stale(Snapshot(ingresses=(WEB,)), plan, settings, (), {record_id(record)}) == ()
+        write_backs.find_stale_fields(
+            Snapshot(ingresses=(WEB,)), plan, settings, (), {make_record_id(record)}
+        )
+        == ()
     )
 
 

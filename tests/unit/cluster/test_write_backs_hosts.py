@@ -29,11 +29,11 @@ PLAN = Plan(records=(B, record("a.lan", WEB), record("a.lan", WEB, ip="fe80::1")
 def test_only_annotations_that_differ_are_written() -> None:
     plan = Plan(records=(*PLAN.records, record("api.lan", API)))
 
-    assert write_backs.stale_annotations([WEB, API, OLD], plan, BOTH) == (
+    assert write_backs.find_stale_annotations([WEB, API, OLD], plan, BOTH) == (
         HostsAnnotation(WEB, ("a.lan", "b.lan")),
         HostsAnnotation(OLD, ()),
     )
-    assert write_backs.stale_annotations([WEB], PLAN, BOTH, [B]) == (
+    assert write_backs.find_stale_annotations([WEB], PLAN, BOTH, [B]) == (
         HostsAnnotation(WEB, ("a.lan",)),
     )
 
@@ -42,7 +42,7 @@ def test_only_annotations_that_differ_are_written() -> None:
     "settings", [Settings(), Settings(targets=BOTH.targets, pihole_annotate=False)]
 )
 def test_no_annotation_is_written_if_the_settings_say_so(settings: Settings) -> None:
-    assert write_backs.stale_annotations([WEB], PLAN, settings) == ()
+    assert write_backs.find_stale_annotations([WEB], PLAN, settings) == ()
 
 
 def test_without_hosts_the_annotation_goes() -> None:

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pic.cluster.write_backs import IngressAddress, stale_addresses
+from pic.cluster.write_backs import IngressAddress, find_stale_addresses
 from pic.model.access import Access
 from pic.model.ingress import Ingress, Owner, Rule
 from pic.model.plan import Plan, Resource, Snapshot, Spec
@@ -24,7 +24,7 @@ LIVE = OperatorObject("prod", "a", "uid-a", A, owners=OWNERS)
 
 def written(ingress, *planned, settings=ON, live=(), removed=(), unsure=()) -> list[str]:
     snapshot = Snapshot(ingresses=(ingress,), live=(*live, *removed))
-    stale = stale_addresses(snapshot, Plan(planned), settings, removed, unsure)
+    stale = find_stale_addresses(snapshot, Plan(planned), settings, removed, unsure)
     return [it.address for it in stale]
 
 
@@ -86,8 +86,8 @@ def test_another_class_loses_the_address_only_with_a_host_of_this_stack(class_na
 def test_an_ingress_that_a_program_has_not_named_loses_the_address_only_with_its_host() -> None:
     snapshot = Snapshot(unchosen=(WEB,))
 
-    assert stale_addresses(snapshot, Plan(), ON) == ()
-    assert stale_addresses(snapshot, Plan(), ON, [LIVE]) == (IngressAddress(WEB, ""),)
+    assert find_stale_addresses(snapshot, Plan(), ON) == ()
+    assert find_stale_addresses(snapshot, Plan(), ON, [LIVE]) == (IngressAddress(WEB, ""),)
 
 
 def test_a_private_host_gives_no_address() -> None:

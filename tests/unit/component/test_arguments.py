@@ -20,7 +20,7 @@ DEFAULTS = {"piholeAnnotate": False, "registerNamespace": "kube-system"}
 
 @pytest.fixture(autouse=True)
 def _for_python():
-    wording.choose(component_wording.ComponentRenderer())
+    wording.set_renderer(component_wording.ComponentRenderer())
 
 
 class Later:
@@ -62,7 +62,7 @@ def test_the_constructor_refuses_before_it_registers():
 def test_false_and_zero_are_given_and_none_is_not():
     given = {"self": 1, "events": False, "max_removals": 0, "domains": None}
 
-    assert arguments.by_key(given) == {"events": False, "maxRemovals": 0}
+    assert arguments.select_settings(given) == {"events": False, "maxRemovals": 0}
 
 
 @pytest.mark.parametrize("name", ["", " ", "a/b", "a::b", None, ["web"]])
@@ -141,7 +141,7 @@ def test_values_of_python_become_those_of_a_stack_file():
         "domains": None,
     }
 
-    assert json.loads(json.dumps(arguments.settings(values))) == {
+    assert json.loads(json.dumps(arguments.build_raw_settings(values))) == {
         "targets": ["pihole"],
         "namespaces": ["a", "b"],
         "removalWindow": "3600.5s",
@@ -155,11 +155,13 @@ def test_values_of_python_become_those_of_a_stack_file():
 @pytest.mark.parametrize("zero", [0, 0.0, timedelta()])
 def test_settings_mean_the_same_when_pulumi_makes_floats_of_numbers(zero):
     values = {"maxRemovals": 50, "moveAfter": zero, "namespaces": [42], "maxRemovalRatio": 1e-5}
-    once = arguments.settings(values)
+    once = arguments.build_raw_settings(values)
     stored = json.loads(json.dumps(once), parse_int=float)
 
-    assert arguments.settings(stored) == once
-    assert arguments.settings({**values, "maxRemovals": 50.0, "namespaces": [42.0]}) == once
+    assert arguments.build_raw_settings(stored) == once
+    assert (
+        arguments.build_raw_settings({**values, "maxRemovals": 50.0, "namespaces": [42.0]}) == once
+    )
     assert parse(stored, {})[0] == Settings(
         max_removals=50,
         move_after=timedelta(),
@@ -180,12 +182,14 @@ def test_settings_mean_the_same_when_pulumi_makes_floats_of_numbers(zero):
     ],
 )
 def test_the_defaults_of_a_component_yield_to_arguments(values, added):
-    assert arguments.settings(values) == {**values, **added}
+    assert arguments.build_raw_settings(values) == {**values, **added}
 
 
 def test_resolved_values_are_refused_with_every_problem():
     with pytest.raises(SettingsError) as caught:
-        arguments.settings({"maxRemovals": 1.5, "piholeUrl": "https://me:hunter2@pi.hole"})
+        arguments.build_raw_settings(
+            {"maxRemovals": 1.5, "piholeUrl": "https://me:hunter2@pi.hole"}
+        )
 
     first, second = caught.value.problems
     assert ("max_removals" in first, "pihole_url" in second) == (True, True)

@@ -23,7 +23,7 @@ def test_exposure_is_a_component():
 
 
 def test_the_type_of_a_host_has_the_keys_of_the_output():
-    host, port = hosts_output.of([wanted(A), wanted("tcp:15432")]).values()
+    host, port = hosts_output.serialise_hosts([wanted(A), wanted("tcp:15432")]).values()
 
     assert host.keys() == pic.Host.__required_keys__
     assert port.keys() == pic.Host.__annotations__.keys()

@@ -3,7 +3,7 @@
 import pytest
 
 from pic.component.given import Object
-from pic.component.planning import route_problems
+from pic.component.planning import check_route_settings
 from pic.model.names import DNS_REGISTER
 from pic.model.notices import Ref
 from pic.settings.parse import parse
@@ -15,4 +15,4 @@ def test_a_route_that_requests_a_record_needs_no_listed_gateway(annotations, cou
     body = {"metadata": {"annotations": annotations}}
     route = Object("urn", Ref("HTTPRoute", "apps", "web"), body, "", is_alone=True)
 
-    assert len(list(route_problems([route], settings))) == count
+    assert len(list(check_route_settings([route], settings))) == count

@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from pic.core.clock import boot_clock
+from pic.core.clock import read_boot_clock
 
 
 @pytest.mark.parametrize(
@@ -18,6 +18,6 @@ def test_each_system_is_asked_for_its_clock_that_counts_sleep(
     with monkeypatch.context() as patch:
         patch.setattr(sys, "platform", platform)
         patch.setattr(time, "clock_gettime", float)
-        asked = boot_clock()
+        asked = read_boot_clock()
 
     assert asked == getattr(time, clock)

@@ -3,12 +3,12 @@
 import pytest
 
 from pic.core.errors import FailureClass, TargetError
-from pic.targets.pangolin_api.client.connection import api_key
-from pic.targets.pihole.client.connect import password
+from pic.targets.pangolin_api.client.connection import read_api_key
+from pic.targets.pihole.client.connect import read_password
 from tests.support.wording import says
 
 each_secret = pytest.mark.parametrize(
-    ("variable", "read"), [("PANGOLIN_API_KEY", api_key), ("PIHOLE_PASSWORD", password)]
+    ("variable", "read"), [("PANGOLIN_API_KEY", read_api_key), ("PIHOLE_PASSWORD", read_password)]
 )
 
 

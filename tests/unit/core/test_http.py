@@ -62,7 +62,7 @@ def serving(*answers, context=None):
 def transport(url, timeouts=PATIENT):
     access = endpoint.ServerAccess(url, authorization="Bearer secret")
     credentials = cluster.Credentials(access, lambda: access)
-    return cluster.ApiTransport(endpoint.connection_pool(access), url, timeouts, credentials)
+    return cluster.ApiTransport(endpoint.make_connection_pool(access), url, timeouts, credentials)
 
 
 def ask_cluster(url, timeouts):
@@ -87,9 +87,9 @@ def ask_forge(url, timeouts):
 
 
 def ask_probe(url, timeouts):
-    return https_probe.prober(http.pool(http.tls(verify=False), quiet=True), timeouts)(
-        urlsplit(url).netloc, "/x"
-    )
+    return https_probe.make_prober(
+        http.make_pool(http.make_tls_context(verify=False), quiet=True), timeouts
+    )(urlsplit(url).netloc, "/x")
 
 
 CLIENTS = (ask_cluster, ask_pangolin, ask_pihole, ask_forge, ask_probe)
@@ -152,7 +152,7 @@ def test_the_size_limit_is_exact_without_a_length(raw) -> None:
 
 @pytest.mark.parametrize("raw", [SLOW_HEAD, SLOW_BODY, b"HTTP/1.1 503 X\r\n\r\n...", HUGE])
 def test_an_answer_beyond_a_limit_gives_its_connection_back(raw) -> None:
-    pool = http.pool(None, maxsize=1, block=True)
+    pool = http.make_pool(None, maxsize=1, block=True)
     policy = http.Policy(replace(PATIENT, total=0.2), 1000, ("GET",))
     with serving(raw) as server, pytest.raises(http.LimitError):
         http.send(pool, policy, http.Request("GET", server.url, {}))
@@ -177,7 +177,7 @@ def test_only_a_forge_follows_a_redirect_to_another_host_and_leaves_its_token() 
             ask_cluster,
             ask_pangolin,
             ask_pihole,
-            lambda *it: transport(*it).stream("", 9),
+            lambda *it: transport(*it).open_stream("", 9),
         ):
             with pytest.raises((ClusterError, PangolinError, PiholeError)) as raised:
                 ask(first.url, PATIENT)
@@ -215,7 +215,9 @@ def test_a_malformed_token_of_a_forge_is_not_quoted() -> None:
 
 def test_a_watch_has_no_deadline() -> None:
     with serving(b"HTTP/1.1 200 X\r\n\r\n1\n") as server:
-        assert list(transport(server.url, replace(PATIENT, total=1e-9)).stream("/x", 20)) == [1]
+        assert list(transport(server.url, replace(PATIENT, total=1e-9)).open_stream("/x", 20)) == [
+            1
+        ]
 
 
 def test_pihole_gets_a_new_connection_although_it_would_keep_one() -> None:

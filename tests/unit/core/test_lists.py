@@ -10,7 +10,7 @@ from pic.model.plan import Snapshot
 from pic.planning.dns import records, requests
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations
-from pic.settings.parse import parse, value_problems
+from pic.settings.parse import find_value_problems, parse
 from tests.support.wording import says
 
 API = {"targets": "pangolin-api"}
@@ -48,7 +48,7 @@ def spelt(request):
 )
 def test_a_name_may_have_what_yaml_would_take_for_syntax(name):
     for text in (f"{name}, b", f"{name}\nb", f"- {name}\n- b", json.dumps([name, "b"])):
-        assert lists.items(text) == [name, "b"]
+        assert lists.split_items(text) == [name, "b"]
 
 
 @pytest.mark.parametrize(
@@ -65,12 +65,12 @@ def test_a_name_may_have_what_yaml_would_take_for_syntax(name):
     ],
 )
 def test_quotes_keep_an_item_whole_and_comments_add_none(text, items):
-    assert lists.items(text) == items
+    assert lists.split_items(text) == items
 
 
 def test_a_name_with_a_comma_stays_as_it_is_written():
-    assert lists.with_commas("Home,Berlin") == "Home,Berlin"
-    assert lists.with_commas("Home\nBerlin") == "Home, Berlin"
+    assert lists.format_with_commas("Home,Berlin") == "Home,Berlin"
+    assert lists.format_with_commas("Home\nBerlin") == "Home, Berlin"
 
 
 @pytest.mark.parametrize(
@@ -98,7 +98,7 @@ def test_the_annotations_of_pihole_take_each_spelling(spelt):
     ingress = Ingress("lab", "nas", "uid", annotations={requests.REGISTER: "true", **asked})
     settings, _ = parse({"targets": "pihole"}, {})
 
-    planned = records.plan(Snapshot(ingresses=(ingress,)), settings, NoticeLog()).records
+    planned = records.plan_records(Snapshot(ingresses=(ingress,)), settings, NoticeLog()).records
 
     assert [(it.host, it.ip) for it in planned] == [(a, b) for a in hosts for b in addresses]
 
@@ -135,6 +135,6 @@ def test_a_class_and_a_gateway_may_have_a_list_of_sites():
 
 @pytest.mark.parametrize("sites", [[], "[]", [["home"]], ["home", None], ["a\nb"], ["net/home"]])
 def test_what_is_no_list_of_sites_is_refused(sites):
-    (problem,) = value_problems({**API, "defaultTunnel": sites})
+    (problem,) = find_value_problems({**API, "defaultTunnel": sites})
 
     assert says(problem, "pic:defaultTunnel")

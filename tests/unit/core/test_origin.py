@@ -33,31 +33,31 @@ def test_an_installation_from_git_is_required_by_its_commit() -> None:
     vcs = {"vcs": "git", "commit_id": COMMIT, "requested_revision": "main"}
     record = {"url": "https://s3cret@git.example/all", "vcs_info": vcs, "subdirectory": "pic"}
 
-    assert origin.of_record(json.dumps(record)).requirement == (
+    assert origin.parse_direct_url(json.dumps(record)).requirement == (
         f"{origin.DISTRIBUTION} @ git+https://git.example/all@{COMMIT}#subdirectory=pic"
     )
 
 
 def test_a_local_wheel_has_its_path() -> None:
-    found = origin.of_record('{"url": "file:///my%20dist/pic.whl", "archive_info": {}}')
+    found = origin.parse_direct_url('{"url": "file:///my%20dist/pic.whl", "archive_info": {}}')
 
     assert (found.kind, found.path, found.requirement) == ("wheel", Path("/my dist/pic.whl"), "")
 
 
 @pytest.mark.parametrize("text", ["", "{}", "[]", '{"url": "file:///pic", "dir_info": {}}'])
 def test_any_other_record_is_unknown(text: str) -> None:
-    assert origin.of_record(text) == Origin("unknown")
+    assert origin.parse_direct_url(text) == Origin("unknown")
 
 
 def test_a_checkout_has_its_remote_and_its_commit(tmp_path: Path) -> None:
     def git(*words: str) -> str:
         return subprocess.check_output(["git", "-C", tmp_path, *words], text=True).strip()
 
-    assert origin.of_checkout(tmp_path) == Origin("checkout", path=tmp_path)
+    assert origin.inspect_checkout(tmp_path) == Origin("checkout", path=tmp_path)
     git("init", "-q")
     git("remote", "add", "origin", "https://s3cret@git.example/pic")
     git("-c", "user.name=t", "-c", "user.email=t@example.com", "commit", "--allow-empty", "-m.")
 
-    assert origin.of_checkout(tmp_path) == Origin(
+    assert origin.inspect_checkout(tmp_path) == Origin(
         "checkout", "https://git.example/pic", git("rev-parse", "HEAD"), tmp_path
     )

@@ -39,24 +39,30 @@ STEPS = {
 
 @pytest.mark.parametrize(("pod", "remedy", "fact"), STEPS.values(), ids=STEPS)
 def test_a_remedy_fits_the_pod(pod, remedy, fact):
-    assert says(pod.step(remedy), fact)
+    assert says(pod.advise(remedy), fact)
 
 
 def test_the_password_of_pihole_is_named_by_its_secret():
     described = '{"namespace": "pic", "secret": "", "piholeSecret": "the-password"}'
 
-    assert says(pod_wording.inherited({"PIC_CHART": described}).pihole_password(), "the-password")
+    assert says(
+        pod_wording.make_inherited_renderer({"PIC_CHART": described}).name_pihole_password(),
+        "the-password",
+    )
 
 
 def test_a_watcher_without_a_register_takes_no_approvals():
-    assert pod_wording.for_pod(Renderer(), {"PIC_WATCHER": "true"}, "") == Renderer()
+    assert pod_wording.make_pod_renderer(Renderer(), {"PIC_WATCHER": "true"}, "") == Renderer()
 
 
 def test_a_provider_names_the_program_of_its_run():
-    assert pod_wording.inherited({"PIC_PROGRAM": "picctl"}).command("diff") == "picctl diff"
+    assert (
+        pod_wording.make_inherited_renderer({"PIC_PROGRAM": "picctl"}).format_command("diff")
+        == "picctl diff"
+    )
 
 
 @pytest.mark.parametrize("value", ["true", "{", "{}"])
 def test_a_damaged_description_of_the_chart_is_an_error(value):
     with pytest.raises(SettingsError, match="PIC_CHART"):
-        pod_wording.inherited({"PIC_CHART": value})
+        pod_wording.make_inherited_renderer({"PIC_CHART": value})

@@ -20,8 +20,8 @@ def refusal(folder: Path) -> str:
 def test_the_folder_is_the_same_whatever_session_starts_a_run() -> None:
     uid, temporary = os.getuid(), Path(tempfile.gettempdir())
 
-    assert private_folder.path({"XDG_RUNTIME_DIR": "/run/user/0"}) == temporary / f"pic-{uid}"
-    assert private_folder.path({"PIC_RUNTIME_DIR": "/elsewhere"}) == Path(f"/elsewhere/pic-{uid}")
+    assert private_folder.locate({"XDG_RUNTIME_DIR": "/run/user/0"}) == temporary / f"pic-{uid}"
+    assert private_folder.locate({"PIC_RUNTIME_DIR": "/elsewhere"}) == Path(f"/elsewhere/pic-{uid}")
 
 
 def test_a_new_folder_is_open_to_its_user_only(tmp_path: Path) -> None:

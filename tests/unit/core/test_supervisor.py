@@ -86,7 +86,7 @@ class FakeCalls(SystemCalls):
         self.masks.append(signals)
         return ()
 
-    def next_end(self) -> tuple[int, int]:
+    def wait_for_child(self) -> tuple[int, int]:
         return self.wait(-1, 0)
 
     def wait(self, pid: int, options: int, /) -> tuple[int, int]:
@@ -98,7 +98,7 @@ class FakeCalls(SystemCalls):
     def kill(self, pid: int, number: int, /) -> None:
         self.signals.append((pid, number))
 
-    def children(self) -> list[int]:
+    def list_children(self) -> list[int]:
         return self.generations.pop(0) if self.generations else []
 
 
@@ -117,7 +117,7 @@ def test_a_child_that_cannot_run_the_program_reports_why(
     capfd: pytest.CaptureFixture[str],
 ) -> None:
     with pytest.raises(Exited) as caught:
-        supervisor.start(["/no/such/program"], FakeCalls(forked=0), ())
+        supervisor.start_program(["/no/such/program"], FakeCalls(forked=0), ())
 
     assert caught.value.args == (127,)
     assert says(capfd.readouterr().err, "/no/such/program", "No such file or directory")
@@ -145,7 +145,7 @@ def test_a_record_that_cannot_be_written_does_not_stop_the_program(tmp_path: Pat
     record, missing = tmp_path / "record", tmp_path / "missing" / "record"
     for path in (record, missing):
         with pytest.raises(Exited):
-            supervisor.start(["/no/such/program"], FakeCalls(forked=0), (), str(path))
+            supervisor.start_program(["/no/such/program"], FakeCalls(forked=0), (), str(path))
 
     assert json.loads(record.read_text()).keys() == {"pid", "start"}
 
@@ -160,7 +160,7 @@ calls.set_mask(supervisor.WAITED_FOR)
 with subprocess.Popen(["sleep", "20"]) as process:
     signal.raise_signal(signal.SIGTERM)
     try:
-        calls.next_end()
+        calls.wait_for_child()
     finally:
         process.kill()
 """
@@ -183,7 +183,7 @@ def test_the_program_gets_the_signal_mask_of_the_parent() -> None:
     calls = FakeCalls(forked=0)
 
     with pytest.raises(Exited):
-        supervisor.start(["/no/such/program"], calls, (signal.SIGUSR1,))
+        supervisor.start_program(["/no/such/program"], calls, (signal.SIGUSR1,))
 
     assert calls.masks == [(signal.SIGUSR1,)]
 
@@ -204,7 +204,7 @@ def test_a_child_that_has_not_ended_is_waited_for() -> None:
     calls.set_mask(supervisor.WAITED_FOR)
     signal.raise_signal(signal.SIGCHLD)
 
-    assert (calls.next_end(), calls.ends) == ((42, 3 << 8), [])
+    assert (calls.wait_for_child(), calls.ends) == ((42, 3 << 8), [])
 
 
 def test_a_pending_sigterm_ends_the_wait() -> None:
@@ -213,7 +213,7 @@ def test_a_pending_sigterm_ends_the_wait() -> None:
     signal.raise_signal(signal.SIGTERM)
 
     with pytest.raises(SystemExit) as caught:
-        calls.next_end()
+        calls.wait_for_child()
 
     assert caught.value.code == 128 + signal.SIGTERM
 
@@ -221,9 +221,9 @@ def test_a_pending_sigterm_ends_the_wait() -> None:
 def test_other_children_that_end_are_reaped() -> None:
     calls = FakeCalls(ends=[(7, 0), (42, 3 << 8), (8, 0)])
 
-    child = supervisor.start(["true"], calls, ())
+    child = supervisor.start_program(["true"], calls, ())
 
-    assert (child, supervisor.wait_for(child, calls), calls.ends) == (42, 3 << 8, [(8, 0)])
+    assert (child, supervisor.wait_for_program(child, calls), calls.ends) == (42, 3 << 8, [(8, 0)])
 
 
 def test_children_are_ended_generation_by_generation() -> None:
@@ -268,11 +268,14 @@ supervisor.main(sys.argv[1:], supervisor.SystemCalls())
 
 def test_children_are_found_by_their_parent() -> None:
     with subprocess.Popen(["sleep", "20"]) as child:
-        relation = (child.pid in SystemCalls().children(), supervisor.parent_of(child.pid))
+        relation = (
+            child.pid in SystemCalls().list_children(),
+            supervisor.read_parent_pid(child.pid),
+        )
         child.kill()
 
     assert relation == (True, os.getpid())
-    assert supervisor.parent_of(child.pid) == 0
+    assert supervisor.read_parent_pid(child.pid) == 0
 
 
 def test_an_option_that_the_kernel_does_not_know_is_an_error() -> None:

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from pic.core import supervisor
-from pic.core.supervisor import PortableCalls, ProcessTree, process_table
+from pic.core.supervisor import PortableCalls, ProcessTree, read_process_table
 from tests.support.systems import System
 from tests.support.waiting import end, is_gone, pid_in, until
 
@@ -103,25 +103,25 @@ def test_in_the_session_of_its_parent_it_ends_no_other_process(
 def test_a_family_has_descendants_and_their_sessions_and_keeps_orphans() -> None:
     family, strangers = ProcessTree(10), {1: (0, 1), 9: (1, 9), 20: (9, 9)}
 
-    first = family.among({**strangers, 10: (9, 10), 11: (1, 10), 12: (11, 12), 13: (1, 12)})
-    later = family.among({**strangers, 10: (9, 10), 13: (1, 12), 14: (1, 12)})
+    first = family.track_members({**strangers, 10: (9, 10), 11: (1, 10), 12: (11, 12), 13: (1, 12)})
+    later = family.track_members({**strangers, 10: (9, 10), 13: (1, 12), 14: (1, 12)})
 
     assert (first, later) == ({11: 1, 12: 11, 13: 1}, {13: 1, 14: 1})
 
 
 def test_the_table_has_the_parent_and_the_session_of_a_process_and_no_zombie() -> None:
     with subprocess.Popen(["sleep", "60"], start_new_session=True) as child:
-        row = process_table()[child.pid]
+        row = read_process_table()[child.pid]
         os.kill(child.pid, signal.SIGKILL)
         until(lambda: is_gone(child.pid), "the child has ended")
 
-        assert (row, child.pid in process_table()) == ((os.getpid(), child.pid), False)
+        assert (row, child.pid in read_process_table()) == ((os.getpid(), child.pid), False)
 
 
 def test_without_ps_the_program_is_still_ended(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(supervisor, "PS", "/no/such/ps")
     program = os.posix_spawnp("sleep", ["sleep", "60"], os.environ)
 
-    PortableCalls().end_all(program)
+    PortableCalls().end_processes(program)
 
     assert is_gone(program)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.core.text import not_filled_in, variable_in
+from pic.core.text import describe_unfilled, find_variable
 from tests.support.wording import says
 
 
@@ -20,9 +20,9 @@ from tests.support.wording import says
     ],
 )
 def test_a_variable_is_found_in_any_place(variable: str) -> None:
-    assert variable_in(variable) == variable
-    assert variable_in(f"app-{variable}") == variable
-    assert variable in not_filled_in(f"a.{variable}")
+    assert find_variable(variable) == variable
+    assert find_variable(f"app-{variable}") == variable
+    assert variable in describe_unfilled(f"a.{variable}")
 
 
 @pytest.mark.parametrize(
@@ -30,17 +30,17 @@ def test_a_variable_is_found_in_any_place(variable: str) -> None:
     ["", "a.b", "$", "$1", "5$", "g$h", "<", "a<b", "< x>", "(a)", "(?P<a>x)", "/a(/|$)(.*)"],
 )
 def test_other_text_has_no_variable(text: str) -> None:
-    assert not variable_in(text)
-    assert not not_filled_in(text)
+    assert not find_variable(text)
+    assert not describe_unfilled(text)
 
 
 def test_the_problem_names_the_variable_alone() -> None:
-    assert says(not_filled_in("a.${HOST}"), "${HOST}")
+    assert says(describe_unfilled("a.${HOST}"), "${HOST}")
 
 
 def test_a_long_variable_is_cut() -> None:
-    assert variable_in("${" + "a" * 500 + "}") == "${" + "a" * 78
+    assert find_variable("${" + "a" * 500 + "}") == "${" + "a" * 78
 
 
 def test_a_variable_in_capitals_may_follow_a_letter() -> None:
-    assert variable_in("app$ENV.example") == "$ENV"
+    assert find_variable("app$ENV.example") == "$ENV"

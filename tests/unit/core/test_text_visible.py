@@ -12,7 +12,7 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core import logs
 from pic.core.logs import LogFormat
-from pic.core.text import blanked, is_visible, visible
+from pic.core.text import blank_invisible, is_visible, make_visible
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan
@@ -51,15 +51,15 @@ LOGGED = {name: char for name, char in HIDDEN.items() if name != "surrogate"}
     ],
 )
 def test_an_invisible_character_is_shown_as_an_escape(words: str, shown: str) -> None:
-    assert visible(words) == shown
+    assert make_visible(words) == shown
     assert is_visible(shown)
 
 
 @hidden
 def test_all_functions_agree_on_which_characters_are_invisible(char: str) -> None:
     assert (is_visible("a b"), is_visible(f"a{char}b")) == (True, False)
-    assert visible(f"a{char}b") == f"a{escape(char)}b"
-    assert blanked(f"a{char}b") == "a b"
+    assert make_visible(f"a{char}b") == f"a{escape(char)}b"
+    assert blank_invisible(f"a{char}b") == "a b"
 
 
 def escape(char: str) -> str:
@@ -74,7 +74,7 @@ def notice_of(message: str) -> Notice:
 
 
 def in_a_notice(message: str) -> str:
-    return text.notice_line(notice_of(message))
+    return text.format_notice_line(notice_of(message))
 
 
 def in_a_terminal(message: str) -> str:
@@ -84,7 +84,7 @@ def in_a_terminal(message: str) -> str:
 
 
 def in_markdown(message: str) -> str:
-    return html.unescape(markdown.code(message))
+    return html.unescape(markdown.format_code(message))
 
 
 def in_html(message: str) -> str:
@@ -93,7 +93,9 @@ def in_html(message: str) -> str:
 
 
 def in_an_event(message: str) -> str:
-    (event,) = event_texts.warnings([notice_of(message)], [Ingress("prod", "web", "uid-web")])
+    (event,) = event_texts.build_warning_texts(
+        [notice_of(message)], [Ingress("prod", "web", "uid-web")]
+    )
     return event.message
 
 
@@ -133,11 +135,11 @@ def test_a_log_line_escapes_an_invisible_character(log: io.StringIO, char: str) 
 def test_a_status_table_shows_a_space_for_an_invisible_character(char: str) -> None:
     row = StatusRow("a.org", "prod", "web", ReadyState.ERROR, message=f"a{char}b")
 
-    assert status.as_text(StatusReport((row,))).endswith("  a b")
+    assert status.format_report(StatusReport((row,))).endswith("  a b")
 
 
 @hidden
 def test_a_setting_and_a_line_of_pihole_cannot_contain_an_invisible_character(char: str) -> None:
     with pytest.raises(readers.InvalidValueError):
-        readers.single_line(f"a{char}b")
+        readers.parse_line(f"a{char}b")
     assert lines.parse(f"10.0.0.1 a{char}b") is None

@@ -61,8 +61,8 @@ def test_no_shared_message_is_fixed_to_one_way_to_run():
     [
         "def advice(): return f'{problem}: set pic:maxRemovals'",
         "def advice(): return 'run pic' ' up'",
-        "ADVICE = wording.setting('maxRemovals')",
-        "def advice(command=wording.command('up')): ...",
+        "ADVICE = wording.name_setting('maxRemovals')",
+        "def advice(command=wording.format_command('up')): ...",
     ],
 )
 def test_the_check_finds_fixed_advice(source):

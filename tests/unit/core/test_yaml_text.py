@@ -42,8 +42,8 @@ def test_a_text_that_is_nested_too_deeply_is_an_error() -> None:
 
 
 def test_a_problem_without_words_or_place_is_named_all_the_same() -> None:
-    assert says(yaml_text.problem_of(yaml.MarkedYAMLError()))
-    assert yaml_text.mark_of(yaml.MarkedYAMLError()) is None
+    assert says(yaml_text.describe_problem(yaml.MarkedYAMLError()))
+    assert yaml_text.get_problem_mark(yaml.MarkedYAMLError()) is None
 
 
 def test_an_error_without_a_place_has_its_problem_only(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -63,7 +63,7 @@ def test_an_object_that_is_being_deleted_differs() -> None:
     drifted = drift.find_objects(make_state(wanted(A)), (going,), MEMORY)
 
     assert drifted == (DriftedObject(A, ("prod", "pic-a"), DriftKind.GOING),)
-    assert says(drift.as_text(Drift(drifted)), A, "prod/pic-a")
+    assert says(drift.format_text(Drift(drifted)), A, "prod/pic-a")
 
 
 def test_the_drift_of_a_situation_has_objects_and_records() -> None:
@@ -91,9 +91,11 @@ def test_the_drift_of_a_situation_has_objects_and_records() -> None:
 
 
 def test_drift_as_text_is_one_line_for_each_object() -> None:
-    missing, changed, untracked = drift.as_text(Drift((MISSING, CHANGED, UNTRACKED))).splitlines()
+    missing, changed, untracked = drift.format_text(
+        Drift((MISSING, CHANGED, UNTRACKED))
+    ).splitlines()
 
-    assert says(drift.as_text(Drift()))
+    assert says(drift.format_text(Drift()))
     assert says(missing, "a.example.com", "prod/pic-a")
     assert says(changed, "b.example.com", "prod/pic-b", "enabled", "true", "false", "name")
     assert says(untracked, "c.example.com", "prod/pic-c")
@@ -125,6 +127,6 @@ def test_drift_as_json_has_a_version() -> None:
 
 
 def test_a_host_of_the_integration_api_has_a_namespace_and_no_object() -> None:
-    text = drift.as_text(Drift((MISSING, CHANGED, UNTRACKED)), IN_PANGOLIN)
+    text = drift.format_text(Drift((MISSING, CHANGED, UNTRACKED)), IN_PANGOLIN)
 
     assert (text.count("(namespace prod)"), "pic-" in text) == (3, False)

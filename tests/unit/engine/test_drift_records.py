@@ -4,7 +4,7 @@ from pic.backend.state import StackState, StateRecord
 from pic.engine import drift
 from pic.engine.drift import Drift, DriftedRecord, DriftKind
 from pic.model.plan import LiveRecord
-from pic.targets.pihole.live import own_records
+from pic.targets.pihole.live import select_own_records
 from tests.support.wording import says
 
 V4, V6, OTHER = "192.0.2.1", "2001:db8::1", "192.0.2.9"
@@ -24,7 +24,7 @@ def own_record(host: str, ip: str = V4) -> LiveRecord:
 
 
 def compared(state, records, *, marked=True):
-    return drift.find_records(state, own_records(state, records, marked=marked))
+    return drift.find_records(state, select_own_records(state, records, marked=marked))
 
 
 def test_records_as_declared_and_records_of_others_do_not_differ() -> None:
@@ -66,7 +66,7 @@ def test_24_a_record_of_an_earlier_version_is_ours_if_the_state_has_it() -> None
 
 
 def test_drift_as_text_is_one_line_for_each_record() -> None:
-    text = drift.as_text(Drift(records=(MISSING, MOVED, UNTRACKED)))
+    text = drift.format_text(Drift(records=(MISSING, MOVED, UNTRACKED)))
 
     missing, moved, untracked = text.splitlines()
     assert says(missing, "gone.lan", "192.0.2.1")

@@ -13,7 +13,7 @@ from tests.support.pull_request import markdown
 from tests.support.wording import says
 
 ROW = "| `app.example.com` | weakened | `sso` | `public` | why | `0123456789abcdef` |"
-REPORT = f"{offer.marker('prod')}{ROW}\n"
+REPORT = f"{offer.format_marker('prod')}{ROW}\n"
 
 
 @pytest.fixture
@@ -24,7 +24,7 @@ def forge(tmp_path: Path) -> Iterator[FakeForge]:
 
 def post(forge: FakeForge) -> list[str]:
     environment = {**forge.environment(), "PIC_INPUT_OUT": str(forge.event.parent)}
-    return list(reviews.post(reviews.forge_of(environment), "prod"))
+    return list(reviews.post_reports(reviews.detect_forge(environment), "prod"))
 
 
 @pytest.mark.parametrize(
@@ -37,13 +37,13 @@ def post(forge: FakeForge) -> list[str]:
     ],
 )
 def test_the_server_is_recognised(variables: dict[str, str], *, expected: bool) -> None:
-    assert gitea.runs({"GITHUB_ACTIONS": "true", **variables}) is expected
+    assert gitea.is_gitea_job({"GITHUB_ACTIONS": "true", **variables}) is expected
 
 
 @pytest.mark.parametrize("user", [{"id": -2}, 403, 404])
 def test_an_artifact_is_posted_and_then_edited(forge: FakeForge, user: object) -> None:
     forge.overrides["/user"] = user
-    forge.say("gitea-actions", f"{offer.marker('prod')}by a user who took the name")
+    forge.say("gitea-actions", f"{offer.format_marker('prod')}by a user who took the name")
     forge.files["comment.md"] = REPORT.encode()
     assert says(post(forge), "#7")
 
@@ -67,7 +67,9 @@ def test_no_label_or_comment_acknowledges(forge: FakeForge) -> None:
     forge.merge()
 
     with pytest.raises(ForgeError) as raised:
-        reviews.acknowledged(reviews.forge_of(forge.environment()), "prod", [], datetime.now(UTC))
+        reviews.fetch_acknowledged_digests(
+            reviews.detect_forge(forge.environment()), "prod", [], datetime.now(UTC)
+        )
     assert says(raised.value)
 
 
@@ -105,4 +107,4 @@ def test_another_event_is_an_error_with_a_message(forge: FakeForge, event: str) 
     forge.event.write_text(event)
 
     with pytest.raises(SettingsError, match="event"):
-        list(reviews.post(reviews.forge_of(environment), "prod"))
+        list(reviews.post_reports(reviews.detect_forge(environment), "prod"))

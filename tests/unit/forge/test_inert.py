@@ -15,7 +15,7 @@ from tests.support.api import ingress
 from tests.support.comment_effects import effects
 from tests.support.forge import KINDS, FakeForge, serving
 
-MARKER = offer.marker("prod")
+MARKER = offer.format_marker("prod")
 HOSTILE = (
     *("/merge", "\r/approve", "/label ~pic-acknowledged", "@all", "&#64;all", "#1", "!1", "GH-1"),
     *("![x](https://evil.example/x)", "[x](//evil.example)", "[x]: //evil.example", "[[Home]]"),
@@ -31,7 +31,7 @@ BLOCKS = ("<details>\n<summary>a</summary>\n", "</details>\n", "> ```sh\n", "> `
 
 
 def passed(report: str) -> str:
-    return "\n".join(inert.pieces(report))
+    return "\n".join(inert.split_and_escape(report))
 
 
 def of_author(comment: str) -> str:
@@ -41,7 +41,7 @@ def of_author(comment: str) -> str:
 
 def posted(forge: FakeForge, report: str) -> str:
     forge.files["comment.md"] = (MARKER + report).encode()
-    list(reviews.post(reviews.forge_of(forge.environment()), "prod"))
+    list(reviews.post_reports(reviews.detect_forge(forge.environment()), "prod"))
     return of_author(forge.comments[0]["body"])
 
 
@@ -73,7 +73,7 @@ def test_a_forged_artifact_is_shown_and_does_nothing(kind: str, tmp_path: Path) 
 def test_hostile_text_around_and_within_the_table_does_nothing(text: str) -> None:
     report = f"{text}\n\n{markdown.HEADER}\n| a | b | c | d | {text} |\n{text}\n"
 
-    assert effects(of_author(offer.comment("prod", "abc", MARKER + report))) == []
+    assert effects(of_author(offer.format_comment("prod", "abc", MARKER + report))) == []
 
 
 @pytest.mark.slow
@@ -81,7 +81,7 @@ def test_hostile_text_around_and_within_the_table_does_nothing(text: str) -> Non
 def test_trimming_opens_no_code(shift: int) -> None:
     report = "x" * shift + "\n\n`@all @all @all @all @all @all @all`" * 2_000
 
-    text = offer.comment("prod", "a" * 40, MARKER + report)
+    text = offer.format_comment("prod", "a" * 40, MARKER + report)
 
     assert len(text) < len(report)
     assert effects(of_author(text)) == []

@@ -47,14 +47,14 @@ def forge(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[FakeForge]
 
 def post(forge: FakeForge, report: str = "") -> list[str]:
     forge.files["comment.md"] = (report or markdown()).encode()
-    return list(reviews.post(reviews.forge_of(forge.environment()), "prod"))
+    return list(reviews.post_reports(reviews.detect_forge(forge.environment()), "prod"))
 
 
 def acknowledged(forge: FakeForge, days: int = 0) -> set[str]:
     if forge.state == "open":
         forge.merge()
-    client, now = reviews.forge_of(forge.environment()), forge.now + timedelta(days)
-    return set(reviews.acknowledged(client, "prod", [ADMIN, BLOG, UNSEEN], now))
+    client, now = reviews.detect_forge(forge.environment()), forge.now + timedelta(days)
+    return set(reviews.fetch_acknowledged_digests(client, "prod", [ADMIN, BLOG, UNSEEN], now))
 
 
 def test_a_report_is_posted_once_and_edited_among_many_comments(forge: FakeForge) -> None:
@@ -171,9 +171,9 @@ HIDDEN = {
 
 @pytest.mark.parametrize("how", HIDDEN)
 def test_a_row_that_the_report_hides_cannot_be_acknowledged(how: str) -> None:
-    comment = offer.comment("prod", "abc", MARKER + HIDDEN[how])
+    comment = offer.format_comment("prod", "abc", MARKER + HIDDEN[how])
 
-    assert not offer.shows(comment, "prod", "abc", UNSEEN)
+    assert not offer.shows_change(comment, "prod", "abc", UNSEEN)
 
 
 def earlier(name: str) -> str:
@@ -282,7 +282,7 @@ def test_a_failed_review_replaces_the_comment(forge: FakeForge, commit: str) -> 
     post(forge)
     forge.commit, forge.failed, forge.files = commit, True, {}
 
-    lines = list(reviews.post(reviews.forge_of(forge.environment()), "prod"))
+    lines = list(reviews.post_reports(reviews.detect_forge(forge.environment()), "prod"))
     forge.label(WRITER)
 
     (text,) = (it["body"] for it in forge.comments)
@@ -308,7 +308,7 @@ def test_a_broken_artifact_does_not_keep_the_report_of_another_commit(forge: Fak
     with pytest.raises(ForgeError, match=r"comment\.md"):
         post(forge)
 
-    assert forge.comments[0]["body"] == offer.outdated("prod", forge.commit)
+    assert forge.comments[0]["body"] == offer.format_outdated_comment("prod", forge.commit)
 
 
 @on_gitlab
@@ -379,21 +379,21 @@ def test_a_huge_report_is_left_out(forge: FakeForge) -> None:
 def test_there_is_no_snapshot_before_its_workflow_is_merged(forge: FakeForge) -> None:
     forge.overrides[f"{HUB}/actions/workflows/pic-snapshot.yml/runs"] = 404
 
-    assert reviews.forge_of(forge.environment()).snapshot("prod") is None
+    assert reviews.detect_forge(forge.environment()).fetch_snapshot("prod") is None
 
 
 def test_a_forge_that_is_down_is_not_taken_for_a_missing_snapshot(forge: FakeForge) -> None:
     forge.url = "http://127.0.0.1:1"
 
     with pytest.raises(ForgeError) as raised:
-        reviews.forge_of(forge.environment()).snapshot("prod")
+        reviews.detect_forge(forge.environment()).fetch_snapshot("prod")
     assert says(raised.value, varying={r"\[Errno \d+\] [A-Za-z ]+": "<error>"})
 
 
 @on_github
 def test_another_event_has_no_report(forge: FakeForge) -> None:
-    client = reviews.forge_of(forge.environment())
+    client = reviews.detect_forge(forge.environment())
     forge.event.write_text("{}")
 
     with pytest.raises(SettingsError, match="workflow_run"):
-        list(client.reviewed())
+        list(client.fetch_reviewed_pull_requests())

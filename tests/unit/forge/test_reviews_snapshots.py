@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from pic.forge import inert, reviews
-from pic.model.register import timestamp
+from pic.model.register import format_time
 from tests.support.forge import HUB, LAB, FakeForge, serving
 from tests.support.wording import says
 
@@ -26,15 +26,15 @@ def hub(tmp_path: Path) -> Iterator[FakeForge]:
 
 
 def schedule(forge: FakeForge, days: int = 0, **variables: str) -> str:
-    now = timestamp(datetime.now(UTC) - timedelta(days))
+    now = format_time(datetime.now(UTC) - timedelta(days))
     forge.files["snapshot.json"] = content = f'{{"now": "{now}"}}'.encode()
-    return reviews.forge_of(forge.environment("") | variables).share("prod", content)
+    return reviews.detect_forge(forge.environment("") | variables).share_snapshot("prod", content)
 
 
 def review(forge: FakeForge, **variables: str) -> bytes | str:
-    client = reviews.forge_of(forge.environment("token-that-reads") | variables)
-    found = client.snapshot("prod")
-    assert "".join(inert.pieces(client.absence)) == client.absence
+    client = reviews.detect_forge(forge.environment("token-that-reads") | variables)
+    found = client.fetch_snapshot("prod")
+    assert "".join(inert.split_and_escape(client.absence)) == client.absence
     return found or client.absence
 
 

@@ -5,7 +5,7 @@ from itertools import product
 import pytest
 import re2
 
-from pic.model.expressions import LAST_BYTE, bounds
+from pic.model.expressions import LAST_BYTE, compute_bounds
 
 PATHS = ["/" + "".join(it) for size in range(5) for it in product("abB/|", repeat=size)]
 
@@ -18,7 +18,7 @@ PATHS = ["/" + "".join(it) for size in range(5) for it in product("abB/|", repea
     ],
 )
 def test_each_matching_path_is_within_the_bounds(expression):
-    first, last = bounds(expression)
+    first, last = compute_bounds(expression)
 
     matching = [it.encode() for it in PATHS if re2.search(expression, it)]
 
@@ -27,10 +27,10 @@ def test_each_matching_path_is_within_the_bounds(expression):
 
 
 def test_an_anchored_expression_leaves_other_paths_out():
-    first, last = bounds("^/(login|logout)")
+    first, last = compute_bounds("^/(login|logout)")
 
     assert b"/api" < first <= last < b"/media"
 
 
 def test_an_invalid_expression_may_match_anything():
-    assert bounds("^/a{2,1}") == (b"", LAST_BYTE)
+    assert compute_bounds("^/a{2,1}") == (b"", LAST_BYTE)

@@ -17,7 +17,7 @@ from pic.model.field_paths import BackendField
     ],
 )
 def test_a_path_names_a_backend_and_its_key(path, field):
-    assert field_paths.backend_field(path) == field
+    assert field_paths.parse_backend_field(path) == field
 
 
 @pytest.mark.parametrize(
@@ -28,8 +28,8 @@ def test_a_path_names_a_backend_and_its_key(path, field):
         ("spec.httpConfig.sso", {"access"}),
         ("spec.httpConfig.blockAccess", {"access"}),
         ("spec.access", {"access"}),
-        (field_paths.of_lock("basic_auth"), {"access"}),
-        (field_paths.of_label("team"), {"metadata"}),
+        (field_paths.make_credential_path("basic_auth"), {"access"}),
+        (field_paths.make_label_path("team"), {"metadata"}),
         ("spec.httpConfig.domainName", set()),
     ],
 )

@@ -15,7 +15,7 @@ def digest(text: str) -> str:
 def test_an_object_is_named_after_its_ingress_and_a_hash_of_its_host() -> None:
     expected = f"pic-prod-web-{digest('prod/web/app.example.com')}"
 
-    assert names.object_name("prod", "web", "app.example.com") == expected
+    assert names.make_object_name("prod", "web", "app.example.com") == expected
 
 
 @pytest.mark.parametrize(
@@ -29,7 +29,7 @@ def test_an_object_is_named_after_its_ingress_and_a_hash_of_its_host() -> None:
     ],
 )
 def test_a_name_over_253_characters_is_cut_before_its_hash(ingress: str, prefix: str) -> None:
-    name = names.object_name("prod", ingress, "h")
+    name = names.make_object_name("prod", ingress, "h")
 
     assert name == f"pic-prod-{prefix}-{digest(f'prod/{ingress}/h')}"
     assert names.is_object_name(name)
@@ -49,12 +49,12 @@ def test_a_name_over_253_characters_is_cut_before_its_hash(ingress: str, prefix:
     ],
 )
 def test_a_label_value_is_the_text_or_a_prefix_and_a_hash(text: str, value: str) -> None:
-    assert names.label_value(text) == value
-    assert names.label_value(value) == value
+    assert names.make_label_value(text) == value
+    assert names.make_label_value(value) == value
 
 
 def test_an_object_has_four_labels() -> None:
-    assert names.labels("pic.prod", "prod", "web", "uid-1") == {
+    assert names.make_labels("pic.prod", "prod", "web", "uid-1") == {
         "pic.ingress.k8s.io/name": "web",
         "pic.ingress.k8s.io/namespace": "prod",
         "pic.ingress.k8s.io/stack": "pic.prod",
@@ -89,6 +89,6 @@ def test_names_are_legal_by_the_rules_of_kubernetes(
 
 
 def test_a_derived_uid_depends_on_kind_namespace_and_name_alone() -> None:
-    assert names.derived_uid("Ingress", "prod", "web") == str(
+    assert names.derive_uid("Ingress", "prod", "web") == str(
         uuid5(NAMESPACE_URL, "Ingress/prod/web")
     )

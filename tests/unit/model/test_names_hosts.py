@@ -30,8 +30,8 @@ LONG = ".".join(["a" * 61] * 4)
     ],
 )
 def test_every_spelling_of_a_host_has_one_normal_form(written: str, normal: str) -> None:
-    assert names.normalise(written) == normal
-    assert names.normalise(normal) == normal
+    assert names.normalise_host(written) == normal
+    assert names.normalise_host(normal) == normal
 
 
 INVALID = {
@@ -71,26 +71,26 @@ INVALID = {
 @pytest.mark.parametrize(("written", "facts"), INVALID.values(), ids=INVALID)
 def test_an_invalid_host_is_refused_with_a_reason(written: str, facts: list[object]) -> None:
     with pytest.raises(names.UnusableHostError) as caught:
-        names.normalise(written)
+        names.normalise_host(written)
 
     assert says(caught.value, *facts, varying={"Codepoint .*": "<words of idna>"})
 
 
 def test_a_single_label_is_not_public() -> None:
     with pytest.raises(names.UnusableHostError) as caught:
-        names.public("nas")
+        names.normalise_public_host("nas")
 
     assert says(caught.value)
-    assert names.public("Nas.example") == "nas.example"
+    assert names.normalise_public_host("Nas.example") == "nas.example"
 
 
 def test_the_suffix_is_the_longest_domain_that_the_host_is_below() -> None:
     domains = ("example.com", "b.example.com", "xb.example.com", "a.b.example.com.org")
 
-    assert names.suffix_of("a.b.example.com", domains) == "b.example.com"
-    assert names.suffix_of("example.com", domains) == "example.com"
-    assert names.suffix_of("anexample.com", domains) is None
-    assert names.suffix_of("a.example.com", ()) is None
+    assert names.find_longest_domain("a.b.example.com", domains) == "b.example.com"
+    assert names.find_longest_domain("example.com", domains) == "example.com"
+    assert names.find_longest_domain("anexample.com", domains) is None
+    assert names.find_longest_domain("a.example.com", ()) is None
 
 
 @pytest.mark.parametrize(
@@ -105,9 +105,9 @@ def test_the_suffix_is_the_longest_domain_that_the_host_is_below() -> None:
     ],
 )
 def test_the_registrable_domain_is_a_public_suffix_and_one_label(host: str, domain: str) -> None:
-    assert names.registrable(host) == domain
+    assert names.find_registrable_domain(host) == domain
 
 
 def test_the_subdomain_precedes_the_domain() -> None:
-    assert names.subdomain("a.b.example.com", "example.com") == "a.b"
-    assert names.subdomain("example.com", "example.com") is None
+    assert names.strip_domain("a.b.example.com", "example.com") == "a.b"
+    assert names.strip_domain("example.com", "example.com") is None

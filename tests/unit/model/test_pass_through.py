@@ -57,11 +57,11 @@ def test_each_option_is_a_part_of_its_own() -> None:
     before = Access(pass_through=passing(host_header="old", sticky_session=True))
     now = Access(pass_through=passing(host_header="new"))
 
-    ended = now.clearing(before)
+    ended = now.with_cleared_parts(before)
 
     assert ended.pass_through == passing(host_header="new", sticky_session=False)
     assert ended.in_force == now
-    assert now.filled_from(before).pass_through == passing(host_header="new", sticky_session=True)
+    assert now.with_defaults(before).pass_through == passing(host_header="new", sticky_session=True)
     assert before.without_parts_of(now).pass_through == passing(sticky_session=True)
     assert now.without_parts_of(before) == NO_ACCESS
 

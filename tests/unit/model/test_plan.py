@@ -4,7 +4,7 @@ import pytest
 
 from pic.model import serialise
 from pic.model.notices import Notice, Reason
-from pic.model.plan import RECORD_TYPE, LiveRecord, Record, record_id
+from pic.model.plan import RECORD_TYPE, LiveRecord, Record, make_record_id
 from tests.support.tenants import in_pangolin, live
 
 
@@ -16,8 +16,8 @@ def test_the_type_of_a_record_is_the_one_that_existing_states_hold() -> None:
 def test_a_planned_and_a_live_record_of_a_host_and_family_have_one_id(
     ip: str, identifier: str
 ) -> None:
-    assert record_id(Record("a.lan", ip, ())) == identifier
-    assert record_id(LiveRecord("a.lan", ip)) == identifier
+    assert make_record_id(Record("a.lan", ip, ())) == identifier
+    assert make_record_id(LiveRecord("a.lan", ip)) == identifier
 
 
 def test_a_text_names_the_host_of_a_resource_without_an_object_and_json_keeps_its_key():
@@ -26,7 +26,7 @@ def test_a_text_names_the_host_of_a_resource_without_an_object_and_json_keeps_it
 
     assert "a.example.com" in notice.about.title
     assert resource.name not in notice.about.title
-    assert serialise.notice(notice)["object"] == {
+    assert serialise.dump_notice(notice)["object"] == {
         "kind": "PangolinResource",
         "namespace": "prod",
         "name": resource.name,

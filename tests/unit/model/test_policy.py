@@ -6,7 +6,7 @@ import pytest
 
 from pic.model import policy
 from pic.model.access import Access
-from pic.model.policy import OPEN, AccessPolicy, Part, declared
+from pic.model.policy import OPEN, AccessPolicy, Part, make_declared_policy
 from tests.support.policies import rules
 
 STAMP = "apps/door 1 1"
@@ -78,10 +78,10 @@ def test_the_open_policy_has_nothing():
 
 def test_a_part_is_read_unless_it_is_remembered_or_has_failed():
     remembering = AccessPolicy(remembered=frozenset({Part.RULES, Part.ROLES}))
-    failed = remembering.failing(UNREAD)
+    failed = remembering.with_unknown_parts(UNREAD)
 
     assert [failed.is_read(it) for it in (Part.RULES, Part.ROLES, Part.SSO)] == [False, False, True]
-    assert (failed.remembered, failed.unread(Part.RULES)) == ({Part.ROLES}, "unread")
+    assert (failed.remembered, failed.get_unread_reason(Part.RULES)) == ({Part.ROLES}, "unread")
 
 
 def test_a_taken_part_comes_with_its_author_and_what_is_known_of_it():
@@ -92,7 +92,7 @@ def test_a_taken_part_comes_with_its_author_and_what_is_known_of_it():
         for name, it in (("own", own_parts), ("other", other_parts))
     )
 
-    taken = own.taking(other, [Part.ROLES, Part.RULES, Part.SSO, Part.LINKS])
+    taken = own.with_parts_from(other, [Part.ROLES, Part.RULES, Part.SSO, Part.LINKS])
 
     assert taken.roles == ("other",)
     assert taken.managed == taken.remembered == {Part.USERS, Part.RULES, Part.SSO}
@@ -102,15 +102,17 @@ def test_a_taken_part_comes_with_its_author_and_what_is_known_of_it():
 def test_a_declaration_manages_what_it_names_and_leaves_the_rest():
     access = Access(("Devs",), ("ann",), ("a@example.com",), rules(PATHS), private=True)
     access = replace(access, password=STAMP, pincode=STAMP, basic_auth=STAMP)
-    whole = declared(access, sso=True, blocked=False)
-    bare = declared(Access(emails=(), password=""), sso=False, blocked=True, enabled=False)
+    whole = make_declared_policy(access, sso=True, blocked=False)
+    bare = make_declared_policy(
+        Access(emails=(), password=""), sso=False, blocked=True, enabled=False
+    )
 
-    assert (whole.level, whole.into(Access(private=True))) == ("private", access)
+    assert (whole.level, whole.to_access(Access(private=True))) == ("private", access)
     assert bare == AccessPolicy(enabled=False, blocked=True, managed=bare.managed)
-    assert bare.into(access) == Access(emails=(), password="", private=True)
-    assert bare.filled_from(OPEN) is bare
-    assert replace(bare, links=1).filled_from(AccessPolicy()) == bare
-    assert bare.filled_from(whole) == replace(
+    assert bare.to_access(access) == Access(emails=(), password="", private=True)
+    assert bare.with_unmanaged_from(OPEN) is bare
+    assert replace(bare, links=1).with_unmanaged_from(AccessPolicy()) == bare
+    assert bare.with_unmanaged_from(whole) == replace(
         bare, roles=("Devs",), users=("ann",), rules=rules(PATHS), pincode=STAMP, basic_auth=STAMP
     )
 

@@ -3,7 +3,7 @@
 import pytest
 
 from pic.model.policy import AccessPolicy
-from pic.model.widening import widenings
+from pic.model.widening import find_widenings
 from tests.support.policies import rules
 
 OFFICE, PATHS = "allow cidr 203.0.113.0/24", "deny path /*"
@@ -32,5 +32,8 @@ def test_only_both_versions_together_close_a_list(lines, level):
 def test_adding_them_opens_nothing_but_removing_them_does(end):
     without, closed = (AccessPolicy(rules=rules(OFFICE, *it)) for it in ((PATHS,), end))
 
-    assert widenings(without, closed) == []
-    assert [it.token for it in widenings(closed, without)] == [f"{IPV4} removed", f"{IPV6} removed"]
+    assert find_widenings(without, closed) == []
+    assert [it.token for it in find_widenings(closed, without)] == [
+        f"{IPV4} removed",
+        f"{IPV6} removed",
+    ]

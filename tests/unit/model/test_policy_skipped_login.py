@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.model.access import Access, rule
+from pic.model.access import Access, parse_rule
 from pic.model.plan import HttpConfig, Spec
 
 
@@ -18,6 +18,6 @@ from pic.model.plan import HttpConfig, Spec
     ],
 )
 def test_a_rule_that_allows_comes_before_the_login(lines, word):
-    spec = Spec(http=HttpConfig(sso=True), access=Access(rules=tuple(map(rule, lines))))
+    spec = Spec(http=HttpConfig(sso=True), access=Access(rules=tuple(map(parse_rule, lines))))
 
     assert spec.policy.level == word

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.model.proxies import ELSEWHERE, coarse_ranges
+from pic.model.proxies import ELSEWHERE, coarsen_ranges
 
 
 @pytest.mark.parametrize(
@@ -17,6 +17,6 @@ from pic.model.proxies import ELSEWHERE, coarse_ranges
     ],
 )
 def test_ranges_become_well_known_blocks_that_stand_for_themselves(written, expected):
-    coarse = coarse_ranges(written.split())
+    coarse = coarsen_ranges(written.split())
 
-    assert coarse == coarse_ranges(coarse) == tuple(expected.split())
+    assert coarse == coarsen_ranges(coarse) == tuple(expected.split())

@@ -4,7 +4,7 @@ import re
 import pytest
 
 from pic.model.proxies import MatchKind, PathMatch
-from pic.model.reach import PathRoute, gained
+from pic.model.reach import PathRoute, find_gained_routes
 
 KINDS = {
     "=": MatchKind.EXACT,
@@ -54,7 +54,7 @@ def routes(text):
     ],
 )
 def test_a_route_is_gained_if_a_request_had_no_answer_or_another_backend(before, after, expected):
-    assert gained(routes(before), routes(after)) == routes(expected)
+    assert find_gained_routes(routes(before), routes(after)) == routes(expected)
 
 
 PATHS = ("/", "/a", "/a/", "/ab", "/a/b", "/b")
@@ -106,7 +106,10 @@ def test_plain_paths_are_compared_exactly():
         matches = [PathMatch(it, path) for it in (kind, MatchKind.EXACT) for path in paths]
         before, after = change(chance, matches)
 
-        assert set(gained(before, after)) == really_gained(before, after), (before, after)
+        assert set(find_gained_routes(before, after)) == really_gained(before, after), (
+            before,
+            after,
+        )
 
 
 def test_no_gain_is_missed_among_expressions_conditions_and_priorities():
@@ -119,4 +122,4 @@ def test_no_gain_is_missed_among_expressions_conditions_and_priorities():
 
         real = really_gained(before, after, chance.choice((-1, 2, 100)))
 
-        assert real <= set(gained(before, after)), (before, after)
+        assert real <= set(find_gained_routes(before, after)), (before, after)

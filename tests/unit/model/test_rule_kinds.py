@@ -11,10 +11,10 @@ from dev.pangolin_api.profiles import V1_19, V1_27
 from pic.model.notices import Reason
 from pic.model.policy import AccessLevel, AccessPolicy, lets_everyone_in
 from pic.model.rule_kinds import NEWER_KINDS, RULE_KINDS
-from pic.model.widening import widenings
+from pic.model.widening import find_widenings
 from pic.planning.hosts.proxies import strangers
 from pic.planning.sources import access_values
-from pic.targets.pangolin_api.access import numbered
+from pic.targets.pangolin_api.access import build_pangolin_rules
 from pic.targets.pangolin_api.provider import access_inputs
 from tests.support.api import ingress
 from tests.support.hand_made import HOST
@@ -97,15 +97,15 @@ def test_an_unknown_allow_counts_as_letting_everyone_past_the_login():
 
 def test_an_unknown_denial_goes_only_with_approval_and_is_kept_as_it_is():
     before = AccessPolicy(rules=rules("deny user-agent Bot%"))
-    [kept] = numbered(before.rules)
+    [kept] = build_pangolin_rules(before.rules)
     inputs = [{"action": kept.action, "match": kept.match, "value": kept.value}]
 
     assert before.rules[0].is_possible
-    assert [it.token for it in widenings(before, replace(before, rules=()))] == [
+    assert [it.token for it in find_widenings(before, replace(before, rules=()))] == [
         "deny user-agent Bot% removed"
     ]
     assert (kept.match, kept.value) == ("USER_AGENT", "Bot%")
-    assert not list(access_inputs.problems(access_inputs.RULES, inputs))
+    assert not list(access_inputs.check_list(access_inputs.RULES, inputs))
 
 
 @pytest.mark.parametrize(
@@ -117,15 +117,17 @@ def test_an_allowed_get_lets_everyone_past_the_login(methods, level):
 
 
 def test_every_spelling_of_a_list_of_methods_is_one_rule():
-    assert access_values.rules("- deny method put,POST") == rules("deny method  POST, put,,PUT")
+    assert access_values.parse_rules("- deny method put,POST") == rules(
+        "deny method  POST, put,,PUT"
+    )
 
 
 @pytest.mark.parametrize("text", ["- deny method PSOT", "- deny method ALL", "- deny method ,"])
 def test_a_method_that_would_match_nothing_is_refused(text):
     with pytest.raises(access_values.UnusableError, match="not a list of HTTP methods"):
-        access_values.rules(text)
+        access_values.parse_rules(text)
 
 
 def test_methods_in_a_list_on_one_line_get_a_hint():
     with pytest.raises(access_values.UnusableError, match="give each rule a line"):
-        access_values.rules("deny method POST,PUT")
+        access_values.parse_rules("deny method POST,PUT")

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.model.rule_lists import openings
+from pic.model.rule_lists import find_openings
 from tests.support.policies import rules
 
 A, B = "ip 10.0.0.1", "ip 10.0.0.2"
@@ -10,7 +10,7 @@ WIDE, NARROW = "cidr 10.0.0.0/8", "cidr 10.1.0.0/16"
 
 
 def found(old, new, *, has_login=True):
-    return list(openings(rules(*old), rules(*new), has_login=has_login))
+    return list(find_openings(rules(*old), rules(*new), has_login=has_login))
 
 
 @pytest.mark.parametrize(

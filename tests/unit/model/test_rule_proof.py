@@ -10,9 +10,9 @@ import pytest
 from dev.pangolin_api.visitors import Visitor
 from pic.model.access import OPENNESS
 from pic.model.policy import AccessPolicy, Part
-from pic.model.rule_lists import openings
+from pic.model.rule_lists import find_openings
 from pic.model.rule_proof import admits_no_more
-from pic.model.widening import needing_approval, widenings
+from pic.model.widening import find_widenings, find_widenings_to_approve
 from tests.support.policies import gate, rules
 from tests.support.wording import says
 
@@ -42,8 +42,8 @@ def with_rules(host, text):
 )
 def test_a_stricter_list_passes_and_the_way_back_does_not(old, new):
     for host in (NO_LOGIN, LOGIN, AccessPolicy()):
-        assert not widenings(with_rules(host, old), with_rules(host, new))
-        assert widenings(with_rules(host, new), with_rules(host, old))
+        assert not find_widenings(with_rules(host, old), with_rules(host, new))
+        assert find_widenings(with_rules(host, new), with_rules(host, old))
 
 
 @pytest.mark.parametrize(
@@ -58,7 +58,7 @@ def test_a_stricter_list_passes_and_the_way_back_does_not(old, new):
     ],
 )
 def test_a_denial_that_some_request_gets_around_replaces_no_other(old, new):
-    found = widenings(with_rules(NO_LOGIN, old), with_rules(NO_LOGIN, new))
+    found = find_widenings(with_rules(NO_LOGIN, old), with_rules(NO_LOGIN, new))
 
     assert f"{old} removed" in [widening.token for widening in found]
 
@@ -66,7 +66,7 @@ def test_a_denial_that_some_request_gets_around_replaces_no_other(old, new):
 def test_allow_equals_pass_only_if_pic_has_read_that_there_was_no_login():
     def compare(host):
         new = with_rules(host, f"deny country AQ, {OFFICE}, {DENY_ALL}")
-        return widenings(with_rules(host, "deny country AQ"), new)
+        return find_widenings(with_rules(host, "deny country AQ"), new)
 
     [unread], [skipped] = compare(AccessPolicy()), compare(replace(NO_LOGIN, password=""))
 
@@ -76,13 +76,15 @@ def test_allow_equals_pass_only_if_pic_has_read_that_there_was_no_login():
 
 
 def test_nothing_is_proved_about_unread_rules():
-    assert widenings(NO_LOGIN.failing({Part.RULES: "403"}), with_rules(NO_LOGIN, DENY_ALL))
+    assert find_widenings(
+        NO_LOGIN.with_unknown_parts({Part.RULES: "403"}), with_rules(NO_LOGIN, DENY_ALL)
+    )
 
 
 def test_a_host_does_not_lose_its_list_of_countries_by_becoming_private():
     before = with_rules(NO_LOGIN, f"pass country NL, {DENY_ALL}")
 
-    assert needing_approval(before, AccessPolicy(private=True, sso=True))
+    assert find_widenings_to_approve(before, AccessPolicy(private=True, sso=True))
 
 
 # The property
@@ -178,11 +180,11 @@ def test_no_list_passes_that_lets_a_request_further(host):
             leading_allows = takewhile(lambda rule: rule.action == "allow", old)
             if any(rule.is_total for rule in leading_allows):
                 further -= LONG_REQUESTS
-            assert widenings(before, after) or not further, (old, new)
+            assert find_widenings(before, after) or not further, (old, new)
         elif has != had:
             stricter += 1
-            held += bool(widenings(before, after))
-            held_without_proof += any(openings(old, new, has_login=host.has_login))
+            held += bool(find_widenings(before, after))
+            held_without_proof += any(find_openings(old, new, has_login=host.has_login))
 
     print(f"{held} of {stricter} stricter lists are held, {held_without_proof} without the proof")  # noqa: T201
     assert held < stricter / 10

@@ -25,7 +25,7 @@ def test_the_plan_has_the_shape_of_its_version() -> None:
         (Notice(Reason.BLOCK_ACCESS, Ref("Ingress", "prod", "web"), "blocked"),),
     )
 
-    assert serialise.plan(plan) == {
+    assert serialise.dump_plan(plan) == {
         "version": 1,
         "resources": [
             {
@@ -76,15 +76,15 @@ def test_the_plan_has_the_shape_of_its_version() -> None:
 
 
 def test_absent_fields_are_left_out() -> None:
-    assert serialise.spec(Spec()) == {}
-    assert serialise.spec(Spec(single=True)) == {}
-    assert serialise.spec(Spec(enabled=False, tunnel=TunnelRef("edge"))) == {
+    assert serialise.dump_spec(Spec()) == {}
+    assert serialise.dump_spec(Spec(single=True)) == {}
+    assert serialise.dump_spec(Spec(enabled=False, tunnel=TunnelRef("edge"))) == {
         "enabled": False,
         "tunnelRef": {"name": "edge"},
     }
 
 
 def test_the_older_crd_gets_a_single_target() -> None:
-    assert serialise.spec(Spec(targets=(Backend("b", 81),), single=True)) == {
+    assert serialise.dump_spec(Spec(targets=(Backend("b", 81),), single=True)) == {
         "target": {"ip": "b", "port": 81}
     }

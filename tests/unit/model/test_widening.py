@@ -1,4 +1,4 @@
-"""Checks `widenings` and `restrict` against the judge, for all pairs of small sets of policies."""
+"""Checks `find_widenings` and `restrict_policy` against the judge, for all pairs of small sets of policies."""
 
 from dataclasses import replace
 from functools import cache
@@ -8,7 +8,7 @@ import pytest
 
 from pic.model.access import OPENNESS
 from pic.model.policy import OPEN, AccessLevel, AccessPolicy, Part
-from pic.model.widening import restrict, widenings
+from pic.model.widening import find_widenings, restrict_policy
 from tests.support.policies import CREDENTIALS, REQUESTS, admitted, rules
 
 STAMP = "apps/door 1 1"
@@ -66,7 +66,7 @@ def pairs(universe):
 
 
 def tokens(before, after):
-    return [it.token for it in widenings(before, after)]
+    return [it.token for it in find_widenings(before, after)]
 
 
 @pytest.mark.slow
@@ -75,7 +75,7 @@ def test_whoever_gets_in_anew_has_a_widening(universe):
     silent = [
         (before, after)
         for before, after in pairs(universe)
-        if not who(universe, after) <= who(universe, before) and not widenings(before, after)
+        if not who(universe, after) <= who(universe, before) and not find_widenings(before, after)
     ]
 
     assert silent[:1] == []
@@ -85,18 +85,21 @@ def test_whoever_gets_in_anew_has_a_widening(universe):
 @every_universe
 def test_a_restricted_change_opens_nothing_and_is_the_same_in_the_next_run(universe):
     for before, wanted in pairs(universe):
-        kept = restrict(before, wanted)
+        kept = restrict_policy(before, wanted)
 
         assert who(universe, kept) <= who(universe, before), (before, wanted)
-        assert widenings(before, kept) == [], (before, wanted)
+        assert find_widenings(before, kept) == [], (before, wanted)
         assert kept.rules in (before.rules, wanted.rules), (before, wanted)
-        assert tokens(restrict(kept, wanted), wanted) == tokens(kept, wanted), (before, wanted)
+        assert tokens(restrict_policy(kept, wanted), wanted) == tokens(kept, wanted), (
+            before,
+            wanted,
+        )
 
 
 @pytest.mark.slow
 def test_a_restricted_login_lets_in_those_who_pass_before_and_after_or_else_stays():
     for before, wanted in pairs("logins"):
-        kept = who("logins", restrict(before, wanted))
+        kept = who("logins", restrict_policy(before, wanted))
         old, new = who("logins", before), who("logins", wanted)
         shares_a_method = (
             (before.sso and wanted.sso)
@@ -112,7 +115,7 @@ def test_a_restricted_login_lets_in_those_who_pass_before_and_after_or_else_stay
             assert old & new <= kept <= old, (before, wanted)
         elif shares_a_method or not before.has_login:
             assert kept == old & new, (before, wanted)
-        elif widenings(before, wanted):
+        elif find_widenings(before, wanted):
             assert kept - _by_link(kept) == old - _by_link(old), (before, wanted)
 
 
@@ -123,7 +126,7 @@ def _by_link(visitors):
 @pytest.mark.slow
 def test_a_block_and_a_first_login_arrive_whatever_else_waits():
     for before, wanted in pairs("mixed"):
-        kept = restrict(before, wanted)
+        kept = restrict_policy(before, wanted)
 
         assert kept.blocked == (before.blocked or wanted.blocked)
         assert kept.has_login == (before.has_login or wanted.has_login)
@@ -137,7 +140,7 @@ def test_whoever_gets_further_by_longer_lists_of_rules_has_a_widening(sso):
     seen = {it.rules: who("rules", it) for it in (*short, *long)}
 
     for before, after in (*product(short, long), *product(long, short)):
-        assert seen[after.rules] <= seen[before.rules] or widenings(before, after)
+        assert seen[after.rules] <= seen[before.rules] or find_widenings(before, after)
 
 
 @pytest.mark.parametrize(
@@ -173,19 +176,21 @@ def test_rules_that_close_a_public_host_may_have_exceptions():
 def test_a_list_that_opens_anything_waits_as_a_whole(before, wanted):
     old, new = (replace(LOGIN, rules=rules(*it)) for it in (before, wanted))
 
-    assert restrict(old, new) == old
+    assert restrict_policy(old, new) == old
 
 
 def test_a_list_that_only_closes_arrives_while_a_role_waits():
     wanted = replace(LOGIN, roles=("Devs",), rules=rules("deny path /admin/*"))
 
-    assert restrict(LOGIN, wanted) == replace(wanted, roles=())
+    assert restrict_policy(LOGIN, wanted) == replace(wanted, roles=())
 
 
 def test_a_first_login_and_a_block_arrive_while_a_list_waits():
     before = AccessPolicy(rules=rules("deny path /admin/*"))
 
-    assert restrict(before, replace(LOGIN, blocked=True)) == replace(before, sso=True, blocked=True)
+    assert restrict_policy(before, replace(LOGIN, blocked=True)) == replace(
+        before, sso=True, blocked=True
+    )
 
 
 def test_a_rotation_is_no_widening_but_replacing_the_password_of_others_is():
@@ -195,19 +200,19 @@ def test_a_rotation_is_no_widening_but_replacing_the_password_of_others_is():
 
 def test_what_others_have_set_does_not_become_pics_by_a_hold():
     before = AccessPolicy(password="", rules=rules("deny path /admin"))
-    wanted = before.setting(Part.PASSWORD, STAMP).setting(Part.RULES, ())
+    wanted = before.with_part(Part.PASSWORD, STAMP).with_part(Part.RULES, ())
 
-    assert restrict(before, wanted) == before
+    assert restrict_policy(before, wanted) == before
 
 
 def test_unread_rules_widen_only_if_a_change_discards_them():
     before = replace(LOGIN, unknown={Part.RULES: "the key may not listResourceRules"})
 
-    assert widenings(before, replace(before, blocked=True)) == []
-    [found] = widenings(before, before.setting(Part.RULES, rules("deny path /x")))
+    assert find_widenings(before, replace(before, blocked=True)) == []
+    [found] = find_widenings(before, before.with_part(Part.RULES, rules("deny path /x")))
     assert "listResourceRules" in str(found)
-    assert restrict(before, LOGIN) == before
-    assert widenings(replace(LOGIN, remembered=frozenset({Part.RULES})), LOGIN) == []
+    assert restrict_policy(before, LOGIN) == before
+    assert find_widenings(replace(LOGIN, remembered=frozenset({Part.RULES})), LOGIN) == []
 
 
 def test_a_shared_policy_and_a_client_certificate_cannot_go_unsaid():

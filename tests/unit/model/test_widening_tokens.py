@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pic.model.policy import OPEN, AccessPolicy, Part
-from pic.model.widening import needing_approval, restrict, widenings
+from pic.model.widening import find_widenings, find_widenings_to_approve, restrict_policy
 from tests.support.policies import rules
 
 STAMP = "apps/door 1 1"
@@ -42,12 +42,12 @@ def tokens(found):
     ],
 )
 def test_each_widening_has_its_token_and_its_reverse_has_none(before, after, token):
-    assert tokens(widenings(before, after)) == [token]
-    assert tokens(needing_approval(before, after)) == [token]
-    assert before.shared or widenings(after, before) == []
+    assert tokens(find_widenings(before, after)) == [token]
+    assert tokens(find_widenings_to_approve(before, after)) == [token]
+    assert before.shared or find_widenings(after, before) == []
     # What is the same on both sides widens nothing, whatever else changes.
     for policy in (before, after):
-        assert widenings(policy, replace(policy, managed=frozenset(Part))) == []
+        assert find_widenings(policy, replace(policy, managed=frozenset(Part))) == []
 
 
 @pytest.mark.parametrize(
@@ -62,20 +62,20 @@ def test_each_widening_has_its_token_and_its_reverse_has_none(before, after, tok
     ],
 )
 def test_these_changes_let_nobody_else_in(before, after):
-    assert widenings(before, after) == []
+    assert find_widenings(before, after) == []
 
 
 def test_only_an_address_falls_under_a_wildcard():
     before = replace(SSO, roles=("*s",))
 
-    assert tokens(widenings(before, replace(SSO, roles=("Devs",)))) == ["role Devs added"]
+    assert tokens(find_widenings(before, replace(SSO, roles=("Devs",)))) == ["role Devs added"]
 
 
 def test_a_widening_shows_its_remark_and_names_its_way_in():
     before = replace(LOCKED, unknown={Part.USERS: "the key may not list users"})
 
-    [added] = widenings(before, replace(before, sso=True))
-    [plain] = widenings(SSO, replace(SSO, roles=("Devs",)))
+    [added] = find_widenings(before, replace(before, sso=True))
+    [plain] = find_widenings(SSO, replace(SSO, roles=("Devs",)))
 
     assert (str(added), added.way_in) == ("sso added (the key may not list users)", "sso")
     assert (str(plain), plain.way_in) == ("role Devs added", "role Devs")
@@ -115,7 +115,7 @@ def test_a_widening_shows_its_remark_and_names_its_way_in():
     ],
 )
 def test_which_widenings_need_an_approval(before, wanted, held):
-    assert tokens(needing_approval(before, wanted)) == held
+    assert tokens(find_widenings_to_approve(before, wanted)) == held
 
 
 @pytest.mark.parametrize(
@@ -145,7 +145,9 @@ def test_which_widenings_need_an_approval(before, wanted, held):
 def test_what_a_hold_keeps(before, wanted, kept):
     expected = {None: replace(wanted, blocked=True), "before": before}
 
-    assert restrict(before, wanted) == (kept if isinstance(kept, AccessPolicy) else expected[kept])
+    assert restrict_policy(before, wanted) == (
+        kept if isinstance(kept, AccessPolicy) else expected[kept]
+    )
 
 
 @pytest.mark.parametrize(
@@ -160,4 +162,4 @@ def test_a_hold_keeps_the_members_that_pass_before_and_after(part, old, new, bot
     login = OPEN if part is Part.EMAILS else SSO
     before, wanted = (replace(login, **{part.value: it}) for it in (old, new))
 
-    assert restrict(before, wanted) == login.setting(part, both)
+    assert restrict_policy(before, wanted) == login.with_part(part, both)

@@ -5,10 +5,10 @@ import json
 
 import pic
 from pic.backend import components
-from pic.package.schema import GATEWAY, HOST, schema
+from pic.package.schema import GATEWAY, HOST, build_schema
 from pic.settings.fields import FIELDS, GatewayEntry
 
-SCHEMA = json.loads(json.dumps(schema("1.2.3")))
+SCHEMA = json.loads(json.dumps(build_schema("1.2.3")))
 INPUTS = SCHEMA["resources"][components.TYPE]["inputProperties"]
 
 

@@ -16,7 +16,7 @@ from pic.model.plan import (
     Spec,
     TunnelRef,
 )
-from pic.planning.changes import Changes, Move, Update, Weakening, between
+from pic.planning.changes import Changes, Move, Update, Weakening, compute_changes
 from pic.planning.ownership.memory import Ownership
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.memories import forgetful
@@ -74,7 +74,7 @@ def compared(
 ) -> Changes:
     snapshot = Snapshot("cluster-1", live=objects)
     memory = replace(forgetful(ownership), hosts={it.key: it.host for it in remembered})
-    return between(snapshot, Plan(resources), STACK, memory)
+    return compute_changes(snapshot, Plan(resources), STACK, memory)
 
 
 def fields(resource: Resource, current: LiveResource) -> dict[str, tuple[object, object]]:
@@ -264,7 +264,7 @@ def test_without_owner_references_only_live_ones_differ() -> None:
     snapshot = Snapshot("cluster-1", live=(live(A), replace(live(B), owners=())))
     plan = Plan((wanted(A), wanted(B)))
 
-    changes = between(snapshot, plan, STACK, forgetful(OURS), owner_references=False)
+    changes = compute_changes(snapshot, plan, STACK, forgetful(OURS), owner_references=False)
 
     bare = replace(wanted(A), owners=())
     removed_owner = (FieldChange("metadata.ownerReferences", ["web (uid-1)"], []),)

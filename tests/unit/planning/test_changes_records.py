@@ -6,7 +6,7 @@ import pytest
 
 from pic.core.errors import RefusedError
 from pic.model.plan import LiveRecord, Plan, Record, Snapshot
-from pic.planning.changes import Changes, RecordChanges, RecordUpdate, between
+from pic.planning.changes import Changes, RecordChanges, RecordUpdate, compute_changes
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings
@@ -28,7 +28,7 @@ def live(host: str, ip: str = V4) -> LiveRecord:
 def compared(records: tuple[LiveRecord, ...] | None, *planned: Record) -> RecordChanges:
     snapshot = Snapshot("cluster-1", records=records)
     memory = forgetful(Ownership("pic.prod"))
-    return between(snapshot, Plan(records=planned), "pic.prod", memory).records
+    return compute_changes(snapshot, Plan(records=planned), "pic.prod", memory).records
 
 
 def test_records_as_planned_do_not_change() -> None:
@@ -103,7 +103,7 @@ def removing(count: int, total: int) -> Changes:
 
 def refusal(changes: Changes, **settings: object) -> str:
     with pytest.raises(RefusedError) as error:
-        guard.check(changes, replace(Settings(), **settings))  # type: ignore[arg-type]
+        guard.check_run(changes, replace(Settings(), **settings))  # type: ignore[arg-type]
     return str(error.value)
 
 
@@ -115,14 +115,14 @@ def test_a_plan_in_which_no_record_survives_is_refused() -> None:
 
 
 def test_removed_records_alone_are_not_refused() -> None:
-    guard.check(removing(99, 100), Settings())
+    guard.check_run(removing(99, 100), Settings())
 
 
 def test_an_acknowledgement_covers_only_its_own_records() -> None:
     changes = replace(removing(6, 6), no_record_survives=True)
     others = replace(removing(7, 7), no_record_survives=True)
 
-    guard.check(changes, Settings(acknowledge=changes.digest))
+    guard.check_run(changes, Settings(acknowledge=changes.digest))
     assert says(refusal(others, acknowledge=changes.digest), changes.digest, others.digest)
 
 

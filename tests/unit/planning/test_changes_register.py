@@ -2,10 +2,10 @@
 
 from dataclasses import replace
 
-from pic.model.notices import Held, Verdict, digest_of_all
+from pic.model.notices import Held, Verdict, combine_digests
 from pic.model.plan import Plan, Resource, Snapshot, Spec
-from pic.model.register import Bucket, Register, bucket_of
-from pic.planning.changes import Changes, between
+from pic.model.register import Bucket, Register, choose_bucket
+from pic.planning.changes import Changes, compute_changes
 from pic.planning.ownership.memory import NO_REGISTER
 from tests.support.memories import CLUSTER, OURS, STACK_ID, entry, forgetful, register
 
@@ -23,7 +23,7 @@ def test_what_a_plan_holds_is_no_change_and_has_a_digest_for_all() -> None:
 
     assert changes == replace(NONE, held=(HELD, other))
     assert not changes
-    assert changes.acknowledge_all == digest_of_all(["fedcba9876543210", "0123456789abcdef"])
+    assert changes.acknowledge_all == combine_digests(["fedcba9876543210", "0123456789abcdef"])
     assert NONE.acknowledge_all == ""
 
 
@@ -34,7 +34,7 @@ def test_a_plan_in_which_nothing_survives_says_so_of_each_part() -> None:
 
 def test_only_a_bucket_that_differs_is_written_and_alone_it_is_a_run_but_no_change() -> None:
     stored = register([entry(A), entry(B)])
-    digit, other = bucket_of(A), bucket_of(B)
+    digit, other = choose_bucket(A), choose_bucket(B)
     changed = replace(stored, buckets={**stored.buckets, digit: Bucket(STACK_ID, CLUSTER, 2)})
     without = replace(stored, buckets={digit: stored.buckets[digit]})
 
@@ -59,4 +59,4 @@ def test_the_id_of_another_stack_in_the_register_is_named() -> None:
 def planned_as(plan: Plan, stored: Register = NO_REGISTER) -> Changes:
     """Compare a plan with an empty cluster that has a register."""
     memory = replace(forgetful(OURS), stored=stored)
-    return between(Snapshot(CLUSTER), plan, STACK, memory)
+    return compute_changes(Snapshot(CLUSTER), plan, STACK, memory)

@@ -18,10 +18,14 @@ SPECS = [
 
 
 def test_specs_that_agree_differ_in_no_field() -> None:
-    agreeing = [(new, old) for new, old in product(SPECS, SPECS) if changes.agree(new, old)]
+    agreeing = [(new, old) for new, old in product(SPECS, SPECS) if changes.specs_agree(new, old)]
 
     assert (Spec(targets=(ROOT,)), Spec(targets=(WITH_DEFAULT,))) in agreeing
     assert not any(
-        any(changes.unequal(changes.comparable_json(new), changes.comparable_json(old), ""))
+        any(
+            changes.find_unequal_fields(
+                changes.serialise_for_comparison(new), changes.serialise_for_comparison(old), ""
+            )
+        )
         for new, old in agreeing
     )

@@ -8,7 +8,12 @@ from pic.model.notices import Held, Verdict
 from pic.model.plan import OutsideChange, OutsideExposure
 from pic.model.policy import AccessLevel
 from pic.planning.changes import Changes, Move, Update, Weakening
-from pic.planning.classification import Action, classify, newly_public, opens_outside
+from pic.planning.classification import (
+    Action,
+    classify_changes,
+    find_newly_public_hosts,
+    opens_outside_host,
+)
 from tests.support.deployed import make_live, wanted
 
 PUBLIC, LOGIN = AccessLevel.PUBLIC, AccessLevel.LOGIN
@@ -32,10 +37,10 @@ LOST_LOGIN = (Weakening(OPEN, "sso"),)
     ],
 )
 def test_a_change_has_an_action_and_the_access_before_and_after(parts, expected) -> None:
-    [change] = classify(replace(NONE, **parts))
+    [change] = classify_changes(replace(NONE, **parts))
 
     assert (change.action, change.before, change.after, change.opens) == expected
-    assert newly_public([change]) == ({HOST} if change.opens else set())
+    assert find_newly_public_hosts([change]) == ({HOST} if change.opens else set())
 
 
 def test_a_loss_belongs_to_the_resource_that_stays_and_not_to_a_removed_one() -> None:
@@ -48,7 +53,7 @@ def test_a_loss_belongs_to_the_resource_that_stays_and_not_to_a_removed_one() ->
         removal_reasons={WAS_CLOSED.key: "deleted"},
     )
 
-    assert [(it.action, it.lost, it.why) for it in classify(changes)] == [
+    assert [(it.action, it.lost, it.why) for it in classify_changes(changes)] == [
         (Action.UPDATE, ("login",), "no annotation"),
         (Action.REMOVE, (), "deleted"),
     ]
@@ -58,7 +63,7 @@ def test_a_loss_belongs_to_the_resource_that_stays_and_not_to_a_removed_one() ->
 def test_a_removed_host_awaits_a_move_only_if_its_move_is_held(verdict, awaits) -> None:
     held = Held(HOST, verdict, "a", "a", "b", "b asks", "0a")
 
-    [change] = classify(replace(NONE, removed=(WAS_OPEN,), held=(held,)))
+    [change] = classify_changes(replace(NONE, removed=(WAS_OPEN,), held=(held,)))
 
     assert change.awaits_move is awaits
 
@@ -75,4 +80,4 @@ def test_a_removed_host_awaits_a_move_only_if_its_move_is_held(verdict, awaits) 
     ],
 )
 def test_a_resource_outside_pic_opens_if_its_host_was_not_public(change, after, before, opens):
-    assert opens_outside(OutsideExposure(change, "apps", "raw", after, before)) is opens
+    assert opens_outside_host(OutsideExposure(change, "apps", "raw", after, before)) is opens

@@ -2,7 +2,7 @@
 
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
-from pic.model.names import label_value, labels, object_name
+from pic.model.names import make_label_value, make_labels, make_object_name
 from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec, TunnelRef
 from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings, TargetName
@@ -17,7 +17,7 @@ WEB = Ingress(
     class_name="pangolin",
     rules=(Rule(HOST, (IngressPath("/", PathType.PREFIX, ServiceBackend("web", 80)),)),),
 )
-NAME = object_name("prod", "web", HOST)
+NAME = make_object_name("prod", "web", HOST)
 
 
 def resource(name: str, stack: str, *, adopts: bool) -> Resource:
@@ -26,7 +26,7 @@ def resource(name: str, stack: str, *, adopts: bool) -> Resource:
         "prod",
         name,
         (Owner("prod", "web", "uid-1"),),
-        labels(stack, "prod", "web", "uid-1"),
+        make_labels(stack, "prod", "web", "uid-1"),
         Spec(
             enabled=True,
             name=HOST,
@@ -40,12 +40,12 @@ def resource(name: str, stack: str, *, adopts: bool) -> Resource:
 
 
 def live(name: str, host: str = HOST) -> LiveResource:
-    return OperatorObject("prod", name, "u", host, labels("pic.prod", "prod", "web", "uid-1"))
+    return OperatorObject("prod", name, "u", host, make_labels("pic.prod", "prod", "web", "uid-1"))
 
 
 def planned(*objects: LiveResource, stack: str = "pic.prod") -> Plan:
     snapshot = Snapshot(ingresses=(WEB,), live=objects)
-    return build_plan(snapshot, Settings(), stack, Ownership(label_value(stack)))
+    return build_plan(snapshot, Settings(), stack, Ownership(make_label_value(stack)))
 
 
 def test_an_empty_snapshot_gives_an_empty_plan() -> None:
@@ -71,4 +71,4 @@ def test_a_live_object_of_ours_with_the_planned_name_is_adopted_whatever_its_hos
 def test_a_long_stack_name_is_a_legal_label() -> None:
     stack = f"pic.{'s' * 80}"
 
-    assert planned(stack=stack) == Plan((resource(NAME, label_value(stack), adopts=False),))
+    assert planned(stack=stack) == Plan((resource(NAME, make_label_value(stack), adopts=False),))

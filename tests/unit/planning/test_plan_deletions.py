@@ -8,7 +8,7 @@ from pic.model.ingress import Deletion, Ingress, Owner, Rule
 from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import HttpConfig, LiveResource, Plan, Record, Resource, Snapshot, Spec
-from pic.planning.changes import Changes, Waiting, Weakening, between
+from pic.planning.changes import Changes, Waiting, Weakening, compute_changes
 from pic.planning.decision_log import DecisionLog
 from pic.planning.dns import records as dns_records
 from pic.planning.dns import requests as dns_requests
@@ -43,7 +43,9 @@ def wanted(host: str, namespace: str = "prod") -> Resource:
 
 
 def compared(objects: tuple[LiveResource, ...], *resources: Resource) -> Changes:
-    return between(Snapshot("cluster-1", live=objects), Plan(resources), STACK, forgetful(OURS))
+    return compute_changes(
+        Snapshot("cluster-1", live=objects), Plan(resources), STACK, forgetful(OURS)
+    )
 
 
 def test_23_an_object_that_is_going_does_not_count_as_live() -> None:
@@ -121,16 +123,16 @@ def test_a_deletion_is_overdue_after_ten_minutes(since: str, now: str, *, overdu
 
 
 def test_a_deletion_is_described_as_far_as_it_is_known() -> None:
-    assert deletions.description(Deletion()) == ""
-    assert says(deletions.description(Deletion(SINCE)), SINCE)
-    assert says(deletions.description(Deletion("", ("first", "second"))), "first", "second")
-    assert says(deletions.description(GOING), SINCE, *GOING.finalizers)
+    assert deletions.describe_deletion(Deletion()) == ""
+    assert says(deletions.describe_deletion(Deletion(SINCE)), SINCE)
+    assert says(deletions.describe_deletion(Deletion("", ("first", "second"))), "first", "second")
+    assert says(deletions.describe_deletion(GOING), SINCE, *GOING.finalizers)
 
 
 def test_only_an_object_that_finalizers_keep_is_reported() -> None:
     kept, passing = replace(live(A), host=""), live(B, going=Deletion(SINCE))
 
-    notices = list(deletions.object_notices([kept, passing], [], ""))
+    notices = list(deletions.make_finalizer_notices([kept, passing], [], ""))
 
     assert unworded(notices) == (
         Notice(Reason.HELD_BY_FINALIZER, Ref("PangolinResource", "prod", f"pic-{A}"), ""),
@@ -152,16 +154,16 @@ NAS = Ingress(
 def test_no_record_is_dropped_while_pihole_does_not_answer() -> None:
     notices = DecisionLog()
 
-    records = dns_records.plan(Snapshot(ingresses=(NAS,)), PIHOLE, notices).records
+    records = dns_records.plan_records(Snapshot(ingresses=(NAS,)), PIHOLE, notices).records
 
     assert records == (Record("nas.lan", "192.0.2.1", (Owner("lab", "nas", "uid-nas"),)),)
-    assert notices.sorted() == ()
+    assert notices.list_notices() == ()
 
 
 def test_a_record_is_made_for_the_other_ingress_of_a_host_that_stays() -> None:
     staying = replace(NAS, name="tv", uid="uid-tv", going=None)
     snapshot = Snapshot(ingresses=(NAS, staying), records=())
 
-    assert dns_records.plan(snapshot, PIHOLE, NoticeLog()).records == (
+    assert dns_records.plan_records(snapshot, PIHOLE, NoticeLog()).records == (
         Record("nas.lan", "192.0.2.1", (Owner("lab", "tv", "uid-tv"),)),
     )

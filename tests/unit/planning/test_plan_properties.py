@@ -40,13 +40,13 @@ from tests.support.strategies import (
 
 
 def planned(world: World, settings: Settings, schema: Schema = SCHEMA_TARGETS) -> Plan:
-    snapshot = assemble.snapshot(RawSnapshot(world, schema=schema))
+    snapshot = assemble.build_snapshot(RawSnapshot(world, schema=schema))
     return build_plan(snapshot, settings, STACK, Ownership(STACK, adopt=settings.adopt))
 
 
 def as_text(plan: Plan) -> str:
     uids = [[owner.uid for owner in resource.owners] for resource in plan.resources]
-    return json.dumps([serialise.plan(plan), uids])
+    return json.dumps([serialise.dump_plan(plan), uids])
 
 
 def without_places(plan: Plan) -> Plan:
@@ -64,7 +64,7 @@ def without_places(plan: Plan) -> Plan:
 
 def host_of(rule: Mapping[str, Any]) -> str:
     try:
-        return names.normalise(str(rule["host"]))
+        return names.normalise_host(str(rule["host"]))
     except names.UnusableHostError:
         return str(rule["host"])
 
@@ -143,14 +143,14 @@ def test_a_bad_ingress_does_not_affect_other_hosts(
 @given(worlds(), all_settings, all_schemas)
 def test_every_planned_resource_is_valid(world: World, settings: Settings, schema: Schema) -> None:
     for resource in planned(world, settings, schema).resources:
-        assert names.public(resource.host) == resource.host
+        assert names.normalise_public_host(resource.host) == resource.host
         assert names.is_object_name(resource.name)
         assert names.is_label_name(resource.namespace)
         assert list(resource.labels) == sorted(resource.labels)
         assert [value for value in resource.labels.values() if not legal_label(value)] == []
         assert [owner for owner in resource.owners if owner.namespace != resource.namespace] == []
         assert resource.owners
-        spec: Any = serialise.spec(resource.spec)
+        spec: Any = serialise.dump_spec(resource.spec)
         assert empty_places(spec) == []
         targets = spec.get("targets", [spec["target"]] if "target" in spec else [])
         assert [target for target in targets if not legal_target(target)] == []
@@ -223,4 +223,4 @@ def test_a_malformed_object_does_not_prevent_a_plan(
 def test_malformed_files_do_not_prevent_a_snapshot(bodies: list[Raw]) -> None:
     files = assemble.from_documents(bodies, SCHEMA_TARGETS)
 
-    assert assemble.snapshot(overlay.lay_over(files, files)).ingresses == ()
+    assert assemble.build_snapshot(overlay.lay_over(files, files)).ingresses == ()

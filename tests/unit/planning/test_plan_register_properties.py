@@ -12,8 +12,8 @@ from pic.model.ingress import Ingress
 from pic.model.names import STACK_ID_LABEL
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.register import GoneBy, HostEntry
-from pic.planning.changes import between
-from pic.planning.ownership.memory import USABLE, recall
+from pic.planning.changes import compute_changes
+from pic.planning.ownership.memory import USABLE, assemble_memory
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.examples import SCALE
@@ -117,10 +117,10 @@ def test_01_02_a_remembered_host_keeps_its_namespace_its_login_and_its_block(
     world: Snapshot, settings: Settings
 ) -> None:
     world = listed(world, settings)
-    memory = recall(world, OURS, settings)
+    memory = assemble_memory(world, OURS, settings)
 
     for resource in plan(world, settings).resources:
-        remembered = memory.entry(resource.host)
+        remembered = memory.find_entry(resource.host)
         if remembered is not None:
             http = resource.spec.http
             assert resource.namespace == remembered.namespace
@@ -134,11 +134,11 @@ def test_what_tenants_planted_is_neither_changed_nor_removed(
     world: Snapshot, settings: Settings
 ) -> None:
     world = listed(world, settings)
-    memory = recall(world, OURS, settings)
-    changes = between(world, plan(world, settings), STACK, memory)
+    memory = assemble_memory(world, OURS, settings)
+    changes = compute_changes(world, plan(world, settings), STACK, memory)
 
     touched = {live.key for live in changes.removed} | {it.live.key for it in changes.updated}
-    usable = {it.key for it in world.live if memory.kind_of(it) in USABLE}
+    usable = {it.key for it in world.live if memory.classify_owner(it) in USABLE}
     assert touched <= usable
 
 
@@ -153,7 +153,7 @@ def test_a_second_run_changes_nothing(world: Snapshot, settings: Settings) -> No
     second = plan(after, settings)
 
     assert second.register == first.register
-    changes = between(after, second, STACK, recall(after, OURS, settings))
+    changes = compute_changes(after, second, STACK, assemble_memory(after, OURS, settings))
     assert (bool(changes), changes.register) == (False, ())
     for before, now in zip(first.held, second.held, strict=True):
         # If the first run has closed a host that waits to move, the move would now also undo that.
@@ -163,13 +163,15 @@ def test_a_second_run_changes_nothing(world: Snapshot, settings: Settings) -> No
 
 def deployed(world: Snapshot, first: Plan, settings: Settings) -> Snapshot:
     """Return the cluster after a run: our objects as planned, and all others as they were."""
-    memory = recall(world, OURS, settings)
+    memory = assemble_memory(world, OURS, settings)
     planned = {it.key: made(it) for it in first.resources}
     # An object keeps its uid when it is updated.
     planned |= {
         it.key: replace(planned[it.key], uid=it.uid) for it in world.live if it.key in planned
     }
-    others = [it for it in world.live if it.key not in planned and memory.kind_of(it) not in USABLE]
+    others = [
+        it for it in world.live if it.key not in planned and memory.classify_owner(it) not in USABLE
+    ]
     register = first.register
     assert register is not None
     return replace(

@@ -20,14 +20,14 @@ def notice(message: str, reason: Reason = Reason.INVALID_HOST, name: str = "web"
 
 def warned(*notices: Notice, ingresses: Sequence[Ingress] = (WEB,)) -> list[tuple[str, str, str]]:
     """Return each warning as Ingress, reason and message."""
-    texts = event_texts.warnings(notices, ingresses)
+    texts = event_texts.build_warning_texts(notices, ingresses)
     return [(text.ingress.name, text.reason, text.message) for text in texts]
 
 
 def test_an_ingress_gets_one_text_for_each_reason() -> None:
     first, second = notice("b: no"), notice("gone", Reason.BACKEND_NOT_FOUND)
 
-    assert event_texts.warnings([first, second], [WEB]) == (
+    assert event_texts.build_warning_texts([first, second], [WEB]) == (
         EventText(OWNER, "BackendNotFound", "gone"),
         EventText(OWNER, "InvalidHost", "b: no"),
     )
@@ -67,32 +67,32 @@ def test_a_run_reports_a_bounded_number_of_warnings() -> None:
 
 
 def test_a_text_is_reported_again_only_if_the_text_or_the_ingress_changes() -> None:
-    before = event_texts.warnings([notice("a"), notice("x", Reason.EMPTY_HOST)], [WEB])
-    reported = event_texts.digests(before)
+    before = event_texts.build_warning_texts([notice("a"), notice("x", Reason.EMPTY_HOST)], [WEB])
+    reported = event_texts.list_digests(before)
 
-    assert event_texts.unreported(before, reported) == ()
-    assert event_texts.unreported(event_texts.warnings([notice("b")], [WEB]), reported) == (
-        EventText(OWNER, "InvalidHost", "b"),
-    )
+    assert event_texts.select_unreported(before, reported) == ()
+    assert event_texts.select_unreported(
+        event_texts.build_warning_texts([notice("b")], [WEB]), reported
+    ) == (EventText(OWNER, "InvalidHost", "b"),)
     recreated = Ingress("prod", "web", "uid-2")
-    assert event_texts.unreported(event_texts.warnings([notice("a")], [recreated]), reported) == (
-        EventText(Owner("prod", "web", "uid-2"), "InvalidHost", "a"),
-    )
+    assert event_texts.select_unreported(
+        event_texts.build_warning_texts([notice("a")], [recreated]), reported
+    ) == (EventText(Owner("prod", "web", "uid-2"), "InvalidHost", "a"),)
 
 
 def test_the_warning_of_an_opening_is_posted_and_leaves_the_next_run_idle() -> None:
-    texts = event_texts.warnings([notice("a", Reason.OPENED_UNAPPROVED)], [WEB])
+    texts = event_texts.build_warning_texts([notice("a", Reason.OPENED_UNAPPROVED)], [WEB])
 
-    assert (len(texts), event_texts.digests(texts)) == (1, [])
+    assert (len(texts), event_texts.list_digests(texts)) == (1, [])
 
 
 def test_digests_are_sorted_and_short() -> None:
-    first = event_texts.warnings([notice("a")], [WEB])
-    second = event_texts.warnings([notice("b", Reason.EMPTY_HOST)], [WEB])
+    first = event_texts.build_warning_texts([notice("a")], [WEB])
+    second = event_texts.build_warning_texts([notice("b", Reason.EMPTY_HOST)], [WEB])
 
-    digests = event_texts.digests([*first, *second])
+    digests = event_texts.list_digests([*first, *second])
 
-    assert digests == event_texts.digests([*second, *first])
+    assert digests == event_texts.list_digests([*second, *first])
     assert [len(digest) for digest in digests] == [16, 16]
 
 
@@ -100,13 +100,13 @@ def test_the_event_of_a_held_change_has_its_digest_and_is_news_with_another_one(
     held = Held("a.example.com", Verdict.WEAKENED, "prod", "login", "public", "", "0123abcd")
     notices = [replace(notice("a.example.com keeps its login", Reason.HELD), host=held.host)]
 
-    [event] = event_texts.warnings(notices, [WEB], [held])
+    [event] = event_texts.build_warning_texts(notices, [WEB], [held])
 
     assert says(event.text, held.digest)
-    [edited] = event_texts.warnings(notices, [WEB], [replace(held, digest="4567abcd")])
+    [edited] = event_texts.build_warning_texts(notices, [WEB], [replace(held, digest="4567abcd")])
     assert event.digest != edited.digest
-    with wording.using(wording.PlainPulumi()):
-        assert event.digest == event_texts.warnings(notices, [WEB], [held])[0].digest
+    with wording.use_renderer(wording.PlainPulumi()):
+        assert event.digest == event_texts.build_warning_texts(notices, [WEB], [held])[0].digest
 
 
 def test_the_event_of_several_held_changes_has_only_the_digest_of_the_one_that_it_shows() -> None:
@@ -115,9 +115,9 @@ def test_the_event_of_several_held_changes_has_only_the_digest_of_the_one_that_i
     shown = replace(notice("a.example.com keeps its login", Reason.HELD), host=first.host)
     hidden = replace(notice("b.example.com keeps its login", Reason.HELD), host=second.host)
 
-    [of_two_hosts] = event_texts.warnings([hidden, shown], [WEB], [first, second])
+    [of_two_hosts] = event_texts.build_warning_texts([hidden, shown], [WEB], [first, second])
     too_long = replace(shown, message="x" * MAX_MESSAGE)
-    [of_one_host] = event_texts.warnings([too_long, shown], [WEB], [first])
+    [of_one_host] = event_texts.build_warning_texts([too_long, shown], [WEB], [first])
 
     assert says(of_two_hosts.text, first.digest)
     assert of_one_host.approval == ""

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pic.core.text import visible
+from pic.core.text import make_visible
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan
 from pic.planning.changes import Changes
@@ -52,9 +52,11 @@ def test_hostile_text_stays_text(text: str) -> None:
     hostile = outline(text)
 
     assert hostile.names == PLAIN.names
-    assert [script.strip() for script in hostile.scripts[:1]] == [page.asset("page.css").strip()]
+    assert [script.strip() for script in hostile.scripts[:1]] == [
+        page.read_asset("page.css").strip()
+    ]
     assert hostile.stories == [[[text, text]]]
-    assert all(visible(line) == line for part in hostile.text for line in part.split("\n"))
+    assert all(make_visible(line) == line for part in hostile.text for line in part.split("\n"))
 
 
 @pytest.mark.parametrize("text", HOSTILE)
@@ -73,7 +75,7 @@ def test_invisible_characters_are_made_visible() -> None:
 
 def test_the_page_runs_its_own_script_and_loads_nothing() -> None:
     def digest(name: str) -> str:
-        content = hashlib.sha256(page.asset(name).encode()).digest()
+        content = hashlib.sha256(page.read_asset(name).encode()).digest()
         return f"'sha256-{base64.b64encode(content).decode()}'"
 
     assert PLAIN.policy == (
@@ -89,7 +91,7 @@ def test_the_page_runs_its_own_script_and_loads_nothing() -> None:
 
 def test_style_and_script_need_no_build_and_no_network() -> None:
     for name in ("page.css", "page.js"):
-        text = page.asset(name)
+        text = page.read_asset(name)
         assert not [
             word for word in ("http:", "https:", "url(", "@import", "import(") if word in text
         ], name

@@ -4,7 +4,7 @@ import pytest
 
 from pic.cli.views.status_view import Shown
 from pic.cluster.status import StatusReport
-from pic.model.access import Access, rule
+from pic.model.access import Access, parse_rule
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import HttpConfig, Plan, Resource, Spec
 from pic.planning.changes import Changes
@@ -21,7 +21,7 @@ OFFER = (
 
 
 def ruled(*lines):
-    return Spec(http=HttpConfig(sso=False), access=Access(rules=tuple(map(rule, lines))))
+    return Spec(http=HttpConfig(sso=False), access=Access(rules=tuple(map(parse_rule, lines))))
 
 
 @pytest.mark.parametrize(
@@ -49,7 +49,7 @@ def test_a_new_host_with_an_allow_list_is_not_called_public_but_a_gate_still_cou
     new = Resource(host="a.org", namespace="prod", name="pic-a", spec=spec, labels={}, owners=())
     report = review.build(STACK, Plan((new,)), Changes("s", "c", created=(new,)))
 
-    assert says(summary.totals(report), 1, "RULES-ONLY")
+    assert says(summary.format_totals(report), 1, "RULES-ONLY")
     for shown in (text.render_review(report), markdown.render_review(report)):
         assert ("rules-only" in shown.lower(), "public" in shown.lower()) == (True, False)
     document = review.as_json(report)
@@ -75,7 +75,7 @@ def test_status_has_the_command_that_moves_a_host_in_one_piece(width):
         offers=[offers.Offer(DIGEST, "the request of b for a.org")],
     )
 
-    out = shown.as_text("", text.View(width=width))
+    out = shown.format_text("", text.View(width=width))
 
     command = f": pic up --acknowledge {DIGEST}"
     assert says([line for line in out.splitlines() if command in line], "a.org", command)
@@ -83,12 +83,12 @@ def test_status_has_the_command_that_moves_a_host_in_one_piece(width):
 
 
 def test_no_report_cuts_a_digest():
-    assert f"pic up --acknowledge {DIGEST}" in wrapping.wrapped(OFFER, 80)[-1]
-    assert DIGEST in markdown.code(OFFER)
-    assert DIGEST in markdown.code(f"|{OFFER}")
+    assert f"pic up --acknowledge {DIGEST}" in wrapping.wrap_line(OFFER, 80)[-1]
+    assert DIGEST in markdown.format_code(OFFER)
+    assert DIGEST in markdown.format_code(f"|{OFFER}")
 
 
 def test_the_register_is_named_once():
     notice = Notice(Reason.REGISTER_BEGUN, Ref("Register", "", "register"), "pic up writes it")
 
-    assert says(text.notice_text(notice), "RegisterBegun", "pic up writes it")
+    assert says(text.format_notice_text(notice), "RegisterBegun", "pic up writes it")

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from pic.forge import inert, offer
-from pic.model.notices import Held, Verdict, digest_of_all
+from pic.model.notices import Held, Verdict, combine_digests
 from pic.model.plan import LiveRecord, Plan, Record
 from pic.planning.changes import Changes, RecordChanges
 from pic.planning.guard.refusals import Refusal
@@ -123,21 +123,21 @@ def test_the_command_for_one_change_has_its_own_digest(render: Callable[[Review]
 
 
 def test_a_comment_shows_the_markdown_as_it_is() -> None:
-    report = markdown.render_review(reviewed(*ALL)).removeprefix(offer.marker("prod"))
+    report = markdown.render_review(reviewed(*ALL)).removeprefix(offer.format_marker("prod"))
 
-    assert "\n".join(inert.pieces(report)).rstrip() == report.rstrip()
+    assert "\n".join(inert.split_and_escape(report)).rstrip() == report.rstrip()
 
 
 def posted(review: Review) -> str:
-    return offer.comment("prod", "abc", markdown.render_review(review))
+    return offer.format_comment("prod", "abc", markdown.render_review(review))
 
 
 def test_a_comment_has_one_table_and_one_command_for_all_its_held_changes() -> None:
     comment = posted(reviewed(*ALL))
 
     [command] = [it for it in comment.splitlines() if "acknowledge" in it]
-    assert offer.named(command.removeprefix("> ")) == {it.digest for it in ALL}
-    assert all(offer.shows(comment, "prod", "abc", held) for held in ALL)
+    assert offer.parse_acknowledged_digests(command.removeprefix("> ")) == {it.digest for it in ALL}
+    assert all(offer.shows_change(comment, "prod", "abc", held) for held in ALL)
     assert comment.count("\n| --- ") == 1
     assert says(comment, *(held.host for held in ALL))
 
@@ -147,7 +147,7 @@ def test_a_change_that_the_table_shortens_is_approved_by_hand() -> None:
 
     comment = posted(reviewed(WEAKENED, odd))
 
-    assert not offer.shows(comment, "prod", "abc", odd)
+    assert not offer.shows_change(comment, "prod", "abc", odd)
     assert f"/pic acknowledge {WEAKENED.digest}\n" in comment
     assert "#approve-by-hand" in comment
 
@@ -157,7 +157,7 @@ def test_a_change_that_the_table_leaves_out_is_approved_by_hand() -> None:
 
     comment = posted(reviewed(*held))
 
-    assert [it for it in held if offer.shows(comment, "prod", "abc", it)] == held[:50]
+    assert [it for it in held if offer.shows_change(comment, "prod", "abc", it)] == held[:50]
     assert "#approve-by-hand" in comment
 
 
@@ -177,13 +177,13 @@ def test_an_offline_review_has_its_caveat_and_leaves_the_approval_to_the_deploym
 
     shown = render(report)
 
-    assert shown.count(report.caveat) == shown.count(summary.later_approval(report)) == 1
+    assert shown.count(report.caveat) == shown.count(summary.describe_later_approval(report)) == 1
     assert "acknowledge" not in shown
     assert WEAKENED.digest not in shown
 
 
 def test_the_command_for_several_changes_has_one_digest_for_all() -> None:
-    digest = digest_of_all(held.digest for held in ALL)
+    digest = combine_digests(held.digest for held in ALL)
 
     command = f"pic up --stack prod --acknowledge {digest}"
     assert reviewed(*ALL).held_command == command
@@ -230,7 +230,7 @@ def test_a_record_that_waits_does_not_count_as_one_whose_ingress_is_unclear() ->
 def test_the_last_line_counts_the_held_hosts_that_would_become_public() -> None:
     still_closed = replace(WEAKENED, host="intern.example.com", new="login")
 
-    assert "1 host would become PUBLIC if approved" in summary.totals(
+    assert "1 host would become PUBLIC if approved" in summary.format_totals(
         reviewed(WEAKENED, still_closed)
     )
-    assert "PUBLIC" not in summary.totals(reviewed(still_closed))
+    assert "PUBLIC" not in summary.format_totals(reviewed(still_closed))

@@ -150,7 +150,7 @@ def test_three_objects_are_all_that_there_are() -> None:
         Notice(Reason.NO_RULES, Ref("Ingress", "prod", f"i{at % 3}"), f"{at}") for at in (5, 6, 7)
     ]
 
-    assert says(groups.grouped(notices)[0].objects, "prod/i2", "prod/i0", "prod/i1")
+    assert says(groups.group_by_reason(notices)[0].objects, "prod/i2", "prod/i0", "prod/i1")
 
 
 def test_verbose_shows_each_notice() -> None:

@@ -46,7 +46,7 @@ def test_the_text_has_one_safe_block_for_each() -> None:
 
 
 def test_a_block_has_the_access_before_and_after() -> None:
-    (listed,) = comment_lists.lists(reviewed(*EXPOSURES))
+    (listed,) = comment_lists.build_lists(reviewed(*EXPOSURES))
 
     blocks = [it for _, it in listed.items]
     assert [(it.sign, it.label) for it in blocks] == [
@@ -66,7 +66,7 @@ def test_a_block_has_the_access_before_and_after() -> None:
 def test_the_terminal_and_the_comment_agree_on_whether_a_host_opens(before, opens) -> None:
     shown = reviewed(OutsideExposure(CHANGED, "prod", "raw", PUBLIC, before))
 
-    [row], text = change_rows.rows(shown), text_report.render_review(shown)
+    [row], text = change_rows.build_rows(shown), text_report.render_review(shown)
 
     assert (row.effect.opens, "PUBLIC" in text, "→ public" in text) == (opens, opens, opens)
 

@@ -38,7 +38,7 @@ def compare(tmp_path: Path, *manifests: dict[str, object]) -> Comparison:
     with serving() as api:
         fill_cluster(api, [ingress("web", A), ingress("odd", "")], live_object(A))
         environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
-        return comparison.compare("prod", config, Sources(environment, Branch(paths)))
+        return comparison.compare_branch("prod", config, Sources(environment, Branch(paths)))
 
 
 def test_a_branch_is_planned_together_with_the_cluster(tmp_path: Path) -> None:

@@ -13,9 +13,9 @@ def test_pangolin_says_what_becomes_of_a_host(tmp_path: Path) -> None:
         publisher.ingresses(ingress("web", HOST))
         publisher.deploy()
 
-        world = explanation_inputs.read(publisher.config(), Sources(publisher.environment))
-        explained = explanation_inputs.explainer(world.context).explain(HOST)
+        world = explanation_inputs.read_status(publisher.config(), Sources(publisher.environment))
+        explained = explanation_inputs.build_explainer(world.context).explain(HOST)
 
-    row = world.row(explained)
+    row = world.get_row(explained)
     assert row
     assert (row.readiness.value, row.phase) == ("ready", "published")

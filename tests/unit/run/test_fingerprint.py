@@ -15,7 +15,7 @@ HOST = Plan((wanted(A),))
 
 
 def digest(*records: Record) -> str:
-    return fingerprint.digest(replace(HOST, records=records), Settings())
+    return fingerprint.compute_digest(replace(HOST, records=records), Settings())
 
 
 def test_the_digest_depends_on_the_records() -> None:
@@ -37,7 +37,7 @@ def test_the_conditions_name_pihole_only_if_it_is_a_target() -> None:
     )
 
     pangolin_only, with_pihole = (
-        fingerprint.conditions(make_situation((), (), settings)) for settings in (one, both)
+        fingerprint.collect_conditions(make_situation((), (), settings)) for settings in (one, both)
     )
 
     assert with_pihole == {
@@ -52,6 +52,8 @@ def test_the_conditions_name_pihole_only_if_it_is_a_target() -> None:
 def test_the_digest_depends_on_what_is_being_deleted() -> None:
     first, second = (OperatorObject("prod", name, "uid", A) for name in ("a", "b"))
 
-    digests = {fingerprint.digest(HOST, Settings(), going) for going in ((), (first,), (second,))}
+    digests = {
+        fingerprint.compute_digest(HOST, Settings(), going) for going in ((), (first,), (second,))
+    }
 
     assert len(digests) == 3

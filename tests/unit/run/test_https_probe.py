@@ -15,7 +15,7 @@ from dev.pangolin_api import tls
 from dev.pangolin_api.listener import Listener
 from dev.pangolin_api.messages import Answer, Request
 from pic.cluster.readiness import ReadyState
-from pic.cluster.status import StatusReport, StatusRow, as_json, as_text
+from pic.cluster.status import StatusReport, StatusRow, as_json, format_report
 from pic.core import http
 from pic.model.problems import HostProblem, Link
 from pic.run import https_probe
@@ -50,7 +50,9 @@ def serving(
         return socket.create_connection(listener.server_address, timeout)
 
     def to(trusted: ssl.SSLContext, read: float = 5.0, total: float = 10.0) -> https_probe.Ask:
-        return https_probe.prober(http.pool(trusted, dial=dial), http.Timeouts(5.0, read, total))
+        return https_probe.make_prober(
+            http.make_pool(trusted, dial=dial), http.Timeouts(5.0, read, total)
+        )
 
     try:
         yield to
@@ -139,7 +141,7 @@ def test_a_host_that_does_not_exist_is_nothing() -> None:
     def dial(host: str, *_: object) -> socket.socket:
         raise socket.gaierror(-2, f"no address of {host}")
 
-    assert https_probe.prober(http.pool(None, dial=dial))(HOST, "/") == ProbeResult(
+    assert https_probe.make_prober(http.make_pool(None, dial=dial))(HOST, "/") == ProbeResult(
         ProbeOutcome.NOTHING, "[Errno -2] no address of web.example.com"
     )
 
@@ -148,9 +150,9 @@ def test_only_certificates_that_the_machine_trusts_count(folder: Path, monkeypat
     listener = Listener(0, lambda _: Answer(200, "hello"), tls.context(folder))
     place = f"127.0.0.1:{listener.server_address[1]}"
     try:
-        unknown = https_probe.prober()(place, "/")
+        unknown = https_probe.make_prober()(place, "/")
         monkeypatch.setenv("SSL_CERT_FILE", str(folder / "server.crt"))
-        trusted = https_probe.prober()(place, "/")
+        trusted = https_probe.make_prober()(place, "/")
     finally:
         listener.close()
 
@@ -209,7 +211,11 @@ def test_a_port_gets_no_traffic() -> None:
 
 def test_what_was_wrong_before_is_still_said() -> None:
     read = StatusReport(
-        (row("public").having(HostProblem(Link.SITE, ReadyState.ERROR, "site home is offline")),)
+        (
+            row("public").with_problems(
+                HostProblem(Link.SITE, ReadyState.ERROR, "site home is offline")
+            ),
+        )
     )
 
     [probed] = https_probe.read_and_probe(
@@ -248,8 +254,8 @@ def test_probes_are_a_column_where_there_are_any() -> None:
     report = StatusReport((row("public", probe="backend (200)"), row("public", "b", probe="")))
     without = StatusReport((row("public"),))
 
-    assert says(as_text(report), "backend (200)")
-    assert says(as_text(without))
+    assert says(format_report(report), "backend (200)")
+    assert says(format_report(without))
     assert as_json(report).count('"probe": "backend (200)"') == 1
     assert '"probe"' not in as_json(without)
 

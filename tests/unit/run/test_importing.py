@@ -161,7 +161,7 @@ def test_a_server_that_fails_during_the_proof_exits_with_5(lab, monkeypatch):
         raise PangolinError("no answer")
 
     lab.resource("a", WEB)
-    monkeypatch.setattr(host_reading, "answered", fail)
+    monkeypatch.setattr(host_reading, "fetch_readings", fail)
 
     result = lab.imported()
 

@@ -23,9 +23,9 @@ def test_each_notice_is_one_line_with_its_fields() -> None:
         Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", "http://dns"), "HTTP 503"),
     ]
 
-    values = plan_log.invalid_values(notices, [web])
+    values = plan_log.collect_invalid_values(notices, [web])
 
-    assert tuple(plan_log.notice_line(it, values) for it in notices) == (
+    assert tuple(plan_log.build_notice_line(it, values) for it in notices) == (
         LogLine(
             WARN,
             "invalid annotation",

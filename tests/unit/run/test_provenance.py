@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.run.provenance import Provenance, message, of_environment, read
+from pic.run.provenance import Provenance, format_message, parse_message, read_from_environment
 
 TOLD = Provenance("alice", "abc", "https://ci/1", "3f1c")
 
@@ -38,19 +38,19 @@ TOLD = Provenance("alice", "abc", "https://ci/1", "3f1c")
 def test_the_environment_says_who_deploys(
     environment: dict[str, str], provenance: Provenance
 ) -> None:
-    assert of_environment(environment) == provenance
+    assert read_from_environment(environment) == provenance
 
 
 def test_a_message_is_read_back() -> None:
-    acknowledged = of_environment({}, "3f1c")
+    acknowledged = read_from_environment({}, "3f1c")
 
-    assert message(Provenance()) == ""
-    assert message(acknowledged) == "pic\n\nAcknowledged: 3f1c"
-    assert read(message(TOLD), {}) == TOLD
+    assert format_message(Provenance()) == ""
+    assert format_message(acknowledged) == "pic\n\nAcknowledged: 3f1c"
+    assert parse_message(format_message(TOLD), {}) == TOLD
 
 
 def test_the_message_of_another_tool_counts_for_nothing() -> None:
     metadata = {"git.author": "carol", "git.head": "123", "ci.system": "Jenkins"}
 
-    assert read("Actor: mallory", metadata) == Provenance("carol", "123", "Jenkins")
-    assert read("pic\n\nActor: ", {}) == Provenance()
+    assert parse_message("Actor: mallory", metadata) == Provenance("carol", "123", "Jenkins")
+    assert parse_message("pic\n\nActor: ", {}) == Provenance()

@@ -14,7 +14,7 @@ from pic.planning.detail_levels import ReadMode
 from pic.report.explain import explanation
 from pic.run import explanation_inputs, https_probe, published_status
 from pic.run.readers import Reading
-from pic.run.run_context import gather
+from pic.run.run_context import gather_context
 from pic.run.sources import Sources
 from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing
@@ -149,16 +149,16 @@ def test_an_explanation_says_what_a_status_says(publisher: Publisher) -> None:
     publisher.deploy()
     publisher.server.store.resources[publisher.id_of()]["blockAccess"] = False
 
-    world = explanation_inputs.read(publisher.config(), Sources(publisher.environment))
-    explained = explanation_inputs.explainer(world.context).explain(HOST)
-    text = explanation.render(explained, world.chain(explained))
+    world = explanation_inputs.read_status(publisher.config(), Sources(publisher.environment))
+    explained = explanation_inputs.build_explainer(world.context).explain(HOST)
+    text = explanation.render(explained, world.trace_request(explained))
 
     assert says(
         text,
         HOST,
         "public",
         "home",
-        world.row(explained).problems[0].message,
+        world.get_row(explained).problems[0].message,
         varying={r"\d{4}-\S+Z": "<time>"},
     )
 
@@ -172,7 +172,7 @@ def test_a_pangolin_that_does_not_answer_is_an_error(publisher: Publisher) -> No
 
 
 def test_what_was_not_read_has_no_rows(publisher: Publisher) -> None:
-    report = published_status.report(gather(publisher.config(), Reading(Snapshot())))
+    report = published_status.build_report(gather_context(publisher.config(), Reading(Snapshot())))
 
     assert (report.rows, report.counts[ReadyState.READY]) == ((), 0)
 
@@ -181,11 +181,11 @@ def test_a_look_finds_the_hosts_that_are_still_there(publisher: Publisher) -> No
     publisher.deploy()
     situation = publisher.situation()
     (live,) = situation.snapshot.live
-    assert published_status.still_published(situation, [live]) == ([HOST], [])
+    assert published_status.fetch_remaining_hosts(situation, [live]) == ([HOST], [])
 
     # Another resource of the same host is not the one that was removed.
     removed = replace(live, pangolin_id=ResourceId(99))
-    assert published_status.still_published(situation, [removed]) == ([], [HOST])
+    assert published_status.fetch_remaining_hosts(situation, [removed]) == ([], [HOST])
 
 
 @pytest.mark.parametrize("sso", ["false", "true"])

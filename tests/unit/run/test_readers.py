@@ -8,7 +8,7 @@ import pytest
 from dev.pihole.server import PiHole
 from pic.cluster.listing import NETWORKING, connect
 from pic.core.errors import FailureClass
-from pic.model.names import derived_uid
+from pic.model.names import derive_uid
 from pic.model.plan import LiveRecord
 from pic.run import readers
 from pic.run.sources import Sources
@@ -38,7 +38,7 @@ def read(tmp_path: Path, url: str, **values: object) -> RawSnapshot:
 
 
 def read_with(settings: Settings, variables: dict[str, str]) -> RawSnapshot:
-    return readers.read(connect(settings, variables), settings, variables)
+    return readers.read_raw_snapshot(connect(settings, variables), settings, variables)
 
 
 def test_a_live_snapshot_is_the_cluster_with_files_laid_over_it(tmp_path: Path) -> None:
@@ -55,7 +55,7 @@ def test_a_live_snapshot_is_the_cluster_with_files_laid_over_it(tmp_path: Path) 
     assert [(item.name, item.uid, len(item.rules)) for item in laid_over.ingresses] == [
         ("web", "uid-prod-web", 0),
         ("other", "uid-prod-other", 1),
-        ("new", derived_uid("Ingress", "prod", "new"), 0),
+        ("new", derive_uid("Ingress", "prod", "new"), 0),
     ]
     paths = [request.path.partition("?")[0] for request in api.requests]
     assert paths.count(f"{NETWORKING}/ingresses") == 2

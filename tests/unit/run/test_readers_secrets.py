@@ -13,7 +13,7 @@ from pic.model.published import DetailLevel
 from pic.model.resource_id import ResourceId
 from pic.run import readers
 from pic.run.readers import ClusterReader, DetailReader, Reading
-from pic.run.run_context import gather, read_in_detail
+from pic.run.run_context import gather_context, read_in_detail
 from pic.settings.parse import TargetName
 from pic.watch.evaluation import SECRETS_A_CHECK, Evaluator
 from pic.watch.inputs.store import ObjectStore
@@ -41,7 +41,7 @@ def gathered(publisher, **detail_reader):
     source = ClusterReader(
         transport_of(publisher), DetailReader(publisher.environment, **detail_reader)
     )
-    return gather(publisher.config(), source)
+    return gather_context(publisher.config(), source)
 
 
 def passwords(plan):
@@ -80,9 +80,9 @@ def test_without_the_setting_or_the_target_none_is_read(publisher, others):
 
 def test_a_snapshot_reads_none_and_shows_the_host_as_protected(publisher):
     config = publisher.config()
-    raw = readers.read(transport_of(publisher), config.settings, publisher.environment)
+    raw = readers.read_raw_snapshot(transport_of(publisher), config.settings, publisher.environment)
 
-    plan = gather(config, Reading(readers.assembled(raw))).plan
+    plan = gather_context(config, Reading(readers.assemble_snapshot(raw))).plan
 
     assert asked(publisher.api) == []
     assert passwords(plan)[HOST] == "prod/door"
@@ -111,7 +111,7 @@ def test_a_secret_that_is_coming_may_be_missing_but_not_forbidden(publisher):
 def evaluator_of(publisher):
     """Return one that has planned, and takes its plan for deployed."""
     config = publisher.config()
-    store = ObjectStore(listing.listings(config.settings), lambda: 1.0, lambda: None)
+    store = ObjectStore(listing.build_listings(config.settings), lambda: 1.0, lambda: None)
     evaluator = Evaluator(config, transport_of(publisher), store, publisher.environment)
     refill(evaluator)
     evaluation, _ = evaluator.evaluate()
@@ -123,12 +123,12 @@ def evaluator_of(publisher):
 
 def test_the_watcher_sees_a_rotation_at_its_resync(publisher):
     evaluator = evaluator_of(publisher)
-    evaluator.refresh()
+    evaluator.refresh_unwatched()
     assert evaluator.evaluate()[1] is None
 
     put(publisher.api, secret(version="2", password="simsim"))
     assert evaluator.awaited_secrets == []
-    evaluator.refresh()
+    evaluator.refresh_unwatched()
     evaluation, plan = evaluator.evaluate()
 
     assert not evaluation.result.in_sync
@@ -139,12 +139,12 @@ def test_the_watcher_sees_a_rotation_at_its_resync(publisher):
 def test_the_watcher_sees_an_awaited_secret_at_its_next_check(publisher, before):
     put(publisher.api, before)
     evaluator = evaluator_of(publisher)
-    assert not evaluator.check_secrets()
+    assert not evaluator.poll_secrets()
     assert [it.path for it in publisher.api.requests] == [path_of()]
 
     put(publisher.api, secret(version="2", password="sesame"))
 
-    assert evaluator.check_secrets()
+    assert evaluator.poll_secrets()
     assert passwords(evaluator.evaluate()[1])[HOST] == "prod/door uid-door 2"
 
 
@@ -153,7 +153,7 @@ def test_many_awaited_secrets_take_turns(publisher):
     publisher.ingresses(*(ingress(it, f"{it}.example.com", password_secret_ref=it) for it in names))
     evaluator = evaluator_of(publisher)
 
-    evaluator.check_secrets()
+    evaluator.poll_secrets()
     assert len(asked(publisher.api)) == SECRETS_A_CHECK
-    evaluator.check_secrets()
+    evaluator.poll_secrets()
     assert asked(publisher.api) == [f"prod/{it}" for it in names]

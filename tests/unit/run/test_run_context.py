@@ -75,7 +75,9 @@ def test_records_of_the_state_can_be_taken_as_ours(tmp_path: Path) -> None:
     situation = replace(situation, config=replace(situation.config, settings=unmarked))
 
     state = state_of("web.lan", "gone.lan")
-    owned = run_context.with_own_records(state_memory.with_state(situation, state, {}), state)
+    owned = run_context.with_own_records(
+        state_memory.replan_with_state(situation, state, {}), state
+    )
 
     assert situation.changes.records == RecordChanges(compared=True)
     assert [notice.reason for notice in situation.plan.notices] == [Reason.RECORD_EXISTS]

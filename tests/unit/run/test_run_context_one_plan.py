@@ -14,7 +14,7 @@ def test_plan_shows_a_held_host_with_the_paths_that_pangolin_has(tmp_path, monke
     (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
     with publishing(tmp_path) as publisher:
         values = {"pangolinUrl": publisher.server.url, "pangolinOrg": "home", "defaultTunnel": SITE}
-        StackFile(tmp_path, "prod").merge(
+        StackFile(tmp_path, "prod").write_settings(
             {"clusterId": CLUSTER, "targets": "pangolin-api", **REMEMBERING, **values}
         )
         web = ingress("web", HOST)
@@ -29,5 +29,5 @@ def test_plan_shows_a_held_host_with_the_paths_that_pangolin_has(tmp_path, monke
 
     [held] = deployed.resources
     assert (held.held, [it.path for it in held.spec.targets]) == (True, ["^/api(/|$)"])
-    expected = json.loads(json.dumps(serialise.plan(deployed)))
+    expected = json.loads(json.dumps(serialise.dump_plan(deployed)))
     assert (code, json.loads(out)["resources"]) == (0, expected["resources"])

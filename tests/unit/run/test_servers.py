@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from pic.model.servers import Server, key_of
+from pic.model.servers import Server, make_key
 from pic.run import servers
 from pic.run.readers import NO_CLUSTER
 from pic.settings.stack_file import StackFile
@@ -41,9 +41,9 @@ def _in_a_folder(tmp_path, monkeypatch):
     ],
 )
 def test_the_names_of_a_backend(tmp_path, environment, expected):
-    found = servers.of(NO_CLUSTER, {"HOME": str(tmp_path), **environment})
+    found = servers.find_server_names(NO_CLUSTER, {"HOME": str(tmp_path), **environment})
 
-    assert found == dict.fromkeys(map(key_of, expected), Server.BACKEND)
+    assert found == dict.fromkeys(map(make_key, expected), Server.BACKEND)
 
 
 def test_a_program_finds_the_backend_of_the_project_above_it(tmp_path, monkeypatch):
@@ -51,12 +51,12 @@ def test_a_program_finds_the_backend_of_the_project_above_it(tmp_path, monkeypat
     (tmp_path / "src").mkdir()
     monkeypatch.chdir("src")
 
-    assert servers.of(NO_CLUSTER, {}) == {key_of(STATE): Server.BACKEND}
+    assert servers.find_server_names(NO_CLUSTER, {}) == {make_key(STATE): Server.BACKEND}
 
 
 def test_a_review_of_a_snapshot_holds_what_the_run_holds(tmp_path, monkeypatch, capsys):
     loopback_names.resolve_all(monkeypatch)
-    StackFile(tmp_path, "prod").merge({"clusterId": CLUSTER, "tunnelNamespaces": "."})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": CLUSTER, "tunnelNamespaces": "."})
 
     def held(*flags):
         return json.loads(run_pic(capsys, "diff", "--output", "json", *flags)[1])["held"]
@@ -76,7 +76,7 @@ def test_a_review_of_a_snapshot_holds_what_the_run_holds(tmp_path, monkeypatch, 
     ]
     assert held("--snapshot", "snapshot.json") == live
     content = json.loads(Path("snapshot.json").read_text())
-    assert content["servers"] == {key_of(KUBERNETES): "kubernetes"}
+    assert content["servers"] == {make_key(KUBERNETES): "kubernetes"}
 
     Path("snapshot.json").write_text(json.dumps({**content, "servers": {"a": []}}))
     code, _, error = run_pic(capsys, "diff", "--snapshot", "snapshot.json")

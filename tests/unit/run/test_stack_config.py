@@ -18,32 +18,32 @@ from tests.support.wording import says
 
 
 def test_the_label_of_a_stack_is_legal_however_long_its_name_is() -> None:
-    assert stack_config.stack_label("prod") == "pic.prod"
-    assert len(stack_config.stack_label("x" * 100)) == 63
+    assert stack_config.format_stack_label("prod") == "pic.prod"
+    assert len(stack_config.format_stack_label("x" * 100)) == 63
 
 
 def test_the_error_for_a_missing_stack_file_names_pic_init(tmp_path: Path) -> None:
     with pytest.raises(SettingsError) as caught:
-        stack_config.only_stack(tmp_path)
+        stack_config.find_only_stack(tmp_path)
 
     assert says(caught.value, "pic init --stack")
 
 
 def test_the_only_stack_is_used(tmp_path: Path) -> None:
-    StackFile(tmp_path, "prod").merge({"maxRemovals": 3})
+    StackFile(tmp_path, "prod").write_settings({"maxRemovals": 3})
 
-    assert stack_config.only_stack(tmp_path) == "prod"
+    assert stack_config.find_only_stack(tmp_path) == "prod"
 
 
 def test_the_example_does_not_hide_the_only_stack(tmp_path: Path) -> None:
-    StackFile(tmp_path, "prod").merge({"maxRemovals": 3})
+    StackFile(tmp_path, "prod").write_settings({"maxRemovals": 3})
     (tmp_path / FOLDER / f"Pulumi.{EXAMPLE}.yaml").touch()
 
-    assert stack_config.only_stack(tmp_path) == "prod"
+    assert stack_config.find_only_stack(tmp_path) == "prod"
 
 
 def test_the_settings_of_a_stack_are_loaded_from_its_file(tmp_path: Path) -> None:
-    StackFile(tmp_path, "prod").merge({"maxRemovals": 3})
+    StackFile(tmp_path, "prod").write_settings({"maxRemovals": 3})
 
     config = stack_config.load(tmp_path, "prod", [], {})
 
@@ -51,18 +51,18 @@ def test_the_settings_of_a_stack_are_loaded_from_its_file(tmp_path: Path) -> Non
 
 
 def test_one_of_several_stacks_must_be_named(tmp_path: Path) -> None:
-    StackFile(tmp_path, "prod").merge({"adopt": True})
-    StackFile(tmp_path, "dev").merge({"adopt": False})
+    StackFile(tmp_path, "prod").write_settings({"adopt": True})
+    StackFile(tmp_path, "dev").write_settings({"adopt": False})
 
     with pytest.raises(SettingsError) as caught:
-        stack_config.only_stack(tmp_path)
+        stack_config.find_only_stack(tmp_path)
     assert says(caught.value, "--stack", "dev", "prod")
     loaded = stack_config.load(tmp_path, "prod", [], {})
     assert loaded.ownership == Ownership("pic.prod", adopt=True)
 
 
 def test_flags_override_the_stack_file_and_the_stack_file_the_environment(tmp_path: Path) -> None:
-    StackFile(tmp_path, "prod").merge({"maxRemovals": 3, "backendScheme": "https"})
+    StackFile(tmp_path, "prod").write_settings({"maxRemovals": 3, "backendScheme": "https"})
 
     config = stack_config.load(
         tmp_path,
@@ -79,11 +79,11 @@ def test_flags_override_the_stack_file_and_the_stack_file_the_environment(tmp_pa
 
 def test_every_flag_of_another_form_is_in_the_error() -> None:
     with pytest.raises(SettingsError) as caught:
-        stack_config.overrides(["a=b", "adopt", "=x", "c=d=e"])
+        stack_config.parse_overrides(["a=b", "adopt", "=x", "c=d=e"])
 
     assert len(caught.value.problems) == 2
     assert says(caught.value, "--config", "adopt", "=x")
-    assert stack_config.overrides(["a=b", "c=d=e", "f="]) == {"a": "b", "c": "d=e", "f": ""}
+    assert stack_config.parse_overrides(["a=b", "c=d=e", "f="]) == {"a": "b", "c": "d=e", "f": ""}
 
 
 def test_without_a_stack_the_objects_of_every_stack_are_ours(tmp_path: Path) -> None:
@@ -95,7 +95,7 @@ def test_without_a_stack_the_objects_of_every_stack_are_ours(tmp_path: Path) -> 
 def test_a_deployment_has_its_stack_label_and_the_earlier_stack() -> None:
     values = {"clusterId": "cluster-1", "adopt": "true", "adoptFrom": "old"}
 
-    config = stack_config.deployable(values, "prod", {"PIC_BACKEND_SCHEME": "https"})
+    config = stack_config.load_for_deployment(values, "prod", {"PIC_BACKEND_SCHEME": "https"})
 
     assert config == StackConfig(
         Settings(cluster_id="cluster-1", adopt=True, adopt_from="old", backend_scheme="https"),
@@ -120,7 +120,7 @@ def test_all_problems_of_a_deployment_are_reported_at_once(
     values: dict[str, object], named: tuple[str, ...]
 ) -> None:
     with pytest.raises(SettingsError) as caught:
-        stack_config.deployable(
+        stack_config.load_for_deployment(
             values, "prod", {}, lambda settings: [f"no route to {settings.targets[0]}"]
         )
 
@@ -129,7 +129,7 @@ def test_all_problems_of_a_deployment_are_reported_at_once(
 
 
 def test_an_earlier_stack_is_recognised_by_its_label(tmp_path: Path) -> None:
-    StackFile(tmp_path, "prod").merge({"adoptFrom": "old"})
+    StackFile(tmp_path, "prod").write_settings({"adoptFrom": "old"})
 
     assert stack_config.load(tmp_path, "prod", [], {}).ownership == Ownership(
         "pic.prod", earlier="pic.old"
@@ -138,7 +138,7 @@ def test_an_earlier_stack_is_recognised_by_its_label(tmp_path: Path) -> None:
 
 def problems_of(values: Mapping[str, object], variables: Mapping[str, str]) -> tuple[str, ...]:
     with pytest.raises(SettingsError) as caught:
-        stack_config.deployable({"clusterId": CLUSTER, **values}, "prod", variables)
+        stack_config.load_for_deployment({"clusterId": CLUSTER, **values}, "prod", variables)
     return caught.value.problems
 
 
@@ -157,7 +157,7 @@ def test_either_variable_has_the_password(variable: str) -> None:
 
     variables = {variable: PASSWORD, "DEFAULT_TARGET_IP": TARGET_IP}
 
-    config = stack_config.deployable(values, "prod", variables)
+    config = stack_config.load_for_deployment(values, "prod", variables)
 
     expected = pihole_settings("http://pi.hole", tunnel_namespaces=(".",))
     assert config.settings == expected

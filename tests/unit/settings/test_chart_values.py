@@ -5,7 +5,7 @@ import json
 import pytest
 
 from pic.core.errors import SettingsError
-from pic.settings.chart_values import KEYS, settings_of
+from pic.settings.chart_values import KEYS, derive_settings
 from tests.support.facts import mentions
 from tests.support.helm import CHART
 
@@ -16,12 +16,12 @@ def test_every_value_of_the_schema_is_known():
     schema = json.loads((CHART / "values.schema.json").read_text())["properties"]
     parts = {it: dict.fromkeys(schema[it]["properties"]) for it in ("pangolin", "site", "pihole")}
     assert schema.keys() == KEYS
-    assert settings_of({**parts, "stackFile": STACK}) == {"defaultLogin": True}
+    assert derive_settings({**parts, "stackFile": STACK}) == {"defaultLogin": True}
 
 
 def test_the_sites_are_named_after_the_release():
     values = {"pangolin": {"url": "https://p.example.com"}, "site": {"count": 2}}
-    assert settings_of({**values, "pihole": {"enabled": True}}, "edge") == {
+    assert derive_settings({**values, "pihole": {"enabled": True}}, "edge") == {
         "targets": ["pangolin-api", "pihole"],
         "defaultTunnel": "edge,edge-2",
         "ingressStatus": "p.example.com",
@@ -32,7 +32,7 @@ def test_the_sites_are_named_after_the_release():
     "flags", [["--config=defaultLogin=false"], ["--full", "--config", "pic:defaultLogin=false"]]
 )
 def test_a_flag_of_the_pod_overrides_a_setting(flags):
-    assert settings_of({"stackFile": STACK, "pod": {"extraArgs": flags}}) == {
+    assert derive_settings({"stackFile": STACK, "pod": {"extraArgs": flags}}) == {
         "defaultLogin": "false"
     }
 
@@ -51,5 +51,5 @@ def test_a_flag_of_the_pod_overrides_a_setting(flags):
 )
 def test_values_without_usable_settings_are_refused(values, fact):
     with pytest.raises(SettingsError) as raised:
-        settings_of(values)
+        derive_settings(values)
     assert mentions(str(raised.value), fact)

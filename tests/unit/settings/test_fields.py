@@ -7,12 +7,12 @@ import pytest
 
 from pic.core import wording
 from pic.settings import readers
-from pic.settings.field import Field, Values, fields_of, setting
+from pic.settings.field import Field, Values, list_fields, setting
 from pic.settings.fields import FIELDS
-from pic.settings.parse import Settings, parse, settings_table
+from pic.settings.parse import Settings, build_settings_table, parse
 
-NUMBER = Values(readers.whole_number, "a number")
-MAP = Values(readers.map_of(readers.plain_text, readers.plain_text), "a map")
+NUMBER = Values(readers.parse_whole_number, "a number")
+MAP = Values(readers.make_map_reader(readers.parse_text, readers.parse_text), "a map")
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,19 +24,21 @@ class Declared:
 def test_one_declaration_gives_the_attribute_the_default_and_the_row() -> None:
     assert Declared() == Declared(max_quiet_ms=7, names={})
     assert Declared().names is not Declared().names
-    assert fields_of(Declared) == (
+    assert list_fields(Declared) == (
         Field("max_quiet_ms", "maxQuietMs", NUMBER.reader, "a number", "Waits.", ("QUIET",), "no"),
         Field("names", "names", MAP.reader, "a map", "Names.", (), ""),
     )
 
 
-@pytest.mark.parametrize(("key", "default"), [(it[0], it[2]) for it in settings_table() if it[2]])
+@pytest.mark.parametrize(
+    ("key", "default"), [(it[0], it[2]) for it in build_settings_table() if it[2]]
+)
 def test_a_stack_file_may_repeat_the_default_that_the_table_shows(key: str, default: str) -> None:
     assert parse({key: default}, {}) == (Settings(), ())
 
 
 def test_the_table_shows_defaults_in_the_notation_of_a_stack_file() -> None:
-    shown = {row[0]: row[2] for row in settings_table()}
+    shown = {row[0]: row[2] for row in build_settings_table()}
     expected = {
         "ingressClasses": "pangolin, pangolin-*",
         "hostPolicy": "",
@@ -62,4 +64,4 @@ def test_a_row_of_the_table_describes_one_setting() -> None:
         "",
         variables,
         wording.render(field.description),
-    ) in settings_table()
+    ) in build_settings_table()

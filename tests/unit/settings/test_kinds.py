@@ -12,7 +12,7 @@ from pic.settings.kinds import (
     RESOURCE,
     SERVICE,
     TUNNEL,
-    tunnel_search,
+    build_tunnel_search_path,
 )
 from pic.settings.parse import Settings, TargetName
 from tests.support.wording import says
@@ -21,11 +21,11 @@ ALL = ""
 
 
 def listings(settings: Settings) -> list[tuple[str, str]]:
-    return [(item.kind.plural, item.namespace) for item in listing.listings(settings)]
+    return [(item.kind.plural, item.namespace) for item in listing.build_listings(settings)]
 
 
 def test_a_listing_is_shown_with_its_kind_and_namespace() -> None:
-    shown = map(str, listing.listings(Settings(namespaces=("shop",))))
+    shown = map(str, listing.build_listings(Settings(namespaces=("shop",))))
 
     assert says(shown, "ingresses", "shop", "pangolintunnels")
 
@@ -98,7 +98,7 @@ def test_a_run_reads_all_tunnels_while_live_hosts_keep_theirs() -> None:
 def test_the_search_for_a_tunnel_ends_in_the_namespace_of_the_ingress(
     settings: Settings, search: tuple[str, ...]
 ) -> None:
-    assert tunnel_search(settings, "prod") == search
+    assert build_tunnel_search_path(settings, "prod") == search
 
 
 def test_a_run_reads_classes_when_an_ingress_without_a_class_can_be_ours() -> None:
@@ -130,7 +130,7 @@ def test_the_core_group_has_a_path_of_its_own(kind: str, path: str) -> None:
 def test_files_can_name_an_earlier_group_of_ingresses_and_classes() -> None:
     groups = ("networking.k8s.io", "extensions", "")
 
-    assert {name: [BY_NAME[name].is_in(group) for group in groups] for name in BY_NAME} == {
+    assert {name: [BY_NAME[name].is_in_group(group) for group in groups] for name in BY_NAME} == {
         **{it: [False] * 3 for it in BY_NAME},
         INGRESS: [True, True, False],
         INGRESS_CLASS: [True, True, False],

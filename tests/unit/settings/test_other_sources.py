@@ -94,9 +94,9 @@ def test_a_program_takes_what_the_engine_has_merged() -> None:
 def test_the_only_stack_is_not_taken_where_pulumi_would_take_another(tmp_path: Path) -> None:
     load(tmp_path, {})
 
-    assert stack_config.only_stack(tmp_path, {"PULUMI_STACK": "acme/prod"}) == "acme/prod"
+    assert stack_config.find_only_stack(tmp_path, {"PULUMI_STACK": "acme/prod"}) == "acme/prod"
     with pytest.raises(SettingsError) as raised:
-        stack_config.only_stack(tmp_path, {"PULUMI_STACK": "test"})
+        stack_config.find_only_stack(tmp_path, {"PULUMI_STACK": "test"})
     assert says(raised.value, "PULUMI_STACK")
 
 
@@ -113,12 +113,12 @@ def test_a_subfolder_is_sent_to_its_project(tmp_path: Path) -> None:
         stack_config.load(tmp_path / "deploy", "prod", [], {})
     assert says(raised.value, tmp_path)
     with pytest.raises(SettingsError) as raised:
-        stack_config.only_stack(tmp_path / "deploy")
+        stack_config.find_only_stack(tmp_path / "deploy")
     assert says(raised.value, tmp_path)
 
 
 def test_a_flag_may_have_the_prefix() -> None:
-    assert stack_config.overrides(["pic:defaultTunnel=x"]) == {"defaultTunnel": "x"}
+    assert stack_config.parse_overrides(["pic:defaultTunnel=x"]) == {"defaultTunnel": "x"}
 
 
 @pytest.mark.parametrize(

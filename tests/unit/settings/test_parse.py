@@ -20,8 +20,8 @@ from pic.settings.parse import (
     TargetName,
     Tenants,
     Unpublish,
+    describe_unknown_key,
     parse,
-    unknown_key,
 )
 from tests.support.wording import says
 
@@ -43,7 +43,7 @@ def problems(
 
 
 def is_refused(key: str, value: object) -> bool:
-    return not unknown_key(key) and f"pic:{key}" in problems({key: value})[0]
+    return not describe_unknown_key(key) and f"pic:{key}" in problems({key: value})[0]
 
 
 def test_nothing_set_gives_the_defaults() -> None:

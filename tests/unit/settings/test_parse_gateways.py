@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.cluster.listing import listings
+from pic.cluster.listing import build_listings
 from pic.core.errors import SettingsError
 from pic.settings.parse import parse
 from tests.support.wording import says
@@ -29,7 +29,7 @@ def test_pic_reads_only_where_the_settings_point() -> None:
 
     settings, _ = parse({**values, "targets": "pangolin-api"}, {})
 
-    assert [(it.kind.plural, it.namespace) for it in listings(settings)] == [
+    assert [(it.kind.plural, it.namespace) for it in build_listings(settings)] == [
         ("services", "apps"),
         ("httproutes", "apps"),
         ("gateways", "edge"),

@@ -6,7 +6,7 @@ from dev.watch_permissions import watch_permissions
 from pic.cluster import listing
 from pic.settings.parse import ResourceSchema, Settings, TargetName
 from pic.settings.permissions import Permission
-from pic.targets.registry import permissions_for_up
+from pic.targets.registry import list_up_permissions
 from tests.support.wording import says
 
 
@@ -17,7 +17,7 @@ def rule(permission: Permission) -> str:
 
 
 def shown(settings: Settings) -> list[str]:
-    return list(map(rule, permissions_for_up(settings)))
+    return list(map(rule, list_up_permissions(settings)))
 
 
 def writes(*namespaces: str) -> list[str]:
@@ -80,7 +80,7 @@ def test_ingresses_without_a_class_need_the_permission_to_list_classes() -> None
 
 
 def test_pihole_alone_needs_only_the_ingresses() -> None:
-    needed = list(permissions_for_up(Settings(targets=(TargetName.PIHOLE,))))
+    needed = list(list_up_permissions(Settings(targets=(TargetName.PIHOLE,))))
 
     assert [(rule(it), it.name, it.optional) for it in needed] == [
         ("list ingresses.networking.k8s.io", "", False),
@@ -137,11 +137,11 @@ def test_every_listing_has_its_permission() -> None:
     )
     allowed = {
         (permission.resource, permission.namespace)
-        for permission in permissions_for_up(settings)
+        for permission in list_up_permissions(settings)
         if permission.verb == "list"
     }
 
-    assert {(one.kind.plural, one.namespace) for one in listing.listings(settings)} <= allowed
+    assert {(one.kind.plural, one.namespace) for one in listing.build_listings(settings)} <= allowed
 
 
 def test_a_permission_is_shown_with_its_namespace() -> None:

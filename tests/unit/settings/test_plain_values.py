@@ -31,10 +31,10 @@ from pic.settings.stack_file import StackFile
 def test_a_text_is_written_as_what_it_means(tmp_path, key, text, written):
     file = StackFile(tmp_path, "prod")
 
-    file.merge({key: text})
+    file.write_settings({key: text})
 
-    assert file.settings() == {key: written}
-    assert parse(file.settings(), {}) == parse({key: text}, {})
+    assert file.read_settings() == {key: written}
+    assert parse(file.read_settings(), {}) == parse({key: text}, {})
 
 
 def test_the_json_of_a_release_becomes_yaml_once_the_file_changes(tmp_path):
@@ -44,10 +44,10 @@ def test_the_json_of_a_release_becomes_yaml_once_the_file_changes(tmp_path):
     old = f"""config:\n  pic:hostPolicy: '{{"no":\n    ["*.a.org"]}}'\n{rest}  pic:context: a\n"""
     file.path.write_text(old)
 
-    file.merge({"context": "a"})
+    file.write_settings({"context": "a"})
     assert file.path.read_text() == old
 
-    file.merge({"context": "b"})
+    file.write_settings({"context": "b"})
     assert file.path.read_text() == (
         f"config:\n  pic:hostPolicy:\n    'no':\n      - '*.a.org'\n{rest}  pic:context: b\n"
     )

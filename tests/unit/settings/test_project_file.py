@@ -9,4 +9,4 @@ from pic.settings import project_file
 def test_the_backend_is_read_from_any_project_file(tmp_path, name) -> None:
     (tmp_path / name).write_text('{"name": "infra", "backend": {"url": "file://state"}}')
 
-    assert project_file.backend(tmp_path) == "file://state"
+    assert project_file.read_backend(tmp_path) == "file://state"

@@ -17,4 +17,4 @@ from pic.settings import readers
     ],
 )
 def test_a_message_shows_a_value_as_yaml_writes_it(value: object, text: str) -> None:
-    assert readers.describe(value) == text
+    assert readers.describe_value(value) == text

@@ -7,8 +7,8 @@ import pytest
 import yaml
 
 from pic.core.errors import SettingsError
-from pic.settings.parse import ForeignProtection, Settings, TargetName, parse, value_problems
-from pic.settings.stack_file import EXAMPLE, FOLDER, PROJECT, StackFile, stacks
+from pic.settings.parse import ForeignProtection, Settings, TargetName, find_value_problems, parse
+from pic.settings.stack_file import EXAMPLE, FOLDER, PROJECT, StackFile, list_stacks
 from tests.support.wording import says
 
 EXAMPLE_FILE = Path(__file__).parents[3] / FOLDER / f"Pulumi.{EXAMPLE}.yaml"
@@ -23,14 +23,14 @@ def write(root: Path, text: str, stack: str = "prod") -> StackFile:
 
 def problem(file: StackFile) -> str:
     with pytest.raises(SettingsError) as caught:
-        file.settings()
+        file.read_settings()
     return str(caught.value)
 
 
 def test_a_file_gives_the_settings_of_this_project_without_the_prefix(tmp_path: Path) -> None:
     text = "config: {pic:domains: [a.org], pic:adopt: true, aws:region: x, pic:context: null}\n"
 
-    assert write(tmp_path, text).settings() == {
+    assert write(tmp_path, text).read_settings() == {
         "domains": ["a.org"],
         "adopt": True,
         "context": None,
@@ -39,7 +39,7 @@ def test_a_file_gives_the_settings_of_this_project_without_the_prefix(tmp_path: 
 
 @pytest.mark.parametrize("text", ["", "config:\n", "config: {}\n", "secretsprovider: x\n"])
 def test_a_file_can_have_no_settings(tmp_path: Path, text: str) -> None:
-    assert write(tmp_path, text).settings() == {}
+    assert write(tmp_path, text).read_settings() == {}
 
 
 def test_the_error_for_a_missing_file_lists_the_stacks(tmp_path: Path) -> None:
@@ -53,7 +53,7 @@ def test_the_error_for_a_missing_file_lists_the_stacks(tmp_path: Path) -> None:
         "prod",
         "pic init --stack test",
     )
-    assert stacks(tmp_path) == ["dev.eu", "prod"]
+    assert list_stacks(tmp_path) == ["dev.eu", "prod"]
 
 
 def test_the_error_for_a_missing_first_file_suggests_init(tmp_path: Path) -> None:
@@ -108,7 +108,7 @@ def test_a_misplaced_setting_is_named_with_its_line(
 def test_a_text_that_looks_like_another_value_is_quoted(tmp_path: Path, text: str) -> None:
     file = StackFile(tmp_path, "prod")
 
-    file.merge({"stackId": text})
+    file.write_settings({"stackId": text})
 
     assert file.path.read_text() == f"config:\n  pic:stackId: '{text}'\n"
 
@@ -116,7 +116,7 @@ def test_a_text_that_looks_like_another_value_is_quoted(tmp_path: Path, text: st
 def test_an_id_that_a_release_wrote_without_quotes_stays_text(tmp_path: Path) -> None:
     file = write(tmp_path, "config:\n  pic:stackId: 0123456789012389\n")
 
-    assert file.settings() == {"stackId": "0123456789012389"}
+    assert file.read_settings() == {"stackId": "0123456789012389"}
 
 
 def test_a_file_that_is_not_text_is_refused(tmp_path: Path) -> None:
@@ -155,7 +155,7 @@ def test_the_file_has_the_name_without_the_organization(tmp_path: Path, name: st
 def test_a_new_file_keeps_the_order_of_the_settings(tmp_path: Path) -> None:
     file = StackFile(tmp_path, "prod")
 
-    file.merge({"clusterId": "c-1", "context": "küche"})
+    file.write_settings({"clusterId": "c-1", "context": "küche"})
 
     assert file.path.read_text(encoding="utf-8") == (
         "config:\n  pic:clusterId: c-1\n  pic:context: küche\n"
@@ -165,7 +165,7 @@ def test_a_new_file_keeps_the_order_of_the_settings(tmp_path: Path) -> None:
 def test_a_merge_keeps_everything_else_in_the_file(tmp_path: Path) -> None:
     file = write(tmp_path, "encryptionsalt: v1:x\nconfig:\n  aws:region: eu\n  pic:adopt: 'true'\n")
 
-    file.merge({"adopt": "false", "clusterId": "c-1"})
+    file.write_settings({"adopt": "false", "clusterId": "c-1"})
 
     assert yaml.safe_load(file.path.read_text()) == {
         "encryptionsalt": "v1:x",
@@ -177,7 +177,7 @@ def test_a_merge_that_changes_nothing_keeps_the_comments(tmp_path: Path) -> None
     text = "# a comment\nconfig:\n  pic:clusterId: c-1 # another\n"
     file = write(tmp_path, text)
 
-    file.merge({"clusterId": "c-1"})
+    file.write_settings({"clusterId": "c-1"})
 
     assert file.path.read_text() == text
 
@@ -186,7 +186,7 @@ def test_a_file_that_cannot_be_written_is_an_error(tmp_path: Path) -> None:
     (tmp_path / "stacks").write_text("in the way")
 
     with pytest.raises(SettingsError) as caught:
-        StackFile(tmp_path, "prod").merge({"clusterId": "c-1"})
+        StackFile(tmp_path, "prod").write_settings({"clusterId": "c-1"})
 
     assert says(caught.value, "stacks/Pulumi.prod.yaml", "File exists")
 
@@ -196,7 +196,7 @@ def test_the_example_does_not_count_as_a_stack(tmp_path: Path) -> None:
         (tmp_path / FOLDER).mkdir(exist_ok=True)
         (tmp_path / FOLDER / f"Pulumi.{stack}.yaml").touch()
 
-    assert stacks(tmp_path) == ["prod"]
+    assert list_stacks(tmp_path) == ["prod"]
 
 
 def test_no_stack_can_be_called_like_the_example(tmp_path: Path) -> None:
@@ -251,6 +251,8 @@ def test_the_example_with_every_line_uncommented_holds_settings_that_exist() -> 
 
 
 def test_a_key_without_a_value_is_not_set_unless_that_allows_every_host(tmp_path: Path) -> None:
-    assert value_problems(write(tmp_path, "config:\n  pic:maxRemovals:\n").settings()) == []
-    [refused] = value_problems(write(tmp_path, "config:\n  pic:hostPolicy:\n").settings())
+    assert (
+        find_value_problems(write(tmp_path, "config:\n  pic:maxRemovals:\n").read_settings()) == []
+    )
+    [refused] = find_value_problems(write(tmp_path, "config:\n  pic:hostPolicy:\n").read_settings())
     assert says(refused, "pic:hostPolicy")

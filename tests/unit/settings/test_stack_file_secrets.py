@@ -16,7 +16,7 @@ def test_14_a_stack_file_that_does_not_parse_is_not_quoted(tmp_path: Path) -> No
     file.path.write_text(f"config:\n  other:password: {MISPLACED}: x\n")
 
     with pytest.raises(SettingsError) as raised:
-        file.settings()
+        file.read_settings()
 
     assert says(raised.value, "stacks/Pulumi.prod.yaml", 2, 26)
     assert leaks(str(raised.value)) == []

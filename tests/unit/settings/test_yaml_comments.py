@@ -23,7 +23,7 @@ def test_a_list_that_grows_keeps_its_comments(tmp_path, encoding, newline):
     file.path.parent.mkdir()
     file.path.write_text(COMMENTED, encoding=encoding, newline=newline)
 
-    file.merge({"takeOver": "a.example.com,b.example.com"})
+    file.write_settings({"takeOver": "a.example.com,b.example.com"})
 
     assert file.path.read_text() == COMMENTED.replace("sorted\n", "sorted\n    - a.example.com\n")
 

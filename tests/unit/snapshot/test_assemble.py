@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from pic.core.json_values import Raw
 from pic.model.ingress import Deletion, Ingress, Namespace, Service
-from pic.model.names import STACK_LABEL, derived_uid
+from pic.model.names import STACK_LABEL, derive_uid
 from pic.model.plan import Snapshot, Unreadable
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
@@ -59,14 +59,17 @@ def test_a_resource_in_a_file_counts_as_live_only_if_pic_created_it_in_a_cluster
     raw = assemble.from_documents([saved, *others, service], SCHEMA_TARGETS)
 
     assert raw.objects == {"PangolinResource": [saved, *others], "Service": [service]}
-    assert assemble.as_live(raw).objects == {"PangolinResource": [saved], "Service": [service]}
+    assert assemble.treat_as_live(raw).objects == {
+        "PangolinResource": [saved],
+        "Service": [service],
+    }
 
 
 def test_a_kind_that_was_not_read_differs_from_a_kind_without_objects() -> None:
-    assert assemble.snapshot(
+    assert assemble.build_snapshot(
         RawSnapshot({"Service": [body("Service", "v1")]}, "cluster-1")
     ) == Snapshot(cluster_id="cluster-1", services=(Service("default", "x"),))
-    assert assemble.snapshot(RawSnapshot({"PangolinTunnel": []})) == Snapshot(tunnels=())
+    assert assemble.build_snapshot(RawSnapshot({"PangolinTunnel": []})) == Snapshot(tunnels=())
 
 
 def test_a_malformed_object_is_reported_with_everything_known_about_it() -> None:
@@ -76,13 +79,13 @@ def test_a_malformed_object_is_reported_with_everything_known_about_it() -> None
         "IngressClass": [{"metadata": {"name": "X"}}],
     }
 
-    unreadable = assemble.snapshot(RawSnapshot(malformed)).unreadable
+    unreadable = assemble.build_snapshot(RawSnapshot(malformed)).unreadable
 
     assert [it.hosts for it in unreadable] == [("",), ("",), ()]
     assert [replace(it, problem="", hosts=()) for it in unreadable] == [
         Unreadable("Ingress", "prod", "web", "", uid="u", created="2025-01-01T00:00:00+00:00"),
-        Unreadable("Ingress", "default", "", "", uid=derived_uid("Ingress", "default", "")),
-        Unreadable("IngressClass", "", "X", "", uid=derived_uid("IngressClass", "", "X")),
+        Unreadable("Ingress", "default", "", "", uid=derive_uid("Ingress", "default", "")),
+        Unreadable("IngressClass", "", "X", "", uid=derive_uid("IngressClass", "", "X")),
     ]
     assert says([it.problem for it in unreadable], "spec", "metadata", "metadata.name", "'X'")
 
@@ -97,7 +100,7 @@ def test_everything_in_a_namespace_that_is_being_deleted_is_being_deleted_too() 
         "PangolinResource": [{"metadata": places}, {"metadata": own}],
     }
 
-    snapshot = assemble.snapshot(RawSnapshot(objects, now=deleted))
+    snapshot = assemble.build_snapshot(RawSnapshot(objects, now=deleted))
 
     assert snapshot == Snapshot(
         ingresses=(Ingress("old", "x", "u", going=Deletion(since)), Ingress("new", "x", "u")),

@@ -3,8 +3,8 @@
 import pytest
 
 from pic.model.access import NO_ACCESS, Access
-from pic.model.bucket_data import MOST_BYTES, size
-from pic.model.writes import NO_WRITES, Writes, access_to_clear, hash_marking_unconfirmed
+from pic.model.bucket_data import MOST_BYTES, count_bytes
+from pic.model.writes import NO_WRITES, Writes, make_unconfirmed_hash, parse_access_to_clear
 from pic.snapshot import failures
 from tests.support.pass_through import passing
 
@@ -12,7 +12,9 @@ ENDED = Access(password="", rules=(), pass_through=passing(sticky_session=False)
 
 
 def stored(writes):
-    return failures.read_writes([failures.config_map("name", "pic.prod", {}, writes)])["pic.prod"]
+    return failures.read_writes([failures.build_config_map("name", "pic.prod", {}, writes)])[
+        "pic.prod"
+    ]
 
 
 def test_a_record_is_read_as_it_was_written():
@@ -25,7 +27,7 @@ def test_a_record_grants_nothing():
 
 
 def test_the_note_of_an_earlier_release_names_its_hosts_as_unconfirmed():
-    body = failures.config_map(
+    body = failures.build_config_map(
         "name", "pic.prod", {"a.org/unconfirmed": "", "b.org": "", "c.org/A": ""}
     )
     del body["data"]["writes"]
@@ -52,15 +54,15 @@ def test_the_largest_record_fits_its_config_map():
         dict.fromkeys(long, NO_ACCESS), credential_ids=dict.fromkeys(range(900_000, 920_000), ids)
     )
 
-    body = failures.config_map("name", "pic.prod", dict.fromkeys(long, "x" * 999), writes)
+    body = failures.build_config_map("name", "pic.prod", dict.fromkeys(long, "x" * 999), writes)
 
-    assert not failures.fitted(writes).is_all
-    assert size(body["data"]) < MOST_BYTES
+    assert not failures.truncate_writes(writes).is_all
+    assert count_bytes(body["data"]) < MOST_BYTES
 
 
 @pytest.mark.parametrize("ended", [ENDED, NO_ACCESS])
 def test_an_entry_can_say_itself_what_its_write_ends(ended):
     assert (
-        access_to_clear(hash_marking_unconfirmed(ended)),
-        access_to_clear("2-0123456789ab"),
+        parse_access_to_clear(make_unconfirmed_hash(ended)),
+        parse_access_to_clear("2-0123456789ab"),
     ) == (ended, None)

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.register import bucket_of
+from pic.model.register import choose_bucket
 from pic.settings.kinds import CONFIG_MAP, RESOURCE
 from pic.snapshot import assemble, neighbours, register
 from pic.snapshot.assemble import RawSnapshot
@@ -12,12 +12,12 @@ from tests.support.neighbours import HOSTS, ID, LABEL, OURS, resource, whole_reg
 
 
 def registers(config_maps):
-    raw = neighbours.marked(RawSnapshot({CONFIG_MAP: config_maps}), OURS)
-    return assemble.snapshot(raw).registers
+    raw = neighbours.with_neighbours(RawSnapshot({CONFIG_MAP: config_maps}), OURS)
+    return assemble.build_snapshot(raw).registers
 
 
 def damaged(config_maps, host):
-    config_maps[int(bucket_of(host), 16)]["data"][host] = "{"
+    config_maps[int(choose_bucket(host), 16)]["data"][host] = "{"
     return config_maps
 
 
@@ -75,7 +75,9 @@ def test_a_damaged_entry_of_a_neighbour_is_taken_and_affects_no_other():
 def test_our_own_register_is_still_checked_whole():
     ours = damaged(whole_register("pic.prod", OURS.stack_id), HOSTS[0])
 
-    assert registers([*ours, *whole_register()])["pic.prod"].unreadable == (bucket_of(HOSTS[0]),)
+    assert registers([*ours, *whole_register()])["pic.prod"].unreadable == (
+        choose_bucket(HOSTS[0]),
+    )
 
 
 @pytest.mark.parametrize(
@@ -99,16 +101,16 @@ def test_the_objects_that_were_not_listed_are_counted_by_the_register():
     inside = resource("web", "prod", LABEL, ID)
     raw = RawSnapshot({CONFIG_MAP: whole_register(), RESOURCE: [inside]})
 
-    assert assemble.snapshot(raw).unlisted == 0
+    assert assemble.build_snapshot(raw).unlisted == 0
     # The register has a port besides the hosts.
-    assert assemble.snapshot(neighbours.marked(raw, OURS)).unlisted == len(HOSTS)
+    assert assemble.build_snapshot(neighbours.with_neighbours(raw, OURS)).unlisted == len(HOSTS)
 
 
 def test_a_host_counts_whatever_became_of_its_dns_record():
     config_maps = whole_register()
     values = ('{"tunnel":"t","A":{"gone":"2026"}}', '{"tunnel":"t","gone":"2026"}', '{"tunnel":')
     for host, value in zip(HOSTS, values, strict=False):
-        config_maps[int(bucket_of(host), 16)]["data"][host] = value
+        config_maps[int(choose_bucket(host), 16)]["data"][host] = value
 
     # The port counts too. The host that is gone and the damaged entry do not.
-    assert register.exposed(config_maps, {LABEL}) == len(HOSTS) + 1 - 2
+    assert register.count_exposed_hosts(config_maps, {LABEL}) == len(HOSTS) + 1 - 2

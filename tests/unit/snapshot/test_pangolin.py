@@ -78,7 +78,7 @@ def test_every_field_of_a_resource_is_parsed() -> None:
         "status": {"status": "Ready", "fullDomain": "other.example.com"},
     }
 
-    assert pangolin.live_resource(body) == OperatorObject(
+    assert pangolin.parse_live_resource(body) == OperatorObject(
         namespace="prod",
         name="pic-x",
         uid="uid-9",
@@ -101,7 +101,7 @@ def test_every_field_of_a_resource_is_parsed() -> None:
 
 
 def test_an_object_of_the_older_generation_has_a_single_target() -> None:
-    live = pangolin.live_resource(with_spec({"target": {"ip": "a", "port": "80"}}))
+    live = pangolin.parse_live_resource(with_spec({"target": {"ip": "a", "port": "80"}}))
 
     assert live.spec == Spec(targets=(Backend("a", 0),), single=True)
     assert (live.owned, live.managed, live.host) == (None, False, "")
@@ -122,7 +122,7 @@ def test_the_host_comes_from_the_spec_or_else_from_the_operator(
 ) -> None:
     body = {**with_spec({"httpConfig": http}), "status": {"fullDomain": full_domain}}
 
-    assert pangolin.live_resource(body).host == host
+    assert pangolin.parse_live_resource(body).host == host
 
 
 def managed(manager: str, fields: Raw, **more: str) -> Raw:
@@ -142,21 +142,23 @@ def test_the_fields_that_a_user_wrote_with_kubectl_are_known() -> None:
         ],
     )
 
-    assert pangolin.live_resource(body).edits == {
+    assert pangolin.parse_live_resource(body).edits == {
         "kubectl": ("siteRef",),
         "kubectl-edit": ("enabled", "httpConfig.sso", "targets"),
     }
 
 
 def test_fields_of_the_wrong_type_count_as_absent() -> None:
-    live = pangolin.live_resource(with_spec({"enabled": "yes", "targets": None}, generation=True))
+    live = pangolin.parse_live_resource(
+        with_spec({"enabled": "yes", "targets": None}, generation=True)
+    )
 
     assert (live.spec, live.generation) == (Spec(), 0)
 
 
 def test_the_schema_tells_the_crds_of_both_generations_apart() -> None:
-    assert pangolin.crd_schema(crd("targets")) == pangolin.SCHEMA_TARGETS
-    assert pangolin.crd_schema(crd("target")) == pangolin.SCHEMA_TARGET
+    assert pangolin.parse_crd_schema(crd("targets")) == pangolin.SCHEMA_TARGETS
+    assert pangolin.parse_crd_schema(crd("target")) == pangolin.SCHEMA_TARGET
 
 
 def test_without_a_required_subdomain_the_crd_allows_apex_hosts() -> None:
@@ -164,7 +166,7 @@ def test_without_a_required_subdomain_the_crd_allows_apex_hosts() -> None:
     schema = {"openAPIV3Schema": {"properties": {"spec": {"properties": fields}}}}
     version = {"name": "v1alpha1", "served": True, "schema": schema}
 
-    assert pangolin.crd_schema({"spec": {"versions": [{"name": "v1"}, version]}}) == Schema(
+    assert pangolin.parse_crd_schema({"spec": {"versions": [{"name": "v1"}, version]}}) == Schema(
         subdomain_optional=True, tunnel_namespace=False, protection=False, domain_id=False
     )
 
@@ -174,6 +176,6 @@ def test_without_a_required_subdomain_the_crd_allows_apex_hosts() -> None:
 )
 def test_a_crd_without_our_version_is_an_error(versions: list[Raw]) -> None:
     with pytest.raises(ClusterError) as raised:
-        pangolin.crd_schema({"spec": {"versions": versions}})
+        pangolin.parse_crd_schema({"spec": {"versions": versions}})
 
     assert says(raised.value, "v1alpha1")

@@ -19,7 +19,7 @@ from pic.model.ingress import (
     ServiceBackend,
     ServicePort,
 )
-from pic.model.names import derived_uid
+from pic.model.names import derive_uid
 from pic.model.operators import Organization, Tunnel
 from pic.snapshot import parse
 from tests.support.wording import says
@@ -68,7 +68,7 @@ def test_every_field_of_an_ingress_is_parsed() -> None:
         },
     }
 
-    assert parse.ingress(body) == Ingress(
+    assert parse.parse_ingress(body) == Ingress(
         namespace="prod",
         name="web",
         uid="uid-1",
@@ -93,9 +93,9 @@ def test_every_field_of_an_ingress_is_parsed() -> None:
 
 
 def test_an_ingress_with_only_a_name_gets_a_namespace_and_a_derived_uid() -> None:
-    ingress = parse.ingress({"metadata": {"name": "web"}})
+    ingress = parse.parse_ingress({"metadata": {"name": "web"}})
 
-    assert ingress == Ingress("default", "web", derived_uid("Ingress", "default", "web"))
+    assert ingress == Ingress("default", "web", derive_uid("Ingress", "default", "web"))
 
 
 @pytest.mark.parametrize(
@@ -118,7 +118,7 @@ def test_an_ingress_with_only_a_name_gets_a_namespace_and_a_derived_uid() -> Non
 )
 def test_a_port_is_a_number_a_name_or_none(port: object, expected: int | str | None) -> None:
     backend = {"service": {"name": "web", "port": port}}
-    (rule,) = parse.ingress(with_path({"backend": backend})).rules
+    (rule,) = parse.parse_ingress(with_path({"backend": backend})).rules
 
     assert rule.paths[0].backend == ServiceBackend("web", expected)
 
@@ -138,7 +138,7 @@ def test_a_port_is_a_number_a_name_or_none(port: object, expected: int | str | N
 def test_a_backend_is_parsed_from_either_version(
     backend: object, expected: ServiceBackend | ResourceBackend | None
 ) -> None:
-    (rule,) = parse.ingress(with_path({"backend": backend})).rules
+    (rule,) = parse.parse_ingress(with_path({"backend": backend})).rules
 
     assert rule.paths[0].backend == expected
 
@@ -146,41 +146,45 @@ def test_a_backend_is_parsed_from_either_version(
 @pytest.mark.parametrize(
     ("reader", "body", "facts"),
     [
-        (parse.ingress, {}, ["metadata.name"]),
-        (parse.ingress, {"metadata": {"name": "$(APP)"}}, ["metadata.name", "$(APP)"]),
-        (parse.ingress, {"metadata": {"name": "Web"}}, ["metadata.name", "Web", "'W'"]),
-        (parse.ingress, {"metadata": {"name": "-a"}}, ["metadata.name", "-a"]),
-        (parse.ingress, {"metadata": {"name": 7}}, ["metadata.name", 7]),
-        (parse.ingress, {"metadata": []}, ["metadata"]),
+        (parse.parse_ingress, {}, ["metadata.name"]),
+        (parse.parse_ingress, {"metadata": {"name": "$(APP)"}}, ["metadata.name", "$(APP)"]),
+        (parse.parse_ingress, {"metadata": {"name": "Web"}}, ["metadata.name", "Web", "'W'"]),
+        (parse.parse_ingress, {"metadata": {"name": "-a"}}, ["metadata.name", "-a"]),
+        (parse.parse_ingress, {"metadata": {"name": 7}}, ["metadata.name", 7]),
+        (parse.parse_ingress, {"metadata": []}, ["metadata"]),
         (
-            parse.ingress,
+            parse.parse_ingress,
             {"metadata": {"name": "web", "namespace": "a.b"}},
             ["metadata.namespace", "a.b", "'.'"],
         ),
-        (parse.ingress, {"metadata": {"name": "web", "namespace": ["a"]}}, ["metadata.namespace"]),
-        (parse.ingress, with_spec("x"), ["spec"]),
-        (parse.ingress, with_spec({"rules": {}}), ["spec.rules"]),
-        (parse.ingress, with_spec({"rules": [True]}), ["spec.rules[0]"]),
         (
-            parse.ingress,
+            parse.parse_ingress,
+            {"metadata": {"name": "web", "namespace": ["a"]}},
+            ["metadata.namespace"],
+        ),
+        (parse.parse_ingress, with_spec("x"), ["spec"]),
+        (parse.parse_ingress, with_spec({"rules": {}}), ["spec.rules"]),
+        (parse.parse_ingress, with_spec({"rules": [True]}), ["spec.rules[0]"]),
+        (
+            parse.parse_ingress,
             with_spec({"rules": [{"http": {"paths": 3}}]}),
             ["spec.rules[0].http.paths"],
         ),
         (
-            parse.ingress,
+            parse.parse_ingress,
             with_path({"pathType": "prefix"}),
             ["spec.rules[0].http.paths[0].pathType", "prefix", *PathType],
         ),
         (
-            parse.ingress,
+            parse.parse_ingress,
             with_path({"backend": {"service": {"name": "web", "port": 80}}}),
             ["spec.rules[0].http.paths[0].backend.service.port"],
         ),
-        (parse.service, with_spec({"ports": [{"port": None}]}), ["spec.ports[0].port"]),
-        (parse.tunnel, with_spec(7), ["spec"]),
-        (parse.organization, {**NAMED, "status": {"domains": ["x"]}}, ["status.domains[0]"]),
+        (parse.parse_service, with_spec({"ports": [{"port": None}]}), ["spec.ports[0].port"]),
+        (parse.parse_tunnel, with_spec(7), ["spec"]),
+        (parse.parse_organization, {**NAMED, "status": {"domains": ["x"]}}, ["status.domains[0]"]),
         (
-            parse.ingress_class,
+            parse.parse_ingress_class,
             {"metadata": {"name": "x", "annotations": 1}},
             ["metadata.annotations"],
         ),
@@ -208,7 +212,7 @@ def test_the_error_for_a_wrong_type_names_the_field(
     ],
 )
 def test_a_timestamp_becomes_utc(value: object, expected: str) -> None:
-    assert parse.timestamp(value) == expected
+    assert parse.parse_timestamp(value) == expected
 
 
 @pytest.mark.parametrize(
@@ -226,35 +230,37 @@ def test_foreground_deletion_needs_a_timestamp_and_a_finalizer(
 ) -> None:
     body = {"metadata": {"name": "web", **metadata}}
 
-    assert parse.ingress(body).foreground is expected
+    assert parse.parse_ingress(body).foreground is expected
 
 
 def test_an_object_is_going_once_it_has_a_deletion_timestamp() -> None:
-    assert parse.deletion({"finalizers": ["example.org/x"]}) is None
-    assert parse.deletion({"deletionTimestamp": "2025-01-01T01:00:00+01:00"}) == Deletion(
+    assert parse.parse_deletion({"finalizers": ["example.org/x"]}) is None
+    assert parse.parse_deletion({"deletionTimestamp": "2025-01-01T01:00:00+01:00"}) == Deletion(
         "2025-01-01T00:00:00+00:00"
     )
-    assert parse.deletion({"deletionTimestamp": "soon", "finalizers": ["a", 3]}) == Deletion(
+    assert parse.parse_deletion({"deletionTimestamp": "soon", "finalizers": ["a", 3]}) == Deletion(
         "", ("a", "3")
     )
 
 
 def test_a_namespace_is_there_going_or_not_found() -> None:
     def namespace(phase: object, **metadata: object) -> Namespace:
-        return parse.namespace({"metadata": {"name": "x", **metadata}, "status": {"phase": phase}})
+        return parse.parse_namespace(
+            {"metadata": {"name": "x", **metadata}, "status": {"phase": phase}}
+        )
 
     assert namespace("Active") == Namespace("x")
     assert namespace("Terminating", deletionTimestamp="2025-01-01T00:00:00Z") == Namespace(
         "x", going=Deletion("2025-01-01T00:00:00+00:00")
     )
     assert namespace(parse.NOT_FOUND) == Namespace("x", exists=False)
-    assert parse.namespace({"metadata": {"name": "x"}}) == Namespace("x")
+    assert parse.parse_namespace({"metadata": {"name": "x"}}) == Namespace("x")
 
 
 def test_only_the_text_true_makes_a_class_the_default() -> None:
     def ingress_class(value: object) -> IngressClass:
         annotations = {parse.DEFAULT_CLASS: value}
-        return parse.ingress_class({"metadata": {"name": "x", "annotations": annotations}})
+        return parse.parse_ingress_class({"metadata": {"name": "x", "annotations": annotations}})
 
     assert [ingress_class(value).default for value in ("true", True, "True", "false", None)] == [
         True,
@@ -275,7 +281,7 @@ def test_the_fields_of_a_service_that_backends_need_are_parsed() -> None:
         {"clusterIP": "None", "type": "ExternalName", "externalName": "x", "ports": ports}
     )
 
-    assert parse.service(body) == Service(
+    assert parse.parse_service(body) == Service(
         namespace="prod",
         name="web",
         ports=(
@@ -291,7 +297,9 @@ def test_the_fields_of_a_service_that_backends_need_are_parsed() -> None:
 
 def test_a_tunnel_refers_to_its_organization_with_or_without_a_namespace() -> None:
     def tunnel(ref: object) -> Tunnel:
-        return parse.tunnel({**with_spec({"organizationRef": ref}), "status": {"status": "Ready"}})
+        return parse.parse_tunnel(
+            {**with_spec({"organizationRef": ref}), "status": {"status": "Ready"}}
+        )
 
     assert tunnel({"name": "acme"}) == Tunnel("prod", "web", ("prod", "acme"), "Ready")
     assert tunnel({"name": "acme", "namespace": "net"}).organization == ("net", "acme")
@@ -306,7 +314,7 @@ def test_a_verified_domain_may_have_an_id() -> None:
         {"domainId": "domain3", "verified": True},
     ]
 
-    organization = parse.organization({**NAMED, "status": {"domains": domains}})
+    organization = parse.parse_organization({**NAMED, "status": {"domains": domains}})
 
     assert organization == Organization(
         "prod", "web", ("a.example", "b.example"), {"b.example": "domain1"}
@@ -322,13 +330,13 @@ def test_only_verified_domains_count() -> None:
         {"verified": True},
     ]
 
-    organization = parse.organization({**NAMED, "status": {"domains": domains}})
+    organization = parse.parse_organization({**NAMED, "status": {"domains": domains}})
 
     assert organization == Organization("prod", "web", ("a.example", "b.example"))
 
 
 def test_a_path_knows_its_place() -> None:
-    (rule,) = parse.ingress(with_path({})).rules
+    (rule,) = parse.parse_ingress(with_path({})).rules
 
     assert rule.paths[0].where == "spec.rules[0].http.paths[0]"
 
@@ -336,7 +344,7 @@ def test_a_path_knows_its_place() -> None:
 def test_a_port_of_a_service_has_a_protocol() -> None:
     ports = [{"port": 53, "protocol": "udp"}, {"port": 80}]
 
-    parsed = parse.service({**NAMED, "spec": {"ports": ports}}).ports
+    parsed = parse.parse_service({**NAMED, "spec": {"ports": ports}}).ports
 
     assert [port.protocol for port in parsed] == ["UDP", "TCP"]
 
@@ -345,7 +353,7 @@ def test_the_slips_of_a_file_are_remembered() -> None:
     values: dict[str, object] = {"a": Unquoted("010"), "b": True, "c": 7, "d": None, "e": "x"}
     metadata = {"name": "web", "annotations": RepeatedKeys(values, ["e"])}
 
-    ingress = parse.ingress({"metadata": metadata})
+    ingress = parse.parse_ingress({"metadata": metadata})
 
     assert ingress.mistakes == AnnotationMistakes(not_text=("a", "b", "c"), repeated=("e",))
     assert ingress.annotations == {"a": "010", "b": "true", "c": "7", "d": None, "e": "x"}

@@ -33,7 +33,7 @@ NEW_FIELDS = ("service.name", "service.port.number")
 )
 def test_v1_with_fields_of_v1beta1_is_malformed(spec: object, facts: list[str]) -> None:
     with pytest.raises(MalformedError) as caught:
-        parse.ingress({"apiVersion": V1, **NAMED, "spec": spec})
+        parse.parse_ingress({"apiVersion": V1, **NAMED, "spec": spec})
 
     assert says(caught.value, V1, *facts)
 
@@ -45,6 +45,6 @@ def test_v1_prefers_its_own_fields() -> None:
         "defaultBackend": {"service": service, "serviceName": "old"},
     }
 
-    ingress = parse.ingress({"apiVersion": V1, **NAMED, "spec": spec})
+    ingress = parse.parse_ingress({"apiVersion": V1, **NAMED, "spec": spec})
 
     assert ingress.default_backend == ServiceBackend("new", 80)

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from pic.core.json_values import Raw
-from pic.model.names import BUCKET_LABEL, STACK_LABEL, object_name
+from pic.model.names import BUCKET_LABEL, STACK_LABEL, make_object_name
 from pic.model.published import Known
 from pic.model.register import (
     ORGANISATION,
@@ -17,14 +17,14 @@ from pic.model.register import (
     RecordEntry,
     Register,
     RegisterStatus,
-    bucket_of,
+    choose_bucket,
 )
 from pic.snapshot import register
 from tests.support import memories
 from tests.support.memories import CLUSTER, STACK_ID, entry
 
 A, B = "a.example.com", "b.example.com"
-DIGIT, OTHER = bucket_of(A), bucket_of(B)
+DIGIT, OTHER = choose_bucket(A), choose_bucket(B)
 HEAD = json.dumps({"stack": STACK_ID, "cluster": CLUSTER, "serial": 3})
 READ = RegisterStatus.READ
 KNOWN = Known(
@@ -41,7 +41,10 @@ def config_map(data: object, digit: str = DIGIT, stack: str = "pic.prod") -> Raw
 
 
 def config_maps(content: Register, stack: str = "pic.prod") -> list[Raw]:
-    return [config_map(data, digit, stack) for digit, data in register.data(content).items()]
+    return [
+        config_map(data, digit, stack)
+        for digit, data in register.serialise_buckets(content).items()
+    ]
 
 
 FULL = memories.register(
@@ -65,7 +68,7 @@ def test_what_is_known_of_an_organisation_is_read_as_it_was_written() -> None:
     full = replace(FULL, known=KNOWN)
 
     assert register.read(config_maps(full)) == {"pic.prod": full}
-    assert register.organisations(config_maps(full)) == (KNOWN,)
+    assert register.parse_organisations(config_maps(full)) == (KNOWN,)
     assert full.parts == (*FULL.parts, ORGANISATION)
 
 
@@ -81,7 +84,7 @@ def test_what_is_not_known_of_an_organisation_is_written_again(content: str | No
 
 
 def test_an_empty_register_is_no_config_map() -> None:
-    assert register.data(Register(READ)) == {}
+    assert register.serialise_buckets(Register(READ)) == {}
     assert register.read([]) == {}
 
 
@@ -89,7 +92,7 @@ def test_each_host_is_one_readable_line_and_its_usual_name_is_left_out() -> None
     named = replace(entry(A), name="by-hand")
     usual = memories.register([entry(A)], [RecordEntry(f"{A}/A", "192.0.2.1", "prod")])
 
-    assert register.data(usual) == {
+    assert register.serialise_buckets(usual) == {
         DIGIT: {
             "_bucket": '{"stack":"0a0a0a0a","cluster":"cluster-1","serial":1}',
             A: (
@@ -99,21 +102,21 @@ def test_each_host_is_one_readable_line_and_its_usual_name_is_left_out() -> None
             ),
         }
     }
-    [line] = [data[A] for data in register.data(memories.register([named])).values()]
+    [line] = [data[A] for data in register.serialise_buckets(memories.register([named])).values()]
     assert json.loads(line)["name"] == "by-hand"
 
 
 def test_a_host_in_a_bucket_without_a_head_is_written_with_an_empty_head() -> None:
     content = Register(READ, {A: entry(A)})
 
-    assert register.data(content)[DIGIT]["_bucket"] == "{}"
+    assert register.serialise_buckets(content)[DIGIT]["_bucket"] == "{}"
     assert register.read(config_maps(content))["pic.prod"].buckets == {DIGIT: Bucket()}
 
 
 def test_a_host_without_optional_values_is_read_with_their_defaults() -> None:
     body = config_map({"_bucket": HEAD, A: '{"namespace":"prod","source":"Ingress/web"}'})
 
-    usual = HostEntry(A, "prod", object_name("prod", "web", A), "Ingress/web")
+    usual = HostEntry(A, "prod", make_object_name("prod", "web", A), "Ingress/web")
     assert register.read([body]) == {
         "pic.prod": Register(READ, {A: usual}, {}, {DIGIT: Bucket(STACK_ID, CLUSTER, 3)})
     }

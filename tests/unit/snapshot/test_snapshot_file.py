@@ -10,7 +10,7 @@ import pytest
 from pic.cluster import listing
 from pic.core.errors import ManifestError, SettingsError
 from pic.model.operators import Schema
-from pic.settings.kinds import register_namespace
+from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import ResourceSchema, Settings, TargetName
 from pic.snapshot import snapshot_file
 from pic.snapshot.assemble import RawSnapshot
@@ -230,13 +230,13 @@ def test_a_schema_in_the_settings_wins_over_the_one_in_the_file(
 def test_a_file_names_the_listings_that_a_run_makes(settings: Settings) -> None:
     listed = sorted(
         (one.kind.plural, f" in {one.namespace}" if one.namespace else "")
-        for one in listing.listings(settings)
+        for one in listing.build_listings(settings)
     )
 
-    if namespace := register_namespace(settings):
+    if namespace := choose_register_namespace(settings):
         listed = sorted([*listed, ("configmaps", f" in {namespace}")])
 
-    parts = [name.partition(" in ") for name in snapshot_file.listing_names(settings)]
+    parts = [name.partition(" in ") for name in snapshot_file.describe_listings(settings)]
 
     assert sorted((what.partition(".")[0], sep + where) for what, sep, where in parts) == listed
 

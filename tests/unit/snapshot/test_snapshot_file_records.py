@@ -10,7 +10,7 @@ import pytest
 from pic.core.errors import ManifestError, PiholeError
 from pic.model import names
 from pic.model.plan import LiveRecord, Maker, UnresponsiveTarget
-from pic.model.register import bucket_of
+from pic.model.register import choose_bucket
 from pic.settings.kinds import CONFIG_MAP
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import assemble, snapshot_file
@@ -51,14 +51,14 @@ def test_a_file_contains_our_records_and_others_for_requested_hosts() -> None:
 
 
 def test_a_file_contains_the_records_of_the_register() -> None:
-    digit = bucket_of(BY_HAND.host)
+    digit = choose_bucket(BY_HAND.host)
     labels = {names.STACK_LABEL: "pic.prod", names.BUCKET_LABEL: digit}
     data = {"_bucket": "{}", BY_HAND.host: '{"A":{"ip":"192.0.2.7"}}'}
     bucket = {"metadata": {"name": f"pic-prod-{digit}", "labels": labels}, "data": data}
     raw = raw_snapshot(BY_HAND, REQUESTED)
     raw = replace(raw, objects={**raw.objects, CONFIG_MAP: [bucket]})
 
-    registers = assemble.snapshot(raw).registers
+    registers = assemble.build_snapshot(raw).registers
     text = snapshot_file.render(raw, PIHOLE)
 
     assert registers is not None

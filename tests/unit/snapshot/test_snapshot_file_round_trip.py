@@ -14,7 +14,7 @@ from pic.model.notices import Reason
 from pic.model.operators import Schema
 from pic.model.plan import Plan
 from pic.planning import changes
-from pic.planning.ownership.memory import Ownership, recall
+from pic.planning.ownership.memory import Ownership, assemble_memory
 from pic.report.plans import text as text_report
 from pic.settings.parse import Settings, parse
 from pic.snapshot import assemble, snapshot_file
@@ -44,9 +44,11 @@ def written_and_read(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
 def outcome(raw: RawSnapshot, settings: Settings, stack: str = STACK) -> tuple[Plan, str, str]:
     """Return the whole plan, and what it would change."""
     ownership = Ownership(stack, adopt=settings.adopt)
-    snapshot = assemble.snapshot(raw)
+    snapshot = assemble.build_snapshot(raw)
     planned = build_plan(snapshot, settings, STACK, ownership)
-    difference = changes.between(snapshot, planned, STACK, recall(snapshot, ownership, settings))
+    difference = changes.compute_changes(
+        snapshot, planned, STACK, assemble_memory(snapshot, ownership, settings)
+    )
     return planned, text_report.render_changes(difference), difference.digest
 
 

@@ -20,7 +20,7 @@ from tests.support.wording import says
 
 ALL = Settings(targets=tuple(TargetName), pihole_url="http://127.0.0.1:9", cluster_id="cluster-1")
 
-TARGETS = [targets.load(name) for name in targets.ENTRIES]
+TARGETS = [targets.load_target(name) for name in targets.ENTRIES]
 every_target = pytest.mark.parametrize("target", TARGETS, ids=lambda target: str(target.name))
 
 
@@ -35,7 +35,7 @@ def test_each_name_that_the_setting_allows_is_one_target() -> None:
 
 @every_target
 def test_the_registry_names_the_hooks_that_a_target_has(target) -> None:
-    entry, hooks = targets.ENTRIES[target.name], target.hooks()
+    entry, hooks = targets.ENTRIES[target.name], target.load_hooks()
 
     assert bool(entry.hook_prefix) == bool(hooks)
     assert entry.checks_writes == bool(hooks.before_adopt) == bool(hooks.before_replace)
@@ -67,7 +67,7 @@ def test_a_target_declares_its_own_token_through_a_provider_of_that_package(
 @every_target
 def test_a_target_asks_only_for_permissions_on_kinds_that_pic_reads(target: Target) -> None:
     alone = replace(ALL, targets=(target.name,))
-    resources = {permission.resource for permission in target.permissions(alone)}
+    resources = {permission.resource for permission in target.list_permissions(alone)}
 
     assert resources <= {kind.plural for kind in KINDS}
     assert resources
@@ -77,21 +77,23 @@ def test_a_target_asks_only_for_permissions_on_kinds_that_pic_reads(target: Targ
 def test_a_type_token_leads_back_to_its_target(target: Target) -> None:
     package = token_of(target).partition(":")[0]
 
-    assert targets.target_of(token_of(target)) == target.name
-    assert targets.target_of(f"pulumi:providers:{package}") == target.name
+    assert targets.find_target_name(token_of(target)) == target.name
+    assert targets.find_target_name(f"pulumi:providers:{package}") == target.name
 
 
 def test_a_resource_of_no_target_counts_for_the_first_target() -> None:
-    assert targets.target_of("pulumi:pulumi:Stack") == TARGETS[0].name
-    assert targets.target_of("") == TARGETS[0].name
+    assert targets.find_target_name("pulumi:pulumi:Stack") == TARGETS[0].name
+    assert targets.find_target_name("") == TARGETS[0].name
 
 
 def test_only_the_targets_of_the_setting_are_active() -> None:
-    assert [target.name for target in targets.active(Settings())] == [TargetName.PANGOLIN]
+    assert [target.name for target in targets.load_active_targets(Settings())] == [
+        TargetName.PANGOLIN
+    ]
     alone = replace(ALL, targets=(TargetName.PANGOLIN, TargetName.PIHOLE))
-    assert [target.name for target in targets.active(alone)] == [*alone.targets]
+    assert [target.name for target in targets.load_active_targets(alone)] == [*alone.targets]
     # In a migration, nothing is declared for an operator.
-    assert [target.name for target in targets.active(ALL)] == [
+    assert [target.name for target in targets.load_active_targets(ALL)] == [
         TargetName.PANGOLIN_API,
         TargetName.PIHOLE,
     ]
@@ -102,7 +104,7 @@ def test_a_target_without_contents_of_its_own_reads_nothing() -> None:
     raw = RawSnapshot(cluster_id="cluster-1")
 
     assert pangolin.read(raw, ALL, {}) is raw
-    assert (pangolin.problems(ALL, {}), pangolin.conditions(ALL)) == ((), {})
+    assert (pangolin.check_settings(ALL, {}), pangolin.get_connection_settings(ALL)) == ((), {})
 
 
 @pytest.mark.parametrize("unpublish", [Unpublish.OFF, Unpublish.BLOCK])
@@ -111,9 +113,9 @@ def test_a_host_can_be_blocked_only_where_pic_deletes_its_object(
     unpublish: Unpublish, *, owner_references: bool
 ) -> None:
     settings = Settings(unpublish=unpublish, owner_references=owner_references)
-    problems = OperatorTarget().problems(settings, {})
+    problems = OperatorTarget().check_settings(settings, {})
 
-    assert Target.problems(OperatorTarget(), settings, {}) == ()
+    assert Target.check_settings(OperatorTarget(), settings, {}) == ()
     assert len(problems) == (owner_references and unpublish is Unpublish.BLOCK)
     for problem in problems:
         assert says(problem, "pic:unpublish", "pic:ownerReferences")

@@ -12,11 +12,11 @@ from pic.model.operators import Organization, Schema
 from pic.model.plan import TunnelRef, UnresponsiveTarget
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
-from pic.planning.plan import desired_hosts
+from pic.planning.plan import plan_desired_hosts
 from pic.report.plans.text import render_review
 from pic.run import readers, stack_config
 from pic.run.comparison import Comparison
-from pic.run.run_context import gather
+from pic.run.run_context import gather_context
 from pic.settings.targets import CAPABILITIES, Capabilities
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets import registry
@@ -32,17 +32,17 @@ TUNNEL = TunnelRef("relay")
 
 
 class RelayRules(HostRules):
-    def find(self, _reference, _namespace):
+    def find_tunnel(self, _reference, _namespace):
         return ResolvedTunnel(TUNNEL, Organization("", "org", ("example.com",)), "cold")
 
-    def not_ready(self, tunnel):
+    def describe_unready_tunnel(self, tunnel):
         return f"{tunnel.ref.name} is {tunnel.waiting}"
 
-    def uncovered(self, placement):
+    def check_domain_coverage(self, placement):
         problem = Problem(Reason.DOMAIN_NOT_VERIFIED, f"no {placement.domain}", placement.host)
         return problem if placement.unverified else None
 
-    def reserved(self, host):
+    def check_host_reservation(self, host):
         return Problem(Reason.HOST_CONFLICT, "reserved", host) if host == RESERVED else None
 
 
@@ -59,21 +59,21 @@ class Relay(Target):
         why = UnresponsiveTarget("memory:", TargetError("the relay is down"))
         return replace(raw, unread={**raw.unread, self.name: why})
 
-    def observe(self, snapshot, _memory, _settings):
+    def resolve_ownership(self, snapshot, _memory, _settings):
         if self.name in snapshot.unread:
             return snapshot
         host = in_pangolin(live(HOST, sso=True, owned=False, tunnel=TUNNEL))
         return replace(snapshot, live=(host,))
 
     def plan(self, request, notices):
-        return desired_hosts(request, RelayRules(request.snapshot), notices)
+        return plan_desired_hosts(request, RelayRules(request.snapshot), notices)
 
-    def finish(self, _request, _desired, plan, notices):
+    def finish_plan(self, _request, _desired, plan, notices):
         for held in plan.held:
             notices.put(Notice(Reason.TARGET_CANNOT, Ref("Relay", "", "relay"), held.host))
         return replace(plan, next_change="soon")
 
-    def permissions(self, _settings):
+    def list_permissions(self, _settings):
         return iter(())
 
     def declare(self, plan, _snapshot, _settings):
@@ -95,11 +95,11 @@ def gathered(*ingresses, acknowledge=""):
     raw = readers.read_targets(RawSnapshot(), settings, {})
     snapshot = cluster(ingresses, [], [entry(HOST, sso=True, tunnel="prod/relay")])
     read = readers.Reading(replace(snapshot, schema=raw.schema, unread=raw.unread))
-    return gather(stack_config.of("prod", settings), read, FullDecisionLog)
+    return gather_context(stack_config.build("prod", settings), read, FullDecisionLog)
 
 
 def logins(situation):
-    target = registry.of_hosts(situation.settings)
+    target = registry.load_host_target(situation.settings)
     declared = target.declare(situation.plan, situation.snapshot, situation.settings)
     return {it.name: it.inputs["login"] for it in declared.resources}
 
@@ -109,8 +109,8 @@ def report(situation):
 
 
 def test_it_has_the_hosts_and_the_resources_of_its_package(relay):
-    assert registry.of_hosts(settled(targets=("relay", "pihole"))) is relay
-    assert registry.target_of(TYPE) == "relay"
+    assert registry.load_host_target(settled(targets=("relay", "pihole"))) is relay
+    assert registry.find_target_name(TYPE) == "relay"
 
 
 def test_a_host_that_it_has_as_planned_is_no_change():

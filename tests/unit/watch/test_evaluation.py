@@ -55,7 +55,7 @@ def evaluator(api: Api, tmp_path: Path) -> Evaluator:
     config = StackConfig(SETTINGS, STACK, Ownership(STACK), ())
     environment = {"KUBECONFIG": api.kubeconfig(tmp_path / "config")}
     transport = listing.connect(config.settings, environment, SHORT_TIMEOUTS)
-    store = ObjectStore(listing.listings(config.settings), lambda: 1.0, lambda: None)
+    store = ObjectStore(listing.build_listings(config.settings), lambda: 1.0, lambda: None)
     evaluator = Evaluator(config, transport, store)
     refill(evaluator)
     return evaluator
@@ -142,11 +142,11 @@ def test_an_object_that_was_changed_by_hand_is_work(api: Api, evaluator: Evaluat
 
 def test_a_changed_schema_makes_a_new_plan(api: Api, evaluator: Evaluator) -> None:
     evaluator.evaluate()
-    evaluator.refresh()
+    evaluator.refresh_unwatched()
     before, _ = evaluator.evaluate()
     crd = yaml.safe_load(CRD_FILE.read_text().replace("targets:", "target:"))
     api.set_answers(CRD, Answer(crd))
-    evaluator.refresh()
+    evaluator.refresh_unwatched()
     after, plan = evaluator.evaluate()
 
     assert plan is not None
@@ -266,11 +266,11 @@ def test_a_resync_of_a_stack_by_namespaces_sees_a_changed_register(
     )
     evaluator.config = replace(evaluator.config, settings=settings)
     evaluator.evaluate()
-    evaluator.refresh()
+    evaluator.refresh_unwatched()
     kept = evaluator._evaluation  # noqa: SLF001 - only a plan in sync shows it otherwise
 
     api.set_objects(REGISTER, *config_maps_of(register([entry(HOST, "team")], stack_id=STACK_ID)))
-    evaluator.refresh()
+    evaluator.refresh_unwatched()
 
     assert kept is not None
     assert evaluator._evaluation is None  # noqa: SLF001

@@ -35,7 +35,7 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
 def evaluator_of(publisher: Publisher) -> Evaluator:
     config = publisher.config()
     transport = listing.connect(config.settings, publisher.environment, SHORT_TIMEOUTS)
-    store = ObjectStore(listing.listings(config.settings), lambda: 1.0, lambda: None)
+    store = ObjectStore(listing.build_listings(config.settings), lambda: 1.0, lambda: None)
     evaluator = Evaluator(config, transport, store, publisher.environment, QUICK)
     refill(evaluator)
     return evaluator
@@ -44,7 +44,7 @@ def evaluator_of(publisher: Publisher) -> Evaluator:
 def test_what_is_published_is_in_sync_until_someone_changes_it(publisher: Publisher) -> None:
     publisher.deploy()
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
 
     assert evaluator.evaluate()[0].result.in_sync
     evaluator.evaluate()  # this one learns the time of the deep read from the register
@@ -59,7 +59,7 @@ def test_what_is_published_is_in_sync_until_someone_changes_it(publisher: Publis
 def test_an_evaluation_without_a_change_reads_only_the_lists(publisher: Publisher) -> None:
     publisher.deploy()
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
     evaluator.evaluate()
     publisher.server.log.clear()
 
@@ -72,7 +72,7 @@ def test_what_is_due_is_left_to_a_run(publisher: Publisher) -> None:
     situation = publisher.situation()
     publisher.others = {"deep_read_hours": 0}
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(situation)))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(situation)))
     evaluator.evaluate()
     register = situation.plan.register
     assert register is not None
@@ -89,7 +89,7 @@ def test_what_is_due_is_left_to_a_run(publisher: Publisher) -> None:
 def test_a_pangolin_that_does_not_answer_is_a_reason_for_a_run(publisher: Publisher) -> None:
     publisher.deploy()
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
     publisher.server.die("a test")
 
     assert not evaluator.evaluate()[0].result.in_sync
@@ -105,7 +105,7 @@ def test_an_object_of_an_operator_is_seen_with_a_refresh(publisher: Publisher) -
             "spec": {"httpConfig": {"domainName": "example.com", "subdomain": "web"}},
         },
     )
-    evaluator.refresh()
+    evaluator.refresh_unwatched()
     after = evaluator.evaluate()[1]
 
     assert plan is not None
@@ -126,7 +126,7 @@ def test_the_ports_of_a_service_are_followed_and_then_in_sync(publisher):
     publisher.others = {"port_policy": {"prod": ("tcp:15432",)}}
     publisher.deploy()
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
     assert evaluator.evaluate()[0].result.in_sync
 
     body = service()
@@ -137,7 +137,7 @@ def test_the_ports_of_a_service_are_followed_and_then_in_sync(publisher):
     assert not evaluator.evaluate()[0].result.in_sync
 
     publisher.deploy()
-    evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
     evaluation, _ = evaluator.evaluate()
     assert evaluation.deployment == evaluator.deployed
     assert evaluation.result.in_sync
@@ -145,7 +145,7 @@ def test_the_ports_of_a_service_are_followed_and_then_in_sync(publisher):
 
 def in_sync(publisher):
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
     assert evaluator.evaluate()[0].result.in_sync
     return evaluator
 
@@ -154,7 +154,9 @@ def test_a_password_from_the_dashboard_is_a_reason_for_a_run(publisher):
     publisher.others = {"read_secrets": True}
     state = deploy(publisher, ingress("web", HOST, **LOCKED))
     writes = Writes(credential_ids={publisher.id_of(): state.resources[HOST].credential_ids})
-    publisher.api.notes[f"{REGISTER}/failed"] = failures.config_map("failed", LABEL, {}, writes)
+    publisher.api.notes[f"{REGISTER}/failed"] = failures.build_config_map(
+        "failed", LABEL, {}, writes
+    )
     evaluator = in_sync(publisher)
 
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}/password", {"password": "mine"})
@@ -178,6 +180,6 @@ def test_a_blocked_host_is_read_again_for_a_resync_and_not_for_each_change(publi
     publisher.ingresses(blocked)
     refill(evaluator)
     assert evaluator.evaluate()[0].result.in_sync
-    evaluator.audit.resync()
-    evaluator.audit_step()
+    evaluator.audit.begin_turn()
+    evaluator.advance_audit()
     assert not evaluator.evaluate()[0].result.in_sync

@@ -58,7 +58,7 @@ def evaluator_for(api: Api, folder: Path, url: str, **fields: Any) -> Evaluator:
         targets=(TargetName.PIHOLE,), pihole_url=url, pihole_target_ip=TARGET, **fields
     )
     environment = {"KUBECONFIG": api.kubeconfig(folder / "config"), "PIHOLE_PASSWORD": PASSWORD}
-    store = ObjectStore(listing.listings(settings), lambda: 1.0, lambda: None)
+    store = ObjectStore(listing.build_listings(settings), lambda: 1.0, lambda: None)
     transport = listing.connect(settings, environment, SHORT_TIMEOUTS)
     config = StackConfig(settings, STACK, Ownership(STACK), ())
     evaluator = Evaluator(config, transport, store, environment)

@@ -19,7 +19,7 @@ def test_a_new_policy_makes_the_next_evaluation_plan(tmp_path):
     with serving() as api:
         fill_cluster(api, [])
         transport = listing.connect(SETTINGS, {"KUBECONFIG": api.kubeconfig(tmp_path / "config")})
-        store = ObjectStore(listing.listings(SETTINGS), lambda: 1.0, lambda: None)
+        store = ObjectStore(listing.build_listings(SETTINGS), lambda: 1.0, lambda: None)
         evaluator = Evaluator(StackConfig(SETTINGS, STACK, Ownership(STACK), ()), transport, store)
         evaluator.deployed = evaluator.evaluate()[0].deployment
         assert evaluator.evaluate()[1] is None

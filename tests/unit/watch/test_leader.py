@@ -6,10 +6,10 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from pic.cluster.listing import StatusError
-from pic.core.clock import boot_clock
+from pic.core.clock import read_boot_clock
 from pic.core.errors import ClusterError
 from pic.model import names
-from pic.watch.leader import Leader, LeaseTimes, lease_name
+from pic.watch.leader import Leader, LeaseTimes, format_lease_name
 from tests.support.leases import (
     NO_ANSWER,
     PATH,
@@ -336,7 +336,7 @@ def test_the_default_clock_counts_the_time_of_a_suspended_machine() -> None:
     first = Leader(Leases(), "pic", "prod", "a")
 
     assert first.hold() is True
-    assert first.clock is boot_clock
+    assert first.clock is read_boot_clock
     assert first.wall().tzinfo is UTC
     assert datetime.now(UTC) - first.wall() < timedelta(hours=1)
 
@@ -346,13 +346,13 @@ def test_the_default_clock_counts_the_time_of_a_suspended_machine() -> None:
     [("prod", "pic-prod"), ("Prod.EU", "pic-prod.eu"), ("-a", "pic--a"), ("acme/prod", "pic-prod")],
 )
 def test_a_lease_has_the_name_of_its_stack_where_that_is_legal(stack: str, name: str) -> None:
-    assert lease_name(stack) == name
+    assert format_lease_name(stack) == name
 
 
 def test_every_other_stack_has_a_legal_lease_of_its_own() -> None:
     stacks = ("prod_eu", "prod-eu", "prod__eu", "prod.", "prod-", ".a", "a..b", "_" * 100, "o/p_q")
 
-    leases = {lease_name(stack) for stack in stacks}
+    leases = {format_lease_name(stack) for stack in stacks}
 
     assert len(leases) == len(stacks)
     assert [name for name in leases if not names.is_object_name(name)] == []

@@ -78,7 +78,7 @@ class ScriptedRuns(Runs):
         if self.is_running:
             self.events.append(("stop", reason))
 
-    def check(self, now: float) -> tuple[RunReport | None, float]:
+    def poll(self, now: float) -> tuple[RunReport | None, float]:
         if self.is_running and self.reports:
             self.is_running = False
             return self.reports.pop(0), now
@@ -102,7 +102,7 @@ class ScriptedEvaluator(Evaluator):
     def next_change(self) -> float | None:
         return self.wake
 
-    def refresh(self) -> None:
+    def refresh_unwatched(self) -> None:
         self.events.append("refresh")
 
     def evaluate(self, *, read_targets: bool = True) -> tuple[Evaluation, Plan | None]:
@@ -122,15 +122,15 @@ class LoggingHealth(Health):
         super().__init__()
         self.events = log
 
-    def leading(self, *, yes: bool, obstacle: str = "") -> None:
-        super().leading(yes=yes, obstacle=obstacle)
+    def record_leadership(self, *, yes: bool, obstacle: str = "") -> None:
+        super().record_leadership(yes=yes, obstacle=obstacle)
         self.events.append(("leading", yes))
 
-    def run_ended(self, now: float, report: Mapping[str, object]) -> None:
+    def record_run_end(self, now: float, report: Mapping[str, object]) -> None:
         del now
         self.events.append(("ended", report["exitCode"]))
 
-    def evaluated(self, plan: Plan, notices: Sequence[Notice], refused: int = 0) -> None:
+    def record_evaluation(self, plan: Plan, notices: Sequence[Notice], refused: int = 0) -> None:
         self.events.append(("evaluated", len(plan.resources), len(notices), refused))
 
 
@@ -353,7 +353,7 @@ def test_a_watcher_is_a_standby_only_while_it_sees_another_holder(
     answers = []
 
     def ask() -> None:
-        answers.extend(map(str, stage.loop.health.ready()))
+        answers.extend(map(str, stage.loop.health.check_readiness()))
 
     def another_takes_it() -> None:
         leases.before = lambda _: None
@@ -382,10 +382,10 @@ def test_each_held_change_is_logged_once_and_again_after_it_has_gone() -> None:
     stage.loop.renderer = Renderer(stack_flags="--stack prod")
 
     for _ in range(4):
-        stage.loop._evaluate()  # noqa: SLF001
+        stage.loop._evaluate_cluster()  # noqa: SLF001
 
     line, other, both, again = stage.lines
-    assert says(both, 2, f"{up} --acknowledge {notices.acknowledging((weak, move))}")
+    assert says(both, 2, f"{up} --acknowledge {notices.format_approval_digests((weak, move))}")
     assert says(line, "a.example.com", "weakened", f"{up} --acknowledge {weak.digest}")
     assert says(other, "b.example.com", "moved", f"{up} --acknowledge {move.digest}")
     assert again == line
@@ -404,7 +404,7 @@ def test_an_awaited_secret_is_asked_for_now_and_then_and_evaluated_once_it_is_th
     class Awaiting(ScriptedEvaluator):
         awaited_secrets = (("prod", "door"),)
 
-        def check_secrets(self):
+        def poll_secrets(self):
             checks.append(stage.wakeup.now)
             if len(checks) == 3:
                 self.awaited_secrets = ()
@@ -425,7 +425,7 @@ def test_a_host_of_another_stack_is_asked_for_every_two_seconds_until_it_is_free
     class Awaiting(ScriptedEvaluator):
         awaited_hosts = frozenset({"a.example.com"})
 
-        def check_rivals(self):
+        def poll_rival_stacks(self):
             checks.append(stage.wakeup.now)
             if len(checks) == 3:
                 self.awaited_hosts = frozenset()
@@ -498,7 +498,7 @@ def test_a_run_starts_although_an_evaluation_outlasts_the_resync_period():
         stage.end()
         stage.stop()
 
-    stage.evaluator.refresh = refresh_slowly
+    stage.evaluator.refresh_unwatched = refresh_slowly
     stage.play(stage.fill, stop)
 
     assert ("start", ANY) in stage.events
@@ -517,7 +517,7 @@ def test_a_watcher_that_was_stopped_while_it_started_takes_no_lease():
 
 def test_a_stop_during_the_first_evaluation_starts_no_run():
     stage = Stage([DIFFERS])
-    stage.evaluator.refresh = stage.stop
+    stage.evaluator.refresh_unwatched = stage.stop
     stage.fill()
 
     stage.play()

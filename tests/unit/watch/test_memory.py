@@ -10,8 +10,8 @@ def test_no_cache_keeps_a_host_after_trimming() -> None:
     host = "WEB.example.com".lower()
     references = sys.getrefcount(host)
     memory.trim()
-    names.normalise(host)
-    names.registrable(host)
+    names.normalise_host(host)
+    names.find_registrable_domain(host)
     assert sys.getrefcount(host) > references
 
     memory.trim()

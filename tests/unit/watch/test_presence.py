@@ -48,9 +48,9 @@ def test_a_destroy_is_refused_until_the_note_has_expired(api):
     announce(api)
 
     with pytest.raises(RefusedError, match="pid 7 on pod") as caught:
-        presence_of([]).refuse_destroy()
+        presence_of([]).require_no_watcher()
     api.time = time.time() + VALID.total_seconds() + 5
-    presence_of([]).refuse_destroy()
+    presence_of([]).require_no_watcher()
 
     assert caught.value.digest == ""
 
@@ -70,7 +70,7 @@ def test_a_note_that_is_unread_is_not_taken_for_absent_in_silence(api, status, w
     api.refuse(NOTE, status, "no")
     lines = []
 
-    presence_of(lines).refuse_destroy()
+    presence_of(lines).require_no_watcher()
 
     assert len(lines) == warnings
 
@@ -91,6 +91,6 @@ def test_a_stack_without_a_register_has_none(api):
     presence = presence_of(lines := [], namespace="")
 
     presence.announce("here")
-    presence.refuse_destroy()
+    presence.require_no_watcher()
 
     assert (api.requests, lines) == ([], [])

@@ -27,20 +27,20 @@ IDLE = ScheduleState(ready=True, evaluated_at=0.0, resynced_at=0.0, evaluation=I
 
 
 def decide(state: ScheduleState, now: float) -> Decision:
-    return schedule.decide(state, now, INTERVALS)
+    return schedule.choose_action(state, now, INTERVALS)
 
 
 def changed(state: ScheduleState, now: float) -> ScheduleState:
-    return schedule.after_changes(state, now, now)
+    return schedule.with_changes(state, now, now)
 
 
 def evaluated(state: ScheduleState, now: float, verdict: EvaluationResult) -> ScheduleState:
-    return schedule.after_evaluation(state, now, verdict, INTERVALS)
+    return schedule.with_evaluation(state, now, verdict, INTERVALS)
 
 
 def run_end(state: ScheduleState, now: float, report: RunReport) -> ScheduleState:
     """Return the state after a run that started after an evaluation and ended at `now`."""
-    return schedule.after_run_end(schedule.after_run_start(state), now, report, INTERVALS)
+    return schedule.with_run_end(schedule.with_run_start(state), now, report, INTERVALS)
 
 
 # Evaluations.
@@ -52,17 +52,17 @@ def test_the_first_evaluation_is_as_soon_as_the_watcher_is_ready() -> None:
 
 
 def test_a_change_is_evaluated_after_two_quiet_seconds() -> None:
-    state = schedule.after_changes(IDLE, 10.0, 11.0)
+    state = schedule.with_changes(IDLE, 10.0, 11.0)
 
     assert decide(state, 12.9) == Decision(WAIT, 13.0)
     assert decide(state, 13.0) == Decision(EVALUATE)
 
 
 def test_an_evaluation_is_due_when_time_alone_changes_the_plan() -> None:
-    later, earlier = schedule.with_wake(IDLE, 70.0), schedule.with_wake(IDLE, 50.0)
+    later, earlier = schedule.with_wake_time(IDLE, 70.0), schedule.with_wake_time(IDLE, 50.0)
 
-    assert decide(schedule.with_wake(later, 50.0), 49.0) == Decision(WAIT, 50.0)
-    assert decide(schedule.with_wake(earlier, 70.0), 50.0) == Decision(EVALUATE)
+    assert decide(schedule.with_wake_time(later, 50.0), 49.0) == Decision(WAIT, 50.0)
+    assert decide(schedule.with_wake_time(earlier, 70.0), 50.0) == Decision(EVALUATE)
 
 
 def test_endless_changes_are_evaluated_after_thirty_seconds() -> None:
@@ -91,7 +91,7 @@ def test_a_cluster_in_sync_needs_no_run() -> None:
     state = evaluated(changed(IDLE, 10.0), 12.0, IN_SYNC)
 
     assert decide(state, 12.0) == Decision(WAIT, 300.0)
-    assert schedule.oldest_pending(state) is None
+    assert schedule.find_oldest_pending_time(state) is None
 
 
 def test_a_resync_of_a_cluster_in_sync_needs_no_run() -> None:
@@ -99,7 +99,7 @@ def test_a_resync_of_a_cluster_in_sync_needs_no_run() -> None:
 
 
 def test_no_evaluation_starts_during_a_run() -> None:
-    state = changed(schedule.after_run_start(IDLE), 10.0)
+    state = changed(schedule.with_run_start(IDLE), 10.0)
 
     assert decide(state, 500.0) == Decision(WAIT)
     assert decide(run_end(state, 500.0, RunReport(0)), 500.0) == Decision(EVALUATE)
@@ -113,7 +113,7 @@ def test_no_evaluation_starts_before_the_watcher_is_ready() -> None:
 
 
 def test_a_failed_evaluation_is_retried_after_five_seconds() -> None:
-    state = schedule.after_failed_evaluation(changed(IDLE, 10.0), 12.0, INTERVALS)
+    state = schedule.with_failed_evaluation(changed(IDLE, 10.0), 12.0, INTERVALS)
 
     assert decide(state, 12.0) == Decision(WAIT, 17.0)
     assert decide(state, 17.0) == Decision(EVALUATE)
@@ -126,14 +126,14 @@ def test_a_run_starts_as_soon_as_an_evaluation_finds_work() -> None:
     state = evaluated(changed(IDLE, 10.0), 12.0, DIFFERS)
 
     assert decide(state, 12.0) == Decision(RUN)
-    assert schedule.oldest_pending(state) == 12.0
+    assert schedule.find_oldest_pending_time(state) == 12.0
 
 
 def test_a_new_change_is_evaluated_before_the_run() -> None:
     state = changed(evaluated(IDLE, 12.0, DIFFERS), 12.5)
 
     assert decide(state, 13.0) == Decision(WAIT, 14.5)
-    assert schedule.oldest_pending(state) == 12.5
+    assert schedule.find_oldest_pending_time(state) == 12.5
 
 
 def test_after_a_successful_run_the_watcher_waits_for_the_resync() -> None:
@@ -309,14 +309,16 @@ def after_burst(*times: float, weight: float = 1) -> ScheduleState:
     ],
 )
 def test_the_quiet_period_grows_within_a_burst(times: list[float], due: float) -> None:
-    assert schedule.decide(after_burst(*times), times[-1], LEADING) == Decision(WAIT, due)
+    assert schedule.choose_action(after_burst(*times), times[-1], LEADING) == Decision(WAIT, due)
 
 
 def test_a_deletion_and_a_removal_wait_for_the_whole_period() -> None:
     removing = evaluated(after_burst(10), 10.1, replace(DIFFERS, removes=True))
 
-    assert schedule.decide(after_burst(10, weight=NEVER), 10.1, LEADING) == Decision(WAIT, 12)
-    assert schedule.decide(removing, 10.1, LEADING) == Decision(WAIT, 12)
-    assert schedule.decide(evaluated(after_burst(10), 10.1, DIFFERS), 10.1, LEADING) == Decision(
-        RUN
+    assert schedule.choose_action(after_burst(10, weight=NEVER), 10.1, LEADING) == Decision(
+        WAIT, 12
     )
+    assert schedule.choose_action(removing, 10.1, LEADING) == Decision(WAIT, 12)
+    assert schedule.choose_action(
+        evaluated(after_burst(10), 10.1, DIFFERS), 10.1, LEADING
+    ) == Decision(RUN)

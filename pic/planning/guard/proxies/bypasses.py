@@ -5,7 +5,7 @@ same. The register, pic's memory between runs, has the filters of the old proxy,
 may no longer name that proxy. A *virtual host* is the routes and filters of a proxy for one host.
 """
 
-from pic.model.notices import Verdict, digest_of
+from pic.model.notices import Verdict, make_digest
 from pic.model.plan import Resource
 from pic.model.register import ProxyEntry
 from pic.planning.guard.subjects import GuardedChange, HostSubject
@@ -15,7 +15,7 @@ from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
 from pic.planning.ownership import moves
 
 
-def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> ProxyEntry:
+def make_filter_entry(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> ProxyEntry:
     """Return a register entry with the logins and other filters that visitors pass at a proxy.
 
     The result also has the filters of `before`, an earlier entry, if that is for the same proxy.
@@ -31,7 +31,7 @@ def passed(virtual_host: VirtualHost, before: ProxyEntry | None = None) -> Proxy
     )
 
 
-def change(
+def find_bypass(
     host: HostSubject, planned: Resource, virtual_hosts: VirtualHosts
 ) -> GuardedChange | None:
     """Return a change to hold if a host's new backend lacks a filter of its old proxy; else None.
@@ -43,34 +43,34 @@ def change(
     """
     # `before` has the address, logins and other filters of the old proxy, and `after` of the new.
     before = host.entry.proxy
-    virtual_host = virtual_hosts.at(planned)
-    live_virtual_host = virtual_hosts.at(host.live) if host.live else None
+    virtual_host = virtual_hosts.find_virtual_host(planned)
+    live_virtual_host = virtual_hosts.find_virtual_host(host.live) if host.live else None
     if live_virtual_host:
         if virtual_host is None or virtual_host.proxy.address != live_virtual_host.proxy.address:
             # The host leaves its proxy, and the register may lack a login that it had there. So add
             # the filters of its Ingresses, even if they now have another class.
-            live_virtual_host = virtual_hosts.with_former(
+            live_virtual_host = virtual_hosts.with_former_filters(
                 live_virtual_host, [it.about for it in planned.owners]
             )
-        before = passed(live_virtual_host, before)
+        before = make_filter_entry(live_virtual_host, before)
     if before is None or planned.held:
         return None
-    after = passed(virtual_host) if virtual_host else ProxyEntry(address="")
+    after = make_filter_entry(virtual_host) if virtual_host else ProxyEntry(address="")
     if after.address == before.address:
         return None
     lost = set(before.logins).difference(after.logins, after.filters)
-    if strangers.can_enter(effective_access.after(planned, host.current)):
+    if strangers.can_enter(effective_access.compute_policy_after(planned, host.current)):
         lost |= set(before.filters) - set(after.filters)
     if not lost:
         return None
     lost_names = " and ".join(sorted(lost))
-    backends = moves.backends_in_words(planned.spec)
+    backends = moves.describe_backends(planned.spec)
     reason = f"the host would lead to {backends}, so visitors would no longer pass {lost_names}"
     # This describes the host while the change is held.
     kept_while_held = f"way through {before.address}" if host.live else "unpublished state"
     difference = kept_while_held, f"{backends} without {lost_names}"
     # The register keeps this token once the change is approved, so that pic asks only once.
-    token = f"detour@{digest_of(*difference)[:8]}"
+    token = f"detour@{make_digest(*difference)[:8]}"
     return GuardedChange(
         verdict=Verdict.WEAKENED,
         subject=host,

@@ -12,7 +12,7 @@ from any address who has no credentials.
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
-from pic.model.notices import Verdict, digest_of
+from pic.model.notices import Verdict, make_digest
 from pic.model.policy import AccessPolicy
 from pic.model.register import ProxyEntry
 from pic.planning.guard.proxies.missed_filters import FilterHistory, may_replace_login
@@ -20,7 +20,7 @@ from pic.planning.guard.proxies.route_marks import HOST_MARK, RouteMarks
 from pic.planning.guard.subjects import GuardedChange, HostSubject
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.routes import ProxyRoute
-from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, by_object
+from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, group_by_object
 
 # An entry with logins and without any mark would read like one of release 0.3.
 _NO_MARK = "-"
@@ -51,14 +51,14 @@ class ProxyLogins:
     filters: FilterHistory
 
     @property
-    def lost(self) -> list[ProxyRoute]:
+    def routes_with_lost_filter(self) -> list[ProxyRoute]:
         """The routes that have lost any filter, and that strangers can reach."""
         missing = (route for it in self.filters.missed for route in it.routes)
         return [*dict.fromkeys((*self.opened, *missing))]
 
     @property
-    def without_login(self) -> list[ProxyRoute]:
-        """The routes in `lost` for which pic may block the host.
+    def routes_with_lost_login(self) -> list[ProxyRoute]:
+        """The routes in `routes_with_lost_filter` for which pic may block the host.
 
         Each has lost a filter that surely was a login, or the last of its logins and external
         checks.
@@ -72,16 +72,16 @@ class ProxyLogins:
 
         It covers the routes in `lost`, their paths, and the names of the filters that they lost.
         """
-        routes = (it.shown for it in by_object(self.lost))
-        return digest_of(*routes, *sorted(it.name for it in self.filters.missed))
+        routes = (it.shown for it in group_by_object(self.routes_with_lost_filter))
+        return make_digest(*routes, *sorted(it.name for it in self.filters.missed))
 
-    def change(self, host: HostSubject) -> GuardedChange:
+    def make_change(self, host: HostSubject) -> GuardedChange:
         """Return the change by which strangers reach the routes that have lost a filter."""
         names = {it.name for it in self.filters.missed}
         if self.opened:
             names.update(set(self.before.logins) - self.names)
         lost_names = " and ".join(sorted(names)) or "a login"
-        routes = " and ".join(it.shown for it in by_object(self.lost))
+        routes = " and ".join(it.shown for it in group_by_object(self.routes_with_lost_filter))
         reason = f"the proxy no longer has {lost_names} in front of {routes}"
         kept_while_held = "protection" if host.live else "unpublished state"
         difference = kept_while_held, "public"
@@ -94,7 +94,7 @@ class ProxyLogins:
             cause=lost_names,
         )
 
-    def added_to(self, entry: ProxyEntry, *, has_unapproved_loss: bool) -> ProxyEntry:
+    def merge_with_entry(self, entry: ProxyEntry, *, has_unapproved_loss: bool) -> ProxyEntry:
         """Return an entry with the filters and marks that the register must keep.
 
         The entry keeps the marks of a route that is absent for now. With `has_unapproved_loss`, it
@@ -111,10 +111,10 @@ class ProxyLogins:
         if names and not marks:
             marks = [_NO_MARK]
         entry = replace(entry, logins=tuple(sorted(names)), protected=tuple(sorted(marks)))
-        return self.filters.added_to(entry, has_unapproved_loss=has_unapproved_loss)
+        return self.filters.merge_with_entry(entry, has_unapproved_loss=has_unapproved_loss)
 
 
-def compared(
+def compare_logins(
     virtual_host: VirtualHost,
     before: ProxyEntry | None,
     policy: AccessPolicy,
@@ -137,14 +137,16 @@ def compared(
     if before.logins and not before.protected:
         before = replace(before, protected=(HOST_MARK,))
     routes = RouteMarks(virtual_host, owners)
-    logins = {route: _login_names(filters, before) for route, filters in routes.filters.items()}
+    logins = {
+        route: _find_login_names(filters, before) for route, filters in routes.filters.items()
+    }
     with_login = {route for route, names in logins.items() if names}
-    for route in routes.left(before.protected, with_login):
+    for route in routes.find_vacated_routes(before.protected, with_login):
         filters = routes.filters[route]
         # The next run counts a replacement like any login, so this run must do so too.
         logins[route] = {it.filter.name for it in filters if may_replace_login(it, before)}
     with_login_or_replacement = {route for route, names in logins.items() if names}
-    lost_their_login = routes.left(before.protected, with_login_or_replacement)
+    lost_their_login = routes.find_vacated_routes(before.protected, with_login_or_replacement)
     # A policy is named after its kind. If pic may not list that kind, the login may still be there.
     login_may_be_hidden = any(it.partition(" ")[0] in unlisted for it in before.logins)
     opened: list[ProxyRoute] = []
@@ -152,8 +154,8 @@ def compared(
         opened = [it for it in lost_their_login if strangers.can_reach(it.rule.paths, policy)]
     return ProxyLogins(
         names=set().union(*logins.values()),
-        marks=set(routes.to_remember(with_login_or_replacement)),
-        open_marks=routes.of_others(with_login_or_replacement),
+        marks=set(routes.select_marks_to_remember(with_login_or_replacement)),
+        open_marks=routes.collect_uncovered_marks(with_login_or_replacement),
         before=before,
         opened=opened,
         is_undecided=login_may_be_hidden or policy.blocked,
@@ -161,7 +163,7 @@ def compared(
     )
 
 
-def _login_names(filters: Sequence[RouteFilter], before: ProxyEntry) -> set[str]:
+def _find_login_names(filters: Sequence[RouteFilter], before: ProxyEntry) -> set[str]:
     """Return the names of the logins among some filters.
 
     A former login still counts if pic cannot read it now, or gives it another kind.

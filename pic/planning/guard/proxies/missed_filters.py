@@ -72,7 +72,7 @@ class FilterHistory:
         self._routes_by_filter: dict[FilterId, set[ProxyRoute]] = {}
         for route, filters in routes.filters.items():
             # An address list with a `doubt` is one that this proxy probably does not apply.
-            for filter_id in (_id_of(it) for it in filters if not it.doubt):
+            for filter_id in (_make_filter_id(it) for it in filters if not it.doubt):
                 if self._is_followed(filter_id):
                     self._routes_by_filter.setdefault(filter_id, set()).add(route)
         self._remembered_marks = {
@@ -80,14 +80,14 @@ class FilterHistory:
             for it in before.passed
             if self._is_followed((it.name, it.kind))
         }
-        self._left_routes = {it: self._left_by(it) for it in self._remembered_marks}
+        self._left_routes = {it: self._find_vacated_routes(it) for it in self._remembered_marks}
         self.missed: list[MissedFilter] = []
         for name, kind in self._remembered_marks:
-            if exposed := self._exposed_routes((name, kind)):
+            if exposed := self._find_exposed_routes((name, kind)):
                 is_login = kind == FilterKind.LOGIN
                 self.missed.append(MissedFilter(name, is_login=is_login, routes=exposed))
 
-    def added_to(self, entry: ProxyEntry, *, has_unapproved_loss: bool) -> ProxyEntry:
+    def merge_with_entry(self, entry: ProxyEntry, *, has_unapproved_loss: bool) -> ProxyEntry:
         """Return an entry with the filters that the register must keep.
 
         The entry keeps the marks of a route that is absent for now. With `has_unapproved_loss`, it
@@ -95,7 +95,7 @@ class FilterHistory:
         """
         passed = []
         filter_ids = self._routes_by_filter.keys() | self._remembered_marks.keys()
-        for filter_id in sorted(filter_ids, key=self._most_important_first):
+        for filter_id in sorted(filter_ids, key=self._rank_by_importance):
             name, kind = filter_id
             # pic blocks a host for an address list, and the end of that block needs an approval
             # already. If the list were remembered, its removal would need a second one.
@@ -105,18 +105,22 @@ class FilterHistory:
             if is_new_list and self._policy.blocked:
                 continue
             covered = self._routes_by_filter.get(filter_id, set())
-            unsettled = self._undecided_routes(filter_id)
+            unsettled = self._find_undecided_routes(filter_id)
             if has_unapproved_loss:
-                unsettled += self._exposed_routes(filter_id)
+                unsettled += self._find_exposed_routes(filter_id)
             # Forget a route without the filter, unless its loss is undecided or unapproved.
-            marks_to_forget = self._routes.of_others(covered) - self._routes.of(unsettled)
+            marks_to_forget = self._routes.collect_uncovered_marks(
+                covered
+            ) - self._routes.collect_marks(unsettled)
             earlier_marks = sorted(self._remembered_marks.get(filter_id, set()) - marks_to_forget)
-            marks = list(dict.fromkeys((*self._routes.to_remember(covered), *earlier_marks)))
+            marks = list(
+                dict.fromkeys((*self._routes.select_marks_to_remember(covered), *earlier_marks))
+            )
             if marks:
                 passed.append(PassedFilter(name, kind, tuple(sorted(marks[:_MOST_MARKS]))))
         return replace(entry, passed=tuple(sorted(passed[:_MOST_FILTERS])))
 
-    def _most_important_first(self, filter_id: FilterId) -> tuple[bool, bool, FilterId]:
+    def _rank_by_importance(self, filter_id: FilterId) -> tuple[bool, bool, FilterId]:
         """Return a sort key that puts logins first, and then the filters that routes have now.
 
         The register has room for only `_MOST_FILTERS` filters of a host, and keeps the first ones.
@@ -132,35 +136,37 @@ class FilterHistory:
         read the object by now, and follows it under its real kind.
         """
         name, kind = filter_id
-        return kind != _UNREAD or _object_kind(name) in self._unlisted
+        return kind != _UNREAD or _parse_object_kind(name) in self._unlisted
 
-    def _left_by(self, filter_id: FilterId) -> list[ProxyRoute]:
+    def _find_vacated_routes(self, filter_id: FilterId) -> list[ProxyRoute]:
         """Return the routes that a remembered filter has left, with nothing in its place."""
         marks = self._remembered_marks[filter_id]
         covered = self._routes_by_filter.get(filter_id, set())
-        replaced = {it for it in self._routes.left(marks, covered) if self._has_successor(it)}
-        return self._routes.left(marks, covered | replaced)
+        replaced = {
+            it for it in self._routes.find_vacated_routes(marks, covered) if self._has_successor(it)
+        }
+        return self._routes.find_vacated_routes(marks, covered | replaced)
 
     def _has_successor(self, route: ProxyRoute) -> bool:
         """Say whether a route has a new filter that may stand in for one that has left."""
         for found in self._routes.filters[route]:
-            filter_id = _id_of(found)
+            filter_id = _make_filter_id(found)
             earlier_marks = self._remembered_marks.get(filter_id, set())
-            is_new = earlier_marks.isdisjoint(self._routes.of([route]))
+            is_new = earlier_marks.isdisjoint(self._routes.collect_marks([route]))
             if is_new and self._is_followed(filter_id) and may_replace_login(found, self._before):
                 return True
         return False
 
-    def _exposed_routes(self, filter_id: FilterId) -> list[ProxyRoute]:
+    def _find_exposed_routes(self, filter_id: FilterId) -> list[ProxyRoute]:
         """Return the routes that a filter has surely left, and that strangers can reach."""
-        undecided = self._undecided_routes(filter_id)
+        undecided = self._find_undecided_routes(filter_id)
         return [
             route
             for route in self._left_routes.get(filter_id, ())
             if route not in undecided and strangers.can_reach(route.rule.paths, self._policy)
         ]
 
-    def _undecided_routes(self, filter_id: FilterId) -> list[ProxyRoute]:
+    def _find_undecided_routes(self, filter_id: FilterId) -> list[ProxyRoute]:
         """Return the routes for which only a later run can tell whether a filter is missed."""
         name, kind = filter_id
         left = self._left_routes.get(filter_id, [])
@@ -170,13 +176,13 @@ class FilterHistory:
         if kind == _UNREAD:
             return []
         # pic does not see a policy whose kind it may not list.
-        if _object_kind(name) in self._unlisted:
+        if _parse_object_kind(name) in self._unlisted:
             return [*left]
         # The filter may be an object that pic cannot read now, or be chained by one.
         return [
             route
             for route in left
-            if any(_id_of(it)[1] == _UNREAD for it in self._routes.filters[route])
+            if any(_make_filter_id(it)[1] == _UNREAD for it in self._routes.filters[route])
         ]
 
 
@@ -192,11 +198,11 @@ def may_replace_login(found: RouteFilter, before: ProxyEntry) -> bool:
     return found.may_protect and not found.is_trusted and found.filter.name not in before.filters
 
 
-def _id_of(found: RouteFilter) -> FilterId:
+def _make_filter_id(found: RouteFilter) -> FilterId:
     """Return the name and the kind by which the register knows a filter."""
     name = found.filter.name
     kind = found.filter.kind
-    if found.filter.is_unread and _object_kind(name) in (MIDDLEWARE, TRAEFIK_SERVICE):
+    if found.filter.is_unread and _parse_object_kind(name) in (MIDDLEWARE, TRAEFIK_SERVICE):
         return name, _UNREAD
     # Whether an annotation is unlisted or unknown depends on `pic:foreignProtection`.
     if kind is FilterKind.UNLISTED:
@@ -204,6 +210,6 @@ def _id_of(found: RouteFilter) -> FilterId:
     return name, kind.value
 
 
-def _object_kind(name: str) -> str:
+def _parse_object_kind(name: str) -> str:
     """Return the kind of the object that defines a filter, as in `SecurityPolicy apps/door`."""
     return MIDDLEWARE if name.endswith(CRD_SUFFIX) else name.partition(" ")[0]

@@ -23,14 +23,14 @@ class ProxyOffers:
         # For each cause that several hosts share: one digest for them all, and their number.
         self._digest_and_count_by_cause = {
             same_cause[0].cause: (digest, len(same_cause))
-            for digest, same_cause in digests.for_all(offers).items()
+            for digest, same_cause in digests.group_by_joint_digest(offers).items()
         }
 
-    def of(self, host: str, verdict: Verdict) -> GuardedChange | None:
+    def get_offer(self, host: str, verdict: Verdict) -> GuardedChange | None:
         """Return the offer of a host for a lost login (`WEAKENED`) or for its routes (`SHARED`)."""
         return self._offers.get((host, verdict))
 
-    def warning(
+    def make_warning(
         self, reason: Reason, about: Ref, host: str, message: str, offer: GuardedChange | None
     ) -> Notice:
         """Return a warning that begins with `message`, and ends with how to approve its offer.
@@ -42,11 +42,11 @@ class ProxyOffers:
             message += ". The host stays at this proxy until you approve its held change"
             return Notice(reason, about, message, host)
         digest_for_all, count = self._digest_and_count_by_cause.get(offer.cause, ("", 1))
-        remedy = Approve(self._digests.of(offer), digest_for_all)
+        remedy = Approve(self._digests.compute_digest(offer), digest_for_all)
         if digest_for_all:
-            step = wording.step(Approve(digest_for_all))
+            step = wording.advise(Approve(digest_for_all))
             message += f". To accept it for all {count:,} hosts with this cause, {step}"
-            message += f". To accept it for this host, {wording.step(remedy)}"
+            message += f". To accept it for this host, {wording.advise(remedy)}"
         else:
-            message += f". To accept it, {wording.step(remedy)}"
+            message += f". To accept it, {wording.advise(remedy)}"
         return Notice(reason=reason, about=about, message=message, host=host, remedy=remedy)

@@ -14,10 +14,10 @@ from pic.core import wording
 from pic.model import reach
 from pic.model.ingress import UNLISTED
 from pic.model.notices import Reason, Ref
-from pic.model.policy import AccessLevel, AccessPolicy, declared
+from pic.model.policy import AccessLevel, AccessPolicy, make_declared_policy
 from pic.model.proxies import MatchKind
 from pic.model.reach import PathRoute
-from pic.model.widening import widenings
+from pic.model.widening import find_widenings
 from pic.planning.guard.proxies.unapproved import ExposedItem
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.index import Proxy
@@ -25,13 +25,13 @@ from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.virtual_hosts import (
     ServedObject,
     VirtualHost,
-    approval_tokens,
-    token_for,
+    make_approval_tokens,
+    make_route_token,
 )
 from pic.planning.ownership.memory import PlanRequest
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
-from pic.settings.kinds import optional_kinds
+from pic.settings.kinds import select_optional_kinds
 
 # The token for the routes of the namespaces that pic does not read.
 _ROUTES_OF_UNREAD_NAMESPACES = "*"
@@ -48,11 +48,13 @@ class OptIns:
         self._settings = request.settings
         # An unreadable object with the name `UNLISTED` stands for a kind that pic may not list.
         forbidden = {it.kind for it in request.snapshot.all_unreadable if it.name == UNLISTED}
-        self.unlisted = sorted(forbidden & {it.name for it in optional_kinds(request.settings)})
+        self.unlisted = sorted(
+            forbidden & {it.name for it in select_optional_kinds(request.settings)}
+        )
         # This is cached because a route without a host is checked again for every host.
-        self._options = cache(_options)
+        self._options = cache(_parse_route_options)
 
-    def missing(
+    def find_missing(
         self,
         virtual_host: VirtualHost,
         policy: AccessPolicy,
@@ -82,13 +84,13 @@ class OptIns:
             if not self._opts_in(
                 served, virtual_host.proxy, policy, opts_in_by_namespace=opts_in_by_namespace
             ):
-                yield _exposed_item(served, policy, served.shown)
+                yield _make_exposed_item(served, policy, served.shown)
             elif not is_of_owner and self._is_forbidden(served, virtual_host.host):
                 # The route has opted in, but the platform team has not given it this host.
-                refusal = f"which {wording.setting('hostPolicy')} does not allow"
-                yield _exposed_item(served, policy, f"{served.shown}, {refusal}")
+                refusal = f"which {wording.name_setting('hostPolicy')} does not allow"
+                yield _make_exposed_item(served, policy, f"{served.shown}, {refusal}")
         if self._settings.namespaces:
-            setting = wording.setting("namespaces")
+            setting = wording.name_setting("namespaces")
             description = f"any route for it outside {setting}, which pic does not read"
             yield ExposedItem.of_unread(_ROUTES_OF_UNREAD_NAMESPACES, description)
 
@@ -97,7 +99,7 @@ class OptIns:
         # A default backend asks for no host, so the policy says nothing about it.
         if all(it.is_default for it in served.routes):
             return False
-        return selection.policy_refusal(host, served.about.namespace, self._settings) is not None
+        return selection.check_host_policy(host, served.about.namespace, self._settings) is not None
 
     def _opts_in(
         self,
@@ -127,8 +129,8 @@ class OptIns:
         # pic does not apply this object's annotations, so the host must have their protection.
         if options.require_login and not policy.has_login:
             return False
-        asked = declared(options.access, sso=options.sso, blocked=options.block_access)
-        return not widenings(asked, policy)
+        asked = make_declared_policy(options.access, sso=options.sso, blocked=options.block_access)
+        return not find_widenings(asked, policy)
 
 
 def _only_redirects(served: ServedObject) -> bool:
@@ -147,7 +149,7 @@ def _is_meant_for(route: ProxyRoute, proxy: Proxy) -> bool:
     return route.class_name in ("", *proxy.classes)
 
 
-def _options(route: ProxyRoute) -> IngressOptions:
+def _parse_route_options(route: ProxyRoute) -> IngressOptions:
     """Return what pic's annotations on a route ask for. It inherits `enabled` from its Gateway."""
     written = dict(route.annotations)
     enabled_key = f"{PREFIX}enabled"
@@ -158,7 +160,7 @@ def _options(route: ProxyRoute) -> IngressOptions:
     return annotations.read(written, route.source.labels if route.source else {})
 
 
-def _exposed_item(served: ServedObject, policy: AccessPolicy, description: str) -> ExposedItem:
+def _make_exposed_item(served: ServedObject, policy: AccessPolicy, description: str) -> ExposedItem:
     """Return a served object as something to approve, with its paths and its annotations of pic.
 
     The item needs more tokens the more visitors Pangolin lets in. So an approval that was given
@@ -167,18 +169,18 @@ def _exposed_item(served: ServedObject, policy: AccessPolicy, description: str) 
     """
     written = served.routes[0].annotations.items()
     pic_annotations = sorted(f"{key}={value}" for key, value in written if key.startswith(PREFIX))
-    approvals = approval_tokens(served.routes, *pic_annotations)
+    approvals = make_approval_tokens(served.routes, *pic_annotations)
     if strangers.can_enter(policy):
-        approvals |= approval_tokens(served.routes, *pic_annotations, "strangers")
+        approvals |= make_approval_tokens(served.routes, *pic_annotations, "strangers")
     if policy.level is AccessLevel.PUBLIC:
-        approvals |= approval_tokens(served.routes, *pic_annotations, "everyone")
-    token = token_for(served.about, *sorted(served.paths), *pic_annotations)
+        approvals |= make_approval_tokens(served.routes, *pic_annotations, "everyone")
+    token = make_route_token(served.about, *sorted(served.paths), *pic_annotations)
     return ExposedItem(
         token=token, approvals=approvals, cause=served.about.title, description=description
     )
 
 
-def beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref]) -> set[str]:
+def find_marks_beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref]) -> set[str]:
     """Return the `mark` of each served object that has paths beyond those of a host's sources.
 
     If the source asks for `/blog`, another Ingress with `/admin` goes beyond it. A rule of an
@@ -196,9 +198,11 @@ def beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref]) -> set[s
     beyond = set()
     for served in virtual_host.served:
         source = served.routes[0].source
-        if source and selection.ignored(source) is Reason.SOLVER_IGNORED:
+        if source and selection.find_reason_to_ignore(source) is Reason.SOLVER_IGNORED:
             continue
         matches = (it for route in served.routes for it in route.rule.paths)
-        if reach.gained(opted_in, [PathRoute(it) for it in matches if it.path not in prefixes]):
+        if reach.find_gained_routes(
+            opted_in, [PathRoute(it) for it in matches if it.path not in prefixes]
+        ):
             beyond.add(served.mark)
     return beyond

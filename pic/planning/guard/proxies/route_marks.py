@@ -12,9 +12,9 @@ the protected `/admin`.
 
 from collections.abc import Collection, Iterable
 
-from pic.model.notices import digest_of
+from pic.model.notices import make_digest
 from pic.planning.hosts.proxies.routes import ProxyRoute
-from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, mark_of
+from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, compute_route_mark
 
 HOST_MARK = "*"
 
@@ -35,46 +35,48 @@ class RouteMarks:
         for found in virtual_host.filters:
             if found.route in self.filters:
                 self.filters[found.route].append(found)
-        self._marks = {route: _marks(route, virtual_host.host) for route in routes}
+        self._marks = {route: _make_route_marks(route, virtual_host.host) for route in routes}
         self._owners = owners
 
-    def of(self, routes: Iterable[ProxyRoute]) -> set[str]:
+    def collect_marks(self, routes: Iterable[ProxyRoute]) -> set[str]:
         """Return all marks of some routes."""
         return {mark for route in routes for mark in self._marks[route]}
 
-    def of_others(self, covered: Collection[ProxyRoute]) -> set[str]:
+    def collect_uncovered_marks(self, covered: Collection[ProxyRoute]) -> set[str]:
         """Return the marks of the routes that lack a filter."""
-        return self.of(route for route in self._marks if route not in covered)
+        return self.collect_marks(route for route in self._marks if route not in covered)
 
-    def left(self, before: Iterable[str], covered: Collection[ProxyRoute]) -> list[ProxyRoute]:
+    def find_vacated_routes(
+        self, before: Iterable[str], covered: Collection[ProxyRoute]
+    ) -> list[ProxyRoute]:
         """Return the routes that a filter has left, given the marks that it had `before`.
 
         Each of them has one of those marks, which no route with the filter has any more.
         """
-        vacated = set(before) - self.of(covered)
+        vacated = set(before) - self.collect_marks(covered)
         return [route for route, marks in self._marks.items() if not vacated.isdisjoint(marks)]
 
-    def to_remember(self, covered: Collection[ProxyRoute]) -> list[str]:
+    def select_marks_to_remember(self, covered: Collection[ProxyRoute]) -> list[str]:
         """Return the marks that the register keeps for a filter.
 
         Those are the marks that only routes with the filter have, and the marks of the owners'
         paths behind the filter. The latter come last, so a caller that lacks room drops them first.
         """
-        exclusive = self.of(covered) - self.of_others(covered)
+        exclusive = self.collect_marks(covered) - self.collect_uncovered_marks(covered)
         # Only an owner's filter counts beside an open route, or a guest could get the host blocked.
         of_owners = (route for route in covered if route.about.namespace in self._owners)
-        paths = {mark for route in of_owners for mark in _path_marks(route)}
+        paths = {mark for route in of_owners for mark in _make_path_marks(route)}
         return [*sorted(exclusive - paths), *sorted(paths)]
 
 
-def _marks(route: ProxyRoute, host: str) -> set[str]:
+def _make_route_marks(route: ProxyRoute, host: str) -> set[str]:
     """Return the marks of a route. A wildcard route or a default backend has none for the host."""
-    marks = {mark_of(route.about), *_path_marks(route)}
+    marks = {compute_route_mark(route.about), *_make_path_marks(route)}
     if route.host == host:
         marks.add(HOST_MARK)
     return marks
 
 
-def _path_marks(route: ProxyRoute) -> set[str]:
+def _make_path_marks(route: ProxyRoute) -> set[str]:
     """Return a short hash of each path of a route."""
-    return {digest_of(it)[:8] for it in route.shown}
+    return {make_digest(it)[:8] for it in route.shown_paths}

@@ -34,8 +34,13 @@ from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.proxies import bypasses, lost_logins, opt_ins
 from pic.planning.guard.proxies.lost_logins import ProxyLogins
 from pic.planning.guard.proxies.offers import ProxyOffers
-from pic.planning.guard.proxies.unapproved import ExposedItem, Unapproved, still_approved
-from pic.planning.guard.subjects import GuardedChange, HostSubject, HostSubjects, ids_of
+from pic.planning.guard.proxies.unapproved import ExposedItem, Unapproved, select_kept_tokens
+from pic.planning.guard.subjects import (
+    GuardedChange,
+    HostSubject,
+    HostSubjects,
+    collect_subject_ids,
+)
 from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies import exposure, strangers
 from pic.planning.hosts.proxies.virtual_hosts import (
@@ -43,7 +48,7 @@ from pic.planning.hosts.proxies.virtual_hosts import (
     RouteFilter,
     VirtualHost,
     VirtualHosts,
-    mark_of,
+    compute_route_mark,
 )
 from pic.planning.notice_log import NoticeLog, ReachedThrough
 from pic.planning.ownership import hand_made, moves
@@ -81,7 +86,7 @@ class SharedHostGuard:
             # A closed host is blocked in place of being deleted, so nobody reaches its proxy.
             stays_closed = planned.held and planned.host in hosts.closed
             if not stays_closed:
-                self._judge(planned)
+                self._judge_host(planned)
 
     @property
     def losing_filters(self) -> set[str]:
@@ -89,12 +94,12 @@ class SharedHostGuard:
         found = (*self.changes, *self.offers)
         return {change.subject.id for change in found if change.verdict is Verdict.WEAKENED}
 
-    def routes(self, resource: Resource) -> list[str]:
+    def list_served_routes(self, resource: Resource) -> list[str]:
         """Return the routes that a visitor of a host reaches at its proxy, with their paths."""
-        virtual_host = self._virtual_hosts.at(resource)
+        virtual_host = self._virtual_hosts.find_virtual_host(resource)
         return [it.shown for it in virtual_host.served] if virtual_host else []
 
-    def _judge(self, planned: Resource) -> None:
+    def _judge_host(self, planned: Resource) -> None:
         """Add to `changes` or `offers` whatever a planned host needs approved at its proxy.
 
         A change is held until it is approved, while an offer only causes a warning. Three things
@@ -102,12 +107,12 @@ class SharedHostGuard:
         and the routes and unknown filters that the planned proxy would expose.
         """
         # This is any earlier form of the host, even one that is being deleted or taken over.
-        former_host = self._hosts.with_history(planned)
+        former_host = self._hosts.find_with_history(planned)
         if former_host:
-            bypass = bypasses.change(former_host, planned, self._virtual_hosts)
-            if bypass and not self._approved_tokens(planned).issuperset(bypass.tokens):
+            bypass = bypasses.find_bypass(former_host, planned, self._virtual_hosts)
+            if bypass and not self._find_approved_tokens(planned).issuperset(bypass.tokens):
                 self.changes.append(bypass)
-        virtual_host = self._virtual_hosts.at(planned)
+        virtual_host = self._virtual_hosts.find_virtual_host(planned)
         if virtual_host is None:
             return
         # This is None unless the host is live or in the register.
@@ -117,23 +122,27 @@ class SharedHostGuard:
         # A live object that Kubernetes is deleting (`going`) does not count.
         is_behind = live is not None and not live.going and self._leads_to(live, virtual_host)
         if known_host and is_behind and not moves.changes_owners(known_host.entry, planned):
-            self._judge_live(known_host, planned, virtual_host)
+            self._judge_live_host(known_host, planned, virtual_host)
         # The host is new at this proxy or has new owners. Files alone cannot show what is new.
-        elif self._request.snapshot.shows_what_is_new:
-            self._judge_new(planned, virtual_host, is_behind=is_behind)
-            logins = self._logins(planned, virtual_host)
-            if former_host and logins.lost:
-                self.changes.append(logins.change(former_host))
+        elif self._request.snapshot.knows_deployed_hosts:
+            self._judge_new_host(planned, virtual_host, is_behind=is_behind)
+            logins = self._compare_logins(planned, virtual_host)
+            if former_host and logins.routes_with_lost_filter:
+                self.changes.append(logins.make_change(former_host))
                 # While its move is held, a live host already leads to the routes of the new owners.
-                if logins.without_login:
+                if logins.routes_with_lost_login:
                     self._blocked_for_lost_login.add(planned.host)
 
-    def _judge_new(self, planned: Resource, virtual_host: VirtualHost, *, is_behind: bool) -> None:
+    def _judge_new_host(
+        self, planned: Resource, virtual_host: VirtualHost, *, is_behind: bool
+    ) -> None:
         """Hold a host that is new at its proxy, or gets new owners, for what it would expose there.
 
         `is_behind` says that the live host leads to that proxy already, so only its owners change.
         """
-        unapproved = self._unapproved_as_new(planned, virtual_host, counts_unlisted=self._is_strict)
+        unapproved = self._find_unapproved_as_new(
+            planned, virtual_host, counts_unlisted=self._is_strict
+        )
         if not unapproved.items:
             return
         host = self._hosts.known.get(planned.host)
@@ -141,12 +150,14 @@ class SharedHostGuard:
             blank_entry = HostEntry(planned.host, *planned.key)
             host = HostSubject(planned.host, blank_entry, live=None, planned=planned)
         noun = "ingress controller" if virtual_host.proxy.classes else "Gateway"
-        change = unapproved.change(host, while_held=f"away from the {noun}")
+        change = unapproved.make_change(host, while_held=f"away from the {noun}")
         if is_behind:
             change = replace(change, meanwhile="stays with its present owners")
         self.changes.append(change)
 
-    def _judge_live(self, host: HostSubject, planned: Resource, virtual_host: VirtualHost) -> None:
+    def _judge_live_host(
+        self, host: HostSubject, planned: Resource, virtual_host: VirtualHost
+    ) -> None:
         """Hold, block or only warn about a host that is live behind its proxy already.
 
         A host that loses its block or its login in Pangolin counts as new, and keeps its access
@@ -154,21 +165,25 @@ class SharedHostGuard:
         blocks the host if the owner's route has caused it and the target can block, or becomes an
         offer, which only warns.
         """
-        unapproved = self._unapproved(planned, virtual_host, self._approved_tokens(planned))
-        logins = self._logins(planned, virtual_host)
-        opens = _opens_in_pangolin(before=host.approved, after=self._policy(planned))
+        unapproved = self._find_unapproved(
+            planned, virtual_host, self._find_approved_tokens(planned)
+        )
+        logins = self._compare_logins(planned, virtual_host)
+        opens = _opens_in_pangolin(
+            before=host.approved, after=self._compute_effective_policy(planned)
+        )
         if opens or _exposes_unknown_filter(host, unapproved):
             self._hold_opening(host, planned, virtual_host, logins)
             return
         if unapproved.blocks and self._can_block:
-            self.changes.append(unapproved.change(host, while_held="blocked"))
+            self.changes.append(unapproved.make_change(host, while_held="blocked"))
         elif unapproved.items and not planned.spec.http.block_access:
-            self.offers.append(unapproved.change(host, while_held=""))
+            self.offers.append(unapproved.make_change(host, while_held=""))
         if self._loss_blocks_host(logins, unapproved):
-            self.changes.append(logins.change(host))
+            self.changes.append(logins.make_change(host))
             self._blocked_for_lost_login.add(host.id)
-        elif logins.lost:
-            self.offers.append(logins.change(host))
+        elif logins.routes_with_lost_filter:
+            self.offers.append(logins.make_change(host))
 
     def _hold_opening(
         self, host: HostSubject, planned: Resource, virtual_host: VirtualHost, logins: ProxyLogins
@@ -179,14 +194,14 @@ class SharedHostGuard:
         """
         # A filter that the register remembers may be an address list that pic can no longer see.
         had_filters = bool(host.entry.proxy and host.entry.proxy.filters)
-        unapproved = self._unapproved_as_new(
+        unapproved = self._find_unapproved_as_new(
             planned, virtual_host, counts_unlisted=self._is_strict or had_filters
         )
         to_hold = []
         if unapproved.items:
-            to_hold.append(unapproved.change(host, while_held="as closed as it is"))
-        if logins.lost:
-            to_hold.append(logins.change(host))
+            to_hold.append(unapproved.make_change(host, while_held="as closed as it is"))
+        if logins.routes_with_lost_filter:
+            to_hold.append(logins.make_change(host))
         # No part of the host's access may widen during the hold.
         self.changes += [replace(it, parts=frozenset(Part)) for it in to_hold]
 
@@ -195,36 +210,40 @@ class SharedHostGuard:
 
         Only a route in an owner's namespace counts, or any namespace could get the host blocked.
         """
-        is_by_owner = any(it.about.namespace in unapproved.owners for it in logins.without_login)
+        is_by_owner = any(
+            it.about.namespace in unapproved.owners for it in logins.routes_with_lost_login
+        )
         return is_by_owner and self._is_strict and self._can_block
 
     def _is_kept_at_old_proxy(self, host: str, virtual_host: VirtualHost) -> bool:
         """Say whether a host stays at this proxy only because of a hold.
 
-        Its sources ask for another backend, or no longer ask for the host. `_judge` looks only at
+        Its sources ask for another backend, or no longer ask for the host. `_judge_host` looks only at
         the planned backend, so it has not judged this proxy.
         """
         return not self._leads_to(self._hosts.planned.get(host), virtual_host)
 
     def _leads_to(self, host: Resource | LiveResource | None, virtual_host: VirtualHost) -> bool:
         """Say whether the backend of a planned or a live host is this virtual host's proxy."""
-        found = self._virtual_hosts.at(host) if host else None
+        found = self._virtual_hosts.find_virtual_host(host) if host else None
         return found is not None and found.proxy.address == virtual_host.proxy.address
 
-    def _logins(self, resource: Resource, virtual_host: VirtualHost) -> ProxyLogins:
+    def _compare_logins(self, resource: Resource, virtual_host: VirtualHost) -> ProxyLogins:
         """Return the logins at a host's proxy, compared with those in the register.
 
         They are judged under the access that the sources ask for, so a hold hides no loss.
         """
         # `last_entry` also finds a protected host that was removed, and may return without a login.
-        entry = self._request.memory.last_entry(resource.host)
-        policy = self._policy(self._hosts.planned.get(resource.host, resource))
+        entry = self._request.memory.find_last_entry(resource.host)
+        policy = self._compute_effective_policy(self._hosts.planned.get(resource.host, resource))
         before = entry.proxy if entry else None
         unlisted = self._opt_ins.unlisted
-        owners = self._owners(resource)
-        return lost_logins.compared(virtual_host, before, policy, unlisted=unlisted, owners=owners)
+        owners = self._find_owner_namespaces(resource)
+        return lost_logins.compare_logins(
+            virtual_host, before, policy, unlisted=unlisted, owners=owners
+        )
 
-    def _unapproved_as_new(
+    def _find_unapproved_as_new(
         self, resource: Resource, virtual_host: VirtualHost, *, counts_unlisted: bool
     ) -> Unapproved:
         """Return the routes and filters that need an approval before a host gets new visitors.
@@ -232,9 +251,9 @@ class SharedHostGuard:
         With `counts_unlisted`, one more item stands for the kinds that pic may not list, such as
         Middlewares, since they may hide routes or filters.
         """
-        approved = self._approved_tokens(resource)
+        approved = self._find_approved_tokens(resource)
         unlisted_kinds = self._opt_ins.unlisted
-        unapproved = self._unapproved(resource, virtual_host, approved, is_new=True)
+        unapproved = self._find_unapproved(resource, virtual_host, approved, is_new=True)
         if not (counts_unlisted and unlisted_kinds):
             return unapproved
         token = "+".join(("unlisted", *unlisted_kinds))
@@ -245,17 +264,17 @@ class SharedHostGuard:
             unapproved, routes=[*unapproved.routes, ExposedItem.of_unread(token, description)]
         )
 
-    def _current_entry(self, resource: Resource) -> HostEntry | None:
+    def _find_current_entry(self, resource: Resource) -> HostEntry | None:
         """Return a host's entry in the register, if the host still exists and keeps its owners.
 
         The result is None if the host is new or was removed, or if `resource` gives it new owners.
         """
-        entry = self._request.memory.entry(resource.host)
+        entry = self._request.memory.find_entry(resource.host)
         if entry is None or entry.gone or moves.changes_owners(entry, resource):
             return None
         return entry
 
-    def _approved_tokens(self, resource: Resource) -> set[str]:
+    def _find_approved_tokens(self, resource: Resource) -> set[str]:
         """Return the tokens of the routes and filters that users have approved in earlier runs.
 
         The host's entry in the register keeps them, so that nobody is asked twice. They still count
@@ -263,7 +282,7 @@ class SharedHostGuard:
         """
         memory = self._request.memory
         # This finds a host that exists or whose name is still reserved, even in another stack.
-        entry = memory.entry(resource.host)
+        entry = memory.find_entry(resource.host)
         if entry is None:
             # Approvals can outlast the reservation, so this stack's expired entry counts too.
             entry = memory.register.hosts.get(resource.host)
@@ -273,32 +292,34 @@ class SharedHostGuard:
             return set()
         return set(entry.shared)
 
-    def _owners(self, resource: Resource) -> Collection[str]:
+    def _find_owner_namespaces(self, resource: Resource) -> Collection[str]:
         """Return the namespaces that own a host.
 
         Behind a Gateway, those are its `tenants`, since the resource is in the Gateway's namespace.
         If the resource names none, the register may know the owners.
         """
-        entry = self._current_entry(resource)
+        entry = self._find_current_entry(resource)
         if resource.tenants:
             return resource.tenants
         if entry and entry.owners:
             return entry.owners
         return (resource.namespace,)
 
-    def _policy(self, resource: Resource) -> AccessPolicy:
+    def _compute_effective_policy(self, resource: Resource) -> AccessPolicy:
         """Return whom Pangolin will let into a host once the resource is deployed."""
-        return effective_access.after(resource, self._hosts.current(resource))
+        return effective_access.compute_policy_after(
+            resource, self._hosts.find_current_object(resource)
+        )
 
-    def _sources(self, resource: Resource) -> Sequence[Ref]:
+    def _find_claiming_sources(self, resource: Resource) -> Sequence[Ref]:
         """Return the Ingresses and routes that claim a host; none if it moves to new owners."""
         planned = self._hosts.planned.get(resource.host)
-        entry = self._current_entry(resource)
+        entry = self._find_current_entry(resource)
         if planned is None or (entry and moves.changes_owners(entry, planned)):
             return ()
         return self._sources_by_host.get(resource.host, ())
 
-    def _unapproved(
+    def _find_unapproved(
         self,
         resource: Resource,
         virtual_host: VirtualHost,
@@ -311,18 +332,18 @@ class SharedHostGuard:
         `approved` has the tokens of what is approved already. The owner's further routes need no
         approval, unless the host `is_new` and they have more paths than its sources.
         """
-        entry = self._current_entry(resource)
-        policy = self._policy(resource)
+        entry = self._find_current_entry(resource)
+        policy = self._compute_effective_policy(resource)
         # This is what pic saw at the proxy in the last run, including the sources of that time.
         before = entry.proxy if entry else None
-        owners = self._owners(resource)
-        sources = set(self._sources(resource))
+        owners = self._find_owner_namespaces(resource)
+        sources = set(self._find_claiming_sources(resource))
         # A route that once asked for the host and has stopped has withdrawn its opt-in. Being in an
         # owner's namespace is then not enough.
         needing_own_opt_in = set(before.sources if before else ())
         if is_new:
-            needing_own_opt_in |= opt_ins.beyond_sources(virtual_host, sources)
-        not_opted_in = self._opt_ins.missing(
+            needing_own_opt_in |= opt_ins.find_marks_beyond_sources(virtual_host, sources)
+        not_opted_in = self._opt_ins.find_missing(
             virtual_host,
             policy,
             sources=sources,
@@ -330,7 +351,7 @@ class SharedHostGuard:
             needing_own_opt_in=needing_own_opt_in,
         )
         routes = [it for it in not_opted_in if not it.is_approved(approved)]
-        unknown = virtual_host.unknown(policy)
+        unknown = virtual_host.find_unknown_filters(policy)
         unknown = [it for it in unknown if not ExposedItem.of_filter(it).is_approved(approved)]
         on_new_routes = [it for it in unknown if _is_on_new_route(it, before)]
         return Unapproved(
@@ -341,7 +362,9 @@ class SharedHostGuard:
             owners=owners,
         )
 
-    def settle(self, builder: PlanBuilder, approved_changes: Sequence[GuardedChange]) -> None:
+    def add_approvals_and_blocks(
+        self, builder: PlanBuilder, approved_changes: Sequence[GuardedChange]
+    ) -> None:
         """Record the approvals in the planned resources, and block the hosts that must be blocked.
 
         A resource carries its approval tokens in `shared`, from where they go to the register. They
@@ -353,33 +376,37 @@ class SharedHostGuard:
             newly_approved[change.subject.id].update(change.tokens)
         approved_identities = {id(it) for it in approved_changes}
         self.offers = [it for it in self.offers if id(it) not in approved_identities]
-        held_for_sharing = ids_of(it for it in self.changes if it.verdict is Verdict.SHARED)
+        held_for_sharing = collect_subject_ids(
+            it for it in self.changes if it.verdict is Verdict.SHARED
+        )
         for host in list(builder.resources):
             resource = self._with_its_gateway(builder.resources[host])
-            approved = self._approved_tokens(resource)
+            approved = self._find_approved_tokens(resource)
             planned = self._hosts.planned.get(host)
             # The entries differ while a move is held. The old owners then still have the host, so
             # what was approved for the new owners does not count.
-            if planned and self._current_entry(planned) is self._current_entry(resource):
+            if planned and self._find_current_entry(planned) is self._find_current_entry(resource):
                 approved |= newly_approved[host]
-            if virtual_host := self._virtual_hosts.at(resource):
+            if virtual_host := self._virtual_hosts.find_virtual_host(resource):
                 builder.resources[host] = resource
-                self._settle_host(
+                self._add_host_approvals_and_block(
                     builder, virtual_host, approved, is_reported=host in held_for_sharing
                 )
-            elif resource.held and (entry := self._current_entry(resource)):
+            elif resource.held and (entry := self._find_current_entry(resource)):
                 tokens = tuple(sorted(approved))
                 builder.resources[host] = replace(resource, shared=tokens, proxy=entry.proxy)
         # A withheld host that is not published gets an entry too, which must forget nothing.
         for host in builder.withheld.keys() - builder.resources.keys():
             withheld = builder.withheld[host]
-            last_entry = self._request.memory.last_entry(host)
+            last_entry = self._request.memory.find_last_entry(host)
             last_proxy = last_entry.proxy if last_entry else None
-            tokens = tuple(sorted(self._approved_tokens(withheld.resource) | newly_approved[host]))
+            tokens = tuple(
+                sorted(self._find_approved_tokens(withheld.resource) | newly_approved[host])
+            )
             resource = replace(withheld.resource, shared=tokens, proxy=last_proxy)
             builder.withheld[host] = replace(withheld, resource=resource)
 
-    def _settle_host(
+    def _add_host_approvals_and_block(
         self,
         builder: PlanBuilder,
         virtual_host: VirtualHost,
@@ -397,15 +424,15 @@ class SharedHostGuard:
         """
         host = virtual_host.host
         resource = builder.resources[host]
-        unapproved = self._unapproved(resource, virtual_host, approved)
-        logins = self._logins(resource, virtual_host)
-        has_unapproved_loss = bool(logins.lost) and logins.token not in approved
-        tokens = self._tokens_to_keep(resource, virtual_host, approved)
-        proxy_entry = self._proxy_entry(resource, unapproved)
+        unapproved = self._find_unapproved(resource, virtual_host, approved)
+        logins = self._compare_logins(resource, virtual_host)
+        has_unapproved_loss = bool(logins.routes_with_lost_filter) and logins.token not in approved
+        tokens = self._select_tokens_to_keep(resource, virtual_host, approved)
+        proxy_entry = self._build_proxy_entry(resource, unapproved)
         builder.resources[host] = replace(
             resource,
             shared=tokens,
-            proxy=logins.added_to(proxy_entry, has_unapproved_loss=has_unapproved_loss),
+            proxy=logins.merge_with_entry(proxy_entry, has_unapproved_loss=has_unapproved_loss),
         )
         # The register makes the entry of a withheld host from this, so it must have the proxy too.
         if withheld := builder.withheld.get(host):
@@ -415,7 +442,7 @@ class SharedHostGuard:
         if is_unjudged and self._loss_blocks_host(logins, unapproved):
             self._blocked_for_lost_login.add(host)
         if has_unapproved_loss and host in self._blocked_for_lost_login and self._can_block:
-            self._withhold(builder, resource)
+            self._withhold_host(builder, resource)
 
     def _with_its_gateway(self, resource: Resource) -> Resource:
         """Return a held resource with its live owners and labels, if only they show its Gateway.
@@ -424,44 +451,46 @@ class SharedHostGuard:
         and labels, pic would forget that the backend is a proxy. Any other resource is unchanged.
         """
         host = self._hosts.known.get(resource.host)
-        if not (resource.held and host and host.live) or self._virtual_hosts.at(resource):
+        if not (resource.held and host and host.live) or self._virtual_hosts.find_virtual_host(
+            resource
+        ):
             return resource
-        if not self._virtual_hosts.at(host.live):
+        if not self._virtual_hosts.find_virtual_host(host.live):
             return resource
         return replace(resource, owners=host.live.sources, labels=host.live.labels)
 
-    def _tokens_to_keep(
+    def _select_tokens_to_keep(
         self, resource: Resource, virtual_host: VirtualHost, approved: set[str]
     ) -> tuple[str, ...]:
         """Return the approval tokens that the register must keep for a host.
 
-        `still_approved` chooses them, given all that would need an approval if the host were new.
+        `select_kept_tokens` chooses them, given all that would need an approval if the host were new.
         """
         if not approved:
             return ()
-        present = self._unapproved(resource, virtual_host, approved=set(), is_new=True).items
+        present = self._find_unapproved(resource, virtual_host, approved=set(), is_new=True).items
         # Pangolin may keep strangers away from a filter for now. Its approval must last anyway, so
         # add the filters that they would reach if the host had no protection (`OPEN`).
-        present += map(ExposedItem.of_filter, virtual_host.unknown(OPEN))
-        return tuple(sorted(still_approved(approved, present, is_held=resource.held)))
+        present += map(ExposedItem.of_filter, virtual_host.find_unknown_filters(OPEN))
+        return tuple(sorted(select_kept_tokens(approved, present, is_held=resource.held)))
 
-    def _mark_backends(
+    def _make_backend_marks(
         self, resource: Resource, virtual_host: VirtualHost, before: ProxyEntry | None
     ) -> tuple[str, ...]:
         """Return the marks of a host's backends, if it has a login from Pangolin's dashboard.
 
         With them, pic recognises a second name of the host after its routes are gone.
         """
-        live = self._hosts.current(resource)
-        if live is None or not hand_made.login(live, self._request.memory).has_login:
+        live = self._hosts.find_current_object(resource)
+        if live is None or not hand_made.find_login(live, self._request.memory).has_login:
             return ()
         sources = self._sources_by_host.get(resource.host, ())
-        marks = reached.mark_backends_at_proxy(virtual_host, sources, self._request.snapshot)
+        marks = reached.compute_proxy_backend_marks(virtual_host, sources, self._request.snapshot)
         if before and resource.held:
             marks.update(before.backends)
         return tuple(sorted(marks))
 
-    def _proxy_entry(self, resource: Resource, unapproved: Unapproved) -> ProxyEntry:
+    def _build_proxy_entry(self, resource: Resource, unapproved: Unapproved) -> ProxyEntry:
         """Return the routes and filters that the register must keep for a host.
 
         Those are the filters that visitors pass, the routes that strangers can reach (`public`),
@@ -469,7 +498,7 @@ class SharedHostGuard:
         its *mark*.
         """
         virtual_host = unapproved.virtual_host
-        entry = self._current_entry(resource)
+        entry = self._find_current_entry(resource)
         before = entry.proxy if entry else None
         # A new route with an unapproved filter must still count as new in the next run.
         unapproved_new_routes = {it.route.about for it in unapproved.on_new_routes}
@@ -480,7 +509,7 @@ class SharedHostGuard:
                 public.update(ExposedItem.of_filter(it).approvals)
         # Note the kinds that pic may not list, so that their routes do not look new later.
         public.update(self._opt_ins.unlisted)
-        sources = {mark_of(it) for it in self._sources(resource)}
+        sources = {compute_route_mark(it) for it in self._find_claiming_sources(resource)}
         if before and resource.held:
             # A route that is detached or deleted for a while is not new when it returns.
             public.update(before.public)
@@ -489,11 +518,13 @@ class SharedHostGuard:
             sources.update(it.mark for it in virtual_host.served if it.mark in before.sources)
         # If the host is held, or pic may not list some kinds, an earlier filter may still exist.
         keeps_filters = resource.held or self._opt_ins.unlisted
-        with_filters = bypasses.passed(virtual_host, before if keeps_filters else None)
+        with_filters = bypasses.make_filter_entry(virtual_host, before if keeps_filters else None)
         return replace(
             with_filters,
-            backends=self._mark_backends(resource, virtual_host, before),
-            public=tuple(sorted(public)) if strangers.can_enter(self._policy(resource)) else (),
+            backends=self._make_backend_marks(resource, virtual_host, before),
+            public=tuple(sorted(public))
+            if strangers.can_enter(self._compute_effective_policy(resource))
+            else (),
             sources=tuple(sorted(sources)),
         )
 
@@ -511,41 +542,45 @@ class SharedHostGuard:
         resource = builder.resources[host]
         if not self._can_block:
             return
-        policy = self._policy(resource)
-        about = self._about(resource)
-        if bypassed := virtual_host.bypassed(policy):
-            self._notices.put(exposure.list_notice(virtual_host, bypassed, about, "is blocked"))
-            builder.resources[host] = exposure.blocked(resource)
+        policy = self._compute_effective_policy(resource)
+        about = self._choose_notice_object(resource)
+        if bypassed := virtual_host.find_bypassed_lists(policy):
+            self._notices.put(
+                exposure.make_bypassed_list_notice(virtual_host, bypassed, about, "is blocked")
+            )
+            builder.resources[host] = exposure.with_block(resource)
         elif unapproved.blocks:
-            self._withhold(builder, resource)
+            self._withhold_host(builder, resource)
             if not is_reported:
-                why = exposure.unknown_in_words(virtual_host, unapproved.on_new_routes)
+                why = exposure.describe_unknown_filters(virtual_host, unapproved.on_new_routes)
                 message = f"{host} is blocked. {why}"
                 self._notices.put(Notice(Reason.UNKNOWN_FILTER, about, message, host))
 
-    def _withhold(self, builder: PlanBuilder, resource: Resource) -> None:
+    def _withhold_host(self, builder: PlanBuilder, resource: Resource) -> None:
         """Block a host in Pangolin, while the register keeps the access that it would have had.
 
         The block so ends with its cause, and lifting it needs no approval of its own.
         """
         host = resource.host
-        builder.block(self._hosts.known.get(host), host, self._policy(resource))
+        builder.block_host(
+            self._hosts.known.get(host), host, self._compute_effective_policy(resource)
+        )
 
-    def _about(self, resource: Resource) -> Ref:
+    def _choose_notice_object(self, resource: Resource) -> Ref:
         """Return the object to which a notice about a host is attached: its first source."""
-        named = (*self._sources(resource), *(it.about for it in resource.owners))
+        named = (*self._find_claiming_sources(resource), *(it.about for it in resource.owners))
         return named[0] if named else Ref("Host", "", resource.host)
 
-    def warn(self, declared: Mapping[str, Resource], digests: Digests) -> None:
+    def warn_of_exposures(self, declared: Mapping[str, Resource], digests: Digests) -> None:
         """Warn about the routes and filters that visitors reach already, and nobody approved.
 
         `declared` has the resources that will be deployed. If a host has an *offer*, a change whose
         approval only ends this warning, the warning names its digest.
         """
         offers = ProxyOffers(self.offers, digests)
-        for resource, virtual_host in self._unblocked(declared):
-            self._log_reached(virtual_host)
-            about = self._about(resource)
+        for resource, virtual_host in self._list_unblocked_hosts(declared):
+            self._log_reached_routes(virtual_host)
+            about = self._choose_notice_object(resource)
             self._warn_of_lost_filters(resource, virtual_host, about, offers)
             self._warn_of_unapproved(resource, virtual_host, about, offers)
 
@@ -558,49 +593,53 @@ class SharedHostGuard:
         looked for here, and the host gets the usual notices about the proxy's filters too.
         """
         host = resource.host
-        offer = offers.of(host, Verdict.WEAKENED)
+        offer = offers.get_offer(host, Verdict.WEAKENED)
         loss = offer
-        if self._is_kept_at_old_proxy(host, virtual_host) and (live_host := self._hosts.live(host)):
-            policy = self._policy(resource)
-            logins = self._logins(resource, virtual_host)
-            self._notices.put(*exposure.filter_notices(virtual_host, policy, about))
-            loss = logins.change(live_host) if logins.lost else None
+        if self._is_kept_at_old_proxy(host, virtual_host) and (
+            live_host := self._hosts.find_live(host)
+        ):
+            policy = self._compute_effective_policy(resource)
+            logins = self._compare_logins(resource, virtual_host)
+            self._notices.put(*exposure.check_filters(virtual_host, policy, about))
+            loss = logins.make_change(live_host) if logins.routes_with_lost_filter else None
         if loss:
             text = f"{loss.reason}, and Pangolin lets strangers into {host}"
-            self._notices.put(offers.warning(Reason.PROXY_LOGIN_LOST, about, host, text, offer))
+            self._notices.put(
+                offers.make_warning(Reason.PROXY_LOGIN_LOST, about, host, text, offer)
+            )
 
     def _warn_of_unapproved(
         self, resource: Resource, virtual_host: VirtualHost, about: Ref, offers: ProxyOffers
     ) -> None:
         """Warn if visitors of a host reach routes or unknown filters that nobody has approved."""
         host = resource.host
-        offer = offers.of(host, Verdict.SHARED)
+        offer = offers.get_offer(host, Verdict.SHARED)
         # A host that has to stay at its old proxy has no offer, and still exposes its routes.
         if offer is None and not resource.held:
             return
-        unapproved = self._unapproved(resource, virtual_host, approved=set(resource.shared))
+        unapproved = self._find_unapproved(resource, virtual_host, approved=set(resource.shared))
         if not unapproved.items:
             return
         reason = Reason.UNKNOWN_FILTER
         if unapproved.routes or unapproved.on_new_routes:
             reason = Reason.SHARED_UNAPPROVED
         text = (
-            f"{unapproved.in_words('also exposes')}. Visitors of {host} get there already, and"
+            f"{unapproved.describe_items('also exposes')}. Visitors of {host} get there already, and"
             " nobody has approved that"
         )
-        self._notices.put(offers.warning(reason, about, host, text, offer))
+        self._notices.put(offers.make_warning(reason, about, host, text, offer))
 
-    def _unblocked(
+    def _list_unblocked_hosts(
         self, declared: Mapping[str, Resource]
     ) -> Iterator[tuple[Resource, VirtualHost]]:
         """Yield each resource behind a proxy that is not blocked, with its virtual host."""
         for resource in declared.values():
             if resource.spec.http.block_access:
                 continue
-            if virtual_host := self._virtual_hosts.at(resource):
+            if virtual_host := self._virtual_hosts.find_virtual_host(resource):
                 yield resource, virtual_host
 
-    def _log_reached(self, virtual_host: VirtualHost) -> None:
+    def _log_reached_routes(self, virtual_host: VirtualHost) -> None:
         """Log each route that visitors reach through a proxy.
 
         Otherwise a report could wrongly say that the route is not exposed.
@@ -610,7 +649,7 @@ class SharedHostGuard:
                 f"visitors of {virtual_host.host} reach {', '.join(served.paths)} through the"
                 f" {virtual_host.proxy.noun}"
             )
-            self._notices.keep(served.about.key, ReachedThrough(text))
+            self._notices.record_decision(served.about.key, ReachedThrough(text))
 
 
 def _opens_in_pangolin(before: AccessPolicy, after: AccessPolicy) -> bool:
@@ -630,7 +669,7 @@ def _exposes_unknown_filter(host: HostSubject, unapproved: Unapproved) -> bool:
     """
     if not unapproved.unknown:
         return False
-    reachable_before = unapproved.virtual_host.unknown(host.approved)
+    reachable_before = unapproved.virtual_host.find_unknown_filters(host.approved)
     return bool(set(unapproved.unknown).difference(reachable_before))
 
 
@@ -655,4 +694,4 @@ def _is_on_new_route(route_filter: RouteFilter, before: ProxyEntry | None) -> bo
         return False
     # If strangers already passed this filter at these paths, the route has only been renamed.
     was_passed = ExposedItem.of_filter(route_filter).approvals <= set(before.public)
-    return not was_passed and mark_of(route.about) not in before.public
+    return not was_passed and compute_route_mark(route.about) not in before.public

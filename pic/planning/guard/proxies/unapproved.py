@@ -53,7 +53,7 @@ class ExposedItem:
         return self.token in approved or self.approvals <= approved
 
 
-def still_approved(
+def select_kept_tokens(
     approved: set[str], present: Iterable[ExposedItem], *, is_held: bool
 ) -> set[str]:
     """Return the tokens that the register keeps for a host, given its `approved` tokens.
@@ -105,20 +105,20 @@ class Unapproved:
         # Another namespace must not be able to close the host in this way.
         return any(it.route.about.namespace in self.owners for it in self.on_new_routes)
 
-    def in_words(self, exposes: str) -> str:
+    def describe_items(self, exposes: str) -> str:
         """Return sentences that name the unapproved routes and the unknown filters.
 
         `exposes` is the verb of the first sentence, as in "the Gateway would also expose …".
         """
         sentences = []
         if self.unknown:
-            sentences.append(exposure.unknown_in_words(self.virtual_host, self.unknown))
+            sentences.append(exposure.describe_unknown_filters(self.virtual_host, self.unknown))
         if self.routes:
             routes = " and ".join(it.description for it in self.routes)
             sentences.insert(0, f"the {self.virtual_host.proxy.noun} {exposes} {routes}")
         return ". ".join(sentences)
 
-    def change(self, host: HostSubject, while_held: str) -> GuardedChange:
+    def make_change(self, host: HostSubject, while_held: str) -> GuardedChange:
         """Return the change that exposes these routes and filters.
 
         `while_held` describes the host until the approval, such as "blocked". Digests contain these
@@ -128,13 +128,13 @@ class Unapproved:
         tokens = dict.fromkeys(it.token for it in items)
         # Release 0.2 asked for no approval of an external check or an unread proxy. Its digests
         # still approve the change, so `difference_0_2` is what it hashed, without those tokens.
-        unverified = {it.token for it in self.virtual_host.unverified(OPEN)}
+        unverified = {it.token for it in self.virtual_host.find_unverified_filters(OPEN)}
         tokens_0_2 = [it for it in tokens if it not in unverified]
         return GuardedChange(
             verdict=Verdict.SHARED,
             subject=host,
             difference=(while_held, ", ".join(tokens)),
-            reason=self.in_words("would also expose"),
+            reason=self.describe_items("would also expose"),
             difference_0_2=(while_held, ", ".join(tokens_0_2)),
             tokens=tuple(sorted({token for it in items for token in it.approvals})),
             cause=" and ".join(sorted({it.cause for it in items})),

@@ -12,7 +12,7 @@ from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
 from pic.planning.hosts.controllers.services import ControllerServices
 from pic.planning.hosts.proxies import proxy_service
 from pic.planning.hosts.proxies.middlewares import Middlewares
-from pic.planning.hosts.proxies.routes import of_traefik
+from pic.planning.hosts.proxies.routes import parse_traefik_annotation
 from pic.planning.hosts.proxies.software import TRAEFIK, Classes
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations, selection
@@ -23,38 +23,38 @@ from pic.settings.fields import ControllerEntry
 from pic.settings.parse import Settings
 
 
-def claims_of(snapshot: Snapshot, reader: ClaimReader) -> list[Claim]:
+def collect_claims(snapshot: Snapshot, reader: ClaimReader) -> list[Claim]:
     """Return the claims of the Ingresses that have a controller's class and `enabled: "true"`.
 
     An Ingress that never owns a host, such as a canary or an ACME solver, is recorded as ignored.
     """
-    reader.notices.put(*_unknown_class_warnings(snapshot, reader.settings))
+    reader.notices.put(*_check_controller_classes(snapshot, reader.settings))
     ingresses = _ControllerIngresses(snapshot, reader.settings, reader.notices)
     claims: list[Claim] = []
     for ingress in snapshot.ingresses:
-        controller = selection.controller_of(ingress, reader.settings)
+        controller = selection.find_controller(ingress, reader.settings)
         if controller is None or not selection.opts_in(ingress):
             continue
-        if reason := selection.ignored(ingress):
+        if reason := selection.find_reason_to_ignore(ingress):
             reader.ignored[ingress.key] = Stop(reason, selection.WHY_IGNORED[reason])
             continue
-        for selected in ingresses.hosts(ingress, controller):
-            claims += reader.of(selected)
+        for selected in ingresses.split_by_host(ingress, controller):
+            claims += reader.claim_hosts(selected)
     return claims
 
 
-def _unknown_class_warnings(snapshot: Snapshot, settings: Settings) -> Iterator[Notice]:
+def _check_controller_classes(snapshot: Snapshot, settings: Settings) -> Iterator[Notice]:
     """Yield a warning for each class in `pic:controllers` that the cluster does not know."""
     # Without a cluster and its IngressClasses, pic cannot tell which classes exist.
     if not (snapshot.cluster_id and snapshot.classes):
         return
     known = {it.name for it in snapshot.classes}
     # `unchosen` has the Ingresses that pic reads, but does not take as sources.
-    known.update(map(selection.class_of, (*snapshot.ingresses, *snapshot.unchosen)))
+    known.update(map(selection.get_class_name, (*snapshot.ingresses, *snapshot.unchosen)))
     for controller in settings.controllers:
         if controller.class_name not in known:
             message = (
-                f"{wording.setting('controllers')} names the class {controller.class_name}, but the"
+                f"{wording.name_setting('controllers')} names the class {controller.class_name}, but the"
                 " cluster has no such IngressClass, and no Ingress of that class. Check it for a"
                 " typo"
             )
@@ -74,26 +74,28 @@ class _ControllerIngresses:
         self._middlewares = Middlewares(snapshot.middlewares)
         self._classes = Classes(snapshot)
 
-    def hosts(self, ingress: Ingress, controller: ControllerEntry) -> Iterator[selection.Selected]:
+    def split_by_host(
+        self, ingress: Ingress, controller: ControllerEntry
+    ) -> Iterator[selection.Selected]:
         """Yield a copy of an Ingress for each host, which sends that host to the controller.
 
         A copy has an error for its host if the controller cannot serve as the backend. All problems
         are logged.
         """
         proxy = self._services.proxies[controller.class_name]
-        selected = self._selected(ingress, controller)
-        self._notices.keep(selected.ingress.key, selected)
-        obstacle = self._obstacle(ingress, controller)
+        selected = self._select_ingress(ingress, controller)
+        self._notices.record_decision(selected.ingress.key, selected)
+        obstacle = self._find_obstacle(ingress, controller)
         if not ingress.rules:
             # Without rules there is no host to rewrite, so the Ingress is passed on as it is.
             yield selected
-        for host in dict.fromkeys(names.normalised(rule.host) for rule in ingress.rules):
+        for host in dict.fromkeys(names.normalise_or_keep(rule.host) for rule in ingress.rules):
             proxied = proxy_service.with_proxy_backend(selected, host, proxy, self._schema)
             proxied = proxy_service.with_error(proxied, host, obstacle)
             self._notices.add(ingress, *proxied.problems, *proxied.errors.values())
             yield proxied
 
-    def _selected(self, ingress: Ingress, controller: ControllerEntry) -> selection.Selected:
+    def _select_ingress(self, ingress: Ingress, controller: ControllerEntry) -> selection.Selected:
         """Return an Ingress with its options and tunnel, and warn about reserved annotations.
 
         Reserved annotations, such as `subdomain`, could reach another host at the controller, so
@@ -107,8 +109,10 @@ class _ControllerIngresses:
             )
             self._notices.add(ingress, Problem(Reason.TARGET_CANNOT, message))
         # These tables list the annotations that this controller understands.
-        tables = self._classes.of_ingress(class_name).tables
-        source = replace(ingress, annotations=proxy_service.unreserved(ingress.annotations))
+        tables = self._classes.find_ingress_software(class_name).tables
+        source = replace(
+            ingress, annotations=proxy_service.without_reserved_annotations(ingress.annotations)
+        )
         # The controller still applies its own annotations. Hide them from `options_of`, which would
         # warn that they have no effect.
         without_applied = replace(
@@ -118,14 +122,16 @@ class _ControllerIngresses:
                 it for it in source.foreign_protections if not is_applied(it.key, tables)
             ),
         )
-        options = selection.options_of(without_applied, self._settings)
+        options = selection.parse_options(without_applied, self._settings)
         tunnel = controller.tunnel or self._settings.default_tunnel
-        tunnel_setting = wording.setting("controllers" if controller.tunnel else "defaultTunnel")
+        tunnel_setting = wording.name_setting(
+            "controllers" if controller.tunnel else "defaultTunnel"
+        )
         return selection.Selected(
             replace(source, controller=class_name), options, tunnel, class_name, tunnel_setting
         )
 
-    def _obstacle(self, ingress: Ingress, controller: ControllerEntry) -> Problem | None:
+    def _find_obstacle(self, ingress: Ingress, controller: ControllerEntry) -> Problem | None:
         """Return why no host of an Ingress can be exposed through its controller; else None.
 
         The reasons are a cluster with many tenants and no `pic:hostPolicy`, a controller's Service
@@ -135,36 +141,38 @@ class _ControllerIngresses:
             message = (
                 "pic cannot see every route of an ingress controller, so a namespace could expose"
                 " the internal host of another one by naming it. Set"
-                f" {wording.setting('hostPolicy')}. If a single team uses the cluster, you can"
-                f" instead set {wording.setting('tenants')} to one and"
-                f" {wording.setting('maxWeakened')} to 0"
+                f" {wording.name_setting('hostPolicy')}. If a single team uses the cluster, you can"
+                f" instead set {wording.name_setting('tenants')} to one and"
+                f" {wording.name_setting('maxWeakened')} to 0"
             )
             return Problem(Reason.HOST_NOT_ALLOWED, message)
         if problem := self._services.problems.get(controller.class_name):
             return problem
         is_plain = self._services.proxies[controller.class_name].scheme == "http"
-        if cause := is_plain and self._redirect(ingress, controller):
+        if cause := is_plain and self._find_https_redirect(ingress, controller):
             message = (
                 f"the Ingress redirects to HTTPS ({cause}), but {controller.service} speaks plain"
                 " HTTP, so visitors would be redirected for ever. Name the controller's port for"
-                f" HTTPS in {wording.setting('controllers')}"
+                f" HTTPS in {wording.name_setting('controllers')}"
             )
             return Problem(Reason.BACKEND_INVALID, message)
         return None
 
-    def _redirect(self, ingress: Ingress, controller: ControllerEntry) -> str:
+    def _find_https_redirect(self, ingress: Ingress, controller: ControllerEntry) -> str:
         """Return what redirects the visitors of an Ingress to HTTPS; empty if pic sees nothing.
 
         The result names a Traefik Middleware, an annotation or `spec.tls`. `product` is the kind of
         controller, such as Traefik. It is empty if pic cannot tell, and then all three count.
         """
-        product = self._classes.of_ingress(controller.class_name).name
+        product = self._classes.find_ingress_software(controller.class_name).name
         causes = []
         if product in ("", TRAEFIK):
-            middleware_names = of_traefik(ingress.annotations, "router.middlewares")
-            causes += self._middlewares.redirecting(middleware_names)
+            middleware_names = parse_traefik_annotation(ingress.annotations, "router.middlewares")
+            causes += self._middlewares.find_redirects(middleware_names)
         if product != TRAEFIK:
-            switches = {it: annotations.switch(ingress.annotations, it) for it in HTTPS_REDIRECTS}
+            switches = {
+                it: annotations.parse_switch(ingress.annotations, it) for it in HTTPS_REDIRECTS
+            }
             causes += [key for key, it in switches.items() if it is annotations.Switch.ON]
             # Unlike Traefik, nginx and HAProxy redirect each host that has a certificate.
             if ingress.has_tls and annotations.Switch.OFF not in switches.values():
@@ -172,7 +180,7 @@ class _ControllerIngresses:
         return next(iter(causes), "")
 
 
-def whole_hosts(
+def require_whole_hosts(
     claimed_hosts: Iterable[ClaimedHost],
     _claims: Sequence[Claim],
     _snapshot: Snapshot,
@@ -187,7 +195,7 @@ def whole_hosts(
         # `controller` is empty for a source that goes through none.
         by_controller = {it.ingress.controller: it.ingress for it in claimed.claims}
         if len(by_controller) == 1:
-            yield _all_or_none(claimed, notices)
+            yield _spread_ingress_error(claimed, notices)
             continue
         first, second, *_ = by_controller.values()
         message = (
@@ -197,7 +205,7 @@ def whole_hosts(
         yield claimed.with_error(Problem(Reason.SOURCES_DIFFER, message), notices)
 
 
-def _all_or_none(claimed: ClaimedHost, notices: NoticeLog) -> ClaimedHost:
+def _spread_ingress_error(claimed: ClaimedHost, notices: NoticeLog) -> ClaimedHost:
     """Return a claimed host, with an error on all claims if one Ingress of a controller has one.
 
     The controller would serve the paths of that Ingress all the same, so pic cannot expose only the

@@ -13,7 +13,7 @@ from pic.settings.fields import ControllerEntry
 from pic.settings.parse import Settings
 
 
-def with_services(snapshot: Snapshot, settings: Settings) -> Snapshot:
+def with_assumed_services(snapshot: Snapshot, settings: Settings) -> Snapshot:
     """Return a snapshot with stand-ins for the controllers' Services that pic does not read.
 
     `pic:namespaces` may leave out a controller's namespace. pic then assumes that the Service and
@@ -41,22 +41,22 @@ class ControllerServices:
 
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
         self._settings = settings
-        self._services = with_services(snapshot, settings).services_by_key()
+        self._services = with_assumed_services(snapshot, settings).index_services()
         services_if_read = None if snapshot.services is None else self._services
         self._resolver = Resolver(services_if_read, settings, Absences(snapshot.files))
         self.proxies: dict[str, ProxyService] = {}
         self.problems: dict[str, Problem] = {}
         self._addresses: dict[str, tuple[str, int | None]] = {}
         for controller in settings.controllers:
-            self._add(controller)
+            self._add_controller(controller)
 
-    def classes_at(self, address: str, port: int) -> list[str]:
+    def find_classes_at(self, address: str, port: int) -> list[str]:
         """Return the ingress classes whose controller's Service has this address and port."""
         # A controller that is recorded with the port None matches at every port.
         places = ((address, None), (address, port))
         return [name for name, place in self._addresses.items() if place in places]
 
-    def _add(self, controller: ControllerEntry) -> None:
+    def _add_controller(self, controller: ControllerEntry) -> None:
         """Record the Service, scheme and address of one controller, or why it is unreachable."""
         class_name = controller.class_name
         backend = controller.backend
@@ -77,14 +77,14 @@ class ControllerServices:
             scheme,
             [it.port for it in ports if it.port in (80, 443)],
             to_backends="use an Ingress of the class pangolin",
-            to_http=f"name the controller's port for HTTP in {wording.setting('controllers')}",
+            to_http=f"name the controller's port for HTTP in {wording.name_setting('controllers')}",
         )
         address = f"{backend.service}.{backend.namespace}.svc.{self._settings.cluster_domain}"
         try:
             # The backend names its own namespace. `target.ip` may be a DNS name.
             resolved = self._resolver.resolve(backend, "", scheme).backend
         except BackendError as error:
-            self.problems[class_name] = self._unreachable(controller, error.problem)
+            self.problems[class_name] = self._make_unreachable_problem(controller, error.problem)
             self._addresses[class_name] = address, None
         else:
             # A controller serves its Ingresses on every port, which None stands for. But other
@@ -94,18 +94,18 @@ class ControllerServices:
                 None if resolved.ip == address else resolved.port,
             )
 
-    def _unreachable(self, controller: ControllerEntry, problem: Problem) -> Problem:
+    def _make_unreachable_problem(self, controller: ControllerEntry, problem: Problem) -> Problem:
         """Return the problem of a controller whose Service pic cannot resolve, with a remedy."""
         namespace = controller.backend.namespace
         read_namespaces = self._settings.namespaces
         why = problem.message
-        remedy = f"Correct its service in {wording.setting('controllers')}"
+        remedy = f"Correct its service in {wording.name_setting('controllers')}"
         if read_namespaces and namespace not in read_namespaces:
             why = (
-                f"{wording.setting('namespaces')} leaves out {namespace}, so pic cannot look up the"
+                f"{wording.name_setting('namespaces')} leaves out {namespace}, so pic cannot look up the"
                 " port's name"
             )
-            remedy = f"Give the number of the port in {wording.setting('controllers')}"
+            remedy = f"Give the number of the port in {wording.name_setting('controllers')}"
         message = (
             f"pic cannot reach the ingress controller {controller.class_name}. {why}. {remedy}"
         )

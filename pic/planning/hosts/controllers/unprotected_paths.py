@@ -19,8 +19,8 @@ def find_left_proxy(planned: Resource, inventory: Inventory) -> ProxyEntry | Non
     """
     addresses = {it.ip for it in planned.spec.targets}
     # Behind a Gateway, the live object is in another namespace than the planned one.
-    for live in inventory.ours_for(planned.host):
-        entry = inventory.remembered(planned.host, live.namespace)
+    for live in inventory.get_own_objects(planned.host):
+        entry = inventory.find_registered_entry(planned.host, live.namespace)
         if entry is None or entry.proxy is None or moves.changes_owners(entry, planned):
             continue
         if addresses.isdisjoint(it.ip for it in live.spec.targets):
@@ -28,7 +28,7 @@ def find_left_proxy(planned: Resource, inventory: Inventory) -> ProxyEntry | Non
     return None
 
 
-def claims_adding_paths(
+def select_claims_adding_paths(
     claims: Sequence[Claim], routes: Sequence[Route], planned: Spec, live: LiveResource
 ) -> list[Claim]:
     """Return the claims with a path or a backend that a live host does not serve yet.
@@ -42,23 +42,23 @@ def claims_adding_paths(
         live: What it is.
     """
 
-    def key(backend: Backend) -> tuple[object, ...]:
+    def make_key(backend: Backend) -> tuple[object, ...]:
         # `single` is the older CRD, which has one backend and no paths.
         if planned.single or backend.path is None:
             return backend.ip, backend.port
         return backend.ip, backend.port, backend.match, backend.path
 
-    new_backends = set(map(key, planned.targets))
+    new_backends = set(map(make_key, planned.targets))
     # Until pic has read the host's live paths, all backends count as new. If that keeps the host
     # from changing, pic reads the paths and plans again.
     if live.routing.is_read:
-        new_backends -= set(map(key, live.spec.targets))
+        new_backends -= set(map(make_key, live.spec.targets))
     # pic may rewrite a path before it deploys it, so look for both forms.
-    rewritten = paths.served([it.backend for it in routes])
+    rewritten = paths.with_servable_paths([it.backend for it in routes])
     adding_sources = {
         route.ingress.key
         for route, backend in zip(routes, rewritten, strict=True)
-        if key(route.backend) in new_backends or key(backend) in new_backends
+        if make_key(route.backend) in new_backends or make_key(backend) in new_backends
     }
     # A proxy serves all paths of a host, so pic could not keep a new path from being exposed.
     direct = (it for it in claims if not (it.ingress.gateway or it.ingress.controller))

@@ -42,7 +42,7 @@ def covers(pattern: str, hostname: str) -> bool:
     )
 
 
-def intersection(one: str, other: str) -> str | None:
+def intersect_hostnames(one: str, other: str) -> str | None:
     """Return the more specific of two hostnames; None if they have no host in common."""
     if covers(one, other):
         return other
@@ -135,7 +135,7 @@ class Parents:
         # The routes of a namespace nearly all name the same parent.
         self._attached_listeners = cache(self._find_attached_listeners)
 
-    def attach(
+    def find_attachments(
         self, route: HttpRoute, namespace: str, hostnames: Sequence[str]
     ) -> tuple[list[Attachment], list[Exclusion]]:
         """Return where a route is attached, and why its other hostnames would not be.
@@ -155,14 +155,18 @@ class Parents:
             listeners, refusals = self._attached_listeners(parent, namespace)
             excluded += refusals
             attached += (
-                Attachment(host, listener, listener.trouble or _unaccepted(route, parent, listener))
+                Attachment(
+                    host,
+                    listener,
+                    listener.trouble or _describe_why_unaccepted(route, parent, listener),
+                )
                 for listener in listeners
                 for hostname in hostnames
-                if (host := intersection(hostname, listener.hostname)) is not None
+                if (host := intersect_hostnames(hostname, listener.hostname)) is not None
             )
         return attached, excluded
 
-    def misspelt_parent(self, route: HttpRoute) -> str:
+    def describe_misspelt_parent(self, route: HttpRoute) -> str:
         """Return a warning if a route's parent is one letter away from a Gateway in the settings.
 
         The result is empty if no name is that close, or if both Gateways exist, since then neither
@@ -176,7 +180,7 @@ class Parents:
                 )
                 if not both_exist and is_one_edit(f"{ref.namespace}/{ref.name}", listed.gateway):
                     return (
-                        f"the route names {ref}, but {wording.setting('gateways')} lists"
+                        f"the route names {ref}, but {wording.name_setting('gateways')} lists"
                         f" {listed.gateway}. Check both for a typo"
                     )
         return ""
@@ -194,7 +198,7 @@ class Parents:
             return [], [Exclusion(f"{ref} does not exist", None)]
         # Only a ListenerSet has a parent of its own, which is its Gateway.
         gateway_ref = (parent and parent.parent) or ref
-        gateway_settings = entry_for(gateway_ref, self._listed_gateways)
+        gateway_settings = find_gateway_entry(gateway_ref, self._listed_gateways)
         gateway = self._parents.get(gateway_ref.key)
         if gateway_settings is None:
             return [], []
@@ -204,29 +208,31 @@ class Parents:
             and self._may_lack_gateways
             and Ref(*gateway_ref.key) not in self._absent
         ):
-            gateway = _assumed(gateway_ref)
+            gateway = _make_assumed_gateway(gateway_ref)
             parent = parent or gateway
             self.assumed.add(gateway.source.about)
         if parent is None or gateway is None:
             return [], [Exclusion(f"{gateway_ref} does not exist", gateway_ref)]
         # The Gateway must admit the namespace of a ListenerSet.
         if parent is not gateway and (
-            why := self._refusal(gateway.allowed, gateway_ref.namespace, ref.namespace)
+            why := self._describe_namespace_refusal(
+                gateway.allowed, gateway_ref.namespace, ref.namespace
+            )
         ):
             return [], [
                 Exclusion(
                     f"{ref} is not attached: allowedListeners of {gateway_ref} {why}", gateway_ref
                 )
             ]
-        refusals = dict(self._listeners(parent, ref, namespace))
+        refusals = dict(self._check_listeners(parent, ref, namespace))
         listeners = [
-            _attached_listener(gateway, parent, gateway_settings, it)
+            _make_attached_listener(gateway, parent, gateway_settings, it)
             for it, why in refusals.items()
             if not why
         ]
-        return listeners, [_exclusion(ref, gateway_ref, refusals)]
+        return listeners, [_make_exclusion(ref, gateway_ref, refusals)]
 
-    def _listeners(
+    def _check_listeners(
         self, parent: Gateway, ref: ParentRef, namespace: str
     ) -> Iterator[tuple[Listener, str]]:
         """Yield each listener that a parentRef selects, with why it refuses the route, or ""."""
@@ -238,9 +244,14 @@ class Parents:
             elif not listener.takes_routes:
                 yield listener, "admits no HTTPRoute"
             else:
-                yield listener, self._refusal(listener.allowed, ref.namespace, namespace)
+                yield (
+                    listener,
+                    self._describe_namespace_refusal(listener.allowed, ref.namespace, namespace),
+                )
 
-    def _refusal(self, allowed: Allowed, parent_namespace: str, namespace: str) -> str:
+    def _describe_namespace_refusal(
+        self, allowed: Allowed, parent_namespace: str, namespace: str
+    ) -> str:
         """Return why `allowedRoutes` or `allowedListeners` refuses a namespace; empty if admitted.
 
         `parent_namespace` is that of the Gateway or ListenerSet that has this field.
@@ -253,11 +264,11 @@ class Parents:
             case From.SAME:
                 return "" if namespace == parent_namespace else "admits only its own namespace"
             case From.SELECTOR:
-                return self._unselected(allowed, namespace)
+                return self._describe_selector_mismatch(allowed, namespace)
             case _:
                 assert_never(allowed.origin)
 
-    def _unselected(self, allowed: Allowed, namespace: str) -> str:
+    def _describe_selector_mismatch(self, allowed: Allowed, namespace: str) -> str:
         """Return why a namespace fails the label selector of a listener; empty if it matches."""
         labels = self._labels.get(namespace)
         for term in allowed.selector:
@@ -266,29 +277,31 @@ class Parents:
                 if self.assumes_labels:
                     continue
                 return f"selects by label, and pic cannot read the labels of namespace {namespace}"
-            if not term.holds({**(labels or {}), _NAMESPACE_NAME_LABEL: namespace}):
+            if not term.is_met_by({**(labels or {}), _NAMESPACE_NAME_LABEL: namespace}):
                 return f"does not select namespace {namespace}, by the label {term.key}"
         return ""
 
 
-def entry_for(gateway: ParentRef, entries: Iterable[GatewayEntry]) -> GatewayEntry | None:
+def find_gateway_entry(gateway: ParentRef, entries: Iterable[GatewayEntry]) -> GatewayEntry | None:
     """Return a Gateway's settings: the first item of `pic:gateways` that matches it, or None."""
     name = f"{gateway.namespace}/{gateway.name}"
     matching = (listed for listed in entries if fnmatchcase(name, listed.gateway))
     return next(matching, None) if gateway.kind == GATEWAY else None
 
 
-def _assumed(ref: ParentRef) -> Gateway:
+def _make_assumed_gateway(ref: ParentRef) -> Gateway:
     """Return a stand-in for a Gateway that the files lack. It admits every route."""
     everyone = Allowed(From.ALL)
     listener = Listener(
         ref.section, ref.port or 80, "HTTP", "", everyone, takes_routes=True, trouble=""
     )
-    source = Ingress(ref.namespace, ref.name, names.derived_uid(*ref.key), kind=GATEWAY)
+    source = Ingress(ref.namespace, ref.name, names.derive_uid(*ref.key), kind=GATEWAY)
     return Gateway(source, (listener,), None, everyone, has_status=False, trouble="", addresses=())
 
 
-def _exclusion(ref: ParentRef, gateway: ParentRef, refusals: Mapping[Listener, str]) -> Exclusion:
+def _make_exclusion(
+    ref: ParentRef, gateway: ParentRef, refusals: Mapping[Listener, str]
+) -> Exclusion:
     """Return why a parent refuses a route, or else which hostnames its listeners take.
 
     `refusals` maps each listener that `ref` selects to why it refuses the route, or to "" if it
@@ -304,7 +317,7 @@ def _exclusion(ref: ParentRef, gateway: ParentRef, refusals: Mapping[Listener, s
     return Exclusion(f"{ref}: {'; '.join(reasons)}", gateway, by_hostname=any_admits)
 
 
-def _attached_listener(
+def _make_attached_listener(
     gateway: Gateway, parent: Gateway, settings: GatewayEntry, listener: Listener
 ) -> AttachedListener:
     """Return a listener that admits a route, with the first reason why it does not work now.
@@ -326,14 +339,16 @@ def _attached_listener(
         if listener.trouble:
             title = parent.source.about.title
             reasons.append(f"listener {listener.name} of {title} has {listener.trouble}")
-    hostname = names.normalised(listener.hostname)
+    hostname = names.normalise_or_keep(listener.hostname)
     trouble = next(iter(reasons), "")
     return AttachedListener(
         gateway, settings, listener, hostname, checks_status, trouble, parent.source
     )
 
 
-def _unaccepted(route: HttpRoute, parent: ParentRef, listener: AttachedListener) -> str:
+def _describe_why_unaccepted(
+    route: HttpRoute, parent: ParentRef, listener: AttachedListener
+) -> str:
     """Return why a route must wait for a parent to accept it in its status; else empty."""
     if not listener.checks_status or route.status is None:
         return ""
@@ -341,7 +356,7 @@ def _unaccepted(route: HttpRoute, parent: ParentRef, listener: AttachedListener)
     if not statuses:
         return (
             f"the route's status has no entry for {parent}. Wait for the Gateway's controller, or"
-            f" set status: ignore in {wording.setting('gateways')}"
+            f" set status: ignore in {wording.name_setting('gateways')}"
         )
     # A controller that is gone leaves a stale status behind.
     current_refusals = [status.refusal for status in statuses if not status.stale]

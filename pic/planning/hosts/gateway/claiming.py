@@ -18,7 +18,7 @@ from pic.model.ingress import HttpRoute, Ingress, Key, Owner, Rule, is_granted
 from pic.model.notices import Ignored, Misplaced, Notice, Problem, Reason, Stop
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.plan import Snapshot
-from pic.model.policy import AccessPolicy, declared, has_only_denials, refuses_everyone
+from pic.model.policy import AccessPolicy, has_only_denials, make_declared_policy, refuses_everyone
 from pic.model.proxies import FilterKind
 from pic.planning.desired import RefusedClaim
 from pic.planning.hosts import access_merge
@@ -43,24 +43,28 @@ from pic.planning.sources.selection import (
     SOLVER_LABEL,
     WHY_IGNORED,
     Selected,
-    options_of,
     opts_out,
+    parse_options,
 )
 from pic.settings.fields import GatewayDestination
 from pic.settings.kinds import GATEWAY, LISTENER_SET
 from pic.settings.parse import ForeignProtection, Settings
 
 
-def gateway_defaults(gateway: Ingress) -> dict[str, str | None]:
+def select_gateway_defaults(gateway: Ingress) -> dict[str, str | None]:
     """Return the annotations that routes inherit from a Gateway: pic's own, even if misspelt."""
     return {
         key: value
         for key, value in gateway.annotations.items()
-        if key.startswith(PREFIX) or key in annotations.NAMES or annotations.LOOK_ALIKES.meant(key)
+        if key.startswith(PREFIX)
+        or key in annotations.NAMES
+        or annotations.LOOK_ALIKES.resolve_typo(key)
     }
 
 
-def route_options(route: Ingress, inherited: IngressOptions, settings: Settings) -> IngressOptions:
+def merge_route_options(
+    route: Ingress, inherited: IngressOptions, settings: Settings
+) -> IngressOptions:
     """Return what the annotations of a route ask for, combined with those of its Gateway.
 
     A route can override a default, but it cannot let anyone in whom its Gateway keeps out. If the
@@ -72,12 +76,12 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
         inherited: What the Gateway alone asks for.
         settings: The settings of the stack.
     """
-    own = options_of(route, settings, inherited.access)
+    own = parse_options(route, settings, inherited.access)
     # There is nothing to inherit.
     if inherited is annotations.NO_OPTIONS:
         return own
     asks_to_refuse = any(refuses_everyone(it.access.rules or ()) for it in (own, inherited))
-    own = replace(own, access=replace(own.access, rules=_with_inherited_rules(own, inherited)))
+    own = replace(own, access=replace(own.access, rules=_merge_inherited_rules(own, inherited)))
     # Take the stricter side of each protection. What is unreadable on either side stays so.
     stricter = replace(
         own,
@@ -85,7 +89,7 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
         block_access=own.block_access or inherited.block_access,
         require_login=own.require_login or inherited.require_login,
         # `merged` takes claims, so each set of options is wrapped in a claim without a host.
-        access=access_merge.merged([Claim("", route, it) for it in (own, inherited)]),
+        access=access_merge.merge_access([Claim("", route, it) for it in (own, inherited)]),
         unusable=own.unusable or inherited.unusable,
         credential_unreadable=own.credential_unreadable or inherited.credential_unreadable,
         protection_unreadable=own.protection_unreadable or inherited.protection_unreadable,
@@ -102,7 +106,7 @@ def route_options(route: Ingress, inherited: IngressOptions, settings: Settings)
     return replace(stricter, problems=(*problems, *conflict))
 
 
-def _with_inherited_rules(
+def _merge_inherited_rules(
     route: IngressOptions, gateway: IngressOptions
 ) -> tuple[AccessRule, ...] | None:
     """Return the rules of a route, joined with its Gateway's if one of the lists only denies.
@@ -116,8 +120,8 @@ def _with_inherited_rules(
         return own
     if has_only_denials(inherited):
         return tuple(dict.fromkeys((*inherited, *(own or ()))))
-    route_login = _login(route)
-    gateway_login = _login(gateway)
+    route_login = _make_login_policy(route)
+    gateway_login = _make_login_policy(gateway)
     has_own_login = route_login.has_login and route_login != gateway_login
     skips_login = has_own_login and any(it.action == ALLOW for it in inherited)
     if own and has_only_denials(own) and not skips_login:
@@ -125,9 +129,11 @@ def _with_inherited_rules(
     return own
 
 
-def _login(options: IngressOptions) -> AccessPolicy:
+def _make_login_policy(options: IngressOptions) -> AccessPolicy:
     """Return the login that some annotations ask for, as a policy without rules or a block."""
-    login = declared(replace(options.access, rules=None), sso=options.sso, blocked=False)
+    login = make_declared_policy(
+        replace(options.access, rules=None), sso=options.sso, blocked=False
+    )
     return replace(login, unseen_login=options.require_login and not login.has_login)
 
 
@@ -144,7 +150,7 @@ def with_gateway_protections(
     pic's own annotations already decide who gets in.
     """
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
-    if ignoring or foreign_annotations.is_decided(options, route.annotations):
+    if ignoring or foreign_annotations.is_access_decided(options, route.annotations):
         return options
     # A `Misplaced` names one protection for a warning, and `on` is the object that has it.
     filters = list(route.filters)
@@ -153,7 +159,7 @@ def with_gateway_protections(
         for parent in (listener.gateway.source, listener.parent):
             # `section` is the listener to which a filter applies, or empty for all listeners.
             filters += (it for it in parent.filters if it.section in ("", listener.spec.name))
-            annotated = foreign_annotations.protecting(
+            annotated = foreign_annotations.select_unreplaced_protections(
                 foreign_annotations.read(parent.annotations), options, {}
             )
             bypassed |= {
@@ -205,11 +211,11 @@ class RouteClaims:
         self._behind_gateways = [
             it for it in self._inventory.ours if it.labels.get(names.KIND_LABEL) == names.GATEWAY
         ]
-        self._unread_policy_error = direct.unread_policies(snapshot)
+        self._unread_policy_error = direct.find_unread_policy_problem(snapshot)
         # For each Gateway: the annotations that its routes inherit, and the options they give.
         self._defaults: dict[Key | None, tuple[dict[str, str | None], IngressOptions]] = {
             it.key: (
-                gateway_defaults(it),
+                select_gateway_defaults(it),
                 annotations.read(it.annotations, it.labels, it.namespace),
             )
             for it in (gateway.source for gateway in snapshot.gateways)
@@ -219,28 +225,30 @@ class RouteClaims:
         self._split_routes_error = cache(self._find_split_routes_error)
         self._not_served_error = cache(self._find_not_served_error)
 
-    def all(self) -> list[Claim]:
+    def collect(self) -> list[Claim]:
         """Return the claims of all routes, and warn about each route that is not attached.
 
         An attached route claims its hosts. A wildcard route adds its protection to the hosts of
         other routes. A detached route, which no listener admits, only keeps its live hosts.
         """
-        routes = list(self._routes())
+        routes = list(self._select_routes())
         for gateway in self._parents.assumed:
             self._notices.put(Notice(Reason.NOT_IN_FILES, gateway, _GATEWAY_ASSUMED_MESSAGE))
         for route in routes:
             for attachment in route.attached:
                 self._by_host[attachment.host].append((route.source, attachment))
         # Each step needs the claims that the step before has found for all routes.
-        by_route = [list(self._of_attached(route)) for route in routes]
+        by_route = [list(self._claim_attached_hosts(route)) for route in routes]
         gateway_by_host = {
             it.host: it.ingress.gateway for it in chain(*by_route) if it.ingress.gateway
         }
         for route, claims in zip(routes, by_route, strict=True):
-            claims.extend(self._of_wildcard(route, gateway_by_host))
+            claims.extend(self._claim_wildcard_hosts(route, gateway_by_host))
         claimed_by_owners = {it.host for it in chain(*by_route) if self._is_by_owner(it)}
         for route, claims in zip(routes, by_route, strict=True):
-            claims.extend(self._of_detached(route, {it.host for it in claims}, claimed_by_owners))
+            claims.extend(
+                self._claim_detached_hosts(route, {it.host for it in claims}, claimed_by_owners)
+            )
         return list(chain(*by_route))
 
     def _is_by_owner(self, claim: Claim) -> bool:
@@ -250,31 +258,31 @@ class RouteClaims:
         """
         if claim.ingress.gateway is None:
             return False
-        tenants = self._inventory.remembered_tenants(claim.host)
-        return not tenants or claim.is_of(tenants)
+        tenants = self._inventory.find_registered_tenants(claim.host)
+        return not tenants or claim.is_from(tenants)
 
-    def _routes(self) -> Iterator[_Route]:
+    def _select_routes(self) -> Iterator[_Route]:
         """Yield the HTTPRoutes that pic plans, and record why it ignores each of the others."""
         for source in self._snapshot.ingresses:
             spec = source.route
             if spec is None:
                 continue
             # The empty hostname stands for any host.
-            hostnames = [names.normalised(rule.host) for rule in source.rules] or [""]
-            attached, excluded = self._parents.attach(spec, source.namespace, hostnames)
+            hostnames = [names.normalise_or_keep(rule.host) for rule in source.rules] or [""]
+            attached, excluded = self._parents.find_attachments(spec, source.namespace, hostnames)
             route = _Route(source, spec, hostnames, attached, excluded)
             # A route may have its host from the listener.
             for attachment in attached:
                 self._reader.named_by[attachment.host].append(source)
-            if stop := _ignored(route):
+            if stop := _find_reason_to_ignore(route):
                 self._reader.ignored[source.key] = stop
                 # Without an exclusion, the route names no Gateway that the settings list.
-                if not excluded and (typo := self._parents.misspelt_parent(spec)):
+                if not excluded and (typo := self._parents.describe_misspelt_parent(spec)):
                     self._notices.add(source, Problem(Reason.ROUTE_NOT_ATTACHED, typo))
             else:
                 yield route
 
-    def _of_attached(self, route: _Route) -> Iterator[Claim]:
+    def _claim_attached_hosts(self, route: _Route) -> Iterator[Claim]:
         """Yield a route's claims on the hosts for which a listener admits it, Gateway by Gateway.
 
         With `target: gateway`, the backend of each host is the Gateway's Service. Otherwise it is
@@ -288,16 +296,16 @@ class RouteClaims:
             # Any listener will do, since all have the same Gateway. `listener.entry` has the
             # settings of that Gateway from `pic:gateways`.
             listener = next(iter(by_host.values()))[0].listener
-            selected = self._as_ingress(route, listener, by_host)
+            selected = self._convert_to_ingress(route, listener, by_host)
             if selected.options.enabled is Switch.OFF:
                 self._reader.ignored[route.source.key] = DISABLED
             elif listener.entry.target is GatewayDestination.GATEWAY:
                 for host, attached in by_host.items():
-                    yield from self._through_gateway(
+                    yield from self._claim_through_gateway(
                         selected, host, [it.listener for it in attached]
                     )
             else:
-                yield from map(self._with_unread_policy_error, self._claim(selected))
+                yield from map(self._with_unread_policy_error, self._claim_hosts(selected))
 
     def _with_unread_policy_error(self, claim: Claim) -> Claim:
         """Return a claim, with an error if its new host may be protected in a way pic cannot see.
@@ -312,17 +320,19 @@ class RouteClaims:
             or settings.foreign_protection is not ForeignProtection.HOLD
         ):
             return claim
-        if settings.default_login or foreign_annotations.is_decided(
+        if settings.default_login or foreign_annotations.is_access_decided(
             claim.options, claim.ingress.annotations
         ):
             return claim
-        if claim.error or self._inventory.ours_for(claim.host):
+        if claim.error or self._inventory.get_own_objects(claim.host):
             return claim
         problem = replace(self._unread_policy_error, host=claim.host)
         self._notices.add(claim.ingress, problem)
         return replace(claim, error=problem)
 
-    def _of_wildcard(self, route: _Route, gateways: Mapping[str, Owner]) -> Iterator[Claim]:
+    def _claim_wildcard_hosts(
+        self, route: _Route, gateways: Mapping[str, Owner]
+    ) -> Iterator[Claim]:
         """Yield the claims of a protected route for `*.example.com` on other routes' hosts.
 
         The Gateway serves the wildcard route at those hosts too, so its login must apply there.
@@ -330,25 +340,27 @@ class RouteClaims:
         only adds protection to the host of another route.
         """
         for pattern, listener, _ in route.attached:
-            if is_pattern(pattern) and _protects(route.source):
-                selected = self._as_ingress(route, listener, {})
+            if is_pattern(pattern) and _asks_for_protection(route.source):
+                selected = self._convert_to_ingress(route, listener, {})
                 for host, gateway in gateways.items():
                     if gateway == listener.gateway.source.owner and covers(pattern, host):
-                        claims = self._through_gateway(selected, host, [listener])
+                        claims = self._claim_through_gateway(selected, host, [listener])
                         yield from (replace(it, by_wildcard=True) for it in claims)
 
-    def _claim(self, selected: Selected) -> Iterator[Claim]:
+    def _claim_hosts(self, selected: Selected) -> Iterator[Claim]:
         """Yield the claims of a selected route, and log its problems and its Gateway."""
         source = selected.ingress
         # `pic explain` shows this record.
-        self._notices.keep(source.key, selected)
+        self._notices.record_decision(source.key, selected)
         self._notices.add(source, *selected.problems, *selected.errors.values())
-        for claim in self._reader.of(selected):
+        for claim in self._reader.claim_hosts(selected):
             # The `class_name` of a route is its Gateway, as `namespace/name`.
             self._reader.gateways[source.home, claim.host].add(selected.class_name)
             yield claim
 
-    def _as_ingress(self, route: _Route, listener: AttachedListener, by_host: ByHost) -> Selected:
+    def _convert_to_ingress(
+        self, route: _Route, listener: AttachedListener, by_host: ByHost
+    ) -> Selected:
         """Return an HTTPRoute in the form of a selected Ingress, for one of its Gateways.
 
         It has a rule for each host in `by_host`, and the Gateway's default annotations and tunnel.
@@ -362,14 +374,16 @@ class RouteClaims:
         paths = tuple(path for rule in route.spec.rules for path in rule.paths)
         source = replace(
             route.source,
-            annotations=self._annotations(route.source, listener),
+            annotations=self._select_annotations(route.source, listener),
             rules=tuple(Rule(host, paths) for host in by_host),
         )
-        (source, options, inherited) = self._inheriting(source, gateway.key)
+        (source, options, inherited) = self._inherit_gateway_defaults(source, gateway.key)
         errors = {}
         if gateway_settings.target is GatewayDestination.ROUTES:
-            errors = dict(self._host_errors(route, by_host))
-            options = direct.options(options, route.spec, gateway_settings, self._snapshot.schema)
+            errors = dict(self._find_host_errors(route, by_host))
+            options = direct.complete_route_options(
+                options, route.spec, gateway_settings, self._snapshot.schema
+            )
             listeners = (it.listener for attached in by_host.values() for it in attached)
             options = with_gateway_protections(options, source, listeners, self._settings)
         return Selected(
@@ -377,22 +391,24 @@ class RouteClaims:
             options,
             class_tunnel=gateway_settings.tunnel or self._settings.default_tunnel,
             class_name=f"{gateway.namespace}/{gateway.name}",
-            class_origin=wording.setting(
+            class_origin=wording.name_setting(
                 "gateways" if gateway_settings.tunnel else "defaultTunnel"
             ),
             errors=errors,
             inherited=inherited,
         )
 
-    def _inheriting(
+    def _inherit_gateway_defaults(
         self, route: Ingress, gateway: Key | None
     ) -> tuple[Ingress, IngressOptions, Mapping[str, str | None]]:
         """Return a route with its Gateway's defaults, what both ask for, and those defaults."""
         inherited, asked = self._defaults.get(gateway, ({}, annotations.NO_OPTIONS))
         route = replace(route, annotations={**inherited, **route.annotations})
-        return route, route_options(route, asked, self._settings), inherited
+        return route, merge_route_options(route, asked, self._settings), inherited
 
-    def _annotations(self, source: Ingress, listener: AttachedListener) -> Mapping[str, str | None]:
+    def _select_annotations(
+        self, source: Ingress, listener: AttachedListener
+    ) -> Mapping[str, str | None]:
         """Return the annotations of a route that count at a listener.
 
         With `target: routes`, all of them count. With `target: gateway`, the reserved ones, such as
@@ -404,20 +420,20 @@ class RouteClaims:
         for key in proxy_service.RESERVED & source.annotations.keys():
             message = f"{key} has no effect with target: gateway. Use a filter or spec.hostnames"
             self._notices.add(source, Problem(Reason.TARGET_CANNOT, message))
-        return proxy_service.unreserved(source.annotations)
+        return proxy_service.without_reserved_annotations(source.annotations)
 
-    def _host_errors(self, route: _Route, by_host: ByHost) -> Iterator[tuple[str, Problem]]:
+    def _find_host_errors(self, route: _Route, by_host: ByHost) -> Iterator[tuple[str, Problem]]:
         """Yield each host of a route that `target: routes` cannot expose now, with the reason.
 
         The reason is the first of these: Pangolin cannot apply the route's rules, the Gateway does
         not serve the host yet, or the host's routes are spread over several ports.
         """
         namespace = route.source.namespace
-        rule_error = direct.problem(route.spec, namespace, self._snapshot)
+        rule_error = direct.find_route_problem(route.spec, namespace, self._snapshot)
         for host, attached in by_host.items():
             if (
                 problem := rule_error
-                or _waiting(attached)
+                or _find_reason_to_wait(attached)
                 or self._split_routes_error(host, namespace)
             ):
                 yield host, replace(problem, host=host)
@@ -437,9 +453,9 @@ class RouteClaims:
         if all_routes in by_port.values():
             return None
         what = f"spec.parentRefs: {host} has different routes at {' and '.join(sorted(by_port))}"
-        return direct.unsupported(what, "attach all of them to one listener")
+        return direct.make_unsupported_problem(what, "attach all of them to one listener")
 
-    def _through_gateway(
+    def _claim_through_gateway(
         self, selected: Selected, host: str, listeners: Sequence[AttachedListener]
     ) -> Iterator[Claim]:
         """Yield the claim of a route on a host, with the Service of its Gateway as the backend.
@@ -450,14 +466,16 @@ class RouteClaims:
         """
         proxied = self._backends.with_backend(selected, host, listeners)
         problem = self._not_served_error(host, listeners[0].gateway.source.key)
-        return self._claim(proxy_service.with_error(proxied, host, problem))
+        return self._claim_hosts(proxy_service.with_error(proxied, host, problem))
 
     def _find_not_served_error(self, host: str, gateway: Key) -> Problem | None:
         """Return why a Gateway serves none of a host's routes yet; None if it serves any."""
         attached = (it for _, it in self._by_host[host])
-        return _waiting([it for it in attached if it.listener.gateway.source.key == gateway])
+        return _find_reason_to_wait(
+            [it for it in attached if it.listener.gateway.source.key == gateway]
+        )
 
-    def _of_detached(
+    def _claim_detached_hosts(
         self, route: _Route, claimed: Collection[str], claimed_by_owners: Collection[str]
     ) -> Iterator[Claim]:
         """Warn about a route's hostnames that no listener takes, and yield claims that keep them.
@@ -486,7 +504,7 @@ class RouteClaims:
         # `source.gateway` is set if the live host goes through a Gateway.
         kept = {
             host: source
-            for host, source in self._live_hosts(route, detached_hostnames, exclusions)
+            for host, source in self._find_live_hosts(route, detached_hostnames, exclusions)
             if host not in claimed
             and (not source.gateway or self._may_keep(source, host, claimed_by_owners))
         }
@@ -495,7 +513,7 @@ class RouteClaims:
         }
         gateways = (it.source for it in self._snapshot.gateways if not it.parent)
         refusing_gateways = [it for it in gateways if (it.namespace, it.name) in refusing_names]
-        if any(map(_protects, (route.source, *refusing_gateways))):
+        if any(map(_asks_for_protection, (route.source, *refusing_gateways))):
             # The route should be protected, so it also stops a new host that another source claims.
             # Otherwise that host would be public until the next run.
             # With that source's Gateway, both claim the same resource.
@@ -509,8 +527,8 @@ class RouteClaims:
         # A Gateway protects the hosts of a route also while it refuses that route.
         keys: list[Key | None] = [it.key for it in refusing_gateways]
         for host, gateway in product(kept, keys or [None]):
-            source, options, _ = self._inheriting(kept[host], gateway)
-            yield from self._reader.holding(source, options, host, problem)
+            source, options, _ = self._inherit_gateway_defaults(kept[host], gateway)
+            yield from self._reader.claim_host_with_error(source, options, host, problem)
 
     def _may_keep(self, source: Ingress, host: str, claimed_by_owners: Collection[str]) -> bool:
         """Say whether a route that no listener admits may keep a live host behind a Gateway.
@@ -519,9 +537,9 @@ class RouteClaims:
         owner's attached route claims the host anyway: the detached route must then be in an owner's
         namespace and ask for a protection.
         """
-        tenants = self._inventory.remembered_tenants(host)
+        tenants = self._inventory.find_registered_tenants(host)
         if host in claimed_by_owners:
-            return source.namespace in tenants and _protects(source)
+            return source.namespace in tenants and _asks_for_protection(source)
         return source.namespace in tenants or not tenants
 
     def _report_detached(
@@ -544,9 +562,9 @@ class RouteClaims:
             self._reader.ignored[source.key] = Stop(Ignored.OTHER_GATEWAY, problem.message)
             return
         # The route gets no tunnel, and its Gateways stand in for an ingress class.
-        selected = Selected(source, options_of(source, self._settings), "", ", ".join(gateways))
+        selected = Selected(source, parse_options(source, self._settings), "", ", ".join(gateways))
         if not route.attached:
-            self._notices.keep(source.key, selected)
+            self._notices.record_decision(source.key, selected)
         # A route with a wildcard, or without hostnames, does not spell out the hosts that it keeps.
         hosts = dict.fromkeys((*filter(None, detached_hostnames), *sorted(kept)))
         self._notices.put(Notice(problem.reason, source.about, problem.message, hosts=tuple(hosts)))
@@ -554,7 +572,7 @@ class RouteClaims:
             if not any(covers(name, host) for host in kept):
                 self._reader.refused.append(RefusedClaim(source, name, problem))
 
-    def _live_hosts(
+    def _find_live_hosts(
         self, route: _Route, detached_hostnames: Sequence[str], exclusions: Sequence[Exclusion]
     ) -> Iterator[tuple[str, Ingress]]:
         """Yield each live host that may belong to a detached route, together with the route.
@@ -569,9 +587,9 @@ class RouteClaims:
         # has changed, the hosts change with it.
         is_refused_by_parent = not all(it.by_hostname for it in exclusions)
         patterns = list(filter(is_pattern, route.hostnames)) if is_refused_by_parent else []
-        owned = inventory.owned_by(source.key)
+        owned = inventory.get_source_objects(source.key)
         for_wildcards = [*owned, *self._behind_gateways] if patterns else []
-        matched = [live for name in detached_hostnames for live in inventory.ours_for(name)]
+        matched = [live for name in detached_hostnames for live in inventory.get_own_objects(name)]
         matched += [it for it in for_wildcards if any(covers(name, it.host) for name in patterns)]
         # An annotation may have renamed the route's hosts, perhaps on a Gateway that is gone.
         owns_no_named_host = not any(
@@ -588,12 +606,12 @@ class RouteClaims:
                 yield live.host, replace(source, gateway=gateway)
             elif live.namespace == source.namespace:
                 yield live.host, source
-            elif gateway and source.namespace in inventory.remembered_tenants(live.host):
+            elif gateway and source.namespace in inventory.find_registered_tenants(live.host):
                 # The owner has turned to another Gateway, which does not take the route yet.
                 yield live.host, replace(source, gateway=gateway)
 
 
-def _protects(source: Ingress) -> bool:
+def _asks_for_protection(source: Ingress) -> bool:
     """Say whether the annotations of a route or a Gateway ask for any protection."""
     options = annotations.read(source.annotations, source.labels)
     # An unreadable annotation for a password or the like still asks for protection.
@@ -616,11 +634,11 @@ def _may_be_from(exclusion: Exclusion, gateway: Owner) -> bool:
     # `gateway.name` may come from a label, so compare names in the form of a label value.
     return (
         refusing is None
-        or (refusing.namespace, names.label_value(refusing.name)) == namespace_and_name
+        or (refusing.namespace, names.make_label_value(refusing.name)) == namespace_and_name
     )
 
 
-def _ignored(route: _Route) -> Stop | None:
+def _find_reason_to_ignore(route: _Route) -> Stop | None:
     """Return why pic ignores an HTTPRoute; None if pic plans it."""
     # `excluded` has an item for each parent in `pic:gateways`, even for one that admits the route.
     # So it is empty only if the route has no such parent.
@@ -629,7 +647,7 @@ def _ignored(route: _Route) -> Stop | None:
         if not parents:
             message = "the route has no parentRefs"
         elif any(it.kind in (GATEWAY, LISTENER_SET) for it in route.spec.parents):
-            message = f"{wording.setting('gateways')} does not list {parents}"
+            message = f"{wording.name_setting('gateways')} does not list {parents}"
         else:
             message = f"pic reads Gateways and ListenerSets, but not {parents}"
         return Stop(Ignored.OTHER_GATEWAY, message)
@@ -640,19 +658,19 @@ def _ignored(route: _Route) -> Stop | None:
     return None if route.spec.rules else _ONLY_REDIRECTS
 
 
-def _waiting(attached: Sequence[Attachment]) -> Problem | None:
+def _find_reason_to_wait(attached: Sequence[Attachment]) -> Problem | None:
     """Return why a host is not served yet; None if any listener serves it, or none is attached."""
     # `waiting` is the reason at one listener, or "" if that one serves the host. `min` prefers "".
     why = min((it.waiting for it in attached), default="")
     return Problem(Reason.ROUTE_NOT_ATTACHED, why) if why else None
 
 
-def claims_of(snapshot: Snapshot, reader: ClaimReader) -> list[Claim]:
+def collect_claims(snapshot: Snapshot, reader: ClaimReader) -> list[Claim]:
     """Return the claims of all routes."""
-    return RouteClaims(snapshot, reader).all()
+    return RouteClaims(snapshot, reader).collect()
 
 
-def whole_hosts(
+def require_whole_hosts(
     claimed_hosts: Iterable[ClaimedHost],
     claims: Sequence[Claim],
     snapshot: Snapshot,
@@ -678,7 +696,7 @@ def whole_hosts(
         failed = [
             it for it in with_errors.get(claimed.host, ()) if _may_fail_host(it, home, snapshot)
         ]
-        problem = _error_of_oldest(failed) if failed else _differing_headers(claimed)
+        problem = _make_waiting_problem(failed) if failed else _find_header_conflict(claimed)
         yield claimed.with_error(problem, notices) if problem else claimed
 
 
@@ -689,14 +707,14 @@ def _may_fail_host(claim: Claim, home: str, snapshot: Snapshot) -> bool:
     Otherwise any tenant could stop the host.
     """
     source = claim.ingress
-    backends = direct.backends(source.route) if source.route else ()
+    backends = direct.list_service_backends(source.route) if source.route else ()
     return source.home == home or any(
         it.namespace == home and is_granted(it, source.namespace, snapshot.grants)
         for _, it in backends
     )
 
 
-def _error_of_oldest(claims: Sequence[Claim]) -> Problem:
+def _make_waiting_problem(claims: Sequence[Claim]) -> Problem:
     """Return the problem that makes a host wait for the oldest of these claims with an error."""
     return next(
         Problem(it.error.reason, f"the host waits for {it.ingress.about.title}: {it.error.message}")
@@ -705,25 +723,25 @@ def _error_of_oldest(claims: Sequence[Claim]) -> Problem:
     )
 
 
-def _differing_headers(claimed: ClaimedHost) -> Problem | None:
+def _find_header_conflict(claimed: ClaimedHost) -> Problem | None:
     """Return a problem if rules set different headers: Pangolin sets them for a whole host."""
     # A host behind a Gateway does not count, because the Gateway sets the headers itself.
     routes = (it.ingress.route for it in claimed.claims if not it.ingress.gateway)
     filtered = (rule for it in routes if it for rule in it.rules if rule.filters)
-    # `for_host` has the headers that a rule sets, and equals `NO_ACCESS` if it sets none.
-    if all(rule.for_host == NO_ACCESS for rule in filtered):
+    # `host_access` has the headers that a rule sets, and equals `NO_ACCESS` if it sets none.
+    if all(rule.host_access == NO_ACCESS for rule in filtered):
         return None
     place_by_headers = {
-        headers: place for claim in claimed.claims for headers, place in _headers(claim)
+        headers: place for claim in claimed.claims for headers, place in _list_rule_headers(claim)
     }
     if len(place_by_headers) == 1:
         return None
     first, second, *_ = place_by_headers.values()
     what = f"{first} and {second} set different headers, but Pangolin sets them for a whole host"
-    return direct.unsupported(what, "give all rules the same headers")
+    return direct.make_unsupported_problem(what, "give all rules the same headers")
 
 
-def _headers(claim: Claim) -> Iterator[tuple[object, str]]:
+def _list_rule_headers(claim: Claim) -> Iterator[tuple[object, str]]:
     """Yield the headers that each rule of a claim sets, with the rule's place for a message.
 
     The headers come as an `Access` value, which is only compared. An Ingress has no filters, so it
@@ -735,4 +753,4 @@ def _headers(claim: Claim) -> Iterator[tuple[object, str]]:
         yield Access(pass_through=OptionValues({HOST_HEADER: host})), source.about.title
         return
     for rule in source.route.rules:
-        yield rule.for_host, f"{rule.where}.filters of {source.about.title}"
+        yield rule.host_access, f"{rule.where}.filters of {source.about.title}"

@@ -10,7 +10,7 @@ from pic.model.ingress import UNLISTED, HttpRoute, PathType, ServiceBackend, is_
 from pic.model.notices import Problem, Reason
 from pic.model.operators import Schema
 from pic.model.plan import Snapshot
-from pic.planning.sources.annotations import PREFIX, IngressOptions, listed
+from pic.planning.sources.annotations import PREFIX, IngressOptions, format_first_names
 from pic.settings import kinds
 from pic.settings.fields import GatewayEntry
 
@@ -38,16 +38,18 @@ _MOST_SHOWN = 80
 _MOST_HEADERS = 10
 
 
-def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
+def find_route_problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
     """Return the first reason why Pangolin cannot apply all rules of a route; None if it can."""
     # `mistakes` are what the API server would refuse, each as a reason and a message.
     if mistakes := [it for rule in route.rules for it in rule.mistakes]:
         return Problem(*mistakes[0])
     if fields := [field for rule in route.rules for field in rule.unsupported]:
-        return unsupported(f"Pangolin does not support {listed(fields, _MOST_FIELDS)}")
-    if beyond_operator := _beyond_operator(route, snapshot.schema):
-        what = f"the Pangolin operator does not support {listed(beyond_operator, _MOST_FIELDS)}"
-        return unsupported(what, wording.choose_api())
+        return make_unsupported_problem(
+            f"Pangolin does not support {format_first_names(fields, _MOST_FIELDS)}"
+        )
+    if beyond_operator := _list_fields_beyond_operator(route, snapshot.schema):
+        what = f"the Pangolin operator does not support {format_first_names(beyond_operator, _MOST_FIELDS)}"
+        return make_unsupported_problem(what, wording.advise_api())
     # Refuse the route only if Pangolin is known to lack the feature. An offline review has not
     # asked Pangolin, and must still show the host.
     lacks_response_headers = (
@@ -58,15 +60,15 @@ def problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | N
     ):
         what = (
             "this version of Pangolin does not support the ResponseHeaderModifier of"
-            f" {listed(places, _MOST_FIELDS)}"
+            f" {format_first_names(places, _MOST_FIELDS)}"
         )
-        return unsupported(what, "upgrade Pangolin to 1.24 or later")
-    return _of_backends(route, namespace, snapshot)
+        return make_unsupported_problem(what, "upgrade Pangolin to 1.24 or later")
+    return _find_backend_problem(route, namespace, snapshot)
 
 
-def _of_backends(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
+def _find_backend_problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
     """Return a problem if a backend lacks a ReferenceGrant or has a BackendTLSPolicy; else None."""
-    for where, backend in backends(route):
+    for where, backend in list_service_backends(route):
         if not is_granted(backend, namespace, snapshot.grants):
             message = (
                 f"{where}.backendRefs: no ReferenceGrant in namespace {backend.namespace} lets"
@@ -76,13 +78,13 @@ def _of_backends(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Proble
     if route.tls_policies:
         message = (
             "pic cannot make Pangolin verify the certificate of a backend, as required by"
-            f" {listed(route.tls_policies, _MOST_FIELDS)}. To fix this, {_proxy_remedy()}"
+            f" {format_first_names(route.tls_policies, _MOST_FIELDS)}. To fix this, {_describe_proxy_remedy()}"
         )
         return Problem(Reason.ROUTE_UNSUPPORTED, message)
     return None
 
 
-def unread_policies(snapshot: Snapshot) -> Problem | None:
+def find_unread_policy_problem(snapshot: Snapshot) -> Problem | None:
     """Return a problem if pic could not list a protecting kind, such as SecurityPolicy."""
     # The name `UNLISTED` is a placeholder for all objects of a kind that pic could not list.
     unread = {
@@ -98,12 +100,14 @@ def unread_policies(snapshot: Snapshot) -> Problem | None:
     return Problem(Reason.FOREIGN_PROTECTION, message)
 
 
-def unsupported(what: str, remedy: str = "change the route") -> Problem:
+def make_unsupported_problem(what: str, remedy: str = "change the route") -> Problem:
     """Return the problem of a route that Pangolin cannot express, with the two remedies."""
-    return Problem(Reason.ROUTE_UNSUPPORTED, f"{what}. To fix this, {remedy}, or {_proxy_remedy()}")
+    return Problem(
+        Reason.ROUTE_UNSUPPORTED, f"{what}. To fix this, {remedy}, or {_describe_proxy_remedy()}"
+    )
 
 
-def options(
+def complete_route_options(
     annotated: IngressOptions, route: HttpRoute, gateway_settings: GatewayEntry, schema: Schema
 ) -> IngressOptions:
     """Return a route's options, with its Gateway's scheme and the headers that its rules set.
@@ -117,21 +121,21 @@ def options(
     problems = list(annotated.problems)
     if gateway_settings.scheme and not result.scheme:
         result = replace(result, scheme=gateway_settings.scheme.value)
-    # Pangolin sets headers for a whole host, so the first rule's headers (`for_host`) stand for
-    # all. The module `whole_hosts` checks that the other rules agree.
-    if schema.access and first_rule.filters and first_rule.for_host != NO_ACCESS:
-        result = replace(result, access=first_rule.for_host.filled_from(result.access))
-        problems += _variable_warnings(route)
+    # Pangolin sets headers for a whole host, so the first rule's headers (`host_access`) stand for
+    # all. The module `require_whole_hosts` checks that the other rules agree.
+    if schema.access and first_rule.filters and first_rule.host_access != NO_ACCESS:
+        result = replace(result, access=first_rule.host_access.with_defaults(result.access))
+        problems += _check_header_variables(route)
     if fields := [field for rule in route.rules for field in rule.ignored]:
         message = (
-            f"Pangolin does not support {listed(fields, _MOST_FIELDS)}, so pic leaves that out for"
+            f"Pangolin does not support {format_first_names(fields, _MOST_FIELDS)}, so pic leaves that out for"
             " this host"
         )
         problems.append(Problem(Reason.TARGET_CANNOT, message))
     return replace(result, problems=tuple(problems))
 
 
-def _variable_warnings(route: HttpRoute) -> Iterator[Problem]:
+def _check_header_variables(route: HttpRoute) -> Iterator[Problem]:
     """Yield a warning for each header of a route that has a variable, such as `%REQ(x-id)%`.
 
     A Gateway would fill it in, but Pangolin sends it as text. The route is not refused, because a
@@ -148,12 +152,12 @@ def _variable_warnings(route: HttpRoute) -> Iterator[Problem]:
         message = (
             f"header {name[:_MOST_SHOWN]} has the variable {variable[:_MOST_SHOWN]}, which"
             " Pangolin does not fill in and sends as text. If the Gateway should fill it in, set"
-            f" target: gateway in {wording.setting('gateways')}"
+            f" target: gateway in {wording.name_setting('gateways')}"
         )
         yield Problem(Reason.TARGET_CANNOT, message)
 
 
-def backends(route: HttpRoute) -> Iterator[tuple[str, ServiceBackend]]:
+def list_service_backends(route: HttpRoute) -> Iterator[tuple[str, ServiceBackend]]:
     """Yield each Service backend of a route, after the field path of its rule."""
     for rule in route.rules:
         # All paths of a rule have the same backends. `others` has those after the first.
@@ -162,7 +166,7 @@ def backends(route: HttpRoute) -> Iterator[tuple[str, ServiceBackend]]:
                 yield rule.where, backend
 
 
-def _beyond_operator(route: HttpRoute, schema: Schema) -> list[str]:
+def _list_fields_beyond_operator(route: HttpRoute, schema: Schema) -> list[str]:
     """Return the fields of a route that the Pangolin operator's CRD cannot express.
 
     The operator supports no filter of an HTTPRoute. If its CRD has one backend for each host
@@ -180,6 +184,6 @@ def _beyond_operator(route: HttpRoute, schema: Schema) -> list[str]:
     return fields
 
 
-def _proxy_remedy() -> str:
+def _describe_proxy_remedy() -> str:
     """Return the advice to send requests through the Gateway, which applies every rule itself."""
-    return f"set target: gateway in {wording.setting('gateways')}"
+    return f"set target: gateway in {wording.name_setting('gateways')}"

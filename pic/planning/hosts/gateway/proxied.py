@@ -49,13 +49,13 @@ class GatewayBackends:
         self._services = GatewayServices(snapshot)
         self.ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
 
-    def services(
+    def find_services(
         self, gateway: Gateway, gateway_settings: GatewayEntry | None
     ) -> tuple[ServiceBackend, ...]:
         """Return the Service that the settings name for a Gateway, or else those that pic finds."""
         if gateway_settings and gateway_settings.service:
-            return (named_service(gateway_settings, gateway.source.namespace),)
-        found = self._services.of(gateway)
+            return (parse_service_setting(gateway_settings, gateway.source.namespace),)
+        found = self._services.find_services(gateway)
         return tuple(ServiceBackend(it.name, None, it.namespace) for it in found)
 
     def with_backend(
@@ -66,14 +66,14 @@ class GatewayBackends:
         The copy has an error for the host if pic cannot tell the Service or its scheme. It has a
         warning if the port or scheme in the settings does not fit the route's `listeners`.
         """
-        listener = min(listeners, key=self._preference)
+        listener = min(listeners, key=self._rank_listener)
         gateway = listener.gateway.source
-        candidates = self._candidates(listener, listeners)
+        candidates = self._list_candidate_ports(listener, listeners)
         backend = None
         scheme = ""
         if len(candidates) == 1:
             backend = candidates[0].backend
-            scheme = _scheme(candidates[0], listener)
+            scheme = _choose_scheme(candidates[0], listener)
         proxy_service = ProxyService(
             gateway.about.title,
             "Gateway",
@@ -87,15 +87,19 @@ class GatewayBackends:
         proxied = with_proxy_backend(selected, host, proxy_service, self._schema)
         proxied = replace(proxied, ingress=replace(proxied.ingress, gateway=gateway.owner))
         if backend is None:
-            return replace(proxied, errors={host: _unknown_service(listener, candidates)})
+            return replace(
+                proxied, errors={host: _make_unknown_service_problem(listener, candidates)}
+            )
         if not scheme:
-            return replace(proxied, errors={host: _unknown_scheme(listener, candidates[0])})
-        if why := _mismatch(listener, candidates[0], scheme):
+            return replace(
+                proxied, errors={host: _make_unknown_scheme_problem(listener, candidates[0])}
+            )
+        if why := _describe_settings_mismatch(listener, candidates[0], scheme):
             problems = (*proxied.options.problems, Problem(Reason.TARGET_CANNOT, why, host))
             return replace(proxied, options=replace(proxied.options, problems=problems))
         return proxied
 
-    def _preference(self, listener: AttachedListener) -> tuple[bool, bool, int]:
+    def _rank_listener(self, listener: AttachedListener) -> tuple[bool, bool, int]:
         """Return a sort key by which the best listener for Pangolin's requests comes first.
 
         The wanted protocol counts most, then that the listener works, and then the lowest port.
@@ -110,7 +114,7 @@ class GatewayBackends:
             listener.spec.port or 0,
         )
 
-    def _candidates(
+    def _list_candidate_ports(
         self, listener: AttachedListener, listeners: Sequence[AttachedListener]
     ) -> list[_GatewayPort]:
         """Return the Service ports through which Pangolin could reach `listener`.
@@ -120,17 +124,17 @@ class GatewayBackends:
         `listeners` has all listeners that admit the route for this host.
         """
         if listener.entry.service:
-            return [self._named_port(listener, listeners)]
+            return [self._resolve_named_port(listener, listeners)]
         candidates = []
-        for service in self._services.of(listener.gateway):
-            if ports := [it for it in service.ports if self._is_port_of(it, [listener])]:
+        for service in self._services.find_services(listener.gateway):
+            if ports := [it for it in service.ports if self._forwards_to_listener(it, [listener])]:
                 # Prefer the port with the listener's own number, and then the lowest.
                 port = min(ports, key=lambda it: (it.port != listener.spec.port, it.port))
                 backend = ServiceBackend(service.name, port.port, service.namespace)
                 candidates.append(_GatewayPort(backend, port, listener.spec))
         return candidates
 
-    def _named_port(
+    def _resolve_named_port(
         self, listener: AttachedListener, listeners: Sequence[AttachedListener]
     ) -> _GatewayPort:
         """Return the port that `service` in `pic:gateways` names, with the listener behind it.
@@ -139,26 +143,33 @@ class GatewayBackends:
         `misses_route` set if the port leads to none of them. It stays unset if pic can match no
         port of this Service to a listener, since pic then cannot tell.
         """
-        backend = named_service(listener.entry, listener.gateway.source.namespace)
+        backend = parse_service_setting(listener.entry, listener.gateway.source.namespace)
         ports = self.ports.get((backend.namespace, backend.service), ())
         named = (it for it in ports if backend.port in (it.port, it.name) and it.protocol == "TCP")
-        port = next(named, _unread_port(backend))
-        reached = self._services.listener_at(port, listener.gateway, [it.spec for it in listeners])
+        port = next(named, _make_assumed_port(backend))
+        reached = self._services.find_listener(
+            port, listener.gateway, [it.spec for it in listeners]
+        )
         can_match_ports = reached is not None or any(
-            self._is_port_of(it, listeners) for it in ports
+            self._forwards_to_listener(it, listeners) for it in ports
         )
         return _GatewayPort(
-            backend, port, reached, can_match_ports and not self._is_port_of(port, listeners)
+            backend,
+            port,
+            reached,
+            can_match_ports and not self._forwards_to_listener(port, listeners),
         )
 
-    def _is_port_of(self, port: ServicePort, listeners: Sequence[AttachedListener]) -> bool:
+    def _forwards_to_listener(
+        self, port: ServicePort, listeners: Sequence[AttachedListener]
+    ) -> bool:
         """Say whether a port of the Gateway's Service forwards to one of these listeners."""
         attached = [it.spec for it in listeners]
-        reached = self._services.listener_at(port, listeners[0].gateway, attached)
+        reached = self._services.find_listener(port, listeners[0].gateway, attached)
         return reached is not None and any(it.port == reached.port for it in attached)
 
 
-def named_service(gateway_settings: GatewayEntry, gateway_namespace: str) -> ServiceBackend:
+def parse_service_setting(gateway_settings: GatewayEntry, gateway_namespace: str) -> ServiceBackend:
     """Parse a Gateway's `service` in `pic:gateways`, which reads `[namespace/]name:port`."""
     name_with_namespace, _, port = gateway_settings.service.partition(":")
     namespace, _, name = name_with_namespace.rpartition("/")
@@ -167,7 +178,7 @@ def named_service(gateway_settings: GatewayEntry, gateway_namespace: str) -> Ser
     )
 
 
-def _unread_port(backend: ServiceBackend) -> ServicePort:
+def _make_assumed_port(backend: ServiceBackend) -> ServicePort:
     """Return a stand-in for a port that the settings name, but that pic has not read.
 
     The settings give either a number or a name, so the other one is left empty or 0.
@@ -177,7 +188,7 @@ def _unread_port(backend: ServiceBackend) -> ServicePort:
     return ServicePort(backend.port or "", 0)
 
 
-def _scheme(gateway_port: _GatewayPort, route_listener: AttachedListener) -> str:
+def _choose_scheme(gateway_port: _GatewayPort, route_listener: AttachedListener) -> str:
     """Return "http" or "https" for a port of a Gateway's Service; empty if pic cannot tell.
 
     The Gateway's settings (`route_listener.entry`) decide first, then the listener behind the port,
@@ -203,29 +214,33 @@ def _scheme(gateway_port: _GatewayPort, route_listener: AttachedListener) -> str
     return ""
 
 
-def _unknown_service(listener: AttachedListener, candidates: Sequence[_GatewayPort]) -> Problem:
+def _make_unknown_service_problem(
+    listener: AttachedListener, candidates: Sequence[_GatewayPort]
+) -> Problem:
     """Return the problem of a Gateway for which pic finds no Service, or several."""
     choice = (
         f"one of {', '.join(sorted(map(str, candidates)))}" if candidates else "NAMESPACE/NAME:PORT"
     )
     message = (
         f"pic cannot tell which Service leads to port {listener.spec.port} of"
-        f" {listener.gateway.source.about.title}. Set service in {wording.setting('gateways')} to"
+        f" {listener.gateway.source.about.title}. Set service in {wording.name_setting('gateways')} to"
         f" {choice}"
     )
     return Problem(Reason.BACKEND_NOT_FOUND, message)
 
 
-def _unknown_scheme(listener: AttachedListener, gateway_port: _GatewayPort) -> Problem:
+def _make_unknown_scheme_problem(listener: AttachedListener, gateway_port: _GatewayPort) -> Problem:
     """Return the problem of a Gateway's port that may speak either HTTP or HTTPS."""
     message = (
         f"pic cannot tell whether {listener.gateway.source.about.title} speaks HTTP or HTTPS at"
-        f" Service {gateway_port}. Set scheme in {wording.setting('gateways')}"
+        f" Service {gateway_port}. Set scheme in {wording.name_setting('gateways')}"
     )
     return Problem(Reason.BACKEND_INVALID, message)
 
 
-def _mismatch(listener: AttachedListener, gateway_port: _GatewayPort, scheme: str) -> str:
+def _describe_settings_mismatch(
+    listener: AttachedListener, gateway_port: _GatewayPort, scheme: str
+) -> str:
     """Return a warning if `service` or `scheme` in `pic:gateways` seems wrong; else empty.
 
     `listener` admits the route, while `reached` is the listener behind the port, if pic knows it.
@@ -235,19 +250,19 @@ def _mismatch(listener: AttachedListener, gateway_port: _GatewayPort, scheme: st
     reached = gateway_port.listener
     if gateway_port.misses_route and reached:
         return (
-            f"service {listener.entry.service} in {wording.setting('gateways')} leads to listener"
+            f"service {listener.entry.service} in {wording.name_setting('gateways')} leads to listener"
             f" {reached.name} of {title}, to which the route is not attached, so visitors may get"
             " 404 or endless redirects. Attach the route to that listener, or name the port of"
             f" {listener.spec.name}"
         )
     if gateway_port.misses_route:
         return (
-            f"service {listener.entry.service} in {wording.setting('gateways')} matches no listener"
+            f"service {listener.entry.service} in {wording.name_setting('gateways')} matches no listener"
             f" of {title}, so visitors may get 404. Name the port of listener {listener.spec.name}"
         )
     if reached and reached.protocol == "HTTPS" and scheme == "http":
         return (
-            f"scheme in {wording.setting('gateways')} is http, but listener {reached.name} of"
+            f"scheme in {wording.name_setting('gateways')} is http, but listener {reached.name} of"
             f" {title} speaks HTTPS. Remove scheme, or attach the route to a listener for HTTP"
         )
     return ""

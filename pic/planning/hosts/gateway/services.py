@@ -35,25 +35,27 @@ class GatewayServices:
                 it.port for it in gateway.listeners
             )
 
-    def of(self, gateway: Gateway) -> Sequence[Service]:
+    def find_services(self, gateway: Gateway) -> Sequence[Service]:
         """Return the Services of a Gateway; empty if pic cannot tell."""
         key = gateway.source.key
         if key not in self._services_by_gateway:
-            self._services_by_gateway[key] = self._find(gateway) or self._assumed(gateway)
+            self._services_by_gateway[key] = self._match_services(
+                gateway
+            ) or self._make_assumed_services(gateway)
         return self._services_by_gateway[key]
 
-    def _assumed(self, gateway: Gateway) -> Sequence[Service]:
+    def _make_assumed_services(self, gateway: Gateway) -> Sequence[Service]:
         """Return the Service that a controller will create, for a review of files alone."""
         if not self._assumes_services:
             return ()
-        namespace, name = _namespaced_name(gateway)
+        namespace, name = _get_namespace_and_name(gateway)
         # Traefik serves all its Gateways together. Other programs run a proxy for each.
         if self._is_traefik(gateway):
             namespace = name = _TRAEFIK
         ports = (ServicePort(it.name, it.port) for it in gateway.listeners if it.port)
         return [Service(namespace, f"{name}{ASSUMED_SERVICE}", tuple(ports))]
 
-    def listener_at(
+    def find_listener(
         self, port: ServicePort, gateway: Gateway, attached: Sequence[Listener] = ()
     ) -> Listener | None:
         """Return the listener to which a port of a Gateway's Service forwards; None if unknown.
@@ -81,7 +83,7 @@ class GatewayServices:
             return None
         return next((it for it in listeners if it.name in (port.name, port.target)), None)
 
-    def _find(self, gateway: Gateway) -> Sequence[Service]:
+    def _match_services(self, gateway: Gateway) -> Sequence[Service]:
         """Return the Services of a Gateway; empty if pic cannot tell.
 
         The first of these signs that matches any Service decides: the Gateway API's standard label,
@@ -92,11 +94,11 @@ class GatewayServices:
         Gateway's address. If several have it, only the labelled ones count, and those must all be
         in one namespace.
         """
-        trusted = (gateway.source.namespace, *self._trusted_namespaces(gateway))
+        trusted = (gateway.source.namespace, *self._list_trusted_namespaces(gateway))
         services = [it for it in self._services if not _is_of_another_gateway(it, gateway)]
         # `it.gateway` is the value of the Gateway API's label.
         if with_standard_label := [
-            it for it in services if (it.namespace, it.gateway) == _namespaced_name(gateway)
+            it for it in services if (it.namespace, it.gateway) == _get_namespace_and_name(gateway)
         ]:
             return with_standard_label
         with_address = [it for it in services if _has_address(it, gateway)]
@@ -110,7 +112,7 @@ class GatewayServices:
         ):
             # A Service serves the Gateway if one of its ports forwards to a listener.
             serving = [
-                it for it in found if any(self.listener_at(port, gateway) for port in it.ports)
+                it for it in found if any(self.find_listener(port, gateway) for port in it.ports)
             ]
             if serving:
                 return serving
@@ -131,7 +133,7 @@ class GatewayServices:
         name = gateway.source.class_name
         return _TRAEFIK in (self._controller_by_class.get(name) or name)
 
-    def _trusted_namespaces(self, gateway: Gateway) -> tuple[str, ...]:
+    def _list_trusted_namespaces(self, gateway: Gateway) -> tuple[str, ...]:
         """Return the namespaces in which a Gateway's controller usually creates its Service.
 
         `installation.namespaces` has those that the GatewayClass names, which no tenant can write.
@@ -150,7 +152,9 @@ class GatewayServices:
         if _ENVOY_CLASS_LABEL in labels:  # with mergeGateways
             return labels[_ENVOY_CLASS_LABEL] == metadata.class_name
         if _CILIUM_GATEWAY_LABEL in labels:
-            return (service.namespace, labels[_CILIUM_GATEWAY_LABEL]) == _namespaced_name(gateway)
+            return (service.namespace, labels[_CILIUM_GATEWAY_LABEL]) == _get_namespace_and_name(
+                gateway
+            )
         if not self._is_traefik(gateway):
             return False
         # The chart gives the same labels to its Service, its GatewayClass and its own Gateway.
@@ -162,7 +166,7 @@ class GatewayServices:
         return labels.get(_APP_NAME_LABEL) == _TRAEFIK
 
 
-def _namespaced_name(gateway: Gateway) -> tuple[str, str]:
+def _get_namespace_and_name(gateway: Gateway) -> tuple[str, str]:
     return gateway.source.namespace, gateway.source.name
 
 
@@ -170,7 +174,7 @@ def _is_of_another_gateway(service: Service, gateway: Gateway) -> bool:
     """Say whether Envoy Gateway has labelled a Service as that of a different Gateway."""
     # Envoy Gateway copies labels from any tenant's Gateway to a Service in its own namespace.
     owner = service.labels.get(_ENVOY_NAMESPACE_LABEL), service.labels.get(_ENVOY_GATEWAY_LABEL)
-    return _ENVOY_GATEWAY_LABEL in service.labels and owner != _namespaced_name(gateway)
+    return _ENVOY_GATEWAY_LABEL in service.labels and owner != _get_namespace_and_name(gateway)
 
 
 def _has_address(service: Service, gateway: Gateway) -> bool:

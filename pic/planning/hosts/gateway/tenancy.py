@@ -12,7 +12,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.remedies import Approve
 from pic.model.ingress import Key, ServiceBackend
-from pic.model.notices import Problem, Reason, digest_of
+from pic.model.notices import Problem, Reason, make_digest
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge, protections
 from pic.planning.hosts.claims import Claim, ClaimedHost
@@ -35,10 +35,10 @@ def with_tenants(
     until it is approved. `detached` has the namespace and host of each route that no listener
     admits now. A host that goes through no Gateway gets no tenants.
     """
-    claimed = _at_one_proxy(claimed, entry.owners if entry else ())
-    asking = _asking_namespaces(claimed)
+    claimed = _refuse_other_proxies(claimed, entry.owners if entry else ())
+    asking = _collect_asking_namespaces(claimed)
     tenants = asking
-    if entry and entry.passes_to(asking):
+    if entry and entry.is_owned_outside(asking):
         # The host moves to new owners, which the guard judges. Forget the live host, so that they
         # inherit nothing from the old owners.
         claimed = replace(claimed, live=None)
@@ -54,10 +54,10 @@ def with_tenants(
             if it in claiming or (it, claimed.host) in detached or (read and it not in read)
         }
         # The settings allow any number of moves, so a guest needs no approval.
-        if memory.limits.moves == math.inf:
+        if memory.limits.max_moves == math.inf:
             tenants |= guests
         else:
-            approved_owners = _approved_owners(claimed, guests, entry, memory, notices)
+            approved_owners = _check_guest_approvals(claimed, guests, entry, memory, notices)
             tenants.update(approved_owners)
         claimed = replace(
             claimed,
@@ -73,7 +73,7 @@ def with_tenants(
     return replace(claimed, claims=tuple(claims), tenants=tuple(sorted(tenants)))
 
 
-def closed_by_owners(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHost:
+def with_owner_protections(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHost:
     """Return a claimed host plus any block or login that a losing claim of an owner asks for.
 
     A host has one resource, in one namespace. An owner's claim loses if it needs that resource in
@@ -87,7 +87,7 @@ def closed_by_owners(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHo
     losing_claims = tuple(
         claim
         for claim in claims
-        if claim.is_of(owners) and claim.ingress.home != first.ingress.home
+        if claim.is_from(owners) and claim.ingress.home != first.ingress.home
     )
     losing_options = [claim.options for claim in losing_claims]
     options = first.options
@@ -110,7 +110,7 @@ def _has_login(options: IngressOptions) -> bool:
     return options.sso or options.protection_unreadable or access_merge.has_other_login(options)
 
 
-def _at_one_proxy(claimed: ClaimedHost, owner_namespaces: Collection[str]) -> ClaimedHost:
+def _refuse_other_proxies(claimed: ClaimedHost, owner_namespaces: Collection[str]) -> ClaimedHost:
     """Return a claimed host, and refuse the namespaces whose routes all use a different proxy.
 
     A host has one backend, so no visitor would reach those routes. The leading claim chooses the
@@ -119,27 +119,27 @@ def _at_one_proxy(claimed: ClaimedHost, owner_namespaces: Collection[str]) -> Cl
     """
     claims = claimed.claims
     host = claimed.host
-    leading = min(claims, key=lambda it: (not it.is_of(owner_namespaces), it.by_wildcard))
+    leading = min(claims, key=lambda it: (not it.is_from(owner_namespaces), it.by_wildcard))
     # `ingress.owner` is the route's Gateway, or the source itself if it goes through none.
     gateway = leading.ingress.owner.about
-    services = _services(leading)
+    services = _collect_backend_services(leading)
     staying_namespaces = set(owner_namespaces)
     for claim in claims:
-        if claim.ingress.owner.about == gateway or services & _services(claim):
+        if claim.ingress.owner.about == gateway or services & _collect_backend_services(claim):
             staying_namespaces.add(claim.ingress.namespace)
     message = f"{host} belongs to {leading.ingress.about.title}, and leads to {gateway.title}"
     losers = [it for it in claims if it.ingress.namespace not in staying_namespaces]
     gateways = frozenset(str(it.ingress.owner.about) for it in losers)
-    return replace(claimed.refusing(losers, message), refused_gateways=gateways)
+    return replace(claimed.with_refused_claims(losers, message), refused_gateways=gateways)
 
 
-def _services(claim: Claim) -> set[tuple[str, str]]:
+def _collect_backend_services(claim: Claim) -> set[tuple[str, str]]:
     """Return the namespace and name of each backend Service of a claim."""
     backends = (it.backend for it in claim.paths)
     return {(it.namespace, it.service) for it in backends if isinstance(it, ServiceBackend)}
 
 
-def _asking_namespaces(claimed: ClaimedHost) -> set[str]:
+def _collect_asking_namespaces(claimed: ClaimedHost) -> set[str]:
     """Return the namespaces that ask for a host.
 
     Wildcard routes do not count. For a host that is not live, neither do routes that are being
@@ -151,7 +151,7 @@ def _asking_namespaces(claimed: ClaimedHost) -> set[str]:
     return {it.ingress.namespace for it in claims or claimed.claims}
 
 
-def _approved_owners(
+def _check_guest_approvals(
     claimed: ClaimedHost,
     guests: Collection[str],
     entry: HostEntry,
@@ -163,7 +163,7 @@ def _approved_owners(
     approved_owners = {}
     for guest in sorted(guests):
         claims = [it for it in claimed.claims if it.ingress.namespace == guest]
-        digest = _digest(claims, entry, memory)
+        digest = _compute_guest_digest(claims, entry, memory)
         # `acknowledge` has the digests that the user has approved.
         if digest in memory.limits.settings.acknowledge.split(","):
             approved_owners[guest] = digest
@@ -172,14 +172,14 @@ def _approved_owners(
         message = (
             f"{host} belongs to {entry.owners_text}. The Gateway serves this route too, but"
             " the route cannot keep the host or give it a Secret. To make namespace"
-            f" {guest} an owner as well, the platform team can {wording.step(remedy)}"
+            f" {guest} an owner as well, the platform team can {wording.advise(remedy)}"
         )
         for claim in claims:
             notices.add(claim.ingress, Problem(Reason.HOST_CONFLICT, message, host, remedy=remedy))
     return approved_owners
 
 
-def _digest(claims: Sequence[Claim], entry: HostEntry, memory: Memory) -> str:
+def _compute_guest_digest(claims: Sequence[Claim], entry: HostEntry, memory: Memory) -> str:
     """Return the digest with which a user approves a guest's namespace as an owner of a host.
 
     It covers the stack, the present owners, the guest's routes (`claims`) and the policy that they
@@ -188,5 +188,5 @@ def _digest(claims: Sequence[Claim], entry: HostEntry, memory: Memory) -> str:
     """
     stack = (memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id)
     routes = sorted({it.ingress.about.title for it in claims})
-    request = entry.owners, routes, protections.in_full(access_merge.policy(claims))
-    return digest_of(*stack, entry.host, "joined", *request, entry.serial, entry.since)
+    request = entry.owners, routes, protections.serialise_policy(access_merge.merge_policy(claims))
+    return make_digest(*stack, entry.host, "joined", *request, entry.serial, entry.since)

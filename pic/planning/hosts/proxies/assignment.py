@@ -8,7 +8,7 @@ from functools import cache
 from pic.model import names
 from pic.model.plan import Snapshot
 from pic.planning.hosts.proxies.index import Proxy, ProxyIndex
-from pic.planning.hosts.proxies.routes import ProxyRoute, of_traefik
+from pic.planning.hosts.proxies.routes import ProxyRoute, parse_traefik_annotation
 from pic.planning.hosts.proxies.software import (
     CILIUM,
     ENVOY,
@@ -49,34 +49,34 @@ class RouteAssignment:
         # Collect the load balancer addresses of each ingress class from the status of its
         # Ingresses. An address that pic itself has written (`has_own_address`) says nothing.
         for source in (*snapshot.ingresses, *snapshot.unchosen):
-            name = selection.class_of(source)
+            name = selection.get_class_name(source)
             if source.kind == names.INGRESS and name and not source.has_own_address:
                 self._class_addresses[name].update(source.addresses)
         self._proxy_addresses = cache(self._find_proxy_addresses)
 
-    def of(self, route: ProxyRoute, proxy: Proxy) -> ServedBy:
+    def assign_route(self, route: ProxyRoute, proxy: Proxy) -> ServedBy:
         """Return whether this proxy serves a route on the tunnel's port, or another one does.
 
         A route of this proxy that seems confined to another port counts as likely served by another
         proxy, because a port's name can mislead.
         """
-        served_by = self._by_class(route, proxy)
+        served_by = self._assign_by_class(route, proxy)
         if served_by is ServedBy.THIS_PROXY and _is_at_another_port(route, proxy):
             return ServedBy.LIKELY_ANOTHER_PROXY
         return served_by
 
-    def _by_class(self, route: ProxyRoute, proxy: Proxy) -> ServedBy:
+    def _assign_by_class(self, route: ProxyRoute, proxy: Proxy) -> ServedBy:
         """Return who serves a route, by its class or Gateway and the addresses in their status.
 
         This proxy serves the route, unless something shows otherwise. If the load balancer
         addresses of the route and the proxy differ, the answer is `ANOTHER_PROXY`. It is only
         `LIKELY_ANOTHER_PROXY` if both have the same controller.
         """
-        if is_own(route, proxy):
+        if is_own_route(route, proxy):
             return ServedBy.THIS_PROXY
         if self._has_another_proxy(route, proxy):
             return ServedBy.ANOTHER_PROXY
-        route_addresses = self._route_addresses(route)
+        route_addresses = self._find_route_addresses(route)
         proxy_addresses = self._proxy_addresses(proxy)
         if (
             not route_addresses
@@ -128,12 +128,12 @@ class RouteAssignment:
         if TRAEFIK in proxy.address or NGINX not in proxy.address:
             return True
         return any(
-            self._classes.of_ingress(name).name == TRAEFIK
+            self._classes.find_ingress_software(name).name == TRAEFIK
             and addresses & self._proxy_addresses(proxy)
             for name, addresses in self._class_addresses.items()
         )
 
-    def _route_addresses(self, route: ProxyRoute) -> AbstractSet[str]:
+    def _find_route_addresses(self, route: ProxyRoute) -> AbstractSet[str]:
         """Return the load balancer addresses at which a route is served; empty if unknown."""
         if route.listener:
             return set(route.listener.gateway.addresses)
@@ -154,7 +154,7 @@ class RouteAssignment:
         }
 
 
-def is_own(route: ProxyRoute, proxy: Proxy) -> bool:
+def is_own_route(route: ProxyRoute, proxy: Proxy) -> bool:
     """Say whether a route names one of the ingress classes or Gateways of a proxy."""
     if route.listener:
         return route.listener.gateway.source.about in proxy.gateways
@@ -176,7 +176,7 @@ def _is_at_another_port(route: ProxyRoute, proxy: Proxy) -> bool:
     return route.entry_points <= proxy.other_port_names
 
 
-def why_not_at_port(route: ProxyRoute, proxy: Proxy) -> str:
+def describe_port_mismatch(route: ProxyRoute, proxy: Proxy) -> str:
     """Return why a proxy does not seem to serve a route on the tunnel's port; else empty."""
     # The name of the program is empty if pic does not know it, and then it may be any.
     program = route.software.name
@@ -214,4 +214,6 @@ def _needs_tls(route: ProxyRoute) -> bool:
     """Say whether Traefik's `router.tls` annotations confine a route to HTTPS."""
     if any("/router.tls." in key.lower() for key in route.annotations):
         return True
-    return [it.lower() for it in of_traefik(route.annotations, "router.tls")] == ["true"]
+    return [it.lower() for it in parse_traefik_annotation(route.annotations, "router.tls")] == [
+        "true"
+    ]

@@ -36,7 +36,7 @@ class ProxyExposure:
         self._log = log
         self._virtual_hosts = VirtualHosts(request.snapshot, request.settings)
 
-    def checked(self, merged: MergedHost) -> MergedHost:
+    def check_host(self, merged: MergedHost) -> MergedHost:
         """Log the routes and filters behind a host, and return the host as it may be exposed.
 
         The proxy sees the tunnel's local address, so strangers may pass its address lists. In that
@@ -45,56 +45,66 @@ class ProxyExposure:
         """
         claimed = merged.claimed
         resource = merged.resource
-        if resource is None or not (virtual_host := self._virtual_hosts.at(resource)):
+        if resource is None or not (
+            virtual_host := self._virtual_hosts.find_virtual_host(resource)
+        ):
             return merged
         merged = replace(merged, is_behind_proxy=True)
         live = claimed.live
-        policy = effective_access.after(resource, claimed.live)
+        policy = effective_access.compute_policy_after(resource, claimed.live)
         sources = [it.ingress.about for it in claimed.claims]
-        is_new = not (live and self._virtual_hosts.at(live))
-        self._log.put(*_route_notices(virtual_host, sources, is_new=is_new))
-        if bypassed_lists := virtual_host.bypassed(policy):
+        is_new = not (live and self._virtual_hosts.find_virtual_host(live))
+        self._log.put(*_check_routes(virtual_host, sources, is_new=is_new))
+        if bypassed_lists := virtual_host.find_bypassed_lists(policy):
             # Block only a resource that pic has made, and not one that it may take over
             # (`offered`). `schema.protection` says whether the target can block a host.
             if live and not live.offered and self._snapshot.schema.protection:
-                self._log.put(list_notice(virtual_host, bypassed_lists, sources[0], "is blocked"))
-                return replace(merged, resource=blocked(resource))
-            outcome = claimed.without_resource
-            return self._refused(
-                merged, list_notice(virtual_host, bypassed_lists, sources[0], outcome)
+                self._log.put(
+                    make_bypassed_list_notice(
+                        virtual_host, bypassed_lists, sources[0], "is blocked"
+                    )
+                )
+                return replace(merged, resource=with_block(resource))
+            outcome = claimed.outcome_without_resource
+            return self._refuse_host(
+                merged, make_bypassed_list_notice(virtual_host, bypassed_lists, sources[0], outcome)
             )
         # The guard holds a new host with an unknown filter. It does not judge a plan from files
         # alone, so such a plan refuses the host here.
-        is_from_files_alone = not self._snapshot.shows_what_is_new
-        if is_from_files_alone and not live and (unknown := virtual_host.unknown(policy)):
+        is_from_files_alone = not self._snapshot.knows_deployed_hosts
+        if (
+            is_from_files_alone
+            and not live
+            and (unknown := virtual_host.find_unknown_filters(policy))
+        ):
             message = (
                 f"{virtual_host.host} is not exposed until you approve the digest that"
-                f" {wording.command('diff')} shows for the cluster."
-                f" {unknown_in_words(virtual_host, unknown)}"
+                f" {wording.format_command('diff')} shows for the cluster."
+                f" {describe_unknown_filters(virtual_host, unknown)}"
             )
-            return self._refused(
+            return self._refuse_host(
                 merged, Notice(Reason.UNKNOWN_FILTER, sources[0], message, virtual_host.host)
             )
-        self._log.put(*filter_notices(virtual_host, policy, sources[0]))
+        self._log.put(*check_filters(virtual_host, policy, sources[0]))
         return merged
 
     def leads_to_proxy(self, live: LiveResource) -> bool:
         """Say whether the present backend of a host is a proxy that the settings name."""
-        return self._virtual_hosts.at(live) is not None
+        return self._virtual_hosts.find_virtual_host(live) is not None
 
-    def _refused(self, merged: MergedHost, notice: Notice) -> MergedHost:
+    def _refuse_host(self, merged: MergedHost, notice: Notice) -> MergedHost:
         """Log a notice, and return the host without a resource for that reason."""
         self._log.put(notice)
-        return merged.stopped_by(Problem(notice.reason, notice.message), None)
+        return merged.with_obstacle(Problem(notice.reason, notice.message), None)
 
 
-def blocked(resource: Resource) -> Resource:
+def with_block(resource: Resource) -> Resource:
     """Return a copy of a resource that lets nobody in."""
     http = replace(resource.spec.http, block_access=True)
     return replace(resource, spec=replace(resource.spec, http=http))
 
 
-def list_notice(
+def make_bypassed_list_notice(
     virtual_host: VirtualHost, lists: Sequence[RouteFilter], about: Ref, outcome: str
 ) -> Notice:
     """Return the warning that a host is closed, because strangers would pass an address list.
@@ -111,19 +121,19 @@ def list_notice(
     message = f"{virtual_host.host} {outcome}, because {lists[0]}. {why}"
     route = lists[0].route
     # The route names no class or Gateway of this proxy, so explain why it counts.
-    if route.source and not assignment.is_own(route, virtual_host.proxy):
+    if route.source and not assignment.is_own_route(route, virtual_host.proxy):
         message += ". That route counts because no status shows that another proxy serves it"
     return Notice(Reason.ALLOW_LIST_BYPASSED, about, message, virtual_host.host)
 
 
-def unknown_in_words(virtual_host: VirtualHost, unknown: Sequence[RouteFilter]) -> str:
+def describe_unknown_filters(virtual_host: VirtualHost, unknown: Sequence[RouteFilter]) -> str:
     """Return sentences that name unknown filters, and say how to list them in `trusted`.
 
     A filter that a user lists under `trusted` in the proxy's settings needs no approval. That does
     not work for an address list that may not apply (`doubt`), so the advice leaves those out.
     """
     sentences = list(dict.fromkeys(map(str, unknown)))
-    names = dict.fromkeys(filters.trusted_name(it.filter) for it in unknown if not it.doubt)
+    names = dict.fromkeys(filters.format_trusted_name(it.filter) for it in unknown if not it.doubt)
     if listed := " and ".join(filter(None, names)):
         sentences.append(
             f"If that lets nobody in for having a local address, you can add {listed} to trusted in"
@@ -132,7 +142,7 @@ def unknown_in_words(virtual_host: VirtualHost, unknown: Sequence[RouteFilter]) 
     return ". ".join(sentences)
 
 
-def _route_notices(
+def _check_routes(
     virtual_host: VirtualHost, sources: Sequence[Ref], *, is_new: bool
 ) -> Iterator[Notice]:
     """Yield notices on a host's other routes, the proxy's logins, and sources with an outage.
@@ -163,26 +173,28 @@ def _route_notices(
         )
         yield Notice(Reason.TARGET_CANNOT, sources[0], message, host)
     for source in own & virtual_host.outages.keys():
-        message = virtual_host.outage(source).text
+        message = virtual_host.make_outage_problem(source).text
         yield Notice(Reason.TARGET_CANNOT, source, message, host)
 
 
-def filter_notices(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -> Iterator[Notice]:
+def check_filters(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -> Iterator[Notice]:
     """Yield notices on filters that need no approval, and on lists that may refuse the tunnel.
 
     An *unlisted* annotation has the proxy's prefix, but pic does not know it. A blocked host gets
     no notice on address lists, since nobody reaches them.
     """
     host = virtual_host.host
-    doubtful = virtual_host.open_to_strangers(FilterKind.UNLISTED, policy)
+    doubtful = virtual_host.select_reachable_filters(FilterKind.UNLISTED, policy)
     # With `hold`, the guard reports these.
     if virtual_host.foreign_protection in (None, ForeignProtection.WARN):
-        doubtful += virtual_host.unverified(policy)
+        doubtful += virtual_host.find_unverified_filters(policy)
     if doubtful:
-        yield Notice(Reason.UNKNOWN_FILTER, about, unknown_in_words(virtual_host, doubtful), host)
+        yield Notice(
+            Reason.UNKNOWN_FILTER, about, describe_unknown_filters(virtual_host, doubtful), host
+        )
     if policy.blocked:
         return
-    for it in virtual_host.of_kind(FilterKind.ADDRESS_LIST):
+    for it in virtual_host.select_filters(FilterKind.ADDRESS_LIST):
         # pic stores every range in which no pods usually run as the placeholder `ELSEWHERE`. The
         # two IPv6 ranges are left out, because they admit no IPv4 pod.
         refuses_pods = set(it.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}

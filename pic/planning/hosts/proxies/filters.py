@@ -7,8 +7,12 @@ from pic.model import names
 from pic.model.plan import Snapshot
 from pic.model.proxies import Filter, FilterKind, ProxyRule, Reference
 from pic.planning.hosts.proxies.index import Proxy
-from pic.planning.hosts.proxies.middlewares import Middlewares, full_name, normalised
-from pic.planning.hosts.proxies.routes import ProxyRoute, of_traefik
+from pic.planning.hosts.proxies.middlewares import (
+    Middlewares,
+    format_middleware_name,
+    normalise_middleware_name,
+)
+from pic.planning.hosts.proxies.routes import ProxyRoute, parse_traefik_annotation
 from pic.planning.hosts.proxies.software import NGINX, TABLES, TRAEFIK, Software
 from pic.planning.sources.foreign import filters as keys
 from pic.planning.sources.foreign import values
@@ -25,21 +29,21 @@ class Filters:
     def __init__(self, snapshot: Snapshot, settings: Settings) -> None:
         self.middlewares = Middlewares(snapshot.middlewares)
         self._traefik_services = snapshot.traefik_services
-        self._services = snapshot.services_by_key()
+        self._services = snapshot.index_services()
         self._foreign_protection = settings.foreign_protection
         self._has_cluster = bool(snapshot.cluster_id)
 
-    def of(self, route: ProxyRoute, proxy: Proxy) -> tuple[Filter, ...]:
+    def list_route_filters(self, route: ProxyRoute, proxy: Proxy) -> tuple[Filter, ...]:
         """Return the filters of a route, without those that are harmless.
 
         An `UNLISTED` filter, such as an annotation that pic does not know, only causes a warning.
         With `foreignProtection: hold` it becomes `UNKNOWN`, which needs an approval. At a proxy
-        that pic does not understand, it is left out, because `of_proxy` says the same.
+        that pic does not understand, it is left out, because `make_unread_proxy_filter` says the same.
         """
         found = []
-        for it in dict.fromkeys(self._all_filters(route, proxy)):
+        for it in dict.fromkeys(self._list_all_filters(route, proxy)):
             is_unlisted = it.kind is FilterKind.UNLISTED
-            if it.kind is FilterKind.HARMLESS or (is_unlisted and proxy.unread):
+            if it.kind is FilterKind.HARMLESS or (is_unlisted and proxy.unread_software):
                 continue
             if is_unlisted and self._foreign_protection is ForeignProtection.HOLD:
                 found.append(replace(it, kind=FilterKind.UNKNOWN))
@@ -47,13 +51,13 @@ class Filters:
                 found.append(it)
         return tuple(found)
 
-    def of_proxy(self, proxy: Proxy) -> Filter | None:
+    def make_unread_proxy_filter(self, proxy: Proxy) -> Filter | None:
         """Return the filter that stands for the policies of a proxy that pic cannot read, or None.
 
         Files often lack the class of a proxy that pic understands in the cluster. The filter is
         then `UNLISTED`, so that a review warns, but asks for no approval that nobody will need.
         """
-        unread = proxy.unread
+        unread = proxy.unread_software
         if unread is None or self._foreign_protection is ForeignProtection.IGNORE:
             return None
         if unread.controller or self._has_cluster:
@@ -61,24 +65,24 @@ class Filters:
         detail = "is not in the files. pic may be unable to read the policies of its proxy"
         return Filter(FilterKind.UNLISTED, unread.title, detail)
 
-    def middlewares_of(self, route: ProxyRoute) -> Iterator[str]:
+    def list_middleware_names(self, route: ProxyRoute) -> Iterator[str]:
         """Yield the full names of the Middlewares that Traefik looks up for a route.
 
         They come from the route's rule, and for an Ingress also from its annotations and those of
         its backend Services (`service.foreign`).
         """
-        for rule in self._with_nested(route.rule):
+        for rule in self._walk_nested_rules(route.rule):
             for extension in rule.extensions:
                 if extension.kind == MIDDLEWARE:
-                    yield full_name(extension)
+                    yield format_middleware_name(extension)
         if route.about.kind != names.INGRESS:
             return
-        yield from of_traefik(route.annotations, "router.middlewares")
+        yield from parse_traefik_annotation(route.annotations, "router.middlewares")
         for backend in route.rule.backends:
             if service := self._services.get((backend.namespace, backend.name)):
-                yield from of_traefik(dict(service.foreign), "service.middlewares")
+                yield from parse_traefik_annotation(dict(service.foreign), "service.middlewares")
 
-    def _all_filters(self, route: ProxyRoute, proxy: Proxy) -> Iterator[Filter]:
+    def _list_all_filters(self, route: ProxyRoute, proxy: Proxy) -> Iterator[Filter]:
         """Yield every filter from a route's annotations, rules, backends and policy objects.
 
         Harmless filters are included. A login that Traefik ignores is marked as such, so that pic
@@ -91,17 +95,19 @@ class Filters:
             software = next((it for it in proxy.software if it.name != NGINX), software)
         # These two read their annotations only on Ingresses.
         if route.about.kind == names.INGRESS or software.name not in (TRAEFIK, NGINX):
-            yield from self._annotated(route.annotations, "router.middlewares", software)
-        for rule in self._with_nested(route.rule):
+            yield from self._list_annotation_filters(
+                route.annotations, "router.middlewares", software
+            )
+        for rule in self._walk_nested_rules(route.rule):
             yield from rule.filters
             for extension in rule.extensions:
-                yield from self._extension(extension)
+                yield from self._list_extension_filters(extension)
             for backend in rule.backends:
-                yield from self._backend(backend, software)
-        for it in _of_attached_policies(route):
-            yield _as_ignored(it) if software.name == TRAEFIK else it
+                yield from self._list_backend_filters(backend, software)
+        for it in _list_policy_filters(route):
+            yield _downgrade_login(it) if software.name == TRAEFIK else it
 
-    def _annotated(
+    def _list_annotation_filters(
         self, annotations: Mapping[str, str | None], middlewares_key: str, software: Software
     ) -> list[Filter]:
         """Return the filters that annotations add under a proxy, including its Middlewares.
@@ -109,12 +115,14 @@ class Filters:
         `middlewares_key` is the Traefik annotation that lists Middlewares. An empty `software.name`
         means an unknown program. Then the annotations of all programs count.
         """
-        found = list(keys.of(annotations, software.tables))
+        found = list(keys.build_filters(annotations, software.tables))
         if software.name in ("", TRAEFIK):
-            found += self.middlewares.filters(of_traefik(annotations, middlewares_key))
+            found += self.middlewares.list_filters(
+                parse_traefik_annotation(annotations, middlewares_key)
+            )
         return found
 
-    def _with_nested(self, rule: ProxyRule) -> Iterator[ProxyRule]:
+    def _walk_nested_rules(self, rule: ProxyRule) -> Iterator[ProxyRule]:
         """Yield a rule, and the rule of each TraefikService among its backends, at any depth."""
         waiting = [rule]
         seen = set()
@@ -127,20 +135,20 @@ class Filters:
                     continue
                 seen.add(it)
                 # A TraefikService that pic has not read counts as an unknown filter.
-                unread = ProxyRule(filters=(Filter.unread(_title(it)),))
+                unread = ProxyRule(filters=(Filter.make_unread(_format_reference(it)),))
                 waiting.append(self._traefik_services.get((it.namespace, it.name), unread))
 
-    def _extension(self, reference: Reference) -> Iterator[Filter]:
+    def _list_extension_filters(self, reference: Reference) -> Iterator[Filter]:
         """Yield the filters of a Middleware or another ExtensionRef that a rule names.
 
         Any other extension is an unknown filter, except Envoy Gateway's harmless HTTPRouteFilter.
         """
         if reference.kind == MIDDLEWARE and reference.group.startswith(TRAEFIK):
-            yield from self.middlewares.filters([full_name(reference)])
+            yield from self.middlewares.list_filters([format_middleware_name(reference)])
         elif (reference.group, reference.kind) != _HARMLESS_EXTENSION:
-            yield Filter.unread(_title(reference))
+            yield Filter.make_unread(_format_reference(reference))
 
-    def _backend(self, reference: Reference, software: Software) -> Iterator[Filter]:
+    def _list_backend_filters(self, reference: Reference, software: Software) -> Iterator[Filter]:
         """Yield the filters that the annotations of a backend Service add.
 
         `service.foreign` has the annotations that are meant for other controllers. A login there is
@@ -149,21 +157,27 @@ class Filters:
         service = self._services.get((reference.namespace, reference.name))
         if reference.kind != names.SERVICE or service is None or not service.foreign:
             return
-        for it in self._annotated(dict(service.foreign), "service.middlewares", software):
-            yield it if software.kind == names.INGRESS else _as_ignored(it)
+        for it in self._list_annotation_filters(
+            dict(service.foreign), "service.middlewares", software
+        ):
+            yield it if software.kind == names.INGRESS else _downgrade_login(it)
 
 
-def asked_lists(route: ProxyRoute) -> list[Filter]:
+def find_annotated_address_lists(route: ProxyRoute) -> list[Filter]:
     """Return the address lists in the annotations of an Ingress, whichever proxy they are for.
 
     After a migration, an Ingress may still have the annotations of its former proxy.
     """
     if route.about.kind != names.INGRESS:
         return []
-    return [it for it in keys.of(route.annotations, TABLES) if it.kind is FilterKind.ADDRESS_LIST]
+    return [
+        it
+        for it in keys.build_filters(route.annotations, TABLES)
+        if it.kind is FilterKind.ADDRESS_LIST
+    ]
 
 
-def _of_attached_policies(route: ProxyRoute) -> Iterator[Filter]:
+def _list_policy_filters(route: ProxyRoute) -> Iterator[Filter]:
     """Yield the filters from policy objects, like a SecurityPolicy, in front of an HTTPRoute.
 
     Such an object is attached to the route, its Gateway or its ListenerSet. The annotations of the
@@ -182,10 +196,10 @@ def _of_attached_policies(route: ProxyRoute) -> Iterator[Filter]:
             is_replaced = has_security_policy and is_check and it.name.startswith(POLICY)
             if it.section in ("", route.listener.spec.name) and not is_replaced:
                 yield it
-        yield from keys.of(parent.annotations, route.software.tables)
+        yield from keys.build_filters(parent.annotations, route.software.tables)
 
 
-def _as_ignored(found: Filter) -> Filter:
+def _downgrade_login(found: Filter) -> Filter:
     """Return a login as a filter that pic does not rely on, since the proxy may ignore it.
 
     The kind `UNLISTED` causes a warning, and does not count as a protection. Any other filter is
@@ -196,7 +210,7 @@ def _as_ignored(found: Filter) -> Filter:
     return replace(found, kind=FilterKind.UNLISTED, detail="is a login that this proxy may ignore")
 
 
-def _title(reference: Reference) -> str:
+def _format_reference(reference: Reference) -> str:
     """Return `Kind namespace/name`, or a Traefik name such as `auth@file` as it is."""
     if "@" in reference.name:
         return reference.name
@@ -213,16 +227,16 @@ def is_trusted(found: Filter, proxy: Proxy) -> bool:
     if found.kind in (FilterKind.ADDRESS_LIST, FilterKind.LOGIN):
         return False
     # The two names are equal for a Middleware or another object, and differ for an annotation.
-    if trusted_name(found) == found.name:
-        return found.name in map(normalised, proxy.trusted)
+    if format_trusted_name(found) == found.name:
+        return found.name in map(normalise_middleware_name, proxy.trusted)
     for item in proxy.trusted:
         key, _, value = item.partition("=")
-        if key == found.name and values.content(value) == found.content:
+        if key == found.name and values.hash_value(value) == found.content:
             return True
     return False
 
 
-def trusted_name(found: Filter) -> str:
+def format_trusted_name(found: Filter) -> str:
     """Return what a user must add to the setting `trusted` to accept a filter, or else "".
 
     For a Middleware (`apps-auth@kubernetescrd`), a class or another object (`Kind namespace/name`),

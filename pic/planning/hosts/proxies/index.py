@@ -6,12 +6,12 @@ from functools import cache
 
 from pic.core import wording
 from pic.model import names
-from pic.model.ingress import Owner, ParentRef, services_at
+from pic.model.ingress import Owner, ParentRef, parse_service_addresses
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.planning.hosts.controllers.services import ControllerServices
-from pic.planning.hosts.gateway.attachment import entry_for
-from pic.planning.hosts.gateway.proxied import GatewayBackends, named_service
+from pic.planning.hosts.gateway.attachment import find_gateway_entry
+from pic.planning.hosts.gateway.proxied import GatewayBackends, parse_service_setting
 from pic.planning.hosts.proxies.software import Classes, Software
 from pic.settings.fields import GatewayDestination, GatewayEntry
 from pic.settings.parse import Settings
@@ -53,14 +53,14 @@ class Proxy:
         return "ingress controller" if self.classes else "Gateway"
 
     @property
-    def unread(self) -> Software | None:
+    def unread_software(self) -> Software | None:
         """The first program whose policies pic cannot read; None if it understands them all."""
         return next((it for it in self.software if it.title and not it.is_understood), None)
 
     @property
     def setting(self) -> str:
         """The name of the setting that configures the proxy."""
-        return wording.setting("controllers" if self.classes else "gateways")
+        return wording.name_setting("controllers" if self.classes else "gateways")
 
 
 class ProxyIndex:
@@ -80,16 +80,16 @@ class ProxyIndex:
         self._ports = backends.ports
         self.services: dict[Ref, set[tuple[str, str]]] = {}
         for name, gateway in self._gateways.items():
-            found = backends.services(gateway, self._gateway_settings(name))
+            found = backends.find_services(gateway, self._find_gateway_settings(name))
             self.services[name] = {(it.namespace, it.service) for it in found}
-        self._proxy_at = cache(self._find)
+        self._proxy_at = cache(self._find_proxy_at)
 
-    def of(self, resource: Resource | LiveResource) -> Proxy | None:
+    def find_proxy(self, resource: Resource | LiveResource) -> Proxy | None:
         """Return the proxy that is a resource's backend; None if no backend is a proxy."""
         # A TCP or UDP port has no virtual host.
         if resource.port:
             return None
-        owners = resource.owners or Owner.of_labels(resource.namespace, resource.labels)
+        owners = resource.owners or Owner.from_labels(resource.namespace, resource.labels)
         gateway = next((it.about for it in owners if it.kind == names.GATEWAY), None)
         # A proxy gets the whole host. A backend with a path beside it is that of an Ingress.
         for backend in sorted(resource.spec.targets, key=lambda it: it.path is not None):
@@ -98,7 +98,9 @@ class ProxyIndex:
                 return proxy
         return None
 
-    def _find(self, address: str, port: int, scheme: str, host_gateway: Ref | None) -> Proxy | None:
+    def _find_proxy_at(
+        self, address: str, port: int, scheme: str, host_gateway: Ref | None
+    ) -> Proxy | None:
         """Return the proxy at a backend address, or None.
 
         The address is that of a proxy if it belongs to a controller in `pic:controllers` or to a
@@ -106,28 +108,32 @@ class ProxyIndex:
         `trusted` filters of them all. `host_gateway` is the Gateway that the host goes through, if
         any.
         """
-        classes = self._controllers.classes_at(address, port)
+        classes = self._controllers.find_classes_at(address, port)
         # This is the namespace and name in an address like `name.namespace.svc`, or else empty.
-        service = next(((it.namespace, it.service) for it in services_at([address])), ("", ""))
+        service = next(
+            ((it.namespace, it.service) for it in parse_service_addresses([address])), ("", "")
+        )
         gateways = [name for name, services in self.services.items() if service in services]
         # pic may no longer find the Gateway's Service, while the host still has it as backend.
         if host_gateway and host_gateway not in gateways:
             gateways.append(host_gateway)
         if not classes and not gateways:
-            gateways = list(self._absent_gateways(service))
+            gateways = list(self._find_absent_gateways(service))
             if not gateways:
                 return None
         settings_by_gateway = {
-            name: found for name in gateways if (found := self._gateway_settings(name))
+            name: found for name in gateways if (found := self._find_gateway_settings(name))
         }
         trusted = [name for it in settings_by_gateway.values() for name in it.trusted]
         for it in self._settings.controllers:
             if it.class_name in classes:
                 trusted += it.trusted
-        software = [self._classes.of_ingress(it) for it in classes]
+        software = [self._classes.find_ingress_software(it) for it in classes]
         # The program of a Gateway that pic has not read is unknown.
         software += [
-            self._classes.of_gateway(it.source.class_name) if it else Software("", names.HTTP_ROUTE)
+            self._classes.find_gateway_software(it.source.class_name)
+            if it
+            else Software("", names.HTTP_ROUTE)
             for it in map(self._gateways.get, gateways)
         ]
         return Proxy(
@@ -138,24 +144,24 @@ class ProxyIndex:
             tuple(settings_by_gateway),
             tuple(software),
             tuple(trusted),
-            *self._port_names(service, port),
+            *self._split_port_names(service, port),
         )
 
-    def _absent_gateways(self, service: tuple[str, str]) -> Iterator[Ref]:
+    def _find_absent_gateways(self, service: tuple[str, str]) -> Iterator[Ref]:
         """Yield the Gateways for which only the settings name a Service, as in a new cluster."""
         for it in self._settings.gateways:
             namespace, _, name = it.gateway.partition("/")
-            named = named_service(it, namespace)
+            named = parse_service_setting(it, namespace)
             if it.service and (named.namespace, named.service) == service:
                 yield Ref(names.GATEWAY, namespace, name)
 
-    def _gateway_settings(self, gateway: Ref) -> GatewayEntry | None:
+    def _find_gateway_settings(self, gateway: Ref) -> GatewayEntry | None:
         """Return a Gateway's settings in `pic:gateways`; None unless they say `target: gateway`."""
         parent = ParentRef(gateway.kind, gateway.namespace, gateway.name)
-        entry = entry_for(parent, self._settings.gateways)
+        entry = find_gateway_entry(parent, self._settings.gateways)
         return entry if entry and entry.target is GatewayDestination.GATEWAY else None
 
-    def _port_names(
+    def _split_port_names(
         self, service: tuple[str, str], number: int
     ) -> tuple[frozenset[str], frozenset[str]]:
         """Return the names of one port of a Service, and the names of all its other ports."""

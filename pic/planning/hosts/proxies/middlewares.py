@@ -16,15 +16,15 @@ _KNOWN_TYPES = frozenset(
 )
 
 
-def full_name(reference: Reference) -> str:
+def format_middleware_name(reference: Reference) -> str:
     """Return a Middleware's name as annotations write it: `namespace-name@kubernetescrd`."""
     # The name already has a provider, as `auth@file` does.
     if "@" in reference.name:
         return reference.name
-    return normalised(f"{reference.namespace}-{reference.name}{CRD_SUFFIX}")
+    return normalise_middleware_name(f"{reference.namespace}-{reference.name}{CRD_SUFFIX}")
 
 
-def normalised(name: str) -> str:
+def normalise_middleware_name(name: str) -> str:
     """Return a full name as Traefik has it, with dashes in place of punctuation.
 
     `apps-my.auth@kubernetescrd` becomes `apps-my-auth@kubernetescrd`. A name of another provider
@@ -43,48 +43,50 @@ class Middlewares:
         # then use either Middleware, so keep them all.
         self._by_name: dict[str, list[Middleware]] = defaultdict(list)
         for it in middlewares:
-            self._by_name[normalised(f"{it.namespace}-{it.name}{CRD_SUFFIX}")].append(it)
+            self._by_name[
+                normalise_middleware_name(f"{it.namespace}-{it.name}{CRD_SUFFIX}")
+            ].append(it)
 
-    def filters(self, listed: Iterable[str]) -> Iterator[Filter]:
+    def list_filters(self, listed: Iterable[str]) -> Iterator[Filter]:
         """Yield the filters of named Middlewares and chains, without those that are harmless.
 
         A name without a Middleware yields an unknown filter. Several Middlewares may have one full
         name, and then it is a login only if all of them are.
         """
-        for name, matches in self._with_chains(listed).items():
+        for name, matches in self._resolve_chains(listed).items():
             if not matches:
-                yield self._unread(name)
+                yield self._make_unread_filter(name)
             elif all(set(it.types).intersection(MIDDLEWARE_LOGINS) for it in matches):
                 yield Filter(FilterKind.LOGIN, name)
             for middleware in matches:
-                yield from _risks(name, middleware)
+                yield from _list_risky_filters(name, middleware)
 
-    def _unread(self, name: str) -> Filter:
+    def _make_unread_filter(self, name: str) -> Filter:
         """Return the filter for a name without a Middleware, which may only lack its namespace."""
-        unread = Filter.unread(name)
+        unread = Filter.make_unread(name)
         meant = [it for it in self._by_name if it.endswith(f"-{name}")]
         if not meant:
             return unread
         return replace(unread, detail=f"{unread.detail} (did you mean {min(meant)}?)")
 
-    def redirecting(self, listed: Iterable[str]) -> list[str]:
+    def find_redirects(self, listed: Iterable[str]) -> list[str]:
         """Return the names of the listed or chained Middlewares that redirect to another scheme."""
-        called = self._with_chains(listed)
+        called = self._resolve_chains(listed)
         return [name for name in called if any("redirectScheme" in it.types for it in called[name])]
 
-    def _with_chains(self, listed: Iterable[str]) -> dict[str, list[Middleware]]:
+    def _resolve_chains(self, listed: Iterable[str]) -> dict[str, list[Middleware]]:
         """Return the listed Middlewares and all that they chain, by name. A missing one has []."""
         waiting = list(listed)
         found = dict[str, list[Middleware]]()
         while waiting:
-            name = normalised(waiting.pop(0))
+            name = normalise_middleware_name(waiting.pop(0))
             if name not in found:
                 found[name] = self._by_name.get(name, [])
                 waiting += [link for it in found[name] for link in it.chain]
         return found
 
 
-def _risks(name: str, middleware: Middleware) -> Iterator[Filter]:
+def _list_risky_filters(name: str, middleware: Middleware) -> Iterator[Filter]:
     """Yield a filter for an address list, an external check, a plugin or an unknown type.
 
     A list that admits `0.0.0.0/0` keeps nobody out, so it does not count.

@@ -6,7 +6,7 @@ from pic.model.plan import Snapshot
 from pic.planning.hosts.proxies import assignment
 from pic.planning.hosts.proxies.filters import Filters
 from pic.planning.hosts.proxies.index import Proxy
-from pic.planning.hosts.proxies.middlewares import CRD_SUFFIX, normalised
+from pic.planning.hosts.proxies.middlewares import CRD_SUFFIX, normalise_middleware_name
 from pic.planning.hosts.proxies.routes import ProxyRoute
 from pic.planning.hosts.proxies.software import TRAEFIK
 from pic.settings.kinds import MIDDLEWARE
@@ -22,7 +22,7 @@ class Outages:
     def __init__(self, snapshot: Snapshot, settings: Settings, filters: Filters) -> None:
         self._filters = filters
         self._middlewares = filters.middlewares
-        self._services = snapshot.services_by_key()
+        self._services = snapshot.index_services()
         # Manifest files may be only a part of what the cluster has.
         is_partial = bool(snapshot.files and snapshot.files.partial)
         self._has_all_services = snapshot.services is not None and not is_partial
@@ -32,25 +32,25 @@ class Outages:
         # In a comparison of two commits, these objects exist only in the other commit.
         self._absent = snapshot.absent
         self._absent_middlewares = {
-            normalised(f"{it.namespace}-{it.name}{CRD_SUFFIX}")
+            normalise_middleware_name(f"{it.namespace}-{it.name}{CRD_SUFFIX}")
             for it in snapshot.absent
             if it.kind == MIDDLEWARE
         }
 
-    def of(self, route: ProxyRoute, proxy: Proxy) -> str:
+    def describe_outage(self, route: ProxyRoute, proxy: Proxy) -> str:
         """Return why a proxy may fail to serve a route; empty if pic sees no reason.
 
         The text continues a sentence about the proxy, as in "may answer 404 for this Ingress,
         because …".
         """
         kind = route.about.kind
-        why = self._why_traefik_drops(route)
+        why = self._describe_unresolved_middleware(route)
         # Skip the check of the port for an HTTPRoute, which is the only route with a listener.
         if not why and not route.listener:
-            why = assignment.why_not_at_port(route, proxy)
+            why = assignment.describe_port_mismatch(route, proxy)
         if why:
             return f"may answer 404 for this {kind}, because {why}"
-        if proxy.scheme == "http" and (cause := self._redirect(route)):
+        if proxy.scheme == "http" and (cause := self._find_https_redirect(route)):
             return f"speaks plain HTTP, so {cause} of this {kind} may redirect visitors for ever"
         return ""
 
@@ -73,17 +73,17 @@ class Outages:
                 return True
         return False
 
-    def _why_traefik_drops(self, route: ProxyRoute) -> str:
+    def _describe_unresolved_middleware(self, route: ProxyRoute) -> str:
         """Return why Traefik cannot resolve a Middleware of a route; empty if it can."""
         if route.software.name != TRAEFIK:
             return ""
         for it in route.rule.extensions:
             if route.listener and it.kind == MIDDLEWARE and ("." in it.name or "@" in it.name):
                 return f"Traefik finds no ExtensionRef with a dot or an @, such as {it.name}"
-        name = self.missing_middleware(route)
+        name = self.find_missing_middleware(route)
         return f"pic found no Middleware {name}" if name else ""
 
-    def missing_middleware(self, route: ProxyRoute) -> str:
+    def find_missing_middleware(self, route: ProxyRoute) -> str:
         """Return the name of a Middleware that a route uses and the cluster lacks; else empty.
 
         Only Traefik has Middlewares. A name that pic did not find (`is_unread`) counts as missing
@@ -92,16 +92,18 @@ class Outages:
         """
         if route.software.name != TRAEFIK:
             return ""
-        for found in self._middlewares.filters(self._filters.middlewares_of(route)):
+        for found in self._middlewares.list_filters(self._filters.list_middleware_names(route)):
             is_certain = self._has_all_middlewares or found.name in self._absent_middlewares
             if is_certain and found.is_unread and CRD_SUFFIX in found.name:
                 return found.name
         return ""
 
-    def _redirect(self, route: ProxyRoute) -> str:
+    def _find_https_redirect(self, route: ProxyRoute) -> str:
         """Return what redirects the requests of a route to HTTPS; empty if nothing does."""
         if route.rule.redirects:
             return "a filter"
         if route.software.name != TRAEFIK:
             return ""
-        return ", ".join(self._middlewares.redirecting(self._filters.middlewares_of(route)))
+        return ", ".join(
+            self._middlewares.find_redirects(self._filters.list_middleware_names(route))
+        )

@@ -49,7 +49,7 @@ class ProxyService:
     to_http: str
 
 
-def unreserved(annotations: Mapping[str, str | None]) -> dict[str, str | None]:
+def without_reserved_annotations(annotations: Mapping[str, str | None]) -> dict[str, str | None]:
     """Return a source's annotations without those that pic ignores behind a proxy.
 
     pic ignores the `RESERVED` annotations, such as `subdomain`. With them, a source could send its
@@ -71,13 +71,15 @@ def with_proxy_backend(
     errors = {}
     if schema.access:
         tls_name = host if proxy.scheme == "https" else None
-        values = options.access.pass_through.updated({HOST_HEADER: host, TLS_SERVER_NAME: tls_name})
+        values = options.access.pass_through.with_values(
+            {HOST_HEADER: host, TLS_SERVER_NAME: tls_name}
+        )
         options = replace(options, access=replace(options.access, pass_through=values))
         options = _without_http_check(options, host, proxy)
     elif proxy.scheme == "https":
         message = (
             f"the Pangolin operator cannot send the TLS server name that {proxy.title} needs."
-            f" {wording.choose_api(begins_sentence=True)}, or {proxy.to_http}"
+            f" {wording.advise_api(begins_sentence=True)}, or {proxy.to_http}"
         )
         errors[host] = Problem(Reason.TARGET_CANNOT, message)
     rule = Rule(host, (IngressPath("/", PathType.PREFIX, proxy.backend, proxy.title),))

@@ -83,7 +83,7 @@ class ProxyRoute:
         return self.source is not None and self.listener is None and not self.rule.backends
 
     @property
-    def shown(self) -> list[str]:
+    def shown_paths(self) -> list[str]:
         """The route's paths for a message. Approval tokens hash these words, so they must stay.
 
         A path of a wildcard or of an empty host names that too, as in `/api of *.example.com`.
@@ -96,7 +96,7 @@ class ProxyRoute:
         return [f"{it.path}{where}" for it in self.rule.paths]
 
 
-def of_traefik(annotations: Mapping[str, str | None], name: str) -> list[str]:
+def parse_traefik_annotation(annotations: Mapping[str, str | None], name: str) -> list[str]:
     """Return the comma-separated items of a Traefik annotation, whatever the case of its key.
 
     `name` is the key without Traefik's prefix, such as `router.middlewares`.
@@ -116,31 +116,31 @@ class ProxyRoutes:
         self._ingresses_by_host: dict[str, list[Ingress]] = defaultdict(list)
         # `unchosen` has the objects that pic does not take as sources. A proxy still serves them.
         for source in (*snapshot.ingresses, *snapshot.unchosen):
-            for host in _hostnames(source):
+            for host in _collect_hostnames(source):
                 self._ingresses_by_host[host].append(source)
         self._other_routes: dict[str, list[ProxyRoute]] = defaultdict(list)
-        for route in _of_other_kinds(snapshot, self._classes):
+        for route in _convert_other_kinds(snapshot, self._classes):
             self._other_routes[route.host].append(route)
-        self._routes_for = cache(self._without_defaults)
+        self._routes_for = cache(self._list_rule_routes)
 
-    def defaults(self) -> list[ProxyRoute]:
+    def list_default_backends(self) -> list[ProxyRoute]:
         """Return the default backends. One of them may answer for any host."""
-        return [it for it in self._with_hostname(EVERY_HOST) if it.is_default]
+        return [it for it in self._list_hostname_routes(EVERY_HOST) if it.is_default]
 
-    def _without_defaults(self, hostname: str) -> list[ProxyRoute]:
+    def _list_rule_routes(self, hostname: str) -> list[ProxyRoute]:
         """Return the routes written for exactly this hostname, without the default backends."""
-        return [it for it in self._with_hostname(hostname) if not it.is_default]
+        return [it for it in self._list_hostname_routes(hostname) if not it.is_default]
 
-    def _with_hostname(self, hostname: str) -> list[ProxyRoute]:
+    def _list_hostname_routes(self, hostname: str) -> list[ProxyRoute]:
         """Return all routes written for exactly this hostname, sorted by object."""
         # The routes of other kinds are built in advance, and those of Ingresses only now.
         found = list(self._other_routes.get(hostname, ()))
         for ingress in self._ingresses_by_host.get(hostname, ()):
-            found += _of_ingress(ingress, hostname, self._classes)
+            found += _convert_ingress(ingress, hostname, self._classes)
         # The order of a listing means nothing, and digests must not depend on it.
         return sorted(found, key=lambda it: it.about)
 
-    def at(self, host: str) -> list[ProxyRoute]:
+    def find_routes(self, host: str) -> list[ProxyRoute]:
         """Return the routes that can match a host, without the default backends.
 
         For `a.example.com`, those are the routes for that name, for `*.example.com`, for `*.com`
@@ -152,18 +152,18 @@ class ProxyRoutes:
         found = []
         for key in (host, *wildcards, EVERY_HOST):
             for route in self._routes_for(key):
-                found += _matching(route, host)
+                found += _match_route_to_host(route, host)
         return _without_orphans(found)
 
 
-def _matching(route: ProxyRoute, host: str) -> list[ProxyRoute]:
+def _match_route_to_host(route: ProxyRoute, host: str) -> list[ProxyRoute]:
     """Return a list with the route as it applies to a host; empty if it cannot match the host.
 
     Only an IngressRoute needs work: its paths come from its `match` expression.
     """
     if route.rule.paths:
         return [route]
-    paths = traefik_rules.paths(traefik_rules.parse(route.rule.expression), host)
+    paths = traefik_rules.find_paths(traefik_rules.parse(route.rule.expression), host)
     if route.parents:
         # A Middleware of the parent may have changed the path.
         paths = tuple(replace(it, kind=MatchKind.EXPRESSION) for it in paths)
@@ -184,26 +184,26 @@ def _without_orphans(routes: list[ProxyRoute]) -> list[ProxyRoute]:
         routes = kept
 
 
-def _of_other_kinds(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute]:
+def _convert_other_kinds(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute]:
     """Yield the routes of HTTPRoutes, of IngressRoutes, and of objects that pic cannot parse."""
-    yield from _of_http_routes(snapshot, classes)
+    yield from _convert_http_routes(snapshot, classes)
     for ingress_route in snapshot.ingress_routes:
-        yield from _of_ingress_route(ingress_route)
+        yield from _convert_ingress_route(ingress_route)
     for it in snapshot.all_unreadable:
         # The name `UNLISTED` is no object. It stands for a kind that pic may not list.
         if it.kind in KINDS and it.name != UNLISTED:
-            yield from _of_unreadable(it)
+            yield from _convert_unreadable(it)
 
 
-def _hostname(written: str) -> str:
+def _normalise_hostname(written: str) -> str:
     """Return a hostname in its normal form, with `EVERY_HOST` for the catch-alls `_` and `*`."""
     host = written.lower().rstrip(".")
     if host in ("_", "*"):
         return EVERY_HOST
-    return host if host.isascii() else names.normalised(host)
+    return host if host.isascii() else names.normalise_or_keep(host)
 
 
-def _hostnames(source: Ingress) -> set[str]:
+def _collect_hostnames(source: Ingress) -> set[str]:
     """Return the hostnames for which an Ingress may have routes, under any controller.
 
     They come from its rules and its alias annotations. A default backend adds `EVERY_HOST`. A
@@ -212,38 +212,40 @@ def _hostnames(source: Ingress) -> set[str]:
     if source.kind != names.INGRESS:
         return set()
     written = [rule.host for rule in source.rules]
-    written += keys.aliases(source.annotations, TABLES)
+    written += keys.list_aliases(source.annotations, TABLES)
     if source.default_backend:
         written.append(EVERY_HOST)
-    return set(map(_hostname, written))
+    return set(map(_normalise_hostname, written))
 
 
-def _of_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[ProxyRoute]:
+def _convert_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[ProxyRoute]:
     """Yield the routes that an Ingress has for a hostname, by a rule or by an alias.
 
     An *alias* is a further hostname in an annotation, for which all rules of the Ingress apply.
     Each path gives one route. The default backend gives a route only for `EVERY_HOST`.
     """
-    class_name = selection.class_of(ingress)
+    class_name = selection.get_class_name(ingress)
     annotations = ingress.annotations
-    software = classes.of_ingress(class_name)
+    software = classes.find_ingress_software(class_name)
     # This sends every path to the default backend. Each route below is a changed copy of it.
     template = ProxyRoute(
         ingress.about,
         hostname,
-        ProxyRule(paths=(EVERY_PATH,), backends=_services(ingress, ingress.default_backend)),
+        ProxyRule(
+            paths=(EVERY_PATH,), backends=_make_service_references(ingress, ingress.default_backend)
+        ),
         software,
         class_name,
         annotations,
         ingress,
-        entry_points=frozenset(of_traefik(annotations, "router.entrypoints")),
+        entry_points=frozenset(parse_traefik_annotation(annotations, "router.entrypoints")),
     )
     # Read aliases as Traefik does too. It may be serving the class of nginx, and unlike nginx, it
     # may accept an alias that is already the host of an Ingress.
-    aliases = keys.aliases(annotations, (*software.tables, *OF_INGRESS_ROUTES.tables))
-    is_alias = hostname in map(_hostname, aliases)
+    aliases = keys.list_aliases(annotations, (*software.tables, *OF_INGRESS_ROUTES.tables))
+    is_alias = hostname in map(_normalise_hostname, aliases)
     for rule in ingress.rules:
-        if not is_alias and _hostname(rule.host) != hostname:
+        if not is_alias and _normalise_hostname(rule.host) != hostname:
             continue
         if not rule.paths:
             # Some controllers give such a rule to the default backend, and others drop it.
@@ -251,7 +253,8 @@ def _of_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[P
             yield replace(template, rule=pathless)
         for it in rule.paths:
             path_rule = ProxyRule(
-                paths=(_match(it, software),), backends=_services(ingress, it.backend)
+                paths=(_make_path_match(it, software),),
+                backends=_make_service_references(ingress, it.backend),
             )
             port = it.backend.port if isinstance(it.backend, ServiceBackend) else None
             yield replace(template, rule=path_rule, port=port)
@@ -259,14 +262,16 @@ def _of_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[P
         yield replace(template, is_default=True)
 
 
-def _services(ingress: Ingress, backend: IngressBackend | None) -> tuple[Reference, ...]:
+def _make_service_references(
+    ingress: Ingress, backend: IngressBackend | None
+) -> tuple[Reference, ...]:
     """Return the Service that a backend of an Ingress names; nothing for another backend."""
     if not isinstance(backend, ServiceBackend):
         return ()
     return (Reference("", names.SERVICE, ingress.namespace, backend.service),)
 
 
-def _match(path: IngressPath, software: Software) -> PathMatch:
+def _make_path_match(path: IngressPath, software: Software) -> PathMatch:
     """Return how a proxy matches requests against a path of an Ingress.
 
     A path with special characters may be a regular expression. nginx matches a `Prefix` by whole
@@ -283,7 +288,7 @@ def _match(path: IngressPath, software: Software) -> PathMatch:
     return PathMatch(kind, path.path or "/")
 
 
-def _of_http_routes(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute]:
+def _convert_http_routes(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute]:
     """Yield a route for each rule of each HTTPRoute, at each listener that may admit it.
 
     All Gateways count, also those that the settings do not list. If pic has not read a route's
@@ -305,10 +310,10 @@ def _of_http_routes(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute
         if source.route is None:
             continue
         parents = with_selectors if source.namespace in read_namespaces else without_selectors
-        hostnames = [_hostname(it) for it in source.hosts] or [EVERY_HOST]
-        attached, _ = parents.attach(source.route, source.namespace, hostnames)
+        hostnames = [_normalise_hostname(it) for it in source.hosts] or [EVERY_HOST]
+        attached, _ = parents.find_attachments(source.route, source.namespace, hostnames)
         for it in attached:
-            software = classes.of_gateway(it.listener.gateway.source.class_name)
+            software = classes.find_gateway_software(it.listener.gateway.source.class_name)
             for rule in source.route.proxy_rules:
                 yield ProxyRoute(
                     source.about,
@@ -322,7 +327,7 @@ def _of_http_routes(snapshot: Snapshot, classes: Classes) -> Iterator[ProxyRoute
                 )
 
 
-def _of_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
+def _convert_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
     """Yield a route for each rule of an IngressRoute, and each host that the rule names.
 
     A rule that pic cannot parse gets an unknown filter, and one that tests the client's address
@@ -336,7 +341,7 @@ def _of_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
             filters.append(Filter(FilterKind.UNKNOWN, "a rule", "pic cannot parse"))
         if traefik_rules.checks_address(term):
             filters.append(Filter(FilterKind.ADDRESS_LIST, "ClientIP"))
-        for host in sorted(traefik_rules.hosts(term) or [EVERY_HOST]):
+        for host in sorted(traefik_rules.find_hosts(term) or [EVERY_HOST]):
             yield ProxyRoute(
                 Ref(INGRESS_ROUTE, route.namespace, route.name),
                 host,
@@ -349,7 +354,7 @@ def _of_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
             )
 
 
-def _of_unreadable(broken: Unreadable) -> Iterator[ProxyRoute]:
+def _convert_unreadable(broken: Unreadable) -> Iterator[ProxyRoute]:
     """Yield a route with an unknown filter for each host of an object that pic cannot parse."""
     unknown = Filter(FilterKind.UNKNOWN, "a spec", "pic cannot parse")
     # It may match any path. `conditional` keeps it from counting as a route that takes them all.
@@ -357,4 +362,4 @@ def _of_unreadable(broken: Unreadable) -> Iterator[ProxyRoute]:
     software = OF_INGRESS_ROUTES if broken.kind == INGRESS_ROUTE else Software("", broken.kind)
     for host in broken.hosts:
         about = Ref(broken.kind, broken.namespace, broken.name)
-        yield ProxyRoute(about, _hostname(host), rule, software)
+        yield ProxyRoute(about, _normalise_hostname(host), rule, software)

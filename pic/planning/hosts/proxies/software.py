@@ -94,16 +94,16 @@ class Classes:
         self._of_ingresses = {it.name: it.controller for it in snapshot.classes or ()}
         self._of_gateways = snapshot.gateway_classes
 
-    def of_ingress(self, name: str) -> Software:
+    def find_ingress_software(self, name: str) -> Software:
         """Return the program that serves an ingress class."""
-        return _software(name, INGRESS, self._of_ingresses.get(name, ""))
+        return _recognise_software(name, INGRESS, self._of_ingresses.get(name, ""))
 
-    def of_gateway(self, name: str) -> Software:
+    def find_gateway_software(self, name: str) -> Software:
         """Return the program that serves a GatewayClass."""
-        return _software(name, HTTP_ROUTE, self._of_gateways.get(name, ""))
+        return _recognise_software(name, HTTP_ROUTE, self._of_gateways.get(name, ""))
 
 
-def _software(class_name: str, kind: str, controller: str) -> Software:
+def _recognise_software(class_name: str, kind: str, controller: str) -> Software:
     """Recognise a program by the controller name of its class, or else by the class's name.
 
     The program's name is empty if pic does not recognise it, or if the class's name suggests

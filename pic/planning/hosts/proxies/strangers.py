@@ -40,8 +40,8 @@ def _denies(rule: AccessRule, match: PathMatch) -> bool:
     """
     if (rule.action, rule.match) != (DENY, "path") or match.kind is MatchKind.EXPRESSION:
         return False
-    pattern = _segments(rule.value)
-    path = _segments(match.path)
+    pattern = _split_path(rule.value)
+    path = _split_path(match.path)
     # Without a final `*`, the rule denies a single path.
     if pattern[-1:] != ["*"]:
         return match.kind is MatchKind.EXACT and pattern == path
@@ -52,7 +52,7 @@ def _denies(rule: AccessRule, match: PathMatch) -> bool:
     return len(leading_segments) <= len(path) and all(map(_covers, leading_segments, path))
 
 
-def _segments(path: str) -> list[str]:
+def _split_path(path: str) -> list[str]:
     return [it for it in path.split("/") if it]
 
 

@@ -49,12 +49,12 @@ class Term:
     arguments: tuple[str, ...] = ()
     operands: tuple["Term", ...] = ()
 
-    def matchers(self) -> Iterator["Term"]:
+    def walk_matchers(self) -> Iterator["Term"]:
         """Yield the matchers in this term, at any depth."""
         if not self.operands:
             yield self
         for operand in self.operands:
-            yield from operand.matchers()
+            yield from operand.walk_matchers()
 
 
 @lru_cache(maxsize=256)
@@ -63,50 +63,50 @@ def parse(text: str) -> Term:
     # The empty token marks the end of the text.
     tokens = deque([*_TOKEN.findall(text), ""])
     try:
-        term = _operation(tokens, _OR, 0)
-        _expect(tokens, "")
+        term = _parse_operation(tokens, _OR, 0)
+        _expect_token(tokens, "")
     except (ValueError, IndexError):
-        return _unreadable(text)
+        return _make_unreadable_term(text)
     return term
 
 
-def _operation(tokens: deque[str], operator: str, depth: int) -> Term:
+def _parse_operation(tokens: deque[str], operator: str, depth: int) -> Term:
     """Consume operands that `operator` joins, and return their term. `&&` binds before `||`."""
     operands = []
     while True:
         if operator == _OR:
-            operands.append(_operation(tokens, _AND, depth))
+            operands.append(_parse_operation(tokens, _AND, depth))
         else:
-            operands.append(_operand(tokens, depth))
+            operands.append(_parse_operand(tokens, depth))
         if tokens[0] != operator:
             break
         tokens.popleft()
     return operands[0] if len(operands) == 1 else Term(operator, operands=tuple(operands))
 
 
-def _operand(tokens: deque[str], depth: int) -> Term:
+def _parse_operand(tokens: deque[str], depth: int) -> Term:
     """Consume one matcher, negation or term in parentheses. Raise ValueError at a fault."""
     token = tokens.popleft().lower()
     if depth > _MAX_DEPTH:
         raise ValueError(token)
     if token == _NOT:
-        return Term(_NOT, operands=(_operand(tokens, depth + 1),))
+        return Term(_NOT, operands=(_parse_operand(tokens, depth + 1),))
     if token == "(":  # noqa: S105 - a token of the syntax
-        term = _operation(tokens, _OR, depth + 1)
-        _expect(tokens, ")")
+        term = _parse_operation(tokens, _OR, depth + 1)
+        _expect_token(tokens, ")")
         return term
     if token not in _MATCHERS:
         raise ValueError(token)
-    _expect(tokens, "(")
-    arguments = [_string(tokens.popleft())]
+    _expect_token(tokens, "(")
+    arguments = [_parse_string(tokens.popleft())]
     while tokens[0] == ",":
         tokens.popleft()
-        arguments.append(_string(tokens.popleft()))
-    _expect(tokens, ")")
+        arguments.append(_parse_string(tokens.popleft()))
+    _expect_token(tokens, ")")
     return Term(token, tuple(arguments))
 
 
-def _string(token: str) -> str:
+def _parse_string(token: str) -> str:
     """Return the text of a quoted token. Raise ValueError for any other token.
 
     Text in backticks is literal. In double quotes, a doubled backslash stands for one.
@@ -116,13 +116,13 @@ def _string(token: str) -> str:
     return token[1:-1] if token[0] == "`" else token[1:-1].replace("\\\\", "\\")
 
 
-def _expect(tokens: deque[str], wanted: str) -> None:
+def _expect_token(tokens: deque[str], wanted: str) -> None:
     """Consume the next token. Raise ValueError unless it is `wanted`."""
     if tokens.popleft() != wanted:
         raise ValueError(wanted)
 
 
-def _unreadable(text: str) -> Term:
+def _make_unreadable_term(text: str) -> Term:
     """Return a placeholder term for a rule that pic cannot parse.
 
     The placeholder may match any request. It is limited to the hosts in the text if every `||`
@@ -136,12 +136,12 @@ def _unreadable(text: str) -> Term:
     return Term(_AND, operands=(host_matcher, placeholder))
 
 
-def redacted(text: str) -> str:
+def redact_rule(text: str) -> str:
     """Return a rule that means the same to pic, without the values of headers and queries."""
-    return _redacted_text(parse(text))
+    return _format_redacted_term(parse(text))
 
 
-def _redacted_text(term: Term) -> str:
+def _format_redacted_term(term: Term) -> str:
     """Return a term as the text of a rule, without the values of headers and queries."""
     if not term.operands:
         arguments = term.arguments
@@ -153,18 +153,20 @@ def _redacted_text(term: Term) -> str:
     parts = []
     for it in term.operands:
         needs_parentheses = it.name in (_OR, _AND) and (term.name, it.name) != (_OR, _AND)
-        parts.append(f"({_redacted_text(it)})" if needs_parentheses else _redacted_text(it))
+        parts.append(
+            f"({_format_redacted_term(it)})" if needs_parentheses else _format_redacted_term(it)
+        )
     return f"!{parts[0]}" if term.name == _NOT else f" {term.name} ".join(parts)
 
 
 def is_readable(term: Term) -> bool:
     """Say whether pic could parse a rule."""
-    return all(it.name != _UNREADABLE for it in term.matchers())
+    return all(it.name != _UNREADABLE for it in term.walk_matchers())
 
 
 def checks_address(term: Term) -> bool:
     """Say whether a rule tests the client's address."""
-    return any(map(_is_address_test, term.matchers()))
+    return any(map(_is_address_test, term.walk_matchers()))
 
 
 def _is_address_test(matcher: Term) -> bool:
@@ -174,7 +176,7 @@ def _is_address_test(matcher: Term) -> bool:
     return matcher.name == "clientip"
 
 
-def hosts(term: Term) -> frozenset[str] | None:
+def find_hosts(term: Term) -> frozenset[str] | None:
     """Return the only hosts that a rule can match; None if it may match others too.
 
     For ``Host(`a.com`) && Path(`/x`)``, that is `a.com`.
@@ -182,7 +184,7 @@ def hosts(term: Term) -> frozenset[str] | None:
     if term.name in _HOST_MATCHERS and not any("*" in it for it in term.arguments):
         return frozenset(it.lower().rstrip(".") for it in term.arguments)
     # For `&&`, one confined operand confines the rule. For `||`, all must be confined.
-    confined = [it for it in map(hosts, term.operands) if it is not None]
+    confined = [it for it in map(find_hosts, term.operands) if it is not None]
     if term.name == _AND and confined:
         return confined[0]
     if term.name == _OR and len(confined) == len(term.operands):
@@ -190,7 +192,7 @@ def hosts(term: Term) -> frozenset[str] | None:
     return None
 
 
-def paths(term: Term, host: str) -> tuple[PathMatch, ...]:
+def find_paths(term: Term, host: str) -> tuple[PathMatch, ...]:
     """Return the paths of a host that a rule can fit; none if it cannot fit the host.
 
     For `||`, these are the paths of all operands. For `&&`, they are those of the first operand
@@ -204,7 +206,7 @@ def paths(term: Term, host: str) -> tuple[PathMatch, ...]:
         )
     if term.name not in (_AND, _OR):
         return _EVERY_PATH if _may_fit(term, host) else ()
-    parts = [paths(it, host) for it in term.operands]
+    parts = [find_paths(it, host) for it in term.operands]
     if term.name == _OR:
         return tuple(dict.fromkeys(it for part in parts for it in part))
     if not all(parts):
@@ -222,7 +224,7 @@ def _may_fit(term: Term, host: str) -> bool:
     if term.name == "hostregexp":
         return any(_may_match(it, host) for it in term.arguments)
     if term.name == _NOT and term.operands[0].name in _HOST_MATCHERS:
-        return host not in (hosts(term.operands[0]) or ())
+        return host not in (find_hosts(term.operands[0]) or ())
     return True
 
 

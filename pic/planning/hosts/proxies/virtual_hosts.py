@@ -7,17 +7,22 @@ from dataclasses import dataclass, replace
 from functools import cache, cached_property
 
 from pic.model.names import INGRESS
-from pic.model.notices import Reason, Ref, Stop, digest_of
+from pic.model.notices import Reason, Ref, Stop, make_digest
 from pic.model.plan import LiveResource, Resource, Snapshot
 from pic.model.policy import AccessPolicy
 from pic.model.problems import HostProblem, Link, ReadyState
 from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch, ProxyRule
 from pic.planning.hosts.proxies import strangers
-from pic.planning.hosts.proxies.assignment import RouteAssignment, ServedBy, is_own
-from pic.planning.hosts.proxies.filters import Filters, asked_lists, is_trusted
+from pic.planning.hosts.proxies.assignment import RouteAssignment, ServedBy, is_own_route
+from pic.planning.hosts.proxies.filters import Filters, find_annotated_address_lists, is_trusted
 from pic.planning.hosts.proxies.index import Proxy, ProxyIndex
 from pic.planning.hosts.proxies.outages import Outages
-from pic.planning.hosts.proxies.routes import EVERY_PATH, ProxyRoute, ProxyRoutes, of_traefik
+from pic.planning.hosts.proxies.routes import (
+    EVERY_PATH,
+    ProxyRoute,
+    ProxyRoutes,
+    parse_traefik_annotation,
+)
 from pic.planning.hosts.proxies.software import NGINX, TRAEFIK
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
@@ -47,7 +52,7 @@ class ServedObject:
     @cached_property
     def paths(self) -> tuple[str, ...]:
         """The paths of the routes, as a message shows them."""
-        return tuple(dict.fromkeys(path for it in self.routes for path in it.shown))
+        return tuple(dict.fromkeys(path for it in self.routes for path in it.shown_paths))
 
     @cached_property
     def shown(self) -> str:
@@ -57,28 +62,30 @@ class ServedObject:
     @cached_property
     def mark(self) -> str:
         """The short hash by which the register remembers the object."""
-        return mark_of(self.about)
+        return compute_route_mark(self.about)
 
 
-def mark_of(route: Ref) -> str:
+def compute_route_mark(route: Ref) -> str:
     """Return the short hash by which the register, which has little room, remembers a route."""
-    return digest_of(route.title)[:8]
+    return make_digest(route.title)[:8]
 
 
-def token_for(route: Ref, *parts: str) -> str:
+def make_route_token(route: Ref, *parts: str) -> str:
     """Return the token by which a digest names `parts` of a route, such as its paths or a filter.
 
     It reads `apps/shop@hash` for an Ingress, and `HTTPRoute/apps/shop@hash` for an HTTPRoute.
     """
     kind = "" if route.kind == INGRESS else f"{route.kind}/"
-    return f"{kind}{route}@{digest_of(*parts)[:8]}"
+    return f"{kind}{route}@{make_digest(*parts)[:8]}"
 
 
-def approval_tokens(routes: Iterable[ProxyRoute], *content: str) -> set[str]:
+def make_approval_tokens(routes: Iterable[ProxyRoute], *content: str) -> set[str]:
     """Return the tokens by which the register remembers an approval, one for each path."""
     # A route that stands for many default backends has no namespace, and a hash for its name.
-    places = ((it.about.namespace or it.about.name, path) for it in routes for path in it.shown)
-    return {LASTING + digest_of(*place, *content) for place in places}
+    places = (
+        (it.about.namespace or it.about.name, path) for it in routes for path in it.shown_paths
+    )
+    return {LASTING + make_digest(*place, *content) for place in places}
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,13 +124,15 @@ class RouteFilter:
     @property
     def token(self) -> str:
         """The approval token for this filter, with this content, in front of this route."""
-        return token_for(self.route.about, self.filter.name, self.filter.content, self.doubt)
+        return make_route_token(self.route.about, self.filter.name, self.filter.content, self.doubt)
 
     @property
     def approvals(self) -> set[str]:
         """The tokens that the register keeps once this filter is approved for the route's paths."""
         found = self.filter
-        return approval_tokens([self.route], found.name, found.content, found.spec_hash, self.doubt)
+        return make_approval_tokens(
+            [self.route], found.name, found.content, found.spec_hash, self.doubt
+        )
 
     def __str__(self) -> str:
         title = self.route.about.title
@@ -160,25 +169,25 @@ class VirtualHost:
     missing_middlewares: Mapping[Ref, str]
     foreign_protection: ForeignProtection | None
 
-    def outage(self, source: Ref) -> HostProblem:
+    def make_outage_problem(self, source: Ref) -> HostProblem:
         """Return the remark that says why the proxy may not serve an object to the tunnel.
 
         `source` must be a key of `outages`. pic only suspects the outage, so the host stays READY.
         """
         message = f"the tunnel leads to {self.proxy.address}, which {self.outages[source]}"
-        advice = self.remedy(source)
+        advice = self.describe_remedy(source)
         # `may_stop` marks the remark as a possible cause of failing requests.
         problem = HostProblem(Link.PROXY, ReadyState.READY, message, advice=advice, may_stop=True)
         # The plan has a notice with the same text. `repeats` lets a report show it only once.
         return replace(problem, repeats=Stop(Reason.TARGET_CANNOT, problem.text))
 
-    def remedy(self, source: Ref) -> str:
+    def describe_remedy(self, source: Ref) -> str:
         """Return advice on how to make the proxy serve an object that it may not serve now."""
         if name := self.missing_middlewares.get(source):
             return f"Create the Middleware {name}, or remove it from {source.title}"
         return f"Change the {source.kind}, or the service in {self.proxy.setting}"
 
-    def of_kind(self, kind: FilterKind) -> list[RouteFilter]:
+    def select_filters(self, kind: FilterKind) -> list[RouteFilter]:
         """Return the filters of a kind that surely apply, and that the settings do not trust."""
         return [
             it
@@ -186,23 +195,23 @@ class VirtualHost:
             if it.filter.kind is kind and not it.doubt and not it.is_trusted
         ]
 
-    def open_to_strangers(self, kind: FilterKind, policy: AccessPolicy) -> list[RouteFilter]:
+    def select_reachable_filters(self, kind: FilterKind, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the filters of a kind at paths where Pangolin's policy lets strangers in."""
-        return [it for it in self.of_kind(kind) if strangers.can_reach(it.paths, policy)]
+        return [it for it in self.select_filters(kind) if strangers.can_reach(it.paths, policy)]
 
-    def bypassed(self, policy: AccessPolicy) -> list[RouteFilter]:
+    def find_bypassed_lists(self, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the address lists that strangers would pass with the tunnel's local address."""
-        return self.open_to_strangers(FilterKind.ADDRESS_LIST, policy)
+        return self.select_reachable_filters(FilterKind.ADDRESS_LIST, policy)
 
-    def unverified(self, policy: AccessPolicy) -> list[RouteFilter]:
+    def find_unverified_filters(self, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the external checks and the unread proxy that strangers can reach, unless trusted.
 
         They cause a warning. With `foreignProtection: hold` they need an approval instead, but
         unlike an unknown filter they never block a host.
         """
-        return [it for kind in UNVERIFIED for it in self.open_to_strangers(kind, policy)]
+        return [it for kind in UNVERIFIED for it in self.select_reachable_filters(kind, policy)]
 
-    def unknown(self, policy: AccessPolicy) -> list[RouteFilter]:
+    def find_unknown_filters(self, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the filters for which pic cannot tell whether they keep strangers out.
 
         Each needs an approval. There are four kinds:
@@ -214,13 +223,13 @@ class VirtualHost:
         """
         if not self.filters or not strangers.can_enter(policy):
             return []
-        found = self.open_to_strangers(FilterKind.UNKNOWN, policy)
+        found = self.select_reachable_filters(FilterKind.UNKNOWN, policy)
         found += [it for it in self.filters if it.doubt and strangers.can_reach(it.paths, policy)]
-        for it in self.of_kind(FilterKind.ADDRESS_LIST):
+        for it in self.select_filters(FilterKind.ADDRESS_LIST):
             if not strangers.can_reach(it.paths, policy):
                 found.append(replace(it, doubt=_DENIED_BY_PATH_DOUBT))
         if self.foreign_protection is ForeignProtection.HOLD:
-            found += self.unverified(policy)
+            found += self.find_unverified_filters(policy)
         return found
 
 
@@ -234,20 +243,22 @@ class VirtualHosts:
         self._routes = ProxyRoutes(snapshot)
         self._filters = Filters(snapshot, settings)
         # Many hosts share a proxy and its routes, so each of these lookups is cached.
-        self._virtual_host = cache(self._find)
-        self._served_by = cache(self._assignment.of)
-        self._filters_of = cache(self._filters.of)
+        self._virtual_host = cache(self._build_virtual_host)
+        self._served_by = cache(self._assignment.assign_route)
+        self._filters_of = cache(self._filters.list_route_filters)
         self._outages = Outages(snapshot, settings, self._filters)
-        self._outage_of = cache(self._outages.of)
-        self._missing_middleware_of = cache(self._outages.missing_middleware)
+        self._outage_of = cache(self._outages.describe_outage)
+        self._missing_middleware_of = cache(self._outages.find_missing_middleware)
         self._default_backends = cache(self._find_default_backends)
 
-    def at(self, resource: Resource | LiveResource) -> VirtualHost | None:
+    def find_virtual_host(self, resource: Resource | LiveResource) -> VirtualHost | None:
         """Return the virtual host behind a resource; None if its backend is no proxy."""
-        proxy = self._proxies.of(resource)
+        proxy = self._proxies.find_proxy(resource)
         return self._virtual_host(resource.host, proxy) if proxy else None
 
-    def with_former(self, virtual_host: VirtualHost, ingresses: Collection[Ref]) -> VirtualHost:
+    def with_former_filters(
+        self, virtual_host: VirtualHost, ingresses: Collection[Ref]
+    ) -> VirtualHost:
         """Return a virtual host plus the filters of Ingresses that have left the proxy's class.
 
         If one of `ingresses` changes its class, the live host still leads to the old proxy. So its
@@ -259,23 +270,23 @@ class VirtualHosts:
             return virtual_host
         former = [
             replace(it, class_name=proxy.classes[0], software=proxy.software[0])
-            for it in self._routes.at(virtual_host.host)
-            if it.about.kind == INGRESS and it.about in ingresses and not is_own(it, proxy)
+            for it in self._routes.find_routes(virtual_host.host)
+            if it.about.kind == INGRESS and it.about in ingresses and not is_own_route(it, proxy)
         ]
         return replace(
-            virtual_host, filters=[*virtual_host.filters, *self._route_filters(former, proxy)]
+            virtual_host, filters=[*virtual_host.filters, *self._list_route_filters(former, proxy)]
         )
 
-    def _find(self, host: str, proxy: Proxy) -> VirtualHost:
+    def _build_virtual_host(self, host: str, proxy: Proxy) -> VirtualHost:
         """Build the virtual host that a proxy has for a host.
 
         Its filters are those of the routes that this proxy serves, plus two kinds of address lists
         that may not apply: those of routes that another proxy probably serves, and those in
         annotations that this proxy ignores.
         """
-        routes = self._reachable(host, proxy)
+        routes = self._find_reachable_routes(host, proxy)
         served_routes = [it for it in routes if self._served_by(it, proxy) is ServedBy.THIS_PROXY]
-        served = by_object(served_routes)
+        served = group_by_object(served_routes)
         served_objects = {it.about for it in served}
         unserved_routes = [it for it in routes if it.about not in served_objects]
         return VirtualHost(
@@ -283,29 +294,31 @@ class VirtualHosts:
             proxy,
             served,
             [
-                *self._route_filters(served_routes, proxy),
-                *self._doubtful_lists(served_routes, unserved_routes, proxy),
-                *self._unread_policies(host, routes, proxy),
+                *self._list_route_filters(served_routes, proxy),
+                *self._find_doubtful_lists(served_routes, unserved_routes, proxy),
+                *self._list_unread_proxy_filters(host, routes, proxy),
             ],
             outages={it.about: why for it in routes if (why := self._outage_of(it, proxy))},
             # A bare route has no backend.
-            logins=list(self._logins([it for it in served_routes if not it.is_bare], proxy)),
+            logins=list(
+                self._find_sure_logins([it for it in served_routes if not it.is_bare], proxy)
+            ),
             missing_middlewares={
                 it.about: name for it in routes if (name := self._missing_middleware_of(it))
             },
             foreign_protection=self._foreign_protection,
         )
 
-    def _reachable(self, host: str, proxy: Proxy) -> list[ProxyRoute]:
+    def _find_reachable_routes(self, host: str, proxy: Proxy) -> list[ProxyRoute]:
         """Return the routes that can get a request for a host.
 
         If one route of the host takes every path, the routes that always lose to it, such as
         wildcard routes, get none, and neither do the default backends.
         """
-        routes = self._routes.at(host)
+        routes = self._routes.find_routes(host)
         catch_alls = [it for it in routes if it.host == host and self._takes_every_path(it, proxy)]
         # The priority is 0 if there is no such route, or if pic cannot tell its priority.
-        if priority := max(map(_lowest_priority, catch_alls), default=0):
+        if priority := max(map(_compute_lowest_priority, catch_alls), default=0):
             return [it for it in routes if not self._is_fallback(it, host, proxy, priority)]
         return [*routes, *self._default_backends(proxy)]
 
@@ -319,30 +332,36 @@ class VirtualHosts:
         """
         found: list[ProxyRoute] = []
         alike: dict[object, list[ProxyRoute]] = defaultdict(list)
-        for route in self._routes.defaults():
+        for route in self._routes.list_default_backends():
             served_by = self._served_by(route, proxy)
             if served_by is ServedBy.ANOTHER_PROXY:
                 continue
             is_doubtful = served_by is ServedBy.LIKELY_ANOTHER_PROXY
-            if is_doubtful or self._filters_of(route, proxy) or asked_lists(route):
+            if is_doubtful or self._filters_of(route, proxy) or find_annotated_address_lists(route):
                 found.append(route)
             else:
                 pic_annotations = (
                     it for it in route.annotations.items() if it[0].startswith(PREFIX)
                 )
                 alike[route.class_name, frozenset(pic_annotations)].append(route)
-        return [*found, *(route for group in alike.values() for route in _shortened(group))]
+        return [
+            *found,
+            *(route for group in alike.values() for route in _shorten_default_backends(group)),
+        ]
 
     def _takes_every_path(self, route: ProxyRoute, proxy: Proxy) -> bool:
         """Say whether a proxy surely serves a route, and the route matches every request."""
-        if not is_own(route, proxy) or self._served_by(route, proxy) is not ServedBy.THIS_PROXY:
+        if (
+            not is_own_route(route, proxy)
+            or self._served_by(route, proxy) is not ServedBy.THIS_PROXY
+        ):
             return False
         # Traefik drops the route if a Middleware that pic cannot read does not exist.
         has_unread = any(it.is_unread for it in self._filters_of(route, proxy))
         if has_unread or self._is_down(route, proxy):
             return False
         # A canary or an ACME solver does not get all requests.
-        if route.source and selection.ignored(route.source):
+        if route.source and selection.find_reason_to_ignore(route.source):
             return False
         if route.software.name == TRAEFIK and _has_expressions(route):
             return False
@@ -373,7 +392,9 @@ class VirtualHosts:
         # nginx and the Gateway API prefer the exact host.
         return route.host != host and (route.software.name == NGINX or route.listener is not None)
 
-    def _route_filters(self, routes: Sequence[ProxyRoute], proxy: Proxy) -> Iterator[RouteFilter]:
+    def _list_route_filters(
+        self, routes: Sequence[ProxyRoute], proxy: Proxy
+    ) -> Iterator[RouteFilter]:
         """Yield each filter of these routes, with the paths at which it applies."""
         found = [(route, it) for route in routes for it in self._filters_of(route, proxy)]
         # If one Ingress uses regular expressions, nginx reads all paths of the host that way. A
@@ -383,17 +404,17 @@ class VirtualHosts:
             paths = (EVERY_PATH,) if it.whole_host or has_expressions else route.rule.paths
             yield RouteFilter(route, it, paths, is_trusted=is_trusted(it, proxy))
 
-    def _unread_policies(
+    def _list_unread_proxy_filters(
         self, host: str, routes: Sequence[ProxyRoute], proxy: Proxy
     ) -> Iterator[RouteFilter]:
         """Yield one filter for the whole host, if pic cannot read the policies of its proxy."""
-        if routes and (found := self._filters.of_proxy(proxy)):
+        if routes and (found := self._filters.make_unread_proxy_filter(proxy)):
             # It stands before a route for every path, so that an approval outlasts a new path.
             rule = ProxyRule(paths=(EVERY_PATH,))
             route = ProxyRoute(routes[0].about, host, rule, routes[0].software)
             yield RouteFilter(route, found, rule.paths, is_trusted=is_trusted(found, proxy))
 
-    def _doubtful_lists(
+    def _find_doubtful_lists(
         self, served: Iterable[ProxyRoute], unserved: Iterable[ProxyRoute], proxy: Proxy
     ) -> Iterator[RouteFilter]:
         """Yield the address lists that may not apply. They need an approval, but close no host."""
@@ -401,16 +422,16 @@ class VirtualHosts:
         doubtful = [
             it for it in unserved if self._served_by(it, proxy) is ServedBy.LIKELY_ANOTHER_PROXY
         ]
-        for route_filter in self._route_filters(doubtful, proxy):
+        for route_filter in self._list_route_filters(doubtful, proxy):
             if route_filter.filter.kind is FilterKind.ADDRESS_LIST:
                 yield replace(route_filter, doubt=_SERVED_ELSEWHERE_DOUBT)
         # This proxy ignores another one's annotations, although the author wanted a protection.
         for route in served:
-            for it in asked_lists(route):
+            for it in find_annotated_address_lists(route):
                 if it not in self._filters_of(route, proxy):
                     yield RouteFilter(route, it, route.rule.paths, _OTHER_PROXY_DOUBT)
 
-    def _logins(
+    def _find_sure_logins(
         self, routes: Sequence[ProxyRoute], proxy: Proxy
     ) -> Iterator[tuple[ServedObject, list[str]]]:
         """Yield each object whose paths surely have a login at the proxy, with the logins' names.
@@ -418,7 +439,7 @@ class VirtualHosts:
         A route's login does not count if another route, which has no login, may answer at the same
         paths. No login counts at a proxy that pic does not understand.
         """
-        if proxy.unread:
+        if proxy.unread_software:
             return
         with_login: dict[ProxyRoute, list[str]] = {}
         for route in routes:
@@ -430,27 +451,27 @@ class VirtualHosts:
         sure = []
         for route in with_login:
             # Do not rely on a default backend, or on a route that names another class or Gateway.
-            if route.is_default or (route.source and not is_own(route, proxy)):
+            if route.is_default or (route.source and not is_own_route(route, proxy)):
                 continue
             if not any(_may_replace(it, route) for it in without_login):
                 sure.append(route)
-        for served in by_object(sure):
+        for served in group_by_object(sure):
             yield served, sorted({name for it in served.routes for name in with_login[it]})
 
 
-def _shortened(defaults: Sequence[ProxyRoute]) -> Sequence[ProxyRoute]:
+def _shorten_default_backends(defaults: Sequence[ProxyRoute]) -> Sequence[ProxyRoute]:
     """Return the first few default backends, and one route that stands for all the rest."""
     rest = defaults[_MOST_DEFAULTS:]
     # A stand-in for a single route would shorten nothing.
     if len(rest) < 2:
         return defaults
     # An approval covers the stand-in's name, so it ends when `rest` gains or loses an Ingress.
-    name = digest_of(*(it.about.title for it in rest))
+    name = make_digest(*(it.about.title for it in rest))
     about = Ref(INGRESS, "", name, shown=f"{len(rest)} Ingresses such as {rest[0].about}")
     return [*defaults[:_MOST_DEFAULTS], replace(rest[0], about=about)]
 
 
-def by_object(routes: Iterable[ProxyRoute]) -> list[ServedObject]:
+def group_by_object(routes: Iterable[ProxyRoute]) -> list[ServedObject]:
     """Group routes by the object that declares them, sorted by object."""
     grouped: dict[Ref, list[ProxyRoute]] = defaultdict(list)
     for route in routes:
@@ -465,16 +486,16 @@ def _has_expressions(route: ProxyRoute) -> bool:
 
 def _has_priority(route: ProxyRoute) -> bool:
     """Say whether a route sets its Traefik priority by annotation."""
-    return bool(of_traefik(route.annotations, "router.priority"))
+    return bool(parse_traefik_annotation(route.annotations, "router.priority"))
 
 
-def _lowest_priority(route: ProxyRoute) -> int:
+def _compute_lowest_priority(route: ProxyRoute) -> int:
     """Return the lowest priority that Traefik may give a route; 0 if pic cannot tell.
 
     That is the number in the annotation `router.priority`. Without one, it is the length of the
     host.
     """
-    written = ",".join(of_traefik(route.annotations, "router.priority"))
+    written = ",".join(parse_traefik_annotation(route.annotations, "router.priority"))
     if route.software.name != TRAEFIK or not written:
         # Traefik's default is the length of the rule's text, which is at least that of the host.
         return len(route.host)

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pic.core import lists
-from pic.core.text import not_filled_in
+from pic.core.text import describe_unfilled
 from pic.model import names
 from pic.model.notices import Problem, Reason
 from pic.model.ports import Port
@@ -37,7 +37,7 @@ class PortEntry(NamedTuple):
     problem: Problem | None = None
 
 
-def read(annotations: Mapping[str, str | None]) -> list[PortEntry]:
+def parse(annotations: Mapping[str, str | None]) -> list[PortEntry]:
     """Return the ports that `tcp-ports` and `udp-ports` list, with each public port once.
 
     A port that is listed twice with different backends gets a problem. Items that are too broken to
@@ -46,7 +46,7 @@ def read(annotations: Mapping[str, str | None]) -> list[PortEntry]:
     ports: dict[str, PortEntry] = {}
     without_port = []
     for key in sorted(filter(names.is_port_list, annotations)):
-        for port in _of_annotation(key, annotations[key] or ""):
+        for port in _parse_annotation(key, annotations[key] or ""):
             if not port.host:
                 without_port.append(port)
             elif (first := ports.setdefault(port.host, port)) != port and not first.problem:
@@ -54,11 +54,13 @@ def read(annotations: Mapping[str, str | None]) -> list[PortEntry]:
                     f"lists {port.host} twice, with different ports of the Service. Remove one of"
                     " the entries"
                 )
-                ports[port.host] = first._replace(problem=_invalid(key, what, port.host))
+                ports[port.host] = first._replace(
+                    problem=_make_annotation_problem(key, what, port.host)
+                )
     return [*ports.values(), *without_port]
 
 
-def _of_annotation(key: str, value: str) -> Iterator[PortEntry]:
+def _parse_annotation(key: str, value: str) -> Iterator[PortEntry]:
     """Yield the ports of one annotation. An unreadable one gives a `PortEntry` with the problem.
 
     `key` is `tcp-ports` or `udp-ports` with its prefix, or a misspelling of one.
@@ -71,30 +73,33 @@ def _of_annotation(key: str, value: str) -> Iterator[PortEntry]:
         )
         yield PortEntry(protocol, problem=Problem(Reason.UNKNOWN_ANNOTATION, message))
     elif len(value) > LONGEST_VALUE:
-        yield PortEntry(protocol, problem=_invalid(key, f"is over {LONGEST_VALUE} characters long"))
-    elif variable := not_filled_in(value):
-        yield PortEntry(protocol, problem=_invalid(key, f"has a {variable}"))
+        yield PortEntry(
+            protocol,
+            problem=_make_annotation_problem(key, f"is over {LONGEST_VALUE} characters long"),
+        )
+    elif variable := describe_unfilled(value):
+        yield PortEntry(protocol, problem=_make_annotation_problem(key, f"has a {variable}"))
     else:
         ports_left = MOST_IN_RANGES
-        for item in _items(value):
-            ports = _of_item(key, protocol, item, ports_left)
+        for item in _split_items(value):
+            ports = _parse_item(key, protocol, item, ports_left)
             # Only ranges count towards the limit, and single ports do not.
             ports_left -= len(ports) if len(ports) > 1 else 0
             yield from ports
 
 
-def _items(value: str) -> Iterator[str]:
+def _split_items(value: str) -> Iterator[str]:
     """Yield the items of a list that is written with commas, in lines, or in the syntax of YAML."""
     # Drop comments, quotes and brackets.
     bare = re.sub(r"""#.*|["'\[\]{}]""", "", value).replace(";", ",")
     # Do not split at blanks: in `15432 5432`, the backend 5432 would become a public port. Only
     # remove the blanks around `:` and `-`.
-    for written in lists.items(bare):
+    for written in lists.split_items(bare):
         if item := "".join(part.strip() for part in re.split(r"([:-])", written)):
             yield item
 
 
-def _of_item(key: str, protocol: str, item: str, ports_left: int) -> list[PortEntry]:
+def _parse_item(key: str, protocol: str, item: str, ports_left: int) -> list[PortEntry]:
     """Return a `PortEntry` for each port of one item in the annotation `key`.
 
     An item is `PUBLIC[:BACKEND][/PROTOCOL]`, such as `2222:ssh` or `2456-2458/udp`. The backend
@@ -108,28 +113,30 @@ def _of_item(key: str, protocol: str, item: str, ports_left: int) -> list[PortEn
             f"{shown}, but each entry must be a public port and a port of the Service, with commas"
             " between entries, such as 15432:5432, 2222:ssh, 2456-2458"
         )
-        return [PortEntry(protocol, problem=_invalid(key, what))]
-    public = _span(match[1])
+        return [PortEntry(protocol, problem=_make_annotation_problem(key, what))]
+    public = _parse_range(match[1])
     backend = match[2] or match[1]
     item_protocol = (match[3] or protocol).lower()
-    backends = _span(backend) if _NUMBERS.fullmatch(backend) else [backend]
-    if flaw := _flaw(public, backends, ports_left):
-        return [PortEntry(protocol, problem=_invalid(key, f"{shown}, but {flaw}"))]
+    backends = _parse_range(backend) if _NUMBERS.fullmatch(backend) else [backend]
+    if flaw := _describe_range_flaw(public, backends, ports_left):
+        return [PortEntry(protocol, problem=_make_annotation_problem(key, f"{shown}, but {flaw}"))]
     hosts = [Port(protocol, number).name for number in public]
     if item_protocol != protocol:
         what = f"{shown}, which belongs in {PREFIX}{item_protocol}-ports"
         host = hosts[0] if len(hosts) == 1 else ""
-        return [PortEntry(protocol, host, problem=_invalid(key, what, host or None))]
+        return [
+            PortEntry(protocol, host, problem=_make_annotation_problem(key, what, host or None))
+        ]
     return [PortEntry(protocol, host, backends[index]) for index, host in enumerate(hosts)]
 
 
-def _span(numbers: str) -> range:
+def _parse_range(numbers: str) -> range:
     """Return the port numbers of a text such as `80` or `2456-2458`."""
     first, _, last = numbers.partition("-")
     return range(int(first), int(last or first) + 1)
 
 
-def _flaw(public: range, backends: Sequence[int | str], ports_left: int) -> str:
+def _describe_range_flaw(public: range, backends: Sequence[int | str], ports_left: int) -> str:
     """Return what is wrong with the public ports and backend ports of an item; else empty.
 
     `ports_left` is how many ports the list's ranges may still have. A single port always fits.
@@ -145,6 +152,6 @@ def _flaw(public: range, backends: Sequence[int | str], ports_left: int) -> str:
     return ""
 
 
-def _invalid(key: str, flaw: str, host: str | None = None) -> Problem:
+def _make_annotation_problem(key: str, flaw: str, host: str | None = None) -> Problem:
     """Return the problem of the annotation `key`. `flaw` says what is wrong with its value."""
     return Problem(Reason.INVALID_ANNOTATION, f"{key} {flaw}. Until then {_PORTS_STAY}", host, key)

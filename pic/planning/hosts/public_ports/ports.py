@@ -19,14 +19,14 @@ from pic.model.ports import HostOrPort
 from pic.planning.desired import RefusedClaim
 from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader, MergedHost
 from pic.planning.hosts.merge import Merger
-from pic.planning.hosts.precedence import settle
+from pic.planning.hosts.precedence import settle_hosts
 from pic.planning.hosts.public_ports import port_lists
 from pic.planning.hosts.routes import BackendError, Route, Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.notice_log import MOST_PORTS
 from pic.planning.ownership.memory import Memory
 from pic.planning.sources import annotations, paths, selection
-from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch, listed
+from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch, format_first_names
 from pic.planning.sources.foreign import foreign_annotations
 from pic.settings.parse import ForeignProtection, Settings
 from pic.settings.ports import allows
@@ -44,56 +44,66 @@ class PortClaims:
         self.settings = reader.settings
         self.notices = reader.notices
 
-    def all(self) -> list[Claim]:
+    def collect(self) -> list[Claim]:
         """Return the claims of all Services on ports, as far as `pic:portPolicy` allows them.
 
         A Service that cannot be parsed claims its live ports, so that they stay as they are.
         """
         services = (it for it in self.snapshot.ingresses if it.kind == names.SERVICE)
-        allowed = [it for service in services for it in self._allowed(self._claims(service))]
+        allowed = [
+            it for service in services for it in self._apply_port_policy(self._claim_ports(service))
+        ]
         for unreadable in self.snapshot.unreadable:
             if unreadable.kind == names.SERVICE:
-                allowed += self._allowed(self.reader.on_live_hosts(unreadable))
+                allowed += self._apply_port_policy(self.reader.make_live_host_claims(unreadable))
         return allowed
 
-    def _claims(self, service: Ingress) -> Iterator[Claim]:
+    def _claim_ports(self, service: Ingress) -> Iterator[Claim]:
         """Yield a claim for each port that a Service lists, unless it is disabled or refused.
 
         A Service is refused if it asks for a protection, which a port cannot have, or if the target
         is the operator. The ports of a disabled or refused Service are noted as closed on purpose.
         """
-        options = options_of(service, self.settings)
+        options = parse_service_options(service, self.settings)
         if options.enabled is Switch.OFF:
             self.reader.ignored[service.key] = selection.DISABLED
-            closed = ((service.namespace, host) for host in self._live_ports(service))
+            closed = ((service.namespace, host) for host in self._list_live_ports(service))
             self.reader.closed_ports.update(closed)
             return
         selected = selection.Selected(
-            service, options, self.settings.default_tunnel, "", wording.setting("defaultTunnel")
+            service,
+            options,
+            self.settings.default_tunnel,
+            "",
+            wording.name_setting("defaultTunnel"),
         )
-        self.notices.keep(service.key, selected)
+        self.notices.record_decision(service.key, selected)
         refusal = (
-            _protection_refusal(service) if self.snapshot.schema.access else _not_by_operator()
+            _find_protection_refusal(service)
+            if self.snapshot.schema.access
+            else _make_operator_refusal()
         )
         if refusal:
             self.notices.add(service, refusal)
-            ports = list(dict.fromkeys((*service.hosts, *self._live_ports(service))))
+            ports = list(dict.fromkeys((*service.hosts, *self._list_live_ports(service))))
             # A Service without a readable port is still reported, under an empty name.
-            for host in self._reported_ports(ports, service) or [""]:
+            for host in self._select_reported_ports(ports, service) or [""]:
                 self.reader.refused.append(RefusedClaim(service, host, refusal))
                 self.reader.closed_ports.add((service.namespace, host))
             return
-        listed_ports = port_lists.read(service.annotations)
+        listed_ports = port_lists.parse(service.annotations)
         list_problems = filter(None, (port.problem for port in listed_ports))
         self.notices.add(service, *selected.problems, *list_problems)
-        yield from (self._claim(selected, port) for port in listed_ports if port.host)
-        yield from self._kept_for_broken_items(service, [it for it in listed_ports if not it.host])
+        yield from (self._make_claim(selected, port) for port in listed_ports if port.host)
+        yield from self._keep_ports_of_broken_items(
+            service, [it for it in listed_ports if not it.host]
+        )
 
-    def _claim(self, selected: selection.Selected, port: port_lists.PortEntry) -> Claim:
+    def _make_claim(self, selected: selection.Selected, port: port_lists.PortEntry) -> Claim:
         """Return the claim of a Service on one public port."""
         service = selected.ingress
         options = selected.options
-        tunnel = self.reader.rules.find(selected.tunnel, service.namespace)
+        tunnel = self.reader.rules.find_tunnel(selected.tunnel, service.namespace)
         if isinstance(tunnel, ResolvedTunnel):
             tunnel = replace(tunnel, organization=None)  # a port needs none of its domains
         backend = ServiceBackend(service.name, port.backend)
@@ -108,7 +118,7 @@ class PortClaims:
             rule_host=port.host,
         )
 
-    def _kept_for_broken_items(
+    def _keep_ports_of_broken_items(
         self, service: Ingress, broken_items: Sequence[port_lists.PortEntry]
     ) -> Iterator[Claim]:
         """Yield a claim with an error for each live port that a broken item of a list may mean.
@@ -121,18 +131,20 @@ class PortClaims:
         problems = {it.protocol: it.problem for it in reversed(broken_items) if it.problem}
         named = set(service.hosts) if problems else set()
         unlisted = (
-            it for it in self.reader.inventory.owned_by(service.key) if it.host not in named
+            it
+            for it in self.reader.inventory.get_source_objects(service.key)
+            if it.host not in named
         )
-        problem_by_port = {it.host: problems.get(_protocol(it)) for it in unlisted}
+        problem_by_port = {it.host: problems.get(_get_protocol(it)) for it in unlisted}
         yield from (Claim(host, service, error=why) for host, why in problem_by_port.items() if why)
         if not any(problem_by_port.values()):
             self.reader.refused.extend(RefusedClaim(service, "", it) for it in problems.values())
 
-    def _live_ports(self, service: Ingress) -> list[str]:
+    def _list_live_ports(self, service: Ingress) -> list[str]:
         """Return the names of the live ports of a Service, such as `tcp:15432`."""
-        return [live.host for live in self.reader.inventory.owned_by(service.key)]
+        return [live.host for live in self.reader.inventory.get_source_objects(service.key)]
 
-    def _allowed(self, claims: Iterable[Claim]) -> Iterator[Claim]:
+    def _apply_port_policy(self, claims: Iterable[Claim]) -> Iterator[Claim]:
         """Yield the claims of one Service that `pic:portPolicy` allows, and refuse the others.
 
         The Service gets one notice for all its refused ports.
@@ -142,46 +154,46 @@ class PortClaims:
             if claim.port and allows(
                 self.settings.port_policy, claim.ingress.namespace, claim.port
             ):
-                # `keep` records the claim for explanations.
-                self.notices.keep(claim.ingress.key, claim)
+                # `record_decision` records the claim for explanations.
+                self.notices.record_decision(claim.ingress.key, claim)
                 yield claim
             else:
                 refused[claim.host] = claim
         if ports := list(refused):
             service = refused[ports[0]].ingress
-            self.notices.add(service, self._not_allowed(ports, service.namespace))
-            for host in self._reported_ports(ports, service):
-                self.notices.keep(service.key, refused[host])
-                problem = self._not_allowed([host], service.namespace)
+            self.notices.add(service, self._make_policy_refusal(ports, service.namespace))
+            for host in self._select_reported_ports(ports, service):
+                self.notices.record_decision(service.key, refused[host])
+                problem = self._make_policy_refusal([host], service.namespace)
                 self.reader.refused.append(RefusedClaim(service, host, problem))
 
-    def _not_allowed(self, ports: Sequence[str], namespace: str) -> Problem:
+    def _make_policy_refusal(self, ports: Sequence[str], namespace: str) -> Problem:
         """Return the problem of ports that `pic:portPolicy` does not allow in a namespace."""
         verb, them = ("is", "it") if len(ports) == 1 else ("are", "them")
         allowed = ", ".join(self.settings.port_policy.get(namespace, ())) or "no ports"
         message = (
-            f"{listed(ports, MOST_HOSTS)} {verb} not allowed in namespace {namespace},"
-            f" where {wording.setting('portPolicy')} allows {allowed}. A port has no login, so the"
+            f"{format_first_names(ports, MOST_HOSTS)} {verb} not allowed in namespace {namespace},"
+            f" where {wording.name_setting('portPolicy')} allows {allowed}. A port has no login, so the"
             f" platform team has to list {them}"
         )
         return Problem(Reason.PORT_NOT_ALLOWED, message, ports[0])
 
-    def _reported_ports(self, refused: Sequence[str], service: Ingress) -> list[str]:
+    def _select_reported_ports(self, refused: Sequence[str], service: Ingress) -> list[str]:
         """Return the refused ports that get a row in reports: the first ones, and live ones."""
-        live = set(self._live_ports(service))
+        live = set(self._list_live_ports(service))
         return [it for index, it in enumerate(refused) if index < MOST_PORTS or it in live]
 
 
 class PortMerger(Merger):
     """Builds the resources of ports."""
 
-    def ports(self, claims: Sequence[Claim], memory: Memory) -> Iterator[MergedHost]:
+    def merge_ports(self, claims: Sequence[Claim], memory: Memory) -> Iterator[MergedHost]:
         """Yield each claimed port with its resource, or with the reason why it has none."""
-        for claimed in settle(claims, self.inventory, memory, self.notices):
+        for claimed in settle_hosts(claims, self.inventory, memory, self.notices):
             if not claimed.claims:
                 yield MergedHost(claimed)
                 continue
-            merged = self.merged(self._with_one_winner(claimed))
+            merged = self.merge_claims(self._with_one_winner(claimed))
             resource = merged.resource and _without_http_options(merged.resource)
             yield replace(merged, resource=resource)
 
@@ -202,20 +214,20 @@ class PortMerger(Merger):
         losers = [claim for claim in claimed.claims if claim is not winner]
         for claim in losers:
             self.notices.add(claim.ingress, Problem(Reason.HOST_CONFLICT, message, host))
-        return claimed.refusing(losers, message)
+        return claimed.with_refused_claims(losers, message)
 
-    def _routes(self, host: str, claims: Sequence[Claim]) -> Routes:
+    def _resolve_routes(self, host: str, claims: Sequence[Claim]) -> Routes:
         """Return the `Routes` of a port: one to the Service of its claim, or else the problem."""
         service = claims[0].ingress
         backend = claims[0].paths[0].backend
-        resolver = replace(self.resolver, protocol=_protocol(claims[0]).upper())
+        resolver = replace(self.resolver, protocol=_get_protocol(claims[0]).upper())
         routing = Routes(host, resolver, self.notices)
-        self.notices.keep(host, routing)
+        self.notices.record_decision(host, routing)
         try:
             # A port has no scheme. Passing "http" only makes the resolver ignore `appProtocol`.
             resolved = resolver.resolve(backend, service.namespace, "http").backend
         except BackendError as error:
-            routing.leave_out(service, error.problem.reason, f"{host}: {error}")
+            routing.record_broken_path(service, error.problem.reason, f"{host}: {error}")
         else:
             routing.routes.append(
                 Route(Backend(resolved.ip, resolved.port), paths.ROOT, service, host)
@@ -223,12 +235,12 @@ class PortMerger(Merger):
         return routing
 
 
-def _protocol(value: HostOrPort) -> str:
+def _get_protocol(value: HostOrPort) -> str:
     """Return "tcp" or "udp" for a port, and an empty string for a host name."""
     return value.port.protocol if value.port else ""
 
 
-def options_of(service: Ingress, settings: Settings) -> IngressOptions:
+def parse_service_options(service: Ingress, settings: Settings) -> IngressOptions:
     """Return the options from the annotations of a Service that lists public ports.
 
     Annotations that a port does not support are left out, with a warning. A protecting annotation
@@ -238,7 +250,7 @@ def options_of(service: Ingress, settings: Settings) -> IngressOptions:
     """
     annotated = {key: it for key, it in service.annotations.items() if not names.is_port_list(key)}
     # A port supports `sso: "false"`, which says that everyone may connect.
-    is_public = annotations.switch(annotated, f"{PREFIX}sso") is Switch.OFF
+    is_public = annotations.parse_switch(annotated, f"{PREFIX}sso") is Switch.OFF
     usable = (*_PORT_ANNOTATIONS, "sso") if is_public else _PORT_ANNOTATIONS
     unsupported = [
         it for it in annotations.NAMES if it not in usable and f"{PREFIX}{it}" in annotated
@@ -248,14 +260,14 @@ def options_of(service: Ingress, settings: Settings) -> IngressOptions:
     }
     options = annotations.read(supported, service.labels)
     if stray := service.mistakes.outside_annotations:
-        options = annotations.with_misplaced(options, stray, "in metadata.annotations")
+        options = annotations.with_misplaced_keys(options, stray, "in metadata.annotations")
     if service.misplaced:
-        options = annotations.with_misplaced(options, service.misplaced, "on the Service")
+        options = annotations.with_misplaced_keys(options, service.misplaced, "on the Service")
     if settings.foreign_protection is not ForeignProtection.IGNORE:
         foreign = foreign_annotations.read(service.annotations)
         options = replace(
             options,
-            foreign_protection=foreign_annotations.lost_protections(service, options, foreign),
+            foreign_protection=foreign_annotations.find_lost_protections(service, options, foreign),
         )
     if not unsupported:
         return options
@@ -266,15 +278,15 @@ def options_of(service: Ingress, settings: Settings) -> IngressOptions:
     return replace(options, problems=(*options.problems, cannot))
 
 
-def _not_by_operator() -> Problem:
+def _make_operator_refusal() -> Problem:
     message = (
         "pic cannot open a TCP or UDP port through the Pangolin operator."
-        f" {wording.choose_api(begins_sentence=True)}"
+        f" {wording.advise_api(begins_sentence=True)}"
     )
     return Problem(Reason.TARGET_CANNOT, message)
 
 
-def _protection_refusal(service: Ingress) -> Problem | None:
+def _find_protection_refusal(service: Ingress) -> Problem | None:
     """Return a problem if a Service asks for a protection, since a port cannot have any.
 
     Labels and misspelt keys count too. The result is None if the Service asks for none.
@@ -284,7 +296,7 @@ def _protection_refusal(service: Ingress) -> Problem | None:
         key[: annotations.MOST_SHOWN]
         for key, value in sorted({**service.labels, **service.annotations}.items())
         if annotations.asks_for_protection(key, value)
-        and annotations.LOOK_ALIKES.labelled(key) != "enabled"
+        and annotations.LOOK_ALIKES.resolve_key(key) != "enabled"
     ]
     # Of the keys that lack pic's prefix, only switches such as `sso` count.
     keys += (
@@ -306,7 +318,7 @@ def _without_http_options(resource: Resource) -> Resource:
     """Return a port's resource without the defaults for hosts, such as login and health check."""
     spec = replace(
         resource.spec,
-        protocol=_protocol(resource),
+        protocol=_get_protocol(resource),
         http=_NO_LOGIN,
         targets=tuple(Backend(it.ip, it.port) for it in resource.spec.targets),
         access=NO_ACCESS,

@@ -21,7 +21,8 @@ def with_protections(snapshot: Snapshot) -> Snapshot:
     keys_by_service = {
         (service.namespace, service.name): keys
         for service in snapshot.services or ()
-        if service.foreign and (keys := foreign_annotations.protecting_keys(dict(service.foreign)))
+        if service.foreign
+        and (keys := foreign_annotations.list_protecting_keys(dict(service.foreign)))
     }
     if not keys_by_service:
         return snapshot
@@ -30,7 +31,7 @@ def with_protections(snapshot: Snapshot) -> Snapshot:
             it,
             foreign_protections=(
                 *it.foreign_protections,
-                *sorted(set(at_backends(it, keys_by_service)), key=str),
+                *sorted(set(find_backend_protections(it, keys_by_service)), key=str),
             ),
         )
         for it in snapshot.ingresses
@@ -38,7 +39,9 @@ def with_protections(snapshot: Snapshot) -> Snapshot:
     return replace(snapshot, ingresses=tuple(sources))
 
 
-def at_backends(source: Ingress, keys_by_service: _KeysByService) -> Iterator[Misplaced]:
+def find_backend_protections(
+    source: Ingress, keys_by_service: _KeysByService
+) -> Iterator[Misplaced]:
     """Yield each protecting annotation on a backend Service of a source, with that Service.
 
     `keys_by_service` has the keys of such annotations, by namespace and name of the Service.

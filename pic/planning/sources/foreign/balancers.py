@@ -48,7 +48,7 @@ _RESTRICTING = re.compile(
 )
 
 
-def restricts(key: str) -> bool:
+def suggests_restriction(key: str) -> bool:
     """Say whether an annotation's key suggests that it restricts access to a load balancer.
 
     An example is `example.com/load-balancer-internal`.

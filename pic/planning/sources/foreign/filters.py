@@ -37,7 +37,9 @@ _SATISFY_ANY = ("nginx.ingress.kubernetes.io/satisfy", "any")
 _NGINX_ALLOW_LISTS = ("whitelist-source-range", "allowlist-source-range")
 
 
-def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[Filter, ...]:
+def build_filters(
+    annotations: Annotations, controllers: Collection[Controller]
+) -> tuple[Filter, ...]:
     """Return the filters that `controllers` make from these annotations, sorted by key.
 
     Left out are harmless annotations, values that turn nothing on, logins that are not in force,
@@ -45,46 +47,48 @@ def of(annotations: Annotations, controllers: Collection[Controller]) -> tuple[F
     table lacks the key, `row` is a guess and `row.listed` is false.
     """
     found = []
-    for controller, row, value in _read(annotations, controllers):
+    for controller, row, value in _select_proxy_annotations(annotations, controllers):
         if (row.key, value) == _SATISFY_ANY:
             # The list may be in the controller's ConfigMap, which pic does not read.
             detail = "lets the addresses of any allow list skip the login"
-            found.append(Filter(FilterKind.UNKNOWN, row.key, detail, values.content(value)))
+            found.append(Filter(FilterKind.UNKNOWN, row.key, detail, values.hash_value(value)))
         if row.harmless or row.key in (
             foreign_annotations.MIDDLEWARES,
             foreign_annotations.SERVICE_MIDDLEWARES,
         ):
             continue
-        if row.listed and not foreign_annotations.asks(row.topic, value):
+        if row.listed and not foreign_annotations.is_switched_on(row.topic, value):
             continue
-        summary = values.summary(controller, row, value)
+        summary = values.summarise_value(controller, row, value)
         check = summary.check
         if check is SnippetCheck.LOGIN:
             if not _asks_for_login(row, annotations, controllers):
                 continue
-            check = _CHECK_BY_NAME.get(_name(row), check)
+            check = _CHECK_BY_NAME.get(_get_annotation_name(row), check)
         kind = _FILTER_KIND_BY_CHECK.get(check)
         if kind is None:
             continue
         # In F5's nginx, the other Ingresses of a host inherit from the one marked "master".
         is_master = (
             controller is nginx.F5_NGINX
-            and _text(annotations, foreign_annotations.MERGEABLE) == "master"
+            and _get_normalised_value(annotations, foreign_annotations.MERGEABLE) == "master"
         )
         # A snippet `escapes` if it closes its own block, and so reaches the other routes.
-        whole_host = is_master or summary.escapes or _name(row).startswith(_WHOLE_HOST_NAMES)
-        detail = _detail(row, check)
-        content = values.content(value)
+        whole_host = (
+            is_master or summary.escapes or _get_annotation_name(row).startswith(_WHOLE_HOST_NAMES)
+        )
+        detail = _describe_filter(row, check)
+        content = values.hash_value(value)
         found.append(Filter(kind, row.key, detail, content, summary.ranges, whole_host=whole_host))
     return tuple(found)
 
 
 def is_applied(key: str, controllers: Collection[Controller]) -> bool:
     """Say whether one of the controllers applies an annotation, so that nothing of it is lost."""
-    return any(_applies(it, key) for it in controllers)
+    return any(_applies_annotation(it, key) for it in controllers)
 
 
-def aliases(annotations: Annotations, controllers: Collection[Controller]) -> tuple[str, ...]:
+def list_aliases(annotations: Annotations, controllers: Collection[Controller]) -> tuple[str, ...]:
     """Return the extra hosts from the alias annotations of an Ingress. "" stands for any host.
 
     An alias annotation, such as `server-alias`, has the topic `HOST` in pic's table.
@@ -94,9 +98,9 @@ def aliases(annotations: Annotations, controllers: Collection[Controller]) -> tu
     if all(it is nginx.INGRESS_NGINX for it in controllers):
         return ()
     hosts: set[str] = set()
-    for _, row, value in _read(annotations, controllers):
-        if row.topic is Topic.HOST and foreign_annotations.asks(row.topic, value):
-            hosts.update(values.hosts(row.key, value))
+    for _, row, value in _select_proxy_annotations(annotations, controllers):
+        if row.topic is Topic.HOST and foreign_annotations.is_switched_on(row.topic, value):
+            hosts.update(values.parse_aliases(row.key, value))
     return tuple(sorted("" if it == values.ANY_HOST else it for it in hosts))
 
 
@@ -106,24 +110,26 @@ def has_expressions(annotations: Annotations, controllers: Collection[Controller
     Three kinds do so: an annotation that chooses how paths match, a rewrite of ingress-nginx, which
     makes every path a regular expression, and the v2 rule syntax of Traefik.
     """
-    for controller, row, value in _read(annotations, controllers):
+    for controller, row, value in _select_proxy_annotations(annotations, controllers):
         text = value.lower()
         if row.topic is Topic.REGEX:
             differs = (
-                foreign_annotations.asks(row.topic, text)
+                foreign_annotations.is_switched_on(row.topic, text)
                 or text in foreign_annotations.OTHER_MATCHERS
             )
         elif controller is nginx.INGRESS_NGINX and row.topic is Topic.REWRITE:
-            differs = controller in controllers and foreign_annotations.asks(row.topic, text)
+            differs = controller in controllers and foreign_annotations.is_switched_on(
+                row.topic, text
+            )
         else:
             # In that syntax of Traefik, any path may have an expression in braces.
-            differs = (_name(row), text) == ("router.rulesyntax", "v2")
+            differs = (_get_annotation_name(row), text) == ("router.rulesyntax", "v2")
         if differs:
             return True
     return False
 
 
-def _read(
+def _select_proxy_annotations(
     annotations: Annotations, controllers: Collection[Controller]
 ) -> Iterator[tuple[Controller, AnnotationRow, str]]:
     """Yield controller, row and value of each annotation that one of `controllers` may read.
@@ -132,9 +138,9 @@ def _read(
     Empty values are skipped, and so are annotations that no current proxy reads.
     """
     for key in sorted(annotations):
-        match = foreign_annotations.find(key)
+        match = foreign_annotations.find_row(key)
         value = (annotations[key] or "").strip()
-        if match is None or not value or not foreign_annotations.is_of_a_proxy(*match):
+        if match is None or not value or not foreign_annotations.is_proxy_annotation(*match):
             continue
         controller, row = match
         if any(it is controller or key.startswith(it.prefixes) for it in controllers):
@@ -142,7 +148,7 @@ def _read(
 
 
 @lru_cache(maxsize=4096)
-def _applies(controller: Controller, key: str) -> bool:
+def _applies_annotation(controller: Controller, key: str) -> bool:
     """Say whether a controller surely applies an annotation to requests from the tunnel.
 
     pic's table for the controller must have the key. A key that no table has counts too, if it has
@@ -150,12 +156,14 @@ def _applies(controller: Controller, key: str) -> bool:
     controllers for Pangolin (`PEERS`), and for prefixes that only some installations read
     (`doubtful`).
     """
-    match = foreign_annotations.find(key)
+    match = foreign_annotations.find_row(key)
     if match is None or controller in peers.PEERS or key.startswith(controller.doubtful):
         return False
     key_controller, row = match
     # A list of denied addresses sees only the tunnel, so it denies nobody.
-    if row.topic is Topic.DENIED or not foreign_annotations.is_of_a_proxy(key_controller, row):
+    if row.topic is Topic.DENIED or not foreign_annotations.is_proxy_annotation(
+        key_controller, row
+    ):
         return False
     if not row.listed:
         # A name that suggests a protection may be misspelt, and then nothing protects the host.
@@ -172,34 +180,34 @@ def _asks_for_login(
     there, and the answer is yes only for the main one, such as `auth-tls-secret` or `auth-type`.
     TLS passthrough bypasses every login, and `satisfy: any` lets listed addresses skip it.
     """
-    applying = [it for it in controllers if _applies(it, row.key)]
-    name = _name(row)
+    applying = [it for it in controllers if _applies_annotation(it, row.key)]
+    name = _get_annotation_name(row)
 
-    def value_of(other: str) -> str:
+    def get_sibling_value(other: str) -> str:
         """Return the value of the annotation `other` with the same prefix; "" if absent."""
-        return _text(annotations, f"{row.key.partition('/')[0]}/{other}")
+        return _get_normalised_value(annotations, f"{row.key.partition('/')[0]}/{other}")
 
-    def has(other: str) -> bool:
+    def is_sibling_on(other: str) -> bool:
         """Say whether the annotation `other` with the same prefix is set and not off."""
         # The topic `DETAIL` has no special values, so only words such as false are off.
-        return foreign_annotations.asks(Topic.DETAIL, value_of(other))
+        return foreign_annotations.is_switched_on(Topic.DETAIL, get_sibling_value(other))
 
-    if not applying or has("ssl-passthrough"):
+    if not applying or is_sibling_on("ssl-passthrough"):
         return False
     if row.topic is Topic.CERTIFICATE:
-        verify_client = value_of("auth-tls-verify-client")
-        is_required = not verify_client or foreign_annotations.asks(
+        verify_client = get_sibling_value("auth-tls-verify-client")
+        is_required = not verify_client or foreign_annotations.is_switched_on(
             Topic.CERTIFICATE, verify_client
         )
         return name == "auth-tls-secret" and is_required
-    if value_of("satisfy") == "any" and any(map(value_of, _NGINX_ALLOW_LISTS)):
+    if get_sibling_value("satisfy") == "any" and any(map(get_sibling_value, _NGINX_ALLOW_LISTS)):
         return False
     if row.topic is Topic.BASIC and applying == [nginx.INGRESS_NGINX]:
-        return name == "auth-type" and has("auth-secret")
+        return name == "auth-type" and is_sibling_on("auth-secret")
     return True
 
 
-def _detail(row: AnnotationRow, check: SnippetCheck) -> str:
+def _describe_filter(row: AnnotationRow, check: SnippetCheck) -> str:
     """Return the end of the sentence "ANNOTATION, which …" for a filter; empty for none.
 
     `row` is the annotation's entry in pic's table, or a guess if it is not `listed`. A login or an
@@ -216,11 +224,11 @@ def _detail(row: AnnotationRow, check: SnippetCheck) -> str:
     return "may check visitors in a way that pic cannot read"
 
 
-def _name(row: AnnotationRow) -> str:
+def _get_annotation_name(row: AnnotationRow) -> str:
     """Return the key of a row without its prefix, in lower case."""
     return row.key.partition("/")[2].lower()
 
 
-def _text(annotations: Annotations, key: str) -> str:
+def _get_normalised_value(annotations: Annotations, key: str) -> str:
     """Return an annotation's value, trimmed and in lower case; "" if it is absent."""
     return (annotations.get(key) or "").strip().lower()

@@ -22,7 +22,7 @@ from pic.planning.sources.annotations import (
     MOST_KEYS,
     PREFIX,
     IngressOptions,
-    listed,
+    format_first_names,
 )
 from pic.planning.sources.foreign import balancers, clouds, nginx, peers, proxies
 from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic
@@ -140,18 +140,18 @@ class ForeignAnnotation:
 def read(annotations: Mapping[str, str | None]) -> tuple[ForeignAnnotation, ...]:
     """Return the annotations of other controllers, sorted by key, even if they ask for nothing."""
     return tuple(
-        ForeignAnnotation(*match, effect(*match, annotations[key]))
+        ForeignAnnotation(*match, compute_effect(*match, annotations[key]))
         for key in sorted(annotations)
-        if (match := find(key))
+        if (match := find_row(key))
     )
 
 
-def protecting_keys(annotations: Mapping[str, str | None]) -> list[str]:
+def list_protecting_keys(annotations: Mapping[str, str | None]) -> list[str]:
     """Return the keys of the foreign annotations that restrict access."""
     return [it.key for it in read(annotations) if it.effect is AnnotationEffect.PROTECTS]
 
 
-def kept(key: str, value: object) -> str | None:
+def make_stored_value(key: str, value: object) -> str | None:
     """Return the value that a snapshot stores for a foreign annotation; None to leave it out.
 
     The real value may name a Secret, so the snapshot gets a substitute that leads to the same plan.
@@ -159,7 +159,7 @@ def kept(key: str, value: object) -> str | None:
     that ask for something become "true". `enabled` (`OPT_OUT`) and `disable-sso` (`NO_LOGIN`)
     protect when they are false, so they become "false" then.
     """
-    match = find(key)
+    match = find_row(key)
     # Only a manifest file can have a value that is no string. Such a value counts as switched on.
     text = value if isinstance(value, str) or value is None else "true"
     if match is None:
@@ -170,11 +170,11 @@ def kept(key: str, value: object) -> str | None:
     trimmed = (text or "").strip()
     if (
         trimmed
-        and is_of_a_proxy(controller, row)
-        and (stored := _stored_for_proxy(*match, trimmed))
+        and is_proxy_annotation(controller, row)
+        and (stored := _make_stored_proxy_value(*match, trimmed))
     ):
         return stored
-    if effect(controller, row, text) is not AnnotationEffect.NONE:
+    if compute_effect(controller, row, text) is not AnnotationEffect.NONE:
         return "false" if row.topic in (Topic.OPT_OUT, Topic.NO_LOGIN) else "true"
     if row.topic is Topic.NO_LOGIN:
         return "true"
@@ -183,14 +183,14 @@ def kept(key: str, value: object) -> str | None:
     return "" if controller.switch else None
 
 
-def _stored_for_proxy(controller: Controller, row: AnnotationRow, text: str) -> str:
+def _make_stored_proxy_value(controller: Controller, row: AnnotationRow, text: str) -> str:
     """Return what a snapshot stores of a proxy's annotation; empty if its value does not matter.
 
     An allow list that admits everyone becomes 0.0.0.0/0, and aliases become a list of hosts.
     Protocols by port become a list of ports. A value that may restrict visitors becomes a summary
     with a hash. `row` describes the annotation in pic's table.
     """
-    if not asks(row.topic, text):
+    if not is_switched_on(row.topic, text):
         if row.topic is Topic.ALLOWED:
             return _ALL_ADDRESSES
         # A value that turns nothing on is a known word such as "optional", so it is no secret.
@@ -204,8 +204,8 @@ def _stored_for_proxy(controller: Controller, row: AnnotationRow, text: str) -> 
 
     if row.topic is Topic.HOST:
         # The final comma tells a host named "true" or "false" from a boolean.
-        return "".join(f"{host}," for host in values.hosts(row.key, text))
-    return values.kept(controller, row, text)
+        return "".join(f"{host}," for host in values.parse_aliases(row.key, text))
+    return values.make_stored_summary(controller, row, text)
 
 
 def _parse_ports(key: str, value: str) -> list[str] | None:
@@ -214,7 +214,7 @@ def _parse_ports(key: str, value: str) -> list[str] | None:
     if not _NAMES_PORTS.search(key) or value == "true":
         return None
     if protocols := _PORT_WITH_PROTOCOL.findall(value):
-        ports = [port for port, protocol in protocols if asks(Topic.SCHEME, protocol)]
+        ports = [port for port, protocol in protocols if is_switched_on(Topic.SCHEME, protocol)]
         # Only the single port of a Service may have no name.
         return None if "" in ports else ports
     if _PORT_LIST.fullmatch(value):
@@ -232,7 +232,7 @@ def read_for_port(service: Service, port: ServicePort) -> tuple[ForeignAnnotatio
     return read(annotations)
 
 
-def is_of_a_proxy(controller: Controller, row: AnnotationRow) -> bool:
+def is_proxy_annotation(controller: Controller, row: AnnotationRow) -> bool:
     """Say whether a table row is an annotation that a current ingress proxy reads.
 
     That excludes the annotations of former releases (`retired`), of load balancers, of unknown
@@ -242,18 +242,18 @@ def is_of_a_proxy(controller: Controller, row: AnnotationRow) -> bool:
     return not row.retired and not any(controller is it for it in others)
 
 
-def kept_at_backend(key: str, value: object) -> str | None:
+def make_stored_backend_value(key: str, value: object) -> str | None:
     """Return the value that a snapshot stores for a foreign annotation of a backend Service.
 
     The result is None, which leaves it out, if no controller reads it on a Service.
     """
-    return kept(key, value) if _is_read_at_backend(key) else None
+    return make_stored_value(key, value) if _is_read_at_backend(key) else None
 
 
 @lru_cache(maxsize=4096)
 def _is_read_at_backend(key: str) -> bool:
     """Say whether this annotation names a backend Service's protocol, or is obeyed there."""
-    match = find(key)
+    match = find_row(key)
     if match is None:
         return False
     controller, row = match
@@ -269,7 +269,9 @@ def _is_read_at_backend(key: str) -> bool:
     return any(SERVICE in it.kinds for it in (controller, *controllers_with_prefix))
 
 
-def effect(controller: Controller, row: AnnotationRow, value: str | None) -> AnnotationEffect:
+def compute_effect(
+    controller: Controller, row: AnnotationRow, value: str | None
+) -> AnnotationEffect:
     """Return what is lost because pic does not apply an annotation with this value.
 
     Nothing is lost if the value turns nothing on. A snippet or a route's conditions count as a
@@ -277,7 +279,7 @@ def effect(controller: Controller, row: AnnotationRow, value: str | None) -> Ann
     pic's table has the answer.
     """
     text = value or ""
-    if not asks(row.topic, text):
+    if not is_switched_on(row.topic, text):
         return AnnotationEffect.NONE
     if row.topic not in (Topic.SNIPPET, Topic.CONDITIONS):
         return row.effect
@@ -286,7 +288,7 @@ def effect(controller: Controller, row: AnnotationRow, value: str | None) -> Ann
     return AnnotationEffect.PROTECTS if values.protects(controller, row, text) else row.effect
 
 
-def asks(topic: Topic, value: str) -> bool:
+def is_switched_on(topic: Topic, value: str) -> bool:
     """Say whether an annotation's value makes its controller do something. "false" mostly does not.
 
     `topic` says what the annotation is about. Two topics are inverted: `enabled` (`OPT_OUT`) hides
@@ -310,24 +312,24 @@ def asks(topic: Topic, value: str) -> bool:
 
 
 @lru_cache(maxsize=4096)
-def find(key: str) -> _Match | None:
+def find_row(key: str) -> _Match | None:
     """Return the controller that a foreign annotation belongs to, and its row in pic's table.
 
     An exact key wins, then the longest row that ends in `*`, then a guess from the key's words. The
     result is None for pic's own keys, even if misspelt, and for a key that suggests no controller.
     """
-    exact, open_ended = _index()
+    exact, open_ended = _index_rows()
     if key in exact:
         return exact[key]
     # Traefik ignores the case of a name.
     if key.startswith(proxies.TRAEFIK.prefixes) and key != key.lower():
-        match = find(key.lower())
-    elif LOOK_ALIKES.labelled(key):
+        match = find_row(key.lower())
+    elif LOOK_ALIKES.resolve_key(key):
         return None
     elif start := max(filter(key.startswith, open_ended), key=len, default=""):
         match = open_ended[start]
     else:
-        return _guessed(key)
+        return _guess_row(key)
     if match is None:
         return None
     controller, row = match
@@ -336,10 +338,10 @@ def find(key: str) -> _Match | None:
 
 def has_row(controller: Controller, key: str) -> bool:
     """Say whether pic's table for this controller has a key, under any of its prefixes."""
-    return any(fnmatchcase(key, row.key) for row in _rows_with_each_prefix(controller))
+    return any(fnmatchcase(key, row.key) for row in _expand_prefixes(controller))
 
 
-def _guessed(key: str) -> _Match | None:
+def _guess_row(key: str) -> _Match | None:
     """Guess the controller and the table row for a key that pic's tables lack; None if it cannot.
 
     If a controller uses the key's prefix, the key counts as a login if its name suggests
@@ -351,7 +353,7 @@ def _guessed(key: str) -> _Match | None:
     prefix, _, name = key.lower().replace("_", "-").partition("/")
     is_for_pangolin = "pangolin" in prefix or "newt" in prefix.split(".")[0].split("-")
     if controller is None and not is_for_pangolin and not _BLUEPRINT_NAMES.fullmatch(name):
-        if balancers.restricts(f"{prefix}/{name}"):
+        if balancers.suggests_restriction(f"{prefix}/{name}"):
             return balancers.LOAD_BALANCERS, AnnotationRow(key, Topic.ALLOWED, _GUESSED)
         # Titles of policies come here too. "SecurityPolicy apps/auth" is more than a guess.
         if _PROTECTING_TERMS.search(name) and " " not in key:
@@ -367,7 +369,7 @@ def _guessed(key: str) -> _Match | None:
 
 
 @cache
-def _index() -> tuple[dict[str, _Match], dict[str, _Match]]:
+def _index_rows() -> tuple[dict[str, _Match], dict[str, _Match]]:
     """Return the rows by their whole key, and those that end in `*` by what precedes it.
 
     The first row for a key wins.
@@ -375,13 +377,13 @@ def _index() -> tuple[dict[str, _Match], dict[str, _Match]]:
     exact = dict[str, _Match]()
     open_ended = dict[str, _Match]()
     for controller in ORIGINS:
-        for row in _rows_with_each_prefix(controller):
+        for row in _expand_prefixes(controller):
             table = open_ended if row.key.endswith("*") else exact
             table.setdefault(row.key.removesuffix("*"), (controller, row))
     return exact, open_ended
 
 
-def _rows_with_each_prefix(controller: Controller) -> Iterator[AnnotationRow]:
+def _expand_prefixes(controller: Controller) -> Iterator[AnnotationRow]:
     """Yield each row of a controller, once for each prefix that the controller accepts."""
     first, *others = controller.prefixes or ("",)
     yield from controller.rows
@@ -398,12 +400,12 @@ FOR_PORTS = (
 )
 
 
-def is_decided(options: IngressOptions, annotations: Mapping[str, str | None]) -> bool:
+def is_access_decided(options: IngressOptions, annotations: Mapping[str, str | None]) -> bool:
     """Say whether pic's own annotations decide who may enter, even if by `sso: "false"`."""
     return options.restricts or _SSO in annotations
 
 
-def implied(
+def find_implied_protections(
     source: Ingress, foreign: Sequence[ForeignAnnotation], origin: Controller | None = None
 ) -> Iterator[ForeignAnnotation]:
     """Yield the protections that a source has without an annotation of its own for them.
@@ -420,7 +422,7 @@ def implied(
         origin: The controller that the source comes from, if the user has said so.
     """
     for protection in source.foreign_protections:
-        if match := find(protection.key):
+        if match := find_row(protection.key):
             row = AnnotationRow(str(protection), match[1].topic, match[1].purpose)
             yield ForeignAnnotation(match[0], row, AnnotationEffect.PROTECTS, protection)
     # A health-check key may be a typo of pic's own, so it does not point to another controller.
@@ -457,7 +459,7 @@ def implied(
             yield ForeignAnnotation(controller, row, AnnotationEffect.PROTECTS)
 
 
-def lost_protections(
+def find_lost_protections(
     source: Ingress, options: IngressOptions, foreign: Sequence[ForeignAnnotation]
 ) -> tuple[Misplaced, ...]:
     """Return each protection of another controller that a source loses under pic.
@@ -465,13 +467,13 @@ def lost_protections(
     `foreign` are its annotations of other controllers. Annotations on its backends and the defaults
     of those controllers count too. What pic's own annotations (`options`) replace is left out.
     """
-    found = (*foreign, *implied(source, foreign))
+    found = (*foreign, *find_implied_protections(source, foreign))
     # A Service that lists a port has opted in, so another tool's `enabled: "false"` is no loss.
     relevant = [it for it in found if source.kind != SERVICE or it.row.topic is not Topic.OPT_OUT]
-    return protecting(relevant, options, source.annotations)
+    return select_unreplaced_protections(relevant, options, source.annotations)
 
 
-def protecting(
+def select_unreplaced_protections(
     foreign: Sequence[ForeignAnnotation],
     options: IngressOptions,
     annotations: Mapping[str, str | None],
@@ -502,7 +504,7 @@ def list_known_protections(options: IngressOptions) -> list[Misplaced]:
     """Return a source's lost protections, without the keys of unknown tools, which only warn."""
     known = []
     for protection in options.foreign_protection:
-        match = find(protection.key)
+        match = find_row(protection.key)
         if match is None or match[0] is not UNKNOWN_TOOL:
             known.append(protection)
     return known
@@ -513,11 +515,11 @@ def keeps_strangers_out(options: IngressOptions) -> bool:
 
     In doubt it is, as with a Middleware of Traefik or a policy of a Gateway.
     """
-    matches = (find(it.key) for it in list_known_protections(options))
+    matches = (find_row(it.key) for it in list_known_protections(options))
     return any(match is None or match[1].topic not in _OF_PUBLIC_HOSTS for match in matches)
 
 
-def unprotected(
+def make_unprotected_warning(
     host: str, options: IngressOptions, *, hold: bool, is_live: bool = False
 ) -> Problem:
     """Return the warning about a host that only another controller protects.
@@ -530,21 +532,25 @@ def unprotected(
     """
     known = list_known_protections(options)
     keys = list(map(str, known or options.foreign_protection))
-    lost = f"{listed(keys)} {'has' if len(keys) == 1 else 'have'} no effect here"
+    lost = f"{format_first_names(keys)} {'has' if len(keys) == 1 else 'have'} no effect here"
     if not known:
-        lost = f"{listed(keys)} may ask for protection. Pangolin does not apply that"
+        lost = f"{format_first_names(keys)} may ask for protection. Pangolin does not apply that"
     # Another controller shares pic's prefix. `sso: "false"` does not override its keys, so the
     # advice is to remove them.
     with_our_prefix = [key for key in keys if key.startswith(PREFIX)]
-    only_warn = f"set {wording.setting('foreignProtection')} to warn"
-    if Port.named(host):
+    only_warn = f"set {wording.name_setting('foreignProtection')} to warn"
+    if Port.parse(host):
         effect = "is not opened" if hold else "is open to everyone"
-        remove = f"To fix this, remove {listed(with_our_prefix)} if everyone may connect"
+        remove = (
+            f"To fix this, remove {format_first_names(with_our_prefix)} if everyone may connect"
+        )
         remedy = remove if with_our_prefix else FOR_PORTS
         if hold:
             remedy += f". To open all such ports and hosts, {only_warn}"
         return Problem(Reason.FOREIGN_PROTECTION, f"{lost}, so {host} {effect}. {remedy}", host)
-    how_to_be_public = f"remove {listed(with_our_prefix)}" if with_our_prefix else "to false"
+    how_to_be_public = (
+        f"remove {format_first_names(with_our_prefix)}" if with_our_prefix else "to false"
+    )
     effect = "is public"
     if hold:
         effect = "keeps its present paths and backends" if is_live else "is not exposed"
@@ -552,7 +558,7 @@ def unprotected(
         f"{lost}, so the host {effect}. Set {_SSO} to true to"
         f" require a login, or {how_to_be_public} if it should be public"
     )
-    matches = filter(None, (find(it.key) for it in options.foreign_protection))
+    matches = filter(None, (find_row(it.key) for it in options.foreign_protection))
     # `closest` names a feature of pic that is nearer to the lost protection than a login.
     for closest in filter(None, dict.fromkeys(row.closest for _, row in matches)):
         message += f". Alternatively, {closest}"
@@ -566,7 +572,9 @@ def unprotected(
     return Problem(Reason.FOREIGN_PROTECTION, message, host)
 
 
-def without_effect(foreign: Sequence[ForeignAnnotation], reported: Sequence[str]) -> Problem | None:
+def make_no_effect_remark(
+    foreign: Sequence[ForeignAnnotation], reported: Sequence[str]
+) -> Problem | None:
     """Return one remark that lists the foreign annotations that pic ignores; None without any.
 
     Args:
@@ -583,11 +591,11 @@ def without_effect(foreign: Sequence[ForeignAnnotation], reported: Sequence[str]
     ]
     if not lost:
         return None
-    problem = Problem(Reason.FOREIGN_ANNOTATION, _word_losses(lost))
+    problem = Problem(Reason.FOREIGN_ANNOTATION, _format_losses(lost))
     others = [found for found in lost if found.row.topic not in _BACKEND_TOPICS]
     if len(others) == len(lost):
         return problem
-    return replace(problem, without_doubts=_word_losses(others))
+    return replace(problem, without_doubts=_format_losses(others))
 
 
 def describe_losses(
@@ -602,22 +610,22 @@ def describe_losses(
         for found in foreign
         if found.row.topic in topics and found.effect is AnnotationEffect.LOST
     ]
-    return _word_losses(lost, service)
+    return _format_losses(lost, service)
 
 
-def _word_losses(lost: Sequence[ForeignAnnotation], service: str = "") -> str:
+def _format_losses(lost: Sequence[ForeignAnnotation], service: str = "") -> str:
     """Return a message that lists annotations with their replacements; empty without any."""
     if not lost:
         return ""
-    parts = [f"{found.key} ({_consequence(found)})" for found in lost[:MOST_KEYS]]
+    parts = [f"{found.key} ({_describe_consequence(found)})" for found in lost[:MOST_KEYS]]
     rest = f"; and {len(lost) - MOST_KEYS} more" if len(lost) > MOST_KEYS else ""
     place = f" of Service {service}" if service else ""
     return f"these annotations{place} have no effect with pic: {'; '.join(parts)}{rest}"
 
 
-def _consequence(found: ForeignAnnotation) -> str:
+def _describe_consequence(found: ForeignAnnotation) -> str:
     """Return what happens under pic in place of a foreign annotation, for a message."""
-    # The table's text (`here_in_text`) advises a login in place of a protection. That would be
+    # The table's text (`plain_advice`) advises a login in place of a protection. That would be
     # wrong here, since pic's own annotations or the settings have already overruled the protection.
     protects = found.effect is AnnotationEffect.PROTECTS
-    return "its protection does not apply" if protects else found.row.here_in_text
+    return "its protection does not apply" if protects else found.row.plain_advice

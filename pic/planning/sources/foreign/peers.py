@@ -5,7 +5,7 @@ from pic.model.pass_through import OPTIONS
 from pic.planning.sources.foreign.table import Controller
 
 
-def without_passed_on(table: str) -> str:
+def without_pass_through_rows(table: str) -> str:
     """Return a table of another controller's annotations without those that pic reads too.
 
     These are the `OPTIONS`, which pic passes on to Pangolin, so a move to pic loses none of them.
@@ -24,7 +24,7 @@ CORELYR = Controller(
     (),
     ("pangolin",),
     "",
-    without_passed_on("""
+    without_pass_through_rows("""
     pangolin.ingress.k8s.io/email-whitelist | emails | lets these addresses pass
     pangolin.ingress.k8s.io/email-whitelist-enabled | emails | asks for a code sent by email
     pangolin.ingress.k8s.io/role-ids | members | lets these roles pass

@@ -42,12 +42,12 @@ class Summary:
     escapes: bool = False
 
 
-def _strictest(checks: Sequence[SnippetCheck]) -> SnippetCheck:
+def _choose_strictest(checks: Sequence[SnippetCheck]) -> SnippetCheck:
     """Return the check that outranks the others in the order of `SnippetCheck`; else `NOTHING`."""
     return max(checks, key=list(SnippetCheck).index, default=SnippetCheck.NOTHING)
 
 
-def _any_of(patterns: str) -> re.Pattern[str]:
+def _compile_alternatives(patterns: str) -> re.Pattern[str]:
     """Compile patterns that are separated by blanks into one expression that matches any."""
     return re.compile("|".join(patterns.split()))
 
@@ -61,11 +61,11 @@ _TOKEN = re.compile(
     re.VERBOSE | re.DOTALL,
 )
 _VARIABLE = re.compile(r"\$\{?(\w+)")
-_ADDRESS_VARIABLES = _any_of("""
+_ADDRESS_VARIABLES = _compile_alternatives("""
     (binary_|realip_)?remote_addr proxy_protocol_addr the_real_ip (proxy_add|full)_x_forwarded_for
     http_(x_(original_)?forwarded_for|x_real_ip|forwarded|cf_connecting_ip|true_client_ip)
 """)
-_REQUEST_VARIABLES = _any_of(r"""
+_REQUEST_VARIABLES = _compile_alternatives(r"""
     \d\w* uri document_uri (escaped_)?request_uri request request_method request_filename
     args is_args query_string arg_\w+ cookie_\w+ content_(type|length) req(uest)?_id
     host best_http_host server_name server_protocol scheme pass_access_scheme https invalid_referer
@@ -74,7 +74,7 @@ _REQUEST_VARIABLES = _any_of(r"""
     namespace ingress_name service_name service_port location_path
 """)
 # These decide neither whether a request is served nor by whom, whatever their arguments are.
-_HARMLESS_DIRECTIVES = _any_of(r"""
+_HARMLESS_DIRECTIVES = _compile_alternatives(r"""
     add_(header|trailer) more_(set|clear)_(input_)?headers expires etag charset\w* default_type
     proxy_(set|hide|pass)_header proxy_ignore_(headers|client_abort) proxy_redirect proxy_method
     proxy_cookie_\w+ proxy_http_version proxy_(connect|read|send)_timeout proxy_socket_keepalive
@@ -100,12 +100,12 @@ _LOGINS = {
 }
 
 
-def nginx(text: str) -> Summary:
+def summarise_nginx(text: str) -> Summary:
     """Return what a snippet of nginx checks about visitors."""
     return _Nginx().read(text)
 
 
-def _statements(text: str) -> Iterator[tuple[list[str], str]]:
+def _split_statements(text: str) -> Iterator[tuple[list[str], str]]:
     """Yield the words of each nginx statement, and its closing `;`, `{` or `}` ("" at a fault)."""
     tokens: list[str] = []
     for token in _TOKEN.finditer(text):
@@ -141,10 +141,10 @@ class _Nginx:
         checks = []
         escapes = False
         directive_names = set[str]()
-        for tokens, terminator in _statements(text):
+        for tokens, terminator in _split_statements(text):
             if tokens and terminator in (";", "{"):
                 directive_names.add(tokens[0])
-                checks.append(self._directive(tokens[0], tokens[1:]))
+                checks.append(self._classify_directive(tokens[0], tokens[1:]))
             elif tokens or terminator != "}":
                 checks.append(SnippetCheck.UNKNOWN)
             self._block_depth += {"{": 1, "}": -1}.get(terminator, 0)
@@ -162,28 +162,28 @@ class _Nginx:
             only_allows and SnippetCheck.REQUEST in checks and SnippetCheck.UNKNOWN not in checks
         )
         return Summary(
-            _strictest(checks), tuple(self._allowed_ranges) if is_allow_list else (), escapes
+            _choose_strictest(checks), tuple(self._allowed_ranges) if is_allow_list else (), escapes
         )
 
-    def _directive(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
+    def _classify_directive(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
         """Return what one directive checks about visitors.
 
         `REQUEST` means that it refuses requests whoever sends them, as `return 403` does. A
         directive that is not known to be harmless is `UNKNOWN`.
         """
         if name in ("allow", "deny"):
-            return self._access(name, " ".join(arguments))
+            return self._classify_allow_or_deny(name, " ".join(arguments))
         if name == "if":
-            return self._depends_on(arguments)
+            return self._classify_variables(arguments)
         if name in ("internal", "return"):
             refuses = not arguments or arguments[0].startswith(("4", "5"))
             return SnippetCheck.REQUEST if refuses else SnippetCheck.NOTHING
         if arguments and (name == "set" or name in _INTERNAL_REDIRECTS or name in _LOGINS):
-            return self._with_variables(name, arguments)
+            return self._classify_variable_directive(name, arguments)
         is_harmless = _HARMLESS_DIRECTIVES.fullmatch(name) and "_by_lua" not in name
         return SnippetCheck.NOTHING if is_harmless else SnippetCheck.UNKNOWN
 
-    def _access(self, name: str, whom: str) -> SnippetCheck:
+    def _classify_allow_or_deny(self, name: str, whom: str) -> SnippetCheck:
         """Return what an `allow` or `deny` directive checks, and record an allowed range.
 
         `whom` is the directive's argument. `deny all` refuses whoever sends the request
@@ -196,7 +196,7 @@ class _Nginx:
         self._allowed_ranges.append(whom)
         return SnippetCheck.ADDRESS
 
-    def _with_variables(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
+    def _classify_variable_directive(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
         """Return how a `set`, an internal redirect or a login directive restricts visitors.
 
         The result is `UNKNOWN` if an argument uses the client's address or an unknown variable.
@@ -205,10 +205,10 @@ class _Nginx:
         it.
         """
         first_argument = arguments[0]
-        dependency = self._depends_on(arguments[1:] if name == "set" else arguments)
+        dependency = self._classify_variables(arguments[1:] if name == "set" else arguments)
         if name == "set":
             variable = first_argument.removeprefix("$").lower()
-            self._check_by_variable[variable] = _strictest(
+            self._check_by_variable[variable] = _choose_strictest(
                 [dependency, self._check_by_variable.get(variable, dependency)]
             )
             # ingress-nginx chooses the backend by such variables.
@@ -223,7 +223,7 @@ class _Nginx:
             return SnippetCheck.NOTHING if self._block_depth else SnippetCheck.UNKNOWN
         return SnippetCheck.NOTHING
 
-    def _depends_on(self, arguments: Sequence[str]) -> SnippetCheck:
+    def _classify_variables(self, arguments: Sequence[str]) -> SnippetCheck:
         """Return what the nginx variables in a directive's arguments depend on.
 
         That is `ADDRESS` if one holds the client's address, else `UNKNOWN` if one is not known,
@@ -237,10 +237,10 @@ class _Nginx:
                 checks.append(self._check_by_variable[name])
             elif not _REQUEST_VARIABLES.fullmatch(name):
                 checks.append(SnippetCheck.UNKNOWN)
-        return _strictest(checks)
+        return _choose_strictest(checks)
 
 
-_HAPROXY_HARMLESS = _any_of(r"""
+_HAPROXY_HARMLESS = _compile_alternatives(r"""
     timeout retries retry-on balance hash-type compression cookie dynamic-cookie-key fullconn
     http-reuse http-check tcp-check log capture stick-table stick\s(on|match|store-request)
     (no\s)?option\s(forwardfor|httpchk|httplog|httpclose|redispatch|abortonclose|dontlog-normal)
@@ -248,21 +248,21 @@ _HAPROXY_HARMLESS = _any_of(r"""
     http-(request|response|after-response)\s((set|add|del|replace)-header|replace-value|capture)
     (http-request\s)?redirect http-request\s(set|replace)-(path|uri|query)(?!.*%\[)
 """)
-_HAPROXY_REFUSING = _any_of(r"""
+_HAPROXY_REFUSING = _compile_alternatives(r"""
     http-request\s(deny|reject|tarpit|silent-drop|return) tcp-request\s\w+\sreject
 """)
-_ADDRESS_FETCHES = _any_of(r"""
+_ADDRESS_FETCHES = _compile_alternatives(r"""
     (fc_)?src(,.*)? src_is_local (req\.)?hdr_ip\(.*
     (req\.)?f?hdr\w*\((x-forwarded-for|x-real-ip|forwarded|cf-connecting-ip)\b.*
 """)
-_REQUEST_FETCHES = _any_of(r"""
+_REQUEST_FETCHES = _compile_alternatives(r"""
     (path|url|base)(_(beg|end|dir|reg|sub|len))? method query ssl_fc status http_auth\([\w-]+\)
     (req\.)?hdr(_(beg|end|dom|reg|sub))?\((host|user-agent|origin|referer|upgrade|connection)\)
 """)
-_NEUTRAL_TERMS = _any_of(r"!* or \|\| TRUE FALSE HTTP METH_[A-Z]+")
+_NEUTRAL_TERMS = _compile_alternatives(r"!* or \|\| TRUE FALSE HTTP METH_[A-Z]+")
 
 
-def haproxy(text: str) -> Summary:
+def summarise_haproxy(text: str) -> Summary:
     """Return what a snippet of HAProxy checks about visitors.
 
     Each line has an action and perhaps a condition, and the strictest check of all counts. An `acl`
@@ -278,22 +278,24 @@ def haproxy(text: str) -> Summary:
             continue
         if tokens[:1] == ["acl"] and tokens[2:]:
             name, fetch = tokens[1:3]
-            acls[name] = _strictest([_check_of_fetch(fetch), acls.get(name, SnippetCheck.NOTHING)])
+            acls[name] = _choose_strictest(
+                [_classify_fetch(fetch), acls.get(name, SnippetCheck.NOTHING)]
+            )
             # Lines with one name add up, so it may extend an ACL that is used elsewhere.
             if acls[name] is not SnippetCheck.NOTHING:
                 checks.append(SnippetCheck.UNKNOWN)
         elif tokens:
-            action = _action(" ".join(tokens))
-            condition = _strictest(list(_conditions(tokens, acls)))
+            action = _classify_action(" ".join(tokens))
+            condition = _choose_strictest(list(_classify_conditions(tokens, acls)))
             refuses_nobody = action is SnippetCheck.NOTHING and "redirect" not in tokens
             # Such a line may set a header by address, on which something else may act.
             if refuses_nobody and condition is SnippetCheck.ADDRESS:
                 condition = SnippetCheck.UNKNOWN
             checks += [action, condition]
-    return Summary(_strictest(checks))
+    return Summary(_choose_strictest(checks))
 
 
-def _action(line: str) -> SnippetCheck:
+def _classify_action(line: str) -> SnippetCheck:
     """Return whether a HAProxy action is harmless, refuses, asks for a login, or is unknown."""
     for pattern, check in (
         (_HAPROXY_HARMLESS.pattern, SnippetCheck.NOTHING),
@@ -305,7 +307,9 @@ def _action(line: str) -> SnippetCheck:
     return SnippetCheck.UNKNOWN
 
 
-def _conditions(tokens: Sequence[str], acls: dict[str, SnippetCheck]) -> Iterator[SnippetCheck]:
+def _classify_conditions(
+    tokens: Sequence[str], acls: dict[str, SnippetCheck]
+) -> Iterator[SnippetCheck]:
     """Yield what each term after the `if` or `unless` of a line of HAProxy checks.
 
     A term is an inline test such as `{ src 10.0.0.0/8 }`, or the name of one of `acls`. Operators
@@ -318,7 +322,7 @@ def _conditions(tokens: Sequence[str], acls: dict[str, SnippetCheck]) -> Iterato
     for token in rest:
         term = token.lstrip("!")
         if term == "{":
-            yield _check_of_fetch(next(rest, ""))
+            yield _classify_fetch(next(rest, ""))
             # This skips the patterns, up to the closing brace.
             if not any(it == "}" for it in rest):
                 yield SnippetCheck.UNKNOWN
@@ -326,7 +330,7 @@ def _conditions(tokens: Sequence[str], acls: dict[str, SnippetCheck]) -> Iterato
             yield acls.get(term, SnippetCheck.UNKNOWN)
 
 
-def _check_of_fetch(fetch: str) -> SnippetCheck:
+def _classify_fetch(fetch: str) -> SnippetCheck:
     """Return what a sample fetch of HAProxy, such as `src` or `path`, checks about visitors.
 
     That is `ADDRESS` for the client's address, `NOTHING` for a known part of the request, and else

@@ -112,12 +112,12 @@ class Remedy:
     closest: wording.Text = ""
 
 
-def _through_gateway() -> str:
+def _describe_gateway_remedy() -> str:
     """Return the advice to keep a Gateway's protection by sending requests through it."""
-    return f"`target: gateway` in `{wording.setting('gateways')}` leads through the Gateway"
+    return f"`target: gateway` in `{wording.name_setting('gateways')}` leads through the Gateway"
 
 
-def _protection(closest: str) -> Remedy:
+def _make_protection_remedy(closest: str) -> Remedy:
     """Return the remedy for a lost protection: the closest feature of pic, or else a login.
 
     `closest` is the advice that names this feature.
@@ -193,32 +193,32 @@ _NO_LOSSES = {
     Topic.CLASS: "set `spec.ingressClassName` to pangolin",
 }
 REMEDIES: Mapping[Topic, Remedy] = {
-    Topic.BASIC: _protection(
+    Topic.BASIC: _make_protection_remedy(
         f"{_API}, `{_OURS}basic-auth-secret-ref` names a Secret with a username and a password in"
         " clear text"
     ),
-    Topic.SECRET: _protection(
+    Topic.SECRET: _make_protection_remedy(
         f"{_API}, `{_OURS}password-secret-ref`, `{_OURS}pincode-secret-ref` and"
         f" `{_OURS}basic-auth-secret-ref` name a Secret each"
     ),
-    Topic.MEMBERS: _protection(
+    Topic.MEMBERS: _make_protection_remedy(
         f"{_API}, `{_OURS}sso-roles` and `{_OURS}sso-users` name who may log in"
     ),
-    Topic.EMAILS: _protection(
+    Topic.EMAILS: _make_protection_remedy(
         f"{_API}, `{_OURS}whitelist-emails` lets in email addresses with a one-time code"
     ),
-    Topic.OPT_OUT: _protection(f'`{_OURS}enabled: "false"` keeps pic from exposing it'),
+    Topic.OPT_OUT: _make_protection_remedy(f'`{_OURS}enabled: "false"` keeps pic from exposing it'),
     Topic.GATEWAY: Remedy(
         AnnotationEffect.PROTECTS,
-        lambda: f"{_through_gateway()}; otherwise {_SSO}",
-        _through_gateway,
+        lambda: f"{_describe_gateway_remedy()}; otherwise {_SSO}",
+        _describe_gateway_remedy,
     ),
-    Topic.ALLOWED: _protection(
+    Topic.ALLOWED: _make_protection_remedy(
         f"{_API}, `{_OURS}rules` that end with `deny cidr 0.0.0.0/0` and `deny cidr ::/0` allow"
         " only some addresses"
     ),
-    Topic.DENIED: _protection(f"{_API}, `{_OURS}rules` can deny addresses"),
-    Topic.INTERNAL: _protection(
+    Topic.DENIED: _make_protection_remedy(f"{_API}, `{_OURS}rules` can deny addresses"),
+    Topic.INTERNAL: _make_protection_remedy(
         f"{_API}, `{_OURS}visibility: private` keeps a host off the internet"
     ),
     **{
@@ -261,7 +261,7 @@ class AnnotationRow:
         return REMEDIES[self.topic].effect
 
     @property
-    def here(self) -> str:
+    def advice(self) -> str:
         """What happens under pic in place of the annotation, in Markdown."""
         return wording.render(REMEDIES[self.topic].here)
 
@@ -271,9 +271,9 @@ class AnnotationRow:
         return wording.render(REMEDIES[self.topic].closest).replace("`", "")
 
     @property
-    def here_in_text(self) -> str:
+    def plain_advice(self) -> str:
         """What happens under pic in place of the annotation, as plain text."""
-        return self.here.replace("`", "")
+        return self.advice.replace("`", "")
 
 
 @dataclass(frozen=True, slots=True)
@@ -314,11 +314,11 @@ class Controller:
         `others` has whole keys.
         """
         prefix = next(iter(self.prefixes), "")
-        retired = (replace(it, retired=True) for it in _rows(self.retired, prefix))
-        return (*_rows(self.table, prefix), *retired, *_rows(self.others, ""))
+        retired = (replace(it, retired=True) for it in _parse_rows(self.retired, prefix))
+        return (*_parse_rows(self.table, prefix), *retired, *_parse_rows(self.others, ""))
 
 
-def _rows(table: str, prefix: str) -> tuple[AnnotationRow, ...]:
+def _parse_rows(table: str, prefix: str) -> tuple[AnnotationRow, ...]:
     """Parse the lines `name | topic | description` of a table, and give each name a prefix."""
     rows = (re.split(r"\s*\|\s*", line.strip(), maxsplit=2) for line in table.strip().splitlines())
     return tuple(

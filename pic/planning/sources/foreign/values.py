@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import replace
 
-from pic.model.proxies import coarse_ranges
+from pic.model.proxies import coarsen_ranges
 from pic.planning.sources.foreign import nginx, snippets
 from pic.planning.sources.foreign.snippets import SnippetCheck, Summary
 from pic.planning.sources.foreign.table import AnnotationRow, Controller, Topic
@@ -34,7 +34,7 @@ _RISKY_NAME = re.compile(
 _HOST = re.compile(r"(\*\.)?[a-z0-9][a-z0-9.-]*")
 
 
-def content(value: str) -> str:
+def hash_value(value: str) -> str:
     """Return the hash of an annotation's value, or the hash inside its stored form `#pic|…`."""
     text = value.strip()
     if match := _STORED_FORM.fullmatch(text):
@@ -42,24 +42,24 @@ def content(value: str) -> str:
     return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()[:32]
 
 
-def kept(controller: Controller, row: AnnotationRow, value: str) -> str:
+def make_stored_summary(controller: Controller, row: AnnotationRow, value: str) -> str:
     """Return the text that a snapshot stores in place of a value that may hold a secret.
 
     The text is `#pic|CHECK|HASH`, where CHECK says how the value restricts visitors, such as
     `login`. `|escapes` follows if a snippet closes the block around it, and then the allowed
     address ranges.
     """
-    found = summary(controller, row, value)
+    found = summarise_value(controller, row, value)
     # Only approvals need the hash. So a harmless snippet gets none, since a hash would let a reader
     # test guesses at its secrets.
     is_harmless = found.check in (SnippetCheck.NOTHING, SnippetCheck.REQUEST)
-    parts = ["#pic", found.check, _NO_HASH if is_harmless else content(value)]
+    parts = ["#pic", found.check, _NO_HASH if is_harmless else hash_value(value)]
     if found.escapes:
         parts.append("escapes")
     return "|".join((*parts, *found.ranges))
 
 
-def summary(controller: Controller, row: AnnotationRow, value: str) -> Summary:
+def summarise_value(controller: Controller, row: AnnotationRow, value: str) -> Summary:
     """Return how an annotation restricts visitors: by address, by login, or in an unknown way.
 
     `value` is the real value, or the text `#pic|…` that a snapshot stores in its place. `row`
@@ -68,19 +68,19 @@ def summary(controller: Controller, row: AnnotationRow, value: str) -> Summary:
     """
     text = value.strip()
     match = _STORED_FORM.fullmatch(text)
-    if match and match["check"] in _possible_checks(row):
-        ranges = _ranges(match["ranges"].split("|"))
+    if match and match["check"] in _list_possible_checks(row):
+        ranges = _coarsen_ranges(match["ranges"].split("|"))
         return Summary(SnippetCheck(match["check"]), ranges, bool(match["escapes"]))
     if not row.listed:
         name = row.key.partition("/")[2].lower()
-        may_filter = _RISKY_NAME.search(name) or "\n" in text or _ranges(_parts(text))
+        may_filter = _RISKY_NAME.search(name) or "\n" in text or _coarsen_ranges(_split_list(text))
         return Summary(SnippetCheck.UNKNOWN if may_filter else SnippetCheck.UNLISTED)
     if row.topic is Topic.ALLOWED:
-        return Summary(SnippetCheck.ADDRESS, _ranges(_parts(text)))
+        return Summary(SnippetCheck.ADDRESS, _coarsen_ranges(_split_list(text)))
     if row.topic is Topic.SNIPPET:
         is_nginx = controller in (nginx.INGRESS_NGINX, nginx.F5_NGINX)
-        found = snippets.nginx(text) if is_nginx else snippets.haproxy(text)
-        return replace(found, ranges=_ranges(found.ranges))
+        found = snippets.summarise_nginx(text) if is_nginx else snippets.summarise_haproxy(text)
+        return replace(found, ranges=_coarsen_ranges(found.ranges))
     if row.topic in _LOGIN_TOPICS:
         is_invalid = row.key == _NGINX_AUTH_TYPE and text not in ("basic", "digest")
         return Summary(SnippetCheck.UNKNOWN if is_invalid else SnippetCheck.LOGIN)
@@ -96,13 +96,13 @@ def protects(controller: Controller, row: AnnotationRow, value: str) -> bool:
 
     A snippet may if it checks anything, and conditions only if they test the visitor's address.
     """
-    check = summary(controller, row, value).check
+    check = summarise_value(controller, row, value).check
     if row.topic is Topic.SNIPPET:
         return check is not SnippetCheck.NOTHING
     return check is SnippetCheck.ADDRESS
 
 
-def _possible_checks(row: AnnotationRow) -> tuple[SnippetCheck, ...]:
+def _list_possible_checks(row: AnnotationRow) -> tuple[SnippetCheck, ...]:
     """Return the checks that `summary` can find for an annotation with this row of pic's table.
 
     A snapshot stores `#pic|CHECK|…` in place of a value, but a user could write that text too. It
@@ -120,22 +120,22 @@ def _possible_checks(row: AnnotationRow) -> tuple[SnippetCheck, ...]:
     )
 
 
-def _parts(text: str) -> list[str]:
+def _split_list(text: str) -> list[str]:
     """Split a text at commas and blanks."""
     return text.replace(",", " ").split()
 
 
-def _ranges(parts: Iterable[str]) -> tuple[str, ...]:
+def _coarsen_ranges(parts: Iterable[str]) -> tuple[str, ...]:
     """Return the well-known blocks that stand for address ranges; empty if a part is no address.
 
     The blocks show whether a list can admit the tunnel, without revealing the list's addresses.
     """
-    return coarse_ranges(filter(None, parts))
+    return coarsen_ranges(filter(None, parts))
 
 
-def hosts(key: str, value: str) -> tuple[str, ...]:
+def parse_aliases(key: str, value: str) -> tuple[str, ...]:
     """Return the hosts in a list of aliases, with `ANY_HOST` for each pattern."""
-    names = _parts(value.lower())
+    names = _split_list(value.lower())
     # An older snapshot has "true" in place of the hosts.
     if key.endswith("regex") or not names or value == "true":
         return (ANY_HOST,)

@@ -31,23 +31,27 @@ from pic.core.json_values import Raw
 from pic.model.ports import UDP, Port
 from pic.model.published import PublicResource
 from pic.model.resource_id import ResourceId
-from pic.model.servers import name_in
+from pic.model.servers import parse_host
 from pic.targets.pangolin_api.client import naming, reading, steps, targets
-from pic.targets.pangolin_api.client.connection import PangolinTimeouts, api_key, open_connection
+from pic.targets.pangolin_api.client.connection import (
+    PangolinTimeouts,
+    open_connection,
+    read_api_key,
+)
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     GoneError,
     NoPortsError,
     RejectedError,
     UnfinishedError,
-    invalid,
     is_temporary,
+    make_invalid_error,
 )
 from pic.targets.pangolin_api.client.lag import NO_LAG, ROUTES, Lag
 from pic.targets.pangolin_api.client.memo import Memo
 from pic.targets.pangolin_api.client.model import ENABLED, Live, Wanted
 from pic.targets.pangolin_api.client.openapi import Dialect
-from pic.targets.pangolin_api.client.updating import ATTEMPTS, ResourceUpdate, backoff
+from pic.targets.pangolin_api.client.updating import ATTEMPTS, ResourceUpdate, compute_backoff
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,8 +87,8 @@ def connect(
         PangolinError: The key is malformed, or the server is unreachable, no Pangolin or too old.
     """
     timeouts = timeouts or PangolinTimeouts()
-    connection = open_connection(server.url, api_key(environment), timeouts, server.ca)
-    dialect = dialect or reading.dialect(connection)
+    connection = open_connection(server.url, read_api_key(environment), timeouts, server.ca)
+    dialect = dialect or reading.fetch_dialect(connection)
     return Client(reading.Reader(connection, dialect, server.org))
 
 
@@ -101,20 +105,20 @@ class Catalogue:
 
     def may_have(self, host: str) -> bool:
         """Say whether a host had a resource when the list was read, or has been added since."""
-        self._memo.once("list", self._list)
+        self._memo.read_once("list", self._load_rows)
         return host in self._hosts
 
-    def add(self, host: str) -> None:
+    def add_host(self, host: str) -> None:
         """Note that a host has a resource now, or may have."""
         self._hosts.add(host)
 
-    def row(self, resource: ResourceId) -> PublicResource | None:
+    def find_row(self, resource: ResourceId) -> PublicResource | None:
         """Return a resource as the list had it; None if it did not have it."""
-        return self._memo.once("list", self._list).get(resource)
+        return self._memo.read_once("list", self._load_rows).get(resource)
 
-    def _list(self) -> dict[ResourceId, PublicResource]:
+    def _load_rows(self) -> dict[ResourceId, PublicResource]:
         """Read all resources by their ids, and note their hosts for `may_have`."""
-        rows = {row.id: row for row in self._reader.resources()}
+        rows = {row.id: row for row in self._reader.fetch_resources()}
         self._hosts |= {row.host for row in rows.values()}
         return rows
 
@@ -135,7 +139,7 @@ class Client:
     def __post_init__(self) -> None:
         self.catalogue = Catalogue(self.reader)
 
-    def create(self, wanted: Wanted) -> ResourceId:
+    def create_resource(self, wanted: Wanted) -> ResourceId:
         """Publish a host, and return the id of its resource.
 
         Raises:
@@ -144,27 +148,27 @@ class Client:
             PangolinError: The host is not published.
         """
         # No plan has this host, but a run that has not read Pangolin declares what the state has.
-        if wanted.host == name_in(self.reader.connection.url):
-            raise invalid(
+        if wanted.host == parse_host(self.reader.connection.url):
+            raise make_invalid_error(
                 f"{wanted.host} is the host of Pangolin's API, which pic never publishes. Run pic"
                 " again once the API answers"
             )
-        wanted = _sendable(wanted)
+        wanted = _validate_and_normalise(wanted)
         is_listed = self.catalogue.may_have(wanted.host)
-        self.catalogue.add(wanted.host)
-        rows = self.reader.at(wanted.host) if is_listed else ()
+        self.catalogue.add_host(wanted.host)
+        rows = self.reader.fetch_host_resources(wanted.host) if is_listed else ()
         attempt = 0
         while not rows:
             try:
-                live = self._create(wanted)
+                live = self._create_bare_resource(wanted)
             except PangolinError as error:
                 attempt += 1
-                rows = self._after_failure(error, wanted, attempt)
+                rows = self._refetch_after_failure(error, wanted, attempt)
             else:
-                return self._finish_new(live, wanted)
-        return self._take_over(rows, wanted)
+                return self._configure_new_resource(live, wanted)
+        return self._take_over_resource(rows, wanted)
 
-    def _after_failure(
+    def _refetch_after_failure(
         self, error: PangolinError, wanted: Wanted, attempt: int
     ) -> tuple[PublicResource, ...]:
         """Wait after a failed create, and return the resources that the host has then.
@@ -175,8 +179,8 @@ class Client:
         is_taken = isinstance(error, ConflictError)
         if not is_taken and not is_temporary(error):
             raise error
-        self.sleep(backoff(self.reader.connection.timeouts, error, attempt))
-        rows = self.reader.at(wanted.host)
+        self.sleep(compute_backoff(self.reader.connection.timeouts, error, attempt))
+        rows = self.reader.fetch_host_resources(wanted.host)
         if not rows and is_taken:
             raise ConflictError(
                 f"host {wanted.host}: {error}. No resource of this organisation uses the host, so"
@@ -187,7 +191,7 @@ class Client:
             raise error
         return rows
 
-    def update(self, live: Live, wanted: Wanted, earlier: Lag = NO_LAG) -> Lag:
+    def update_resource(self, live: Live, wanted: Wanted, earlier: Lag = NO_LAG) -> Lag:
         """Make a live resource the wanted one; send nothing if nothing differs.
 
         Args:
@@ -203,16 +207,16 @@ class Client:
             UnfinishedError: The resource is not as wanted, but perhaps changed.
             PangolinError: Nothing was sent.
         """
-        wanted = _sendable(wanted)
-        if _is_udp(live.port) and live.flag(ENABLED) and not wanted.enabled:
+        wanted = _validate_and_normalise(wanted)
+        if _is_udp(live.port) and live.get_flag(ENABLED) and not wanted.enabled:
             try:
-                self._lead_nowhere(live)
+                self._route_port_to_nowhere(live)
             except PangolinError as error:
                 raise UnfinishedError(live.id, error) from error
-            live = self.reader.live(live.id) or live
-        return self._finish(live, wanted, earlier)
+            live = self.reader.fetch_live(live.id) or live
+        return self._run_update(live, wanted, earlier)
 
-    def delete(self, resource: ResourceId, port: Port | None = None) -> None:
+    def delete_resource(self, resource: ResourceId, port: Port | None = None) -> None:
         """Unpublish a host: delete its resource with all that belongs to it, if it exists.
 
         Args:
@@ -223,15 +227,17 @@ class Client:
             PangolinError: The resource still exists, as far as pic knows.
         """
         if _is_udp(port):
-            live = self.reader.live(resource)
+            live = self.reader.fetch_live(resource)
             if live:
-                self._lead_nowhere(live)
+                self._route_port_to_nowhere(live)
         try:
-            self.reader.request("DELETE", self.reader.path(resource), "deleteResource")
+            self.reader.send_request(
+                "DELETE", self.reader.format_resource_path(resource), "deleteResource"
+            )
         except GoneError:
             return
 
-    def _lead_nowhere(self, live: Live) -> None:
+    def _route_port_to_nowhere(self, live: Live) -> None:
         """Give a UDP port a route that answers no one, and wait until the proxy has it.
 
         Traefik keeps the last route of a UDP entry point when there is none any more, and newt
@@ -242,18 +248,20 @@ class Client:
         for backend in live.targets:
             body = {name: backend.fields.get(name) for name in ("siteId", "port")}
             body |= {"ip": targets.NOWHERE, ENABLED: True}
-            self.reader.request("POST", f"/target/{backend.id}", "updateTarget", body)
-        if not live.flag(ENABLED):
-            self.reader.request(
-                "POST", self.reader.path(live.id), "updateResource", {ENABLED: True}
+            self.reader.send_request("POST", f"/target/{backend.id}", "updateTarget", body)
+        if not live.get_flag(ENABLED):
+            self.reader.send_request(
+                "POST", self.reader.format_resource_path(live.id), "updateResource", {ENABLED: True}
             )
         self.sleep(ROUTES)
 
-    def _create(self, wanted: Wanted) -> Live:
+    def _create_bare_resource(self, wanted: Wanted) -> Live:
         """Create a resource without targets, which is not yet public, and return it."""
         path = f"{self.reader.org_path}/{self.reader.dialect.resource_segment}"
         try:
-            row = self.reader.request("PUT", path, "createResource", self._create_body(wanted))
+            row = self.reader.send_request(
+                "PUT", path, "createResource", self._build_create_body(wanted)
+            )
         except RejectedError as error:
             if "Raw resources are not allowed" not in error.quote:
                 raise
@@ -262,16 +270,16 @@ class Client:
                 " published. Set flags.allow_raw_resources in its config.yml",
                 kind=FailureClass.INVALID,
             ) from error
-        live = reading.live_of(row, f"PUT {path}")
+        live = reading.parse_resource_response(row, f"PUT {path}")
         if live.host != wanted.host:
             # Nothing is public yet, so it can go without a trace.
-            self.delete(live.id)
-            raise invalid(
+            self.delete_resource(live.id)
+            raise make_invalid_error(
                 f"Pangolin created {live.host} instead of {wanted.host}. Check the base domain"
             )
         return live
 
-    def _create_body(self, wanted: Wanted) -> Raw:
+    def _build_create_body(self, wanted: Wanted) -> Raw:
         """Return the body that creates a host or a port, in the form that this Pangolin knows."""
         body: dict[str, object] = {"name": wanted.host}
         port = wanted.port
@@ -288,25 +296,25 @@ class Client:
             body["protocol"] = port.protocol if port else "tcp"
         return body
 
-    def _take_over(self, rows: tuple[PublicResource, ...], wanted: Wanted) -> ResourceId:
+    def _take_over_resource(self, rows: tuple[PublicResource, ...], wanted: Wanted) -> ResourceId:
         """Update one of our existing resources of a host, delete our others, and return its id.
 
         A `ConflictError` is raised before any change if one of `rows` is not ours.
         """
         ours = [row for row in rows if naming.is_ours(row, wanted.nice_id)]
-        _refuse_others([row for row in rows if row not in ours], wanted)
+        _refuse_foreign_resources([row for row in rows if row not in ours], wanted)
         # The one with our marker counts; otherwise the oldest.
         chosen = min(ours, key=lambda row: (row.nice_id != wanted.nice_id, row.id))
-        live = self.reader.live(chosen.id, wanted)
+        live = self.reader.fetch_live(chosen.id, wanted)
         if live is None:
             raise PangolinError(f"the resource of {wanted.host} was deleted during this run")
-        self._finish(live, wanted)
+        self._run_update(live, wanted)
         for row in ours:
             if row.id != chosen.id:
-                self.delete(row.id)
+                self.delete_resource(row.id)
         return chosen.id
 
-    def _finish_new(self, live: Live, wanted: Wanted) -> ResourceId:
+    def _configure_new_resource(self, live: Live, wanted: Wanted) -> ResourceId:
         """Configure a resource that this call has created, and return the id that serves the host.
 
         Pangolin 1.22 accepts a second resource of a host, so a successful create proves nothing.
@@ -314,21 +322,23 @@ class Client:
         our marker, and is a conflict otherwise.
         """
         try:
-            self._finish(live, wanted, is_new=True)
+            self._run_update(live, wanted, is_new=True)
         except UnfinishedError as error:
             if not isinstance(error.__cause__, ConflictError):
                 raise
-            older = tuple(row for row in self.reader.at(wanted.host) if row.id < live.id)
+            older = tuple(
+                row for row in self.reader.fetch_host_resources(wanted.host) if row.id < live.id
+            )
             if not older:
                 raise
         else:
             return live.id
-        self.delete(live.id)
+        self.delete_resource(live.id)
         # One without a marker is no leftover: whoever made it is still at work.
-        _refuse_others([row for row in older if row.nice_id != wanted.nice_id], wanted)
-        return self._take_over(older, wanted)
+        _refuse_foreign_resources([row for row in older if row.nice_id != wanted.nice_id], wanted)
+        return self._take_over_resource(older, wanted)
 
-    def _finish(
+    def _run_update(
         self, live: Live, wanted: Wanted, earlier: Lag = NO_LAG, *, is_new: bool = False
     ) -> Lag:
         """Update a resource. Unless it is gone, a failure becomes an `UnfinishedError`."""
@@ -346,25 +356,25 @@ def _is_udp(port: Port | None) -> bool:
     return port is not None and port.protocol == UDP
 
 
-def _refuse_others(others: Sequence[PublicResource], wanted: Wanted) -> None:
+def _refuse_foreign_resources(others: Sequence[PublicResource], wanted: Wanted) -> None:
     """Raise a `ConflictError` if resources that are not ours have the wanted host."""
     if others:
         names = ", ".join(sorted(f"{row.nice_id} ({row.name})" for row in others))
         # Only the plan knows whose the resource is. Deleting an operator's ends a live route.
         raise ConflictError(
             f"another resource in Pangolin already uses {wanted.host}: {names}. pic leaves that"
-            f" resource unchanged. Run {wording.command('diff')} to see who owns it and what to do",
+            f" resource unchanged. Run {wording.format_command('diff')} to see who owns it and what to do",
             kind=FailureClass.INVALID,
         )
 
 
-def _sendable(wanted: Wanted) -> Wanted:
+def _validate_and_normalise(wanted: Wanted) -> Wanted:
     """Return a resource as it can be sent: for a port, without the fields that only hosts have.
 
     Raises:
         PangolinError: Pangolin would accept the resource, but serve something else.
     """
-    problems = steps.problems(wanted)
+    problems = steps.list_problems(wanted)
     if problems:
-        raise invalid(f"host {wanted.host}: {'; '.join(problems)}")
-    return steps.of_port(wanted) if wanted.port else wanted
+        raise make_invalid_error(f"host {wanted.host}: {'; '.join(problems)}")
+    return steps.without_http_fields(wanted) if wanted.port else wanted

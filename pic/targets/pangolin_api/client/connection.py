@@ -18,7 +18,7 @@ from pic.core import credentials, http, wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
 from pic.core.remedies import Set
-from pic.targets.pangolin_api.client.errors import GivenUpError, invalid
+from pic.targets.pangolin_api.client.errors import GivenUpError, make_invalid_error
 
 KEY = credentials.API_KEY
 IN_FLIGHT = 4
@@ -48,7 +48,7 @@ class Patience:
         self._failures: list[str] = []
 
     @contextmanager
-    def turn(self) -> Iterator[None]:
+    def take_turn(self) -> Iterator[None]:
         """Wait until a request may be sent.
 
         Raises:
@@ -64,12 +64,12 @@ class Patience:
                 self.taken += 1
             yield
 
-    def failed(self, problem: str) -> None:
+    def record_failure(self, problem: str) -> None:
         """Note that a request has not reached Pangolin."""
         with self._lock:
             self._failures.append(problem)
 
-    def answered(self) -> None:
+    def record_response(self) -> None:
         """Note that Pangolin lives."""
         with self._lock:
             self._failures.clear()
@@ -105,13 +105,13 @@ class ApiResponse:
     server: str = field(default="the server", compare=False)
 
 
-def api_key(environment: Mapping[str, str]) -> str:
+def read_api_key(environment: Mapping[str, str]) -> str:
     """Return the key, without a line break at its end.
 
     Raises:
         PangolinError: There is no key, or it has the wrong form.
     """
-    place = wording.api_key()
+    place = wording.name_api_key()
     where = wording.KEY_PAGE
     try:
         # A file that a secret is read from often ends with a line break.
@@ -137,7 +137,7 @@ def api_key(environment: Mapping[str, str]) -> str:
     return key
 
 
-def normalise(url: str) -> str:
+def normalise_url(url: str) -> str:
     """Return the base URL of the Integration API, without the version that a user copied."""
     return url.rstrip("/").removesuffix(_PREFIX).rstrip("/")
 
@@ -181,27 +181,27 @@ class Connection:
             PangolinError: There is no answer, or it is a redirect.
         """
         parameters = f"?{urlencode(query)}" if query else ""
-        with self._patience.turn():
-            response = self._send(method, f"{path}{parameters}", body)
+        with self._patience.take_turn():
+            response = self._send_with_retries(method, f"{path}{parameters}", body)
             if response.status in DOWN:
                 problem = (
                     f"its proxy answers with {response.status}. Check that Pangolin is running"
                 )
-                self._count_failure(method, f"no answer from {self.url} ({problem})")
+                self._record_failure(method, f"no answer from {self.url} ({problem})")
             else:
-                self._patience.answered()
+                self._patience.record_response()
             return response
 
-    def _count_failure(self, method: str, problem: str) -> None:
+    def _record_failure(self, method: str, problem: str) -> None:
         """Count an unanswered request towards giving up on Pangolin, unless it is a create.
 
         A create is not retried, so many fail in a short outage. The read that follows a failed
         create counts instead.
         """
         if method != "PUT":
-            self._patience.failed(problem)
+            self._patience.record_failure(problem)
 
-    def _send(self, method: str, path_and_query: str, body: Raw | None) -> ApiResponse:
+    def _send_with_retries(self, method: str, path_and_query: str, body: Raw | None) -> ApiResponse:
         """Send a request with its retries; `path_and_query` is the path with its query."""
         headers = {
             "Accept": "application/json",
@@ -215,22 +215,22 @@ class Connection:
         try:
             response = http.send(self._pool, policy, request)
         except http.NoResponseError as error:
-            failure = self._unanswered(error)
-            self._count_failure(method, str(failure))
+            failure = self._make_connection_error(error)
+            self._record_failure(method, str(failure))
             raise failure from error
         if location := response.redirect:
-            raise invalid(
-                f"{self.url} redirects to {location}. Set {wording.setting('pangolinUrl')} to the"
+            raise make_invalid_error(
+                f"{self.url} redirects to {location}. Set {wording.name_setting('pangolinUrl')} to the"
                 " URL of the Integration API itself"
             )
         after = response.headers.get("Retry-After", "")
         retry_after = int(after) if after.isdecimal() else None
-        decoded, quote = response.object_or_quote()
+        decoded, quote = response.decode_or_quote()
         return ApiResponse(
             response.status, body=decoded, text=quote, retry_after=retry_after, server=self.url
         )
 
-    def _unanswered(self, error: http.NoResponseError) -> PangolinError:
+    def _make_connection_error(self, error: http.NoResponseError) -> PangolinError:
         """Return the error, with its remedy, for a rejected certificate or a missing answer."""
         cause = error.root
         if isinstance(cause, ssl.SSLCertVerificationError):
@@ -238,19 +238,19 @@ class Connection:
             return PangolinError(
                 f"pic does not accept the certificate of {self.url}: {cause.verify_message}. Give"
                 " the server a certificate from a public authority, or"
-                f" {wording.step(remedy)}",
+                f" {wording.advise(remedy)}",
                 remedy=remedy,
                 kind=FailureClass.AUTH,
             )
         if isinstance(cause, ssl.SSLError) and getattr(cause, "reason", "") in _NOT_TLS:
             return PangolinError(
                 f"{self.url} does not answer with TLS. Check the port in"
-                f" {wording.setting('pangolinUrl')}. If that port serves plain HTTP, begin the URL"
+                f" {wording.name_setting('pangolinUrl')}. If that port serves plain HTTP, begin the URL"
                 " with http://, which sends the API key unencrypted"
             )
         return PangolinError(
-            f"no answer from {self.url} ({_described(error)}). Check that Pangolin runs with"
-            f" flags.enable_integration_api, and check {wording.setting('pangolinUrl')}"
+            f"no answer from {self.url} ({_describe_connection_failure(error)}). Check that Pangolin runs with"
+            f" flags.enable_integration_api, and check {wording.name_setting('pangolinUrl')}"
         )
 
 
@@ -267,21 +267,21 @@ def open_connection(url: str, key: str, timeouts: PangolinTimeouts, ca: str = ""
     Raises:
         PangolinError: The certificate file is not readable.
     """
-    base = normalise(url)
+    base = normalise_url(url)
     try:
-        context = http.tls(ca_file=ca) if urlsplit(base).scheme == "https" else None
+        context = http.make_tls_context(ca_file=ca) if urlsplit(base).scheme == "https" else None
     except OSError as error:
-        raise invalid(
-            f"{wording.setting('pangolinCa')} is {ca!r}: {error.strerror or error}. Set it to a"
+        raise make_invalid_error(
+            f"{wording.name_setting('pangolinCa')} is {ca!r}: {error.strerror or error}. Set it to a"
             " PEM file of certificates"
         ) from error
-    pool = http.pool(context, maxsize=IN_FLIGHT, block=True)
+    pool = http.make_pool(context, maxsize=IN_FLIGHT, block=True)
     return Connection(
         url=base, timeouts=timeouts, _key=key, _pool=pool, _patience=Patience(IN_FLIGHT)
     )
 
 
-def _described(error: http.NoResponseError) -> str:
+def _describe_connection_failure(error: http.NoResponseError) -> str:
     """Return in a few words why a request got no answer."""
     if isinstance(error, http.LimitError):
         return str(error)

@@ -42,7 +42,7 @@ class CredentialChange:
     coming: frozenset[str]
 
 
-def compare(live: Live, wanted: Wanted) -> CredentialChange:
+def compute_change(live: Live, wanted: Wanted) -> CredentialChange:
     """Return which locks stay, are removed (`going`) and are set (`coming`).
 
     An empty stamp in `wanted.locks` asks to remove a lock. A lock that is not named there stays.
@@ -55,7 +55,7 @@ def compare(live: Live, wanted: Wanted) -> CredentialChange:
     return CredentialChange(staying=have - going, going=going, coming=coming)
 
 
-def body(name: str, credential: CredentialValue | None) -> Raw:
+def build_body(name: str, credential: CredentialValue | None) -> Raw:
     """Return the body that sets a lock, or without credentials removes it."""
     value = credential.value if credential else None
     if name != "basic_auth":

@@ -87,6 +87,6 @@ def is_not_allowed(error: PangolinError) -> bool:
     return lacks_action or isinstance(error, NoRouteError)
 
 
-def invalid(message: str) -> PangolinError:
+def make_invalid_error(message: str) -> PangolinError:
     """Return an error that comes again until someone changes an object or a setting."""
     return PangolinError(message, kind=FailureClass.INVALID)

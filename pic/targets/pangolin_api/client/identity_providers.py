@@ -8,7 +8,7 @@ is, but the dashboard lets an organisation's key list its providers only on the 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.targets.pangolin_api.client.errors import (
     NoRouteError,
     NotOfferedError,
@@ -31,7 +31,7 @@ class Providers:
     own: tuple[str, ...] | None
 
 
-def read(reader: Reader) -> Providers:
+def fetch_providers(reader: Reader) -> Providers:
     """Return the organisation's providers, and those of the server if they may serve it too.
 
     Raises:
@@ -40,31 +40,31 @@ def read(reader: Reader) -> Providers:
     # The dialect is what openapi.json says. One that pic remembers from an earlier run has no
     # fields (`update` is empty), so then only a request tells the edition.
     if reader.dialect.update and not reader.dialect.org_providers:
-        return _of_free_edition(reader)
+        return _fetch_free_edition_providers(reader)
     try:
-        own = _ids_by_name(reader.org_providers())
+        own = _index_ids_by_name(reader.fetch_org_providers())
     except NoRouteError:
-        return _of_free_edition(reader)
+        return _fetch_free_edition_providers(reader)
     except RejectedError as error:
         if not (is_not_allowed(error) or isinstance(error, NotOfferedError)):
             raise
-        return Providers(ids=_ids_by_name(reader.server_providers()), own=None)
+        return Providers(ids=_index_ids_by_name(reader.fetch_server_providers()), own=None)
     # A root key can have the action on both kinds of server.
-    others = _ids_by_name(reader.server_providers()) if reader.has_root_key() else {}
+    others = _index_ids_by_name(reader.fetch_server_providers()) if reader.has_root_key() else {}
     return Providers(ids=others | own, own=tuple(sorted(own)))
 
 
-def _of_free_edition(reader: Reader) -> Providers:
+def _fetch_free_edition_providers(reader: Reader) -> Providers:
     """Return all providers of the server: in the free edition, each serves every organisation."""
-    ids = _ids_by_name(reader.server_providers())
+    ids = _index_ids_by_name(reader.fetch_server_providers())
     return Providers(ids=ids, own=tuple(sorted(ids)))
 
 
-def _ids_by_name(rows: Iterable[Raw]) -> dict[str, str]:
+def _index_ids_by_name(rows: Iterable[Raw]) -> dict[str, str]:
     """Return the id of each provider by its name; an empty id if several have that name."""
     ids: dict[str, str] = {}
     for row in rows:
         # An annotation cannot begin or end with a space.
-        name = text(row.get("name")).strip()
-        ids[name] = "" if name in ids else text(row.get("idpId"))
+        name = as_str(row.get("name")).strip()
+        ids[name] = "" if name in ids else as_str(row.get("idpId"))
     return ids

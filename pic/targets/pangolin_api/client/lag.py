@@ -7,9 +7,9 @@ killed. Pulumi's state carries the lag from the first run to the second. No I/O.
 import math
 from dataclasses import dataclass
 
-from pic.core.json_values import Raw, integer
+from pic.core.json_values import Raw, as_int
 from pic.model import policy
-from pic.model.widening import widenings
+from pic.model.widening import find_widenings
 from pic.targets.pangolin_api.client.model import Wanted
 
 # Seconds, each with one to spare. Pangolin caches a resource and its rules for 5, and whether a
@@ -33,13 +33,13 @@ class Lag:
 NO_LAG = Lag()
 
 
-def outputs(lag: Lag, now: float) -> dict[str, int]:
+def build_outputs(lag: Lag, now: float) -> dict[str, int]:
     """Return the outputs that keep a lag in the state: the times at which its parts end."""
     ends = {ACCESS_SETTLES: lag.access, ROUTES_SETTLE: lag.routes}
     return {name: math.ceil(now + seconds) for name, seconds in ends.items() if seconds}
 
 
-def left(state: Raw, before: Wanted, wanted: Wanted, now: float) -> Lag:
+def compute_remaining(state: Raw, before: Wanted, wanted: Wanted, now: float) -> Lag:
     """Return the lag that earlier runs may have left.
 
     Args:
@@ -49,19 +49,19 @@ def left(state: Raw, before: Wanted, wanted: Wanted, now: float) -> Lag:
         now: The time in seconds since the epoch.
     """
     # The clock of another machine may be ahead.
-    access = min(MEMBERS, (integer(state.get(ACCESS_SETTLES)) or 0) - now)
-    routes = min(ROUTES, (integer(state.get(ROUTES_SETTLE)) or 0) - now)
+    access = min(MEMBERS, (as_int(state.get(ACCESS_SETTLES)) or 0) - now)
+    routes = min(ROUTES, (as_int(state.get(ROUTES_SETTLE)) or 0) - now)
     changes_backends = set(before.targets) != set(wanted.targets)
     new_routes = ROUTES if changes_backends else 0.0
     return Lag(
-        access=max(access, _lag_of_tightening(before, wanted)), routes=max(routes, new_routes)
+        access=max(access, _compute_tightening_lag(before, wanted)), routes=max(routes, new_routes)
     )
 
 
-def _lag_of_tightening(before: Wanted, wanted: Wanted) -> float:
+def _compute_tightening_lag(before: Wanted, wanted: Wanted) -> float:
     """Return for how many seconds the proxy may still admit visitors whom a change shuts out."""
     # The change restricts exactly those parts that the reverse change would widen.
-    closed = {it.part for it in widenings(wanted.declared, before.declared)}
+    closed = {it.part for it in find_widenings(wanted.declared, before.declared)}
     if closed.intersection((*policy.MEMBERS, policy.Part.EMAILS)):
         return MEMBERS
     return ACCESS if closed or wanted.credentials != before.credentials else 0.0

@@ -27,7 +27,7 @@ class Memo:
         self._lock = Lock()
         self._results: dict[str, Any] = {}
 
-    def once(self, path: str, read: Callable[[], T]) -> T:
+    def read_once(self, path: str, read: Callable[[], T]) -> T:
         """Return what the first `read` of a path returned, or raise its lasting error again."""
         with self._lock:
             if path not in self._results:
@@ -49,7 +49,7 @@ class Refusals:
         self._refusal_by_route: dict[str, ApiResponse | None] = {}
         self._connection_error: PangolinError | None = None
 
-    def answer(self, path: str, send: Callable[[], ApiResponse]) -> ApiResponse:
+    def send_unless_refused(self, path: str, send: Callable[[], ApiResponse]) -> ApiResponse:
         """Send a request, or return the refusal that the first request for its route got.
 
         A route is a path without its ids. If the key may not read `/resource/1/rules`, then

@@ -10,11 +10,11 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from pic.core.errors import PangolinError
-from pic.core.json_values import Raw, integer, text
+from pic.core.json_values import Raw, as_int, as_str
 from pic.model.access import ALLOW, DENY, PASS, Access, AccessRule
 from pic.model.backends import Backend
 from pic.model.pass_through import NO_VALUES, OptionValues
-from pic.model.policy import AccessPolicy, declared
+from pic.model.policy import AccessPolicy, make_declared_policy
 from pic.model.ports import HostOrPort
 from pic.model.resource_id import ResourceId
 
@@ -72,7 +72,7 @@ class Wanted(HostOrPort):
 
     Attributes:
         host: The public host in small letters, or a `Port.name`; also its name.
-        nice_id: The marker, from `naming.nice_id`.
+        nice_id: The marker, from `naming.format_nice_id`.
         domain_id: The id of the base domain.
         subdomain: None for the base domain itself.
         targets: Each backend once for each of its sites, and with its method.
@@ -118,14 +118,14 @@ class Wanted(HostOrPort):
         credentials: dict[str, Any] = dict(self.credentials)
         rules = None if self.rules is None else tuple(it.planned for it in sorted(self.rules))
         access = Access(
-            roles=None if self.roles is None else _names(self.roles),
-            users=None if self.users is None else _names(self.users),
-            emails=None if self.emails is None else _names(self.emails),
+            roles=None if self.roles is None else _sort_as_strings(self.roles),
+            users=None if self.users is None else _sort_as_strings(self.users),
+            emails=None if self.emails is None else _sort_as_strings(self.emails),
             rules=rules,
             private=self.private or None,
             **credentials,
         )
-        return declared(access, sso=self.sso, blocked=self.block, enabled=self.enabled)
+        return make_declared_policy(access, sso=self.sso, blocked=self.block, enabled=self.enabled)
 
 
 @dataclass(frozen=True, slots=True)
@@ -164,7 +164,7 @@ class Live(HostOrPort):
     unread: Mapping[str, PangolinError] = field(default_factory=dict)
     credentials: Mapping[str, int] = field(default_factory=dict)
 
-    def flag(self, name: str) -> bool | None:
+    def get_flag(self, name: str) -> bool | None:
         """Return a switch; None if Pangolin does not say whether it is on."""
         value = self.fields.get(name)
         return value if isinstance(value, bool) else None
@@ -172,28 +172,28 @@ class Live(HostOrPort):
     @property
     def nice_id(self) -> str:
         """Its niceId, which is the marker if pic has made it."""
-        return text(self.fields.get("niceId"))
+        return as_str(self.fields.get("niceId"))
 
     @property
     def in_force(self) -> AccessPolicy:
         """The access policy in force, as far as it was read. Roles and users are named by id."""
         credentials: dict[str, Any] = dict.fromkeys(self.credentials, "")
         return AccessPolicy(
-            enabled=self.flag(ENABLED) is not False,
-            blocked=bool(self.flag(BLOCK)),
+            enabled=self.get_flag(ENABLED) is not False,
+            blocked=bool(self.get_flag(BLOCK)),
             private=self.id.private,
             rules=tuple(rule.planned for rule in self.rules_in_force),
-            sso=bool(self.flag(SSO)),
-            roles=_names(self.roles),
-            users=_names(self.users),
-            emails=_names(self.emails) if self.flag(WHITELIST) else None,
+            sso=bool(self.get_flag(SSO)),
+            roles=_sort_as_strings(self.roles),
+            users=_sort_as_strings(self.users),
+            emails=_sort_as_strings(self.emails) if self.get_flag(WHITELIST) else None,
             **credentials,
         )
 
     @property
     def policy(self) -> int | None:
         """The id of the shared policy that decides who passes; None if the resource does."""
-        return integer(self.fields.get(POLICY))
+        return as_int(self.fields.get(POLICY))
 
     @property
     def has_inline_policy(self) -> bool:
@@ -206,8 +206,8 @@ class Live(HostOrPort):
         rows = sorted(
             (rule.priority, rule_id, rule) for rule_id, rule in self.rules if rule.enabled
         )
-        return tuple(rule for _, _, rule in rows) if self.flag(RULED) else ()
+        return tuple(rule for _, _, rule in rows) if self.get_flag(RULED) else ()
 
 
-def _names(values: Iterable[object]) -> tuple[str, ...]:
+def _sort_as_strings(values: Iterable[object]) -> tuple[str, ...]:
     return tuple(sorted(map(str, values)))

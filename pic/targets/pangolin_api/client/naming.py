@@ -15,7 +15,7 @@ _LONGEST_HOST = 230  # in a name, which has 255 characters at most
 _HASH_LENGTH = 12  # hexadecimal digits; with 8, two of 10,000 hosts would often collide
 
 
-def prefix(stack: str, stack_id: str) -> str:
+def format_prefix(stack: str, stack_id: str) -> str:
     """Return what the niceIds of a stack begin with: `pic-<stack>-<8 of stack id>-`.
 
     Pangolin allows letters, digits and hyphens only. The id tells stacks apart whose names become
@@ -26,7 +26,7 @@ def prefix(stack: str, stack_id: str) -> str:
     return f"{MARK}{name}-{short_id}-"
 
 
-def stack_of(nice: str) -> str:
+def parse_stack_name(nice: str) -> str:
     """Return the name of a stack as a niceId of pic spells it; empty for any other niceId."""
     match = re.fullmatch(rf"{MARK}(.+)-[A-Za-z0-9]{{1,8}}-[0-9a-f]{{{_HASH_LENGTH}}}", nice)
     return match[1] if match else ""
@@ -37,21 +37,23 @@ def is_of_stack(nice: str, stack: str) -> bool:
 
     The name is compared as niceIds spell it, so `my_stack` matches `pic-my-stack-…`.
     """
-    return bool(stack) and stack_of(nice) == stack_of(nice_id(stack, stack_id="", host=""))
+    return bool(stack) and parse_stack_name(nice) == parse_stack_name(
+        format_nice_id(stack, stack_id="", host="")
+    )
 
 
-def nice_id(stack: str, stack_id: str, host: str) -> str:
+def format_nice_id(stack: str, stack_id: str, host: str) -> str:
     """Return the niceId of the resource of a host."""
-    return f"{prefix(stack, stack_id)}{_digest(host)}"
+    return f"{format_prefix(stack, stack_id)}{_hash_host(host)}"
 
 
-def is_for(nice: str, host: str) -> bool:
+def is_for_host(nice: str, host: str) -> bool:
     """Say whether a niceId is one that a stack of pic gives the resource of a host."""
-    return nice.endswith(f"-{_digest(host)}")
+    return nice.endswith(f"-{_hash_host(host)}")
 
 
 @lru_cache(maxsize=16384)  # each plan asks for each host
-def _digest(host: str) -> str:
+def _hash_host(host: str) -> str:
     return hashlib.sha256(host.lower().encode()).hexdigest()[:_HASH_LENGTH]
 
 
@@ -75,7 +77,7 @@ def is_unfinished(resource: PublicResource) -> bool:
     return is_bare and not is_marked and (resource.http or resource.port is not None)
 
 
-def changing(host: str) -> str:
+def format_temporary_block_name(host: str) -> str:
     """Return the name that a resource has for as long as pic blocks it to replace its only login.
 
     Name and block are sent together, so the run after a kill knows that this block is to be lifted.
@@ -83,7 +85,7 @@ def changing(host: str) -> str:
     return f"{host[:_LONGEST_HOST]} (pic changes its login)"
 
 
-def suspended(host: str) -> str:
+def format_suspended_name(host: str) -> str:
     """Return the name of a resource that pic has disabled, since a change of it had failed.
 
     The run that succeeds enables it again. One that someone else has disabled stays so.

@@ -12,8 +12,8 @@ from dataclasses import dataclass
 from pic.core import wording
 from pic.core.errors import PangolinError
 from pic.core.json_values import Raw
-from pic.snapshot.loose import part
-from pic.targets.pangolin_api.client.errors import invalid
+from pic.snapshot.loose import get_map
+from pic.targets.pangolin_api.client.errors import make_invalid_error
 
 OLDEST = "1.17"
 RESOURCE_SEGMENTS = ("public-resource", "resource")  # the newest first
@@ -46,7 +46,7 @@ class Dialect:
         return "responseHeaders" in self.update
 
 
-def read(document: object, url: str) -> Dialect:
+def parse_dialect(document: object, url: str) -> Dialect:
     """Return the dialect of a server.
 
     Args:
@@ -56,63 +56,65 @@ def read(document: object, url: str) -> Dialect:
     Raises:
         PangolinError: It is no Pangolin, or too old.
     """
-    paths = part(document, "paths")
+    paths = get_map(document, "paths")
     for segment in RESOURCE_SEGMENTS:
-        listing = part(paths, f"/org/{{orgId}}/{segment}s", "get")
+        listing = get_map(paths, f"/org/{{orgId}}/{segment}s", "get")
         if listing:
             if not _has_parameter(listing, "pageSize"):
-                raise too_old(url, "its lists have no pages")
+                raise make_too_old_error(url, "its lists have no pages")
             resource_path = f"/{segment}/{{resourceId}}"
             return Dialect(
                 resource_segment=segment,
-                create=_body_fields(paths, f"/org/{{orgId}}/{segment}", "put"),
-                update=_body_fields(paths, resource_path, "post"),
-                backend=_body_fields(paths, f"{resource_path}/target", "put"),
-                matches=_choices(_schema(paths, f"{resource_path}/rule", "put"), "match"),
+                create=_list_body_fields(paths, f"/org/{{orgId}}/{segment}", "put"),
+                update=_list_body_fields(paths, resource_path, "post"),
+                backend=_list_body_fields(paths, f"{resource_path}/target", "put"),
+                matches=_list_enum_values(
+                    _get_body_schema(paths, f"{resource_path}/rule", "put"), "match"
+                ),
                 org_providers="/org/{orgId}/idp" in paths,
             )
-    raise invalid(
+    raise make_invalid_error(
         f"{url} is not the Integration API of Pangolin, because its openapi.json lists no"
-        f" resources. Check {wording.setting('pangolinUrl')}"
+        f" resources. Check {wording.name_setting('pangolinUrl')}"
     )
 
 
-def too_old(url: str, sign: str) -> PangolinError:
+def make_too_old_error(url: str, sign: str) -> PangolinError:
     """Return the error for a Pangolin that shows a sign of being too old."""
-    return invalid(
+    return make_invalid_error(
         f"pic needs Pangolin {OLDEST} or later, and the one at {url} seems older, because {sign}."
         " Update Pangolin, or list pangolin instead of pangolin-api in"
-        f" {wording.setting('targets')}"
+        f" {wording.name_setting('targets')}"
     )
 
 
-def _list(holder: Raw, name: str) -> list[object]:
+def _get_list(holder: Raw, name: str) -> list[object]:
     value = holder.get(name)
     return value if isinstance(value, list) else []
 
 
 def _has_parameter(operation: Raw, name: str) -> bool:
-    return any(part(row).get("name") == name for row in _list(operation, "parameters"))
+    return any(get_map(row).get("name") == name for row in _get_list(operation, "parameters"))
 
 
-def _choices(schema: Raw, name: str) -> frozenset[str]:
+def _list_enum_values(schema: Raw, name: str) -> frozenset[str]:
     """Return the values that a schema allows for a field; empty if it does not list them."""
-    return frozenset(map(str, _list(part(schema, "properties", name), "enum")))
+    return frozenset(map(str, _get_list(get_map(schema, "properties", name), "enum")))
 
 
-def _body_fields(paths: Raw, path: str, method: str) -> frozenset[str]:
+def _list_body_fields(paths: Raw, path: str, method: str) -> frozenset[str]:
     """Return the names of all fields that the JSON body of a request may have."""
-    return frozenset(_properties(_schema(paths, path, method)))
+    return frozenset(_list_property_names(_get_body_schema(paths, path, method)))
 
 
-def _schema(paths: Raw, path: str, method: str) -> Raw:
-    return part(paths, path, method, "requestBody", "content", "application/json", "schema")
+def _get_body_schema(paths: Raw, path: str, method: str) -> Raw:
+    return get_map(paths, path, method, "requestBody", "content", "application/json", "schema")
 
 
-def _properties(schema: Raw) -> Iterator[str]:
+def _list_property_names(schema: Raw) -> Iterator[str]:
     """Yield the names of the fields of a schema, and of all its alternatives."""
-    yield from part(schema, "properties")
+    yield from get_map(schema, "properties")
     # A resource is one of several kinds, so its schema has alternatives.
     for keyword in ("allOf", "anyOf", "oneOf"):
-        for alternative in _list(schema, keyword):
-            yield from _properties(part(alternative))
+        for alternative in _get_list(schema, keyword):
+            yield from _list_property_names(get_map(alternative))

@@ -5,7 +5,7 @@ Raises `MalformedError` for a row without its id, because everything else has a 
 
 import json
 
-from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map, as_str
 from pic.model.ports import TCP, UDP, Port
 from pic.model.published import (
     BaseDomain,
@@ -43,7 +43,7 @@ _CHECKING = "newt"  # the only kind of a site that checks the health of targets
 _NO_CREDENTIALS: frozenset[str] = frozenset()
 
 
-def flag(row: Raw, name: str) -> bool | None:
+def get_flag(row: Raw, name: str) -> bool | None:
     """Return a boolean field; None if it is missing or no boolean, which never counts as off.
 
     On SQLite, the switches that Pangolin computes in a query arrive as 0 and 1.
@@ -52,15 +52,15 @@ def flag(row: Raw, name: str) -> bool | None:
     return bool(value) if isinstance(value, int) and value in (0, 1) else None
 
 
-def number(row: Raw, name: str) -> int:
+def require_number(row: Raw, name: str) -> int:
     """Return a field that must be a whole number."""
-    value = integer(row.get(name))
+    value = as_int(row.get(name))
     if value is None:
         raise MalformedError(f"{name} is not a number")
     return value
 
 
-def identifier(row: Raw, name: str) -> str:
+def require_identifier(row: Raw, name: str) -> str:
     """Return a field that must be a text."""
     value = row.get(name)
     if not isinstance(value, str) or not value:
@@ -68,131 +68,136 @@ def identifier(row: Raw, name: str) -> str:
     return value
 
 
-def site(row: Raw) -> Site:
+def parse_site(row: Raw) -> Site:
     """Parse a row of the list of sites."""
-    kind = text(row.get("type"))
+    kind = as_str(row.get("type"))
     return Site(
-        id=number(row, "siteId"),
-        nice_id=text(row.get("niceId")),
-        name=text(row.get("name")),
-        online=flag(row, "online") is True or kind == _LOCAL,
+        id=require_number(row, "siteId"),
+        nice_id=as_str(row.get("niceId")),
+        name=as_str(row.get("name")),
+        online=get_flag(row, "online") is True or kind == _LOCAL,
         checks=kind == _CHECKING,
         wireguard=kind == "wireguard",
     )
 
 
-def domain(row: Raw) -> BaseDomain:
+def parse_domain(row: Raw) -> BaseDomain:
     """Parse a row of the list of domains."""
     return BaseDomain(
-        identifier(row, "domainId"),
-        text(row.get("baseDomain")).lower(),
-        verified=flag(row, "verified") is True,
-        exact=text(row.get("type")) == _EXACT,
+        require_identifier(row, "domainId"),
+        as_str(row.get("baseDomain")).lower(),
+        verified=get_flag(row, "verified") is True,
+        exact=as_str(row.get("type")) == _EXACT,
     )
 
 
-def role(row: Raw) -> Role:
+def parse_role(row: Raw) -> Role:
     """Parse a row of the list of roles, of the organisation or of a resource."""
-    return Role(number(row, "roleId"), text(row.get("name")), flag(row, "isAdmin") is True)
+    return Role(
+        require_number(row, "roleId"), as_str(row.get("name")), get_flag(row, "isAdmin") is True
+    )
 
 
-def user(row: Raw) -> User:
+def parse_user(row: Raw) -> User:
     """Parse a row of the list of users; the organisation and a resource name the id differently."""
     name = "userId" if "userId" in row else "id"
-    return User(identifier(row, name), text(row.get("email")), text(row.get("username")))
+    return User(
+        require_identifier(row, name), as_str(row.get("email")), as_str(row.get("username"))
+    )
 
 
-def listed(row: Raw) -> PublicResource:
+def parse_listed_resource(row: Raw) -> PublicResource:
     """Parse a row of the list of resources.
 
     A port has no login, whatever Pangolin has stored for it. A lock is a password, a PIN or basic
     authentication.
     """
-    port = _port(row)
+    port = _parse_port_name(row)
     credential_ids: dict[str, int] = {}
     for name, endpoint in credentials.ROUTES.items():
-        credential_id = integer(row.get(endpoint.listed))
+        credential_id = as_int(row.get(endpoint.listed))
         if credential_id:
             credential_ids[name] = credential_id
     return PublicResource(
-        id=ResourceId(number(row, "resourceId")),
-        nice_id=text(row.get("niceId")),
-        name=text(row.get("name")),
-        host=port or text(row.get("fullDomain")).lower(),
-        enabled=flag(row, "enabled") is not False,
-        sso=False if port else flag(row, "sso"),
-        whitelist=False if port else flag(row, "whitelist"),
+        id=ResourceId(require_number(row, "resourceId")),
+        nice_id=as_str(row.get("niceId")),
+        name=as_str(row.get("name")),
+        host=port or as_str(row.get("fullDomain")).lower(),
+        enabled=get_flag(row, "enabled") is not False,
+        sso=False if port else get_flag(row, "sso"),
+        whitelist=False if port else get_flag(row, "whitelist"),
         credentials=frozenset(credential_ids) if credential_ids and not port else _NO_CREDENTIALS,
         credential_ids={} if port else credential_ids,
         targets=tuple(
-            _listed_target(mapping(backend, "targets[]"))
-            for backend in sequence(row.get("targets"), "targets")
+            _parse_listed_backend(as_map(backend, "targets[]"))
+            for backend in as_list(row.get("targets"), "targets")
         ),
-        domain_id=text(row.get("domainId")),
+        domain_id=as_str(row.get("domainId")),
         sites=tuple(
-            _listed_site(mapping(site, "sites[]")) for site in sequence(row.get("sites"), "sites")
+            _parse_listed_site(as_map(site, "sites[]"))
+            for site in as_list(row.get("sites"), "sites")
         ),
-        ssl=flag(row, "ssl") is not False,
-        http=not port and text(row.get("mode")) in ("", "http"),
-        certificate=not port and flag(row, "mtls") is True,
+        ssl=get_flag(row, "ssl") is not False,
+        http=not port and as_str(row.get("mode")) in ("", "http"),
+        certificate=not port and get_flag(row, "mtls") is True,
     )
 
 
-def _port(row: Raw) -> str:
+def _parse_port_name(row: Raw) -> str:
     """Return a name such as `tcp:5432` if the resource is a TCP or UDP port; otherwise empty."""
     # Before 1.19 there is no mode, and a resource of HTTP has the protocol tcp.
     kind = row.get("mode")
-    if not kind and flag(row, "http") is False:
+    if not kind and get_flag(row, "http") is False:
         kind = row.get("protocol")
     if kind not in (TCP, UDP):
         return ""
-    return Port(str(kind), integer(row.get("proxyPort")) or 0).name
+    return Port(str(kind), as_int(row.get("proxyPort")) or 0).name
 
 
-def _listed_site(row: Raw) -> ListedSite:
+def _parse_listed_site(row: Raw) -> ListedSite:
     # The list of resources has had both names.
-    nice_id = text(row.get("niceId")) or text(row.get("siteNiceId"))
-    return ListedSite(number(row, "siteId"), nice_id, flag(row, "online"))
+    nice_id = as_str(row.get("niceId")) or as_str(row.get("siteNiceId"))
+    return ListedSite(require_number(row, "siteId"), nice_id, get_flag(row, "online"))
 
 
-def _listed_target(row: Raw) -> PublicBackend:
+def _parse_listed_backend(row: Raw) -> PublicBackend:
     """Parse a target as the list of resources shows it, which is without its path."""
     return PublicBackend(
-        id=number(row, "targetId"),
-        site=integer(row.get("siteId")) or 0,
-        ip=text(row.get("ip")),
-        port=integer(row.get("port")) or 0,
-        enabled=flag(row, "enabled") is not False,
-        health=text(row.get("healthStatus")) or "unknown",
+        id=require_number(row, "targetId"),
+        site=as_int(row.get("siteId")) or 0,
+        ip=as_str(row.get("ip")),
+        port=as_int(row.get("port")) or 0,
+        enabled=get_flag(row, "enabled") is not False,
+        health=as_str(row.get("healthStatus")) or "unknown",
     )
 
 
-def live(row: Raw) -> Live:
+def parse_live_resource(row: Raw) -> Live:
     """Parse a resource, without its targets and rules."""
-    switches = {name: flag(row, name) for name in (SSO, WHITELIST, RULED, BLOCK, ENABLED)}
-    headers = _headers(row.get(REQUEST_HEADERS) or row.get(HEADERS))
-    port = _port(row)
+    switches = {name: get_flag(row, name) for name in (SSO, WHITELIST, RULED, BLOCK, ENABLED)}
+    headers = _parse_headers(row.get(REQUEST_HEADERS) or row.get(HEADERS))
+    port = _parse_port_name(row)
     fields = {**row, **switches, HEADERS: headers}
     if port:
         fields.update(_OF_PORT)
     if RESPONSE_HEADERS in row:
-        fields[RESPONSE_HEADERS] = _headers(row[RESPONSE_HEADERS])
-    resource_id = ResourceId(number(row, "resourceId"))
-    host = port or text(row.get("fullDomain")).lower()
+        fields[RESPONSE_HEADERS] = _parse_headers(row[RESPONSE_HEADERS])
+    resource_id = ResourceId(require_number(row, "resourceId"))
+    host = port or as_str(row.get("fullDomain")).lower()
     return Live(resource_id, host, fields)
 
 
-def target(row: Raw) -> LiveBackend:
+def parse_backend(row: Raw) -> LiveBackend:
     """Parse a target."""
     switches = {
-        "enabled": flag(row, "enabled") is not False,
-        "hcEnabled": flag(row, "hcEnabled") is True,
+        "enabled": get_flag(row, "enabled") is not False,
+        "hcEnabled": get_flag(row, "hcEnabled") is True,
     }
-    fields = {**row, **switches, "hcHeaders": _headers(row.get("hcHeaders"))}
-    return LiveBackend(number(row, "targetId"), fields)
+    fields = {**row, **switches, "hcHeaders": _parse_headers(row.get("hcHeaders"))}
+    return LiveBackend(require_number(row, "targetId"), fields)
 
 
-def _headers(value: object) -> object:
+def _parse_headers(value: object) -> object:
     """Return a list of headers, or None; some answers have it as a text of JSON."""
     if not value:
         return None
@@ -205,17 +210,17 @@ def _headers(value: object) -> object:
         raise MalformedError("its headers are no JSON") from None
 
 
-def rule(row: Raw) -> tuple[int, PangolinRule]:
+def parse_rule(row: Raw) -> tuple[int, PangolinRule]:
     """Parse a rule and its id."""
-    return number(row, "ruleId"), PangolinRule(
-        priority=number(row, "priority"),
-        action=text(row.get("action")),
-        match=text(row.get("match")),
-        value=text(row.get("value")),
-        enabled=flag(row, "enabled") is not False,
+    return require_number(row, "ruleId"), PangolinRule(
+        priority=require_number(row, "priority"),
+        action=as_str(row.get("action")),
+        match=as_str(row.get("match")),
+        value=as_str(row.get("value")),
+        enabled=get_flag(row, "enabled") is not False,
     )
 
 
-def email(row: Raw) -> str:
+def parse_email(row: Raw) -> str:
     """Parse a row of the whitelist."""
-    return identifier(row, "email").lower()
+    return require_identifier(row, "email").lower()

@@ -16,7 +16,7 @@ from functools import cache
 from typing import Any, TypeVar
 
 from pic.core.errors import PangolinError
-from pic.core.json_values import MalformedError, Raw, mapping, sequence
+from pic.core.json_values import MalformedError, Raw, as_list, as_map
 from pic.model.access import Access, Asked
 from pic.model.policy import MEMBERS, AccessPolicy, Part
 from pic.model.published import Members, PublicResource
@@ -44,7 +44,7 @@ MOST_REQUESTS = 7
 Row = TypeVar("Row")
 
 
-def listed(row: PublicResource) -> AccessPolicy:
+def build_listed_policy(row: PublicResource) -> AccessPolicy:
     """Return the access policy as far as the list of resources shows it, without a request.
 
     The list has the login that the proxy uses. The parts that it lacks are marked as `remembered`.
@@ -66,19 +66,19 @@ def listed(row: PublicResource) -> AccessPolicy:
         sso=bool(row.sso),
         emails=() if row.whitelist else None,
         certificate=row.certificate,
-        remembered=_set_of(*unlisted),
+        remembered=_intern_parts(*unlisted),
         was_read_without_login=row.sso is False and row.whitelist is False and not credentials,
         **credentials,
     )
 
 
 @cache
-def _set_of(*parts: Part) -> frozenset[Part]:
+def _intern_parts(*parts: Part) -> frozenset[Part]:
     """Return one set for all hosts with these parts, since a set is larger than a whole policy."""
     return frozenset(parts)
 
 
-def whole(
+def fetch_resource_and_policy(
     reader: Reader, row: PublicResource, members: Members | None, asked: Access
 ) -> tuple[Live | RejectedError, AccessPolicy]:
     """Return a resource with its targets, and all that decides who gets in.
@@ -100,23 +100,23 @@ def whole(
         GoneError: Pangolin does not have it any more.
         PangolinError: Pangolin does not answer.
     """
-    host_reader = reader.for_host(row)
+    host_reader = reader.make_resource_reader(row)
     try:
-        live = existing(host_reader, row, asked)
+        live = fetch_existing_resource(host_reader, row, asked)
     except RejectedError as error:
-        return error, read(host_reader, row, members, EVERYTHING)
-    return live, read(host_reader, row, members, EVERYTHING)
+        return error, fetch_policy(host_reader, row, members, EVERYTHING)
+    return live, fetch_policy(host_reader, row, members, EVERYTHING)
 
 
-def existing(reader: Reader, row: PublicResource, asked: Access) -> Live:
+def fetch_existing_resource(reader: Reader, row: PublicResource, asked: Access) -> Live:
     """Read a resource of the list with the parts that are asked for, or raise a `GoneError`."""
-    live = private.of_either_kind(reader, row.id, asked)
+    live = private.fetch_public_or_private(reader, row.id, asked)
     if live is None:
         raise GoneError(f"the resource of {row.host} was deleted during this run")
     return live
 
 
-def read(
+def fetch_policy(
     reader: Reader, row: PublicResource, members: Members | None, parts: Collection[Part]
 ) -> AccessPolicy:
     """Return who gets into a resource, by one request and one for each part that is switched on.
@@ -132,20 +132,28 @@ def read(
         PangolinError: Pangolin does not answer.
     """
     if row.port:
-        return listed(row)
+        return build_listed_policy(row)
     if row.private:
-        return _of_private(reader, row, members) if Part.CLIENTS in parts else listed(row)
+        return (
+            _fetch_private_policy(reader, row, members)
+            if Part.CLIENTS in parts
+            else build_listed_policy(row)
+        )
     try:
-        live = reader.resource(row.id)
+        live = reader.fetch_bare_resource(row.id)
     except RejectedError as error:
-        policy = _with_unknown_parts(listed(row), dict.fromkeys((Part.BLOCKED, *LISTS), error))
+        policy = _with_unknown_parts(
+            build_listed_policy(row), dict.fromkeys((Part.BLOCKED, *LISTS), error)
+        )
     else:
-        live = _with_lists(reader, reading.as_listed(live, [row]), parts)
-        policy = _policy_of(reader, live, row, members, _switched_on(live, parts))
-    return _with_links(reader, row.id, policy) if Part.LINKS in parts else policy
+        live = _fetch_active_lists(reader, reading.with_listed_login(live, [row]), parts)
+        policy = _load_effective_policy(
+            reader, live, row, members, _select_active_lists(live, parts)
+        )
+    return _fetch_link_count(reader, row.id, policy) if Part.LINKS in parts else policy
 
 
-def completed(
+def fetch_rest_of_policy(
     reader: Reader,
     live: Live,
     row: PublicResource,
@@ -157,11 +165,13 @@ def completed(
     Rules and a whitelist that others have switched on take one more request each.
     """
     already_read = {it for it in LISTS if getattr(have, it) is not None}
-    live = _with_lists(reader, reading.as_listed(live, [row]), {*PROTECTION} - already_read)
-    return _policy_of(reader, live, row, members, already_read.union(PROTECTION))
+    live = _fetch_active_lists(
+        reader, reading.with_listed_login(live, [row]), {*PROTECTION} - already_read
+    )
+    return _load_effective_policy(reader, live, row, members, already_read.union(PROTECTION))
 
 
-def _policy_of(
+def _load_effective_policy(
     reader: Reader,
     live: Live,
     row: PublicResource,
@@ -173,30 +183,33 @@ def _policy_of(
     If the resource has a shared policy, that is read here, with all lists.
     """
     if row.port:
-        return listed(row)
+        return build_listed_policy(row)
     shared_policy_id = live.policy
     if shared_policy_id is not None:
-        live = _with_shared_policy(reader, live)
+        live = _fetch_shared_policy(reader, live)
         asked = LISTS
     # A list whose switch is off lets nobody in, and keeps nobody out.
-    switched_off = {it for it in LISTS if not live.flag(_SWITCHES[it])}
+    switched_off = {it for it in LISTS if not live.get_flag(_SWITCHES[it])}
     asked_lists = set(asked).intersection(LISTS)
     known = (asked_lists | switched_off.difference(MEMBERS)) - live.unread.keys()
-    found = access.of(live, _asking_for(known), members)
+    found = access.convert_live_access(live, _make_asked_access(known), members)
     policy = replace(
-        listed(row),
-        blocked=bool(live.flag(BLOCK)),
-        sso=bool(live.flag(SSO)),
+        build_listed_policy(row),
+        blocked=bool(live.get_flag(BLOCK)),
+        sso=bool(live.get_flag(SSO)),
         rules=found.rules or (),
         roles=found.roles or (),
         users=found.users or (),
-        emails=(found.emails or ()) if live.flag(WHITELIST) else None,
+        emails=(found.emails or ()) if live.get_flag(WHITELIST) else None,
         shared=shared_policy_id or 0,
     )
     read_parts = set(known)
-    if live.flag(BLOCK) is not None:
+    if live.get_flag(BLOCK) is not None:
         read_parts.add(Part.BLOCKED)
-    is_login_read = shared_policy_id is None and None not in (live.flag(SSO), live.flag(WHITELIST))
+    is_login_read = shared_policy_id is None and None not in (
+        live.get_flag(SSO),
+        live.get_flag(WHITELIST),
+    )
     policy = replace(
         policy,
         remembered=policy.remembered - read_parts,
@@ -216,73 +229,75 @@ def _with_unknown_parts(policy: AccessPolicy, errors: Mapping[Part, PangolinErro
     if not errors:
         return policy
     unlistable = policy.unlistable.union(part for part in errors if is_not_allowed(errors[part]))
-    failing = policy.failing({part: str(error) for part, error in errors.items()})
+    failing = policy.with_unknown_parts({part: str(error) for part, error in errors.items()})
     return replace(failing, unlistable=unlistable)
 
 
-def _asking_for(parts: Collection[Part]) -> Access:
+def _make_asked_access(parts: Collection[Part]) -> Access:
     """Return an `Access` that only names these lists: a reader reads each that is not None."""
     named: dict[str, Any] = {part.value: () for part in LISTS if part in parts}
     return Access(**named)
 
 
-def _with_lists(reader: Reader, live: Live, parts: Collection[Part]) -> Live:
+def _fetch_active_lists(reader: Reader, live: Live, parts: Collection[Part]) -> Live:
     """Return a resource with those of the given lists read that are switched on."""
-    return reader.with_access(live, _asking_for(_switched_on(live, parts)))
+    return reader.fetch_access(live, _make_asked_access(_select_active_lists(live, parts)))
 
 
-def _switched_on(live: Live, parts: Collection[Part]) -> list[Part]:
+def _select_active_lists(live: Live, parts: Collection[Part]) -> list[Part]:
     """Return those of `parts` that are lists whose switch is on.
 
     Roles and users also count while only the whitelist is on, because `sso` may replace it.
     """
-    is_on = {part: live.flag(_SWITCHES[part]) for part in LISTS}
-    is_on |= dict.fromkeys(MEMBERS, live.flag(SSO) or live.flag(WHITELIST))
+    is_on = {part: live.get_flag(_SWITCHES[part]) for part in LISTS}
+    is_on |= dict.fromkeys(MEMBERS, live.get_flag(SSO) or live.get_flag(WHITELIST))
     return [part for part in parts if is_on.get(part)]
 
 
-def _of_private(reader: Reader, row: PublicResource, members: Members | None) -> AccessPolicy:
+def _fetch_private_policy(
+    reader: Reader, row: PublicResource, members: Members | None
+) -> AccessPolicy:
     """Read the access policy of a private resource: its roles, users and machine clients."""
     asked = Access(roles=(), users=())
-    live = private.live(reader, row.id, asked)
+    live = private.fetch_live(reader, row.id, asked)
     if live is None:
         raise GoneError(f"the private resource of {row.host} was deleted during this run")
-    policy = completed(reader, live, row, members, asked)
+    policy = fetch_rest_of_policy(reader, live, row, members, asked)
     try:
-        clients = private.clients(reader, row.id)
+        clients = private.fetch_client_count(reader, row.id)
     except RejectedError as error:
         return _with_unknown_parts(policy, {Part.CLIENTS: error})
-    return policy.taking(AccessPolicy(clients=clients), [Part.CLIENTS])
+    return policy.with_parts_from(AccessPolicy(clients=clients), [Part.CLIENTS])
 
 
-def _with_shared_policy(reader: Reader, live: Live) -> Live:
+def _fetch_shared_policy(reader: Reader, live: Live) -> Live:
     """Return the resource as if all that its shared policy has were its own.
 
     If the shared policy cannot be read, all lists are marked as unread.
     """
-    path = f"{reader.path(live.id)}/policies"
+    path = f"{reader.format_resource_path(live.id)}/policies"
     live = replace(live, fields={**live.fields, POLICY: None, INLINE: None})
     why: PangolinError
     try:
-        return _merged_with_shared(reader, live, reader.get(path, POLICY_ACTION))
+        return _fetch_and_merge_lists(reader, live, reader.fetch_data(path, POLICY_ACTION))
     except MalformedError as error:
-        why = responses.broken(f"GET {path}", str(error))
+        why = responses.make_malformed_error(f"GET {path}", str(error))
     except (RejectedError, NoRouteError) as error:
         why = error
     return replace(live, unread=dict.fromkeys(LISTS, why))
 
 
-def _merged_with_shared(reader: Reader, live: Live, policies: Raw) -> Live:
+def _fetch_and_merge_lists(reader: Reader, live: Live, policies: Raw) -> Live:
     """Read a resource's own lists, and add those of `policies`, the answer for its policies."""
-    shared = mapping(policies.get("sharedPolicy"), "sharedPolicy")
-    inline = mapping(policies.get("defaultPolicy"), "defaultPolicy")
-    shared_rules = _rows(shared, "rules", parse.rule)
-    is_ruled = parse.flag(shared, RULED)
-    own = _with_lists(reader, replace(live, fields={**live.fields, RULED: is_ruled}), LISTS)
+    shared = as_map(policies.get("sharedPolicy"), "sharedPolicy")
+    inline = as_map(policies.get("defaultPolicy"), "defaultPolicy")
+    shared_rules = _parse_rows(shared, "rules", parse.parse_rule)
+    is_ruled = parse.get_flag(shared, RULED)
+    own = _fetch_active_lists(reader, replace(live, fields={**live.fields, RULED: is_ruled}), LISTS)
     last_priority = max((rule.priority for _, rule in own.rules), default=0)
     # An address on the whitelist of the resource's own policy passes too.
-    emails = _rows(shared, "emailWhiteList", parse.email)
-    emails += _rows(inline, "emailWhiteList", parse.email)
+    emails = _parse_rows(shared, "emailWhiteList", parse.parse_email)
+    emails += _parse_rows(inline, "emailWhiteList", parse.parse_email)
     # The resource's own rules come first.
     rules_after_own = [
         (rule_id, replace(rule, priority=last_priority + rule.priority))
@@ -291,17 +306,17 @@ def _merged_with_shared(reader: Reader, live: Live, policies: Raw) -> Live:
     return replace(
         own,
         rules=(*own.rules, *rules_after_own),
-        roles=own.roles.union(it.id for it in _rows(shared, "roles", parse.role)),
-        users=own.users.union(it.id for it in _rows(shared, "users", parse.user)),
+        roles=own.roles.union(it.id for it in _parse_rows(shared, "roles", parse.parse_role)),
+        users=own.users.union(it.id for it in _parse_rows(shared, "users", parse.parse_user)),
         emails=own.emails.union(emails),
     )
 
 
-def _rows(policy: Raw, name: str, make: Callable[[Raw], Row]) -> list[Row]:
-    return [make(mapping(row, name)) for row in sequence(policy.get(name), name)]
+def _parse_rows(policy: Raw, name: str, make: Callable[[Raw], Row]) -> list[Row]:
+    return [make(as_map(row, name)) for row in as_list(policy.get(name), name)]
 
 
-def _with_links(reader: Reader, resource: int, policy: AccessPolicy) -> AccessPolicy:
+def _fetch_link_count(reader: Reader, resource: int, policy: AccessPolicy) -> AccessPolicy:
     """Return a policy with the number of the resource's share links that have not expired.
 
     Pangolin lists those of all resources even if it is asked for one, and with a wrong total.
@@ -310,16 +325,16 @@ def _with_links(reader: Reader, resource: int, policy: AccessPolicy) -> AccessPo
     linked_resources: list[object] = []
     try:
         for offset in range(0, _MOST_LINKS, PAGE):
-            linked_resources += reader.rows(
-                f"{path}{offset}", "accessTokens", "listAccessTokens", _resource_of_link
+            linked_resources += reader.fetch_rows(
+                f"{path}{offset}", "accessTokens", "listAccessTokens", _parse_linked_resource_id
             )
             if len(linked_resources) < offset + PAGE:
                 links = linked_resources.count(resource)
-                return policy.taking(AccessPolicy(links=links), [Part.LINKS])
+                return policy.with_parts_from(AccessPolicy(links=links), [Part.LINKS])
     except (RejectedError, NoRouteError) as error:
         return _with_unknown_parts(policy, {Part.LINKS: error})
-    return policy.failing({Part.LINKS: f"the organisation has {_MOST_LINKS} or more"})
+    return policy.with_unknown_parts({Part.LINKS: f"the organisation has {_MOST_LINKS} or more"})
 
 
-def _resource_of_link(link: Raw) -> int:
-    return parse.number(link, "resourceId")
+def _parse_linked_resource_id(link: Raw) -> int:
+    return parse.require_number(link, "resourceId")

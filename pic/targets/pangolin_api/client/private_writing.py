@@ -11,7 +11,7 @@ from collections.abc import Iterator
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.json_values import MalformedError, Raw, integer, text
+from pic.core.json_values import MalformedError, Raw, as_int, as_str
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import parse, private, responses
 from pic.targets.pangolin_api.client.errors import (
@@ -20,7 +20,7 @@ from pic.targets.pangolin_api.client.errors import (
     NotOfferedError,
     RejectedError,
     UnfinishedError,
-    invalid,
+    make_invalid_error,
 )
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, Live, Wanted
 from pic.targets.pangolin_api.client.reading import Reader
@@ -30,7 +30,7 @@ _NOWHERE = "closed.invalid"
 _MISSING_MEMBERS = re.compile(r'at "(role|user|client)Ids"')
 
 
-def create(reader: Reader, wanted: Wanted) -> ResourceId:
+def create_resource(reader: Reader, wanted: Wanted) -> ResourceId:
     """Publish a host to clients, or take what a killed run of ours has made; return its id.
 
     Raises:
@@ -39,31 +39,31 @@ def create(reader: Reader, wanted: Wanted) -> ResourceId:
         PangolinError: The host is not published.
     """
     # Unlike an update, a new resource cannot do without a backend.
-    body = _without_nulls({**_body(wanted), **_backend_fields(wanted)})
+    body = _without_nulls({**_build_update_body(wanted), **_build_backend_fields(wanted)})
     # Pangolin accepts a host and a niceId twice.
-    rows = [row for row in private.resources(reader) if row.host == wanted.host]
+    rows = [row for row in private.fetch_resources(reader) if row.host == wanted.host]
     if others := sorted(row.nice_id for row in rows if row.nice_id != wanted.nice_id):
         raise ConflictError(
             f"another private resource in Pangolin already uses {wanted.host}:"
             f" {', '.join(others)}. pic leaves that resource unchanged. Run"
-            f" {wording.command('diff')} to see what to do",
+            f" {wording.format_command('diff')} to see what to do",
             kind=FailureClass.INVALID,
         )
     oldest = min(rows, key=lambda row: row.id.number, default=None)
-    resource_id = _create(reader, body) if oldest is None else oldest.id
+    resource_id = _send_create(reader, body) if oldest is None else oldest.id
     try:
-        update(reader, _live(reader, resource_id, wanted), wanted)
+        update_resource(reader, _fetch_existing_resource(reader, resource_id, wanted), wanted)
     except UnfinishedError:
         raise
     except PangolinError as error:
         raise UnfinishedError(resource_id, error) from error
     for row in rows:
         if row.id != resource_id:
-            delete(reader, row.id)
+            delete_resource(reader, row.id)
     return resource_id
 
 
-def _create(reader: Reader, body: Raw) -> ResourceId:
+def _send_create(reader: Reader, body: Raw) -> ResourceId:
     """Send the request that creates a private resource, and return its id."""
     path = f"{reader.org_path}/site-resource"
     # With TLS, it would answer no one until Pangolin has a certificate. The tunnel encrypts.
@@ -72,10 +72,10 @@ def _create(reader: Reader, body: Raw) -> ResourceId:
     if not is_enabled:
         new["destination"] = _NOWHERE
     try:
-        row = reader.request("PUT", path, private.CREATE, new)
-        return ResourceId.of_private(parse.number(row, "siteResourceId"))
+        row = reader.send_request("PUT", path, private.CREATE, new)
+        return ResourceId.of_private(parse.require_number(row, "siteResourceId"))
     except MalformedError as error:
-        raise responses.broken(f"PUT {path}", str(error)) from error
+        raise responses.make_malformed_error(f"PUT {path}", str(error)) from error
     except NotOfferedError as error:
         if "not included" not in error.quote:
             raise
@@ -93,32 +93,34 @@ def _create(reader: Reader, body: Raw) -> ResourceId:
         ) from error
 
 
-def update(reader: Reader, live: Live, wanted: Wanted) -> None:
+def update_resource(reader: Reader, live: Live, wanted: Wanted) -> None:
     """Make a private resource the wanted one; send nothing if nothing differs.
 
     Raises:
         GoneError: Pangolin does not have it.
         UnfinishedError: It is not as wanted, but perhaps changed.
     """
-    if not any(_differences(live, wanted)):
+    if not any(_describe_differences(live, wanted)):
         return
     try:
-        for body in (*_narrowing(live, wanted), _body(wanted)):
-            reader.request("POST", private.path(live.id), private.UPDATE, body)
-        gaps = ", ".join(_differences(_live(reader, live.id, wanted), wanted))
+        for body in (*_build_member_removal(live, wanted), _build_update_body(wanted)):
+            reader.send_request("POST", private.format_path(live.id), private.UPDATE, body)
+        gaps = ", ".join(
+            _describe_differences(_fetch_existing_resource(reader, live.id, wanted), wanted)
+        )
     except PangolinError as error:
-        problem = _explained(error)
+        problem = _clarify_update_error(error)
     else:
         if not gaps:
             return
-        problem = invalid(
+        problem = make_invalid_error(
             f"Pangolin has accepted the private resource of {wanted.host}, but {gaps}"
         )
-    close(reader, live.id, wanted)
+    try_closing_resource(reader, live.id, wanted)
     raise UnfinishedError(live.id, problem) from problem
 
 
-def _explained(error: PangolinError) -> PangolinError:
+def _clarify_update_error(error: PangolinError) -> PangolinError:
     """Return a clearer error if an update failed because Pangolin is too old; else the same one."""
     # An older Pangolin wants all members in each update, and pic leaves some to the dashboard.
     if isinstance(error, RejectedError) and _MISSING_MEMBERS.search(error.quote):
@@ -130,7 +132,7 @@ def _explained(error: PangolinError) -> PangolinError:
     return error
 
 
-def _narrowing(live: Live, wanted: Wanted) -> Iterator[Raw]:
+def _build_member_removal(live: Live, wanted: Wanted) -> Iterator[Raw]:
     """Yield the body of an update that only removes roles and users, if any are to be removed."""
     parts = (("roleIds", live.roles, wanted.roles), ("userIds", live.users, wanted.users))
     staying = {
@@ -143,35 +145,35 @@ def _narrowing(live: Live, wanted: Wanted) -> Iterator[Raw]:
         yield {"niceId": wanted.nice_id, **staying}
 
 
-def close(reader: Reader, number: ResourceId, wanted: Wanted) -> None:
+def try_closing_resource(reader: Reader, number: ResourceId, wanted: Wanted) -> None:
     """Try to switch a resource off if it should be blocked or disabled, and ignore a failure.
 
     The request has nothing else, because another field may be why the whole update has failed.
     """
-    switch = _switch_fields(wanted)
+    switch = _build_switch_fields(wanted)
     if not switch[ENABLED]:
         with contextlib.suppress(PangolinError):
-            reader.request("POST", private.path(number), private.UPDATE, switch)
+            reader.send_request("POST", private.format_path(number), private.UPDATE, switch)
 
 
-def delete(reader: Reader, number: ResourceId) -> None:
+def delete_resource(reader: Reader, number: ResourceId) -> None:
     """Delete a private resource, if it exists, and verify that it is gone.
 
     Raises:
         PangolinError: It still exists, as far as pic knows.
     """
     with contextlib.suppress(GoneError):
-        reader.request("DELETE", private.path(number), private.DELETE)
-    if live := private.live(reader, number):
+        reader.send_request("DELETE", private.format_path(number), private.DELETE)
+    if live := private.fetch_live(reader, number):
         raise PangolinError(
             f"Pangolin still has private resource {live.id.number}, although it accepted the"
             " request to delete it. Run pic again"
         )
 
 
-def _live(reader: Reader, number: ResourceId, wanted: Wanted) -> Live:
+def _fetch_existing_resource(reader: Reader, number: ResourceId, wanted: Wanted) -> Live:
     """Read a private resource with the members that `wanted` sets, or raise a `GoneError`."""
-    live = private.live(reader, number, wanted)
+    live = private.fetch_live(reader, number, wanted)
     if live is None:
         raise GoneError(
             f"the private resource of {wanted.host} was deleted during this run. Run pic again"
@@ -179,7 +181,7 @@ def _live(reader: Reader, number: ResourceId, wanted: Wanted) -> Live:
     return live
 
 
-def _switch_fields(wanted: Wanted) -> Raw:
+def _build_switch_fields(wanted: Wanted) -> Raw:
     """Return the name and the `enabled` field of a private resource.
 
     Pangolin has no block for it. So a blocked one is disabled, and its name says that it is
@@ -191,16 +193,16 @@ def _switch_fields(wanted: Wanted) -> Raw:
     return {"name": name, ENABLED: wanted.enabled and not wanted.block}
 
 
-def _body(wanted: Wanted) -> Raw:
+def _build_update_body(wanted: Wanted) -> Raw:
     """Return the body of an update. It leaves out the members that pic does not set."""
     body = {
-        **_switch_fields(wanted),
+        **_build_switch_fields(wanted),
         "niceId": wanted.nice_id,
         "roleIds": None if wanted.roles is None else sorted(wanted.roles),
         "userIds": None if wanted.users is None else sorted(wanted.users),
         # A host that is planned as it is live has no backend if its site was deleted. It may still
         # be closed.
-        **(_backend_fields(wanted) if wanted.targets else {}),
+        **(_build_backend_fields(wanted) if wanted.targets else {}),
     }
     return _without_nulls(body)
 
@@ -210,11 +212,13 @@ def _without_nulls(body: Raw) -> Raw:
     return {name: value for name, value in body.items() if value is not None}
 
 
-def _backend_fields(wanted: Wanted) -> Raw:
+def _build_backend_fields(wanted: Wanted) -> Raw:
     """Return the fields for the host and its one backend; raise for several backends or a path."""
     backends = {(it.ip, it.port, it.method) for it in wanted.targets}
     if len(backends) != 1 or any(it.path for it in wanted.targets):
-        raise invalid(f"{wanted.host} is private, so it must have exactly one backend and no paths")
+        raise make_invalid_error(
+            f"{wanted.host} is private, so it must have exactly one backend and no paths"
+        )
     ip, port, scheme = backends.pop()
     return {
         # In this mode Pangolin itself limits the ports to 80 and 443.
@@ -228,18 +232,18 @@ def _backend_fields(wanted: Wanted) -> Raw:
     }
 
 
-def _differences(live: Live, wanted: Wanted) -> Iterator[str]:
+def _describe_differences(live: Live, wanted: Wanted) -> Iterator[str]:
     """Yield a phrase for each part of a resource that is not as wanted, or could not be read."""
     backends = {
-        (integer(it.get("siteId")), text(it.get("ip")), integer(it.get("port")), it.get("method"))
+        (as_int(it.get("siteId")), as_str(it.get("ip")), as_int(it.get("port")), it.get("method"))
         for it in (backend.fields for backend in live.targets)
     }
     parts = {
         "host": (live.host, wanted.host),
         "name": (live.fields.get("name"), wanted.host),
         "niceId": (live.fields.get("niceId"), wanted.nice_id),
-        "block": (live.flag(BLOCK), wanted.block),
-        "switch": (live.flag(ENABLED), wanted.enabled),
+        "block": (live.get_flag(BLOCK), wanted.block),
+        "switch": (live.get_flag(ENABLED), wanted.enabled),
         "backend": (backends, {(it.site, it.ip, it.port, it.method) for it in wanted.targets}),
         "roles": (live.roles, wanted.roles),
         "users": (live.users, wanted.users),

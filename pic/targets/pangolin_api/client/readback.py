@@ -48,7 +48,7 @@ class Mismatch:
     opens: bool
 
 
-def unknown(live: Live, wanted: Asked) -> str:
+def describe_unknown_access(live: Live, wanted: Asked) -> str:
     """Return why pic does not know who passes at a host; empty if it does."""
     for part, error in live.unread.items():
         return f"pic cannot read its {part}: {error}"
@@ -56,20 +56,20 @@ def unknown(live: Live, wanted: Asked) -> str:
     needed = [SSO, BLOCK]
     if wanted.emails is not None:
         needed.append(WHITELIST)
-    silent = [name for name in needed if live.flag(name) is None]
+    silent = [name for name in needed if live.get_flag(name) is None]
     if not silent:
         return ""
     return (
         f"Pangolin does not say whether {_NOUNS[silent[0]]} is on ({silent[0]}). Run"
-        f" {wording.command('doctor')} --self-test, and update pic if it is older than your"
+        f" {wording.format_command('doctor')} --self-test, and update pic if it is older than your"
         " Pangolin"
     )
 
 
-def beyond_policy(live: Live, wanted: Wanted) -> str:
+def describe_shared_policy_conflict(live: Live, wanted: Wanted) -> str:
     """Return why a host under a shared policy is not as asked; empty if it is, or has none."""
     parts = {
-        "login": wanted.sso and not live.flag(SSO),
+        "login": wanted.sso and not live.get_flag(SSO),
         "roles": wanted.roles,
         "users": wanted.users,
         "whitelist": wanted.emails,
@@ -86,7 +86,7 @@ def beyond_policy(live: Live, wanted: Wanted) -> str:
     )
 
 
-def gaps(
+def find_mismatches(
     live: Live, wanted: Wanted, ended: Mapping[str, int] | None = None, *, is_final: bool = True
 ) -> list[Mismatch]:
     """Return the differences. A switch that `live` does not have was not read.
@@ -97,41 +97,45 @@ def gaps(
         ended: The ids that locks had before they were replaced or removed.
         is_final: Whether all was sent. Before that, only what opens is a difference.
     """
-    switches = [*_switch_gaps(live, BLOCK, wanted.block, opens=wanted.block)]
-    switches += _switch_gaps(live, ENABLED, wanted.enabled, opens=not wanted.enabled)
-    access = [*_login_gaps(live, wanted, is_final=is_final), *_member_gaps(live, wanted)]
-    access += _lock_gaps(live, wanted, ended or {})
-    access += _rule_gaps(live, wanted, is_final=is_final)
-    if wanted.block and live.flag(BLOCK):
+    switches = [*_compare_switch(live, BLOCK, wanted.block, opens=wanted.block)]
+    switches += _compare_switch(live, ENABLED, wanted.enabled, opens=not wanted.enabled)
+    access = [*_compare_logins(live, wanted, is_final=is_final), *_compare_members(live, wanted)]
+    access += _compare_credentials(live, wanted, ended or {})
+    access += _compare_rules(live, wanted, is_final=is_final)
+    if wanted.block and live.get_flag(BLOCK):
         access = [Mismatch(mismatch.text, opens=False) for mismatch in access]
     return [mismatch for mismatch in (*switches, *access) if mismatch.opens or is_final]
 
 
-def _switch_gaps(live: Live, name: str, wanted: bool, *, opens: bool) -> Iterator[Mismatch]:  # noqa: FBT001
+def _compare_switch(live: Live, name: str, wanted: bool, *, opens: bool) -> Iterator[Mismatch]:  # noqa: FBT001
     """Yield a gap if a switch was read and is not as wanted; `opens` is passed on to the gap."""
-    value = live.flag(name)
+    value = live.get_flag(name)
     if name in live.fields and value is not wanted:
         state = {True: "on", False: "off", None: "unknown"}[value]
         yield Mismatch(f"{_NOUNS[name]} is {state}", opens)
 
 
-def _login_gaps(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
+def _compare_logins(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
     """Yield the gaps of `sso`, of the whitelist's switch and of its emails."""
     # Each kind of login is one more way in, so one too many opens, as none at all does.
     lacks_login = wanted.declared.has_login and not live.in_force.has_login
     sso_opens = lacks_login if wanted.sso else wanted.declared.has_login
-    yield from _switch_gaps(live, SSO, wanted.sso, opens=sso_opens)
+    yield from _compare_switch(live, SSO, wanted.sso, opens=sso_opens)
     if wanted.emails is None:
         return
-    yield from _switch_gaps(
+    yield from _compare_switch(
         live, WHITELIST, bool(wanted.emails), opens=lacks_login and bool(wanted.emails)
     )
     # While its emails are replaced, a whitelist that begins is behind a block.
-    if live.flag(WHITELIST) is not False and (is_final or not live.flag(BLOCK)):
-        yield from _list_gaps("email", live.emails, wanted.emails, opens=wanted.declared.has_login)
+    if live.get_flag(WHITELIST) is not False and (is_final or not live.get_flag(BLOCK)):
+        yield from _compare_lists(
+            "email", live.emails, wanted.emails, opens=wanted.declared.has_login
+        )
 
 
-def _lock_gaps(live: Live, wanted: Wanted, ended: Mapping[str, int]) -> Iterator[Mismatch]:
+def _compare_credentials(
+    live: Live, wanted: Wanted, ended: Mapping[str, int]
+) -> Iterator[Mismatch]:
     """Yield a gap for each lock that is missing, or should have been removed or replaced.
 
     A lock gets a new id with each value. So one that still has its id in `ended` was not replaced.
@@ -148,41 +152,41 @@ def _lock_gaps(live: Live, wanted: Wanted, ended: Mapping[str, int]) -> Iterator
             )
 
 
-def _member_gaps(live: Live, wanted: Wanted) -> Iterator[Mismatch]:
+def _compare_members(live: Live, wanted: Wanted) -> Iterator[Mismatch]:
     """Yield the gaps of the roles and users that pic sets.
 
     If pic cannot see all users, the wanted ones count as present.
     """
     if wanted.roles is not None:
-        yield from _list_gaps("role", live.roles, wanted.roles, opens=wanted.sso)
+        yield from _compare_lists("role", live.roles, wanted.roles, opens=wanted.sso)
     if wanted.users is not None:
         users = live.users | wanted.users if live.hides_users else live.users
-        for mismatch in _list_gaps("user", users, wanted.users, opens=wanted.sso):
+        for mismatch in _compare_lists("user", users, wanted.users, opens=wanted.sso):
             if mismatch.opens and live.has_inline_policy:
                 yield Mismatch(f"{mismatch.text} ({_OLD_GRANTS})", opens=True)
             else:
                 yield mismatch
 
 
-def _list_gaps(
+def _compare_lists(
     noun: str, live: frozenset[object], wanted: frozenset[object], *, opens: bool
 ) -> Iterator[Mismatch]:
     """Yield one gap for surplus entries of a list, and one for missing ones, which never opens."""
     if surplus := live - wanted:
-        yield Mismatch(f"{noun} {_first_few(surplus)} is still there", opens)
+        yield Mismatch(f"{noun} {_format_first_few(surplus)} is still there", opens)
     if missing := wanted - live:
-        yield Mismatch(f"{noun} {_first_few(missing)} is missing", opens=False)
+        yield Mismatch(f"{noun} {_format_first_few(missing)} is missing", opens=False)
 
 
-def _rule_gaps(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
+def _compare_rules(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
     """Yield the rules that are missing or surplus, or that their order differs.
 
     A missing DROP opens, and so does a surplus ACCEPT.
     """
     if wanted.rules is None:
         return
-    used = {_line(rule): rule.action for rule in live.rules_in_force}
-    asked = {_line(rule): rule.action for rule in sorted(wanted.rules)}
+    used = {_format_rule(rule): rule.action for rule in live.rules_in_force}
+    asked = {_format_rule(rule): rule.action for rule in sorted(wanted.rules)}
     # Of a PASS, only its place says whether it opens, and that is settled at the end.
     passes = ("PASS",) if is_final else ()
     for line, action in asked.items():
@@ -195,11 +199,11 @@ def _rule_gaps(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismat
         yield Mismatch("the rules are in another order", opens=is_final)
 
 
-def _line(rule: PangolinRule) -> str:
+def _format_rule(rule: PangolinRule) -> str:
     return f"{rule.action} {rule.match} {rule.planned.value}"
 
 
-def _first_few(values: frozenset[object]) -> str:
+def _format_first_few(values: frozenset[object]) -> str:
     """Return the first values for a message, such as `a, b, c and 2 more`."""
     shown = sorted(map(str, values))
     rest = f" and {len(shown) - _MOST_SHOWN} more" if len(shown) > _MOST_SHOWN else ""

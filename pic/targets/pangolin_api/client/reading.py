@@ -18,7 +18,7 @@ from urllib.parse import quote
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence
+from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map
 from pic.model.access import Asked
 from pic.model.ports import Port
 from pic.model.published import BaseDomain, PublicResource, Role, Site, User
@@ -36,7 +36,7 @@ Row = TypeVar("Row")
 Paging = Callable[[int, int], Mapping[str, str]]
 
 
-def dialect(connection: Connection) -> openapi.Dialect:
+def fetch_dialect(connection: Connection) -> openapi.Dialect:
     """Ask the server what it can do; it costs no check of the key.
 
     Raises:
@@ -47,29 +47,29 @@ def dialect(connection: Connection) -> openapi.Dialect:
         # The server behind the dashboard answers so.
         raise NoRouteError(
             f"{connection.url} is not an Integration API (404), so set"
-            f" {wording.setting('pangolinUrl')} to the URL of that API, and not of the dashboard",
+            f" {wording.name_setting('pangolinUrl')} to the URL of that API, and not of the dashboard",
             kind=FailureClass.INVALID,
         )
     if response.status == 404 and connection.send("GET", "/").body == {"message": "Healthy"}:
-        raise openapi.too_old(connection.url, "it does not serve /v1/openapi.json")
+        raise openapi.make_too_old_error(connection.url, "it does not serve /v1/openapi.json")
     if response.status >= 400 or response.body is None:
-        responses.data(response, "GET /openapi.json", "")
-    return openapi.read(response.body, connection.url)
+        responses.require_data(response, "GET /openapi.json", "")
+    return openapi.parse_dialect(response.body, connection.url)
 
 
-def live_of(row: Raw, request: str) -> Live:
+def parse_resource_response(row: Raw, request: str) -> Live:
     """Parse the resource that is the answer to a request.
 
     Raises:
         PangolinError: It has a form that pic does not know.
     """
     try:
-        return parse.live(row)
+        return parse.parse_live_resource(row)
     except MalformedError as error:
-        raise responses.broken(request, str(error)) from error
+        raise responses.make_malformed_error(request, str(error)) from error
 
 
-def as_listed(live: Live, rows: Iterable[PublicResource]) -> Live:
+def with_listed_login(live: Live, rows: Iterable[PublicResource]) -> Live:
     """Return a resource with the login and the locks that the list of resources shows for it.
 
     The list has the switches that the proxy uses. The resource's own answer may have others.
@@ -82,13 +82,13 @@ def as_listed(live: Live, rows: Iterable[PublicResource]) -> Live:
     return replace(live, fields={**live.fields, **known}, credentials=row.credential_ids)
 
 
-def _by_number(pages: int, _rows: int, search: str = "") -> Mapping[str, str]:
+def _build_page_query(pages: int, _rows: int, search: str = "") -> Mapping[str, str]:
     """Return the query for the next page of a list that is paged by page numbers."""
     query = {"page": str(pages + 1), "pageSize": str(PAGE)}
     return {**query, "query": search} if search else query
 
 
-def _by_offset(_pages: int, rows: int) -> Mapping[str, str]:
+def _build_offset_query(_pages: int, rows: int) -> Mapping[str, str]:
     return {"limit": str(PAGE), "offset": str(rows)}
 
 
@@ -112,7 +112,7 @@ class Reader:
     refusals: Refusals = field(default_factory=Refusals, compare=False, repr=False)
     kept: dict[int, Memo] | None = field(default=None, compare=False, repr=False)
 
-    def for_host(self, row: PublicResource) -> "ResourceReader":
+    def make_resource_reader(self, row: PublicResource) -> "ResourceReader":
         """Return a reader for one resource of the list, which sends no request twice."""
         own = Memo() if self.kept is None else self.kept.setdefault(row.id, Memo())
         return ResourceReader(
@@ -125,7 +125,7 @@ class Reader:
             own=own,
         )
 
-    def request(self, method: str, path: str, action: str, body: Raw | None = None) -> Raw:
+    def send_request(self, method: str, path: str, action: str, body: Raw | None = None) -> Raw:
         """Send a request and return its data.
 
         Args:
@@ -135,69 +135,80 @@ class Reader:
             body: Sent as JSON.
         """
         response = self.connection.send(method, path, body)
-        return responses.data(response, f"{method} {path}", action)
+        return responses.require_data(response, f"{method} {path}", action)
 
-    def get(self, path: str, action: str) -> Raw:
+    def fetch_data(self, path: str, action: str) -> Raw:
         """Return the data of a `GET`."""
-        return self._result(path, lambda: responses.data(self._ask(path), f"GET {path}", action))
+        return self._read_through_cache(
+            path, lambda: responses.require_data(self._send_get(path), f"GET {path}", action)
+        )
 
-    def sites(self) -> tuple[Site, ...]:
+    def fetch_sites(self) -> tuple[Site, ...]:
         """Return every site."""
-        return self.pages(f"{self.org_path}/sites", "sites", "listSites", parse.site)
+        return self.fetch_paged_list(
+            f"{self.org_path}/sites", "sites", "listSites", parse.parse_site
+        )
 
-    def domains(self) -> tuple[BaseDomain, ...]:
+    def fetch_domains(self) -> tuple[BaseDomain, ...]:
         """Return every base domain, verified or not."""
         path = f"{self.org_path}/domains"
-        return self.pages(path, "domains", "listOrgDomains", parse.domain, _by_offset)
+        return self.fetch_paged_list(
+            path, "domains", "listOrgDomains", parse.parse_domain, _build_offset_query
+        )
 
-    def roles(self) -> tuple[Role, ...]:
+    def fetch_roles(self) -> tuple[Role, ...]:
         """Return every role."""
-        return self._members("roles", "listRoles", parse.role)
+        return self._fetch_members("roles", "listRoles", parse.parse_role)
 
-    def users(self) -> tuple[User, ...]:
+    def fetch_users(self) -> tuple[User, ...]:
         """Return every user."""
-        return self._members("users", "listUsers", parse.user)
+        return self._fetch_members("users", "listUsers", parse.parse_user)
 
-    def server_providers(self) -> Sequence[Raw]:
+    def fetch_server_providers(self) -> Sequence[Raw]:
         """Return the identity providers of all organisations, which any key may list."""
-        return self.pages("/idp", "idps", "listIdps", dict, _by_offset)
+        return self.fetch_paged_list("/idp", "idps", "listIdps", dict, _build_offset_query)
 
-    def org_providers(self) -> Sequence[Raw]:
+    def fetch_org_providers(self) -> Sequence[Raw]:
         """Return the identity providers that are linked to the organisation."""
         # The total of this list counts the whole server, so `pages` would never find it complete.
         # One answer has up to 1,000 rows.
-        return self.rows(f"{self.org_path}/idp", "idps", "listIdps", dict)
+        return self.fetch_rows(f"{self.org_path}/idp", "idps", "listIdps", dict)
 
     def has_root_key(self) -> bool:
         """Say whether the key is one of the whole server, by a request that only those may send."""
-        response = self._ask("/orgs", {"limit": "1"})
+        response = self._send_get("/orgs", {"limit": "1"})
         if responses.needs_root(response):
             return False
         if not responses.refuses_route(response):
-            responses.data(response, "GET /orgs", "listOrgs")
+            responses.require_data(response, "GET /orgs", "listOrgs")
         return True
 
-    def resources(self, search: str = "") -> tuple[PublicResource, ...]:
+    def fetch_resources(self, search: str = "") -> tuple[PublicResource, ...]:
         """Return every resource, ours or not, by a request for each 1,000.
 
         Args:
             search: A part of name, niceId or host that they must have; empty returns all.
         """
         path = f"{self.org_path}/{self.dialect.resource_segment}s"
-        paging = partial(_by_number, search=search)
-        return self.pages(path, "resources", "listResources", parse.listed, paging)
+        paging = partial(_build_page_query, search=search)
+        return self.fetch_paged_list(
+            path, "resources", "listResources", parse.parse_listed_resource, paging
+        )
 
-    def at(self, host: str) -> tuple[PublicResource, ...]:
+    def fetch_host_resources(self, host: str) -> tuple[PublicResource, ...]:
         """Return the resources of the organisation that have a host or a port."""
         # A search does not look at ports.
-        rows = self.resources("" if Port.named(host) else host)
+        rows = self.fetch_resources("" if Port.parse(host) else host)
         return tuple(row for row in rows if row.host == host)
 
-    def locks(self, resource: int, host: str) -> Mapping[str, int]:
+    def fetch_credential_ids(self, resource: int, host: str) -> Mapping[str, int]:
         """Return the id of each lock of a resource, by one request."""
-        return next((row.credential_ids for row in self.at(host) if row.id == resource), {})
+        return next(
+            (row.credential_ids for row in self.fetch_host_resources(host) if row.id == resource),
+            {},
+        )
 
-    def live(self, resource: int, wanted: Asked | None = None) -> Live | None:
+    def fetch_live(self, resource: int, wanted: Asked | None = None) -> Live | None:
         """Read a resource with its targets, and with what `wanted` says of rules and access.
 
         A part that Pangolin rejects is in `Live.unread`, so that the rest can still be done.
@@ -206,36 +217,39 @@ class Reader:
             None if Pangolin does not have it.
         """
         try:
-            live = self.resource(resource)
+            live = self.fetch_bare_resource(resource)
             has_credentials = isinstance(wanted, Wanted) and bool(wanted.credentials)
-            is_unknown = None in (live.flag(SSO), live.flag(WHITELIST))
+            is_unknown = None in (live.get_flag(SSO), live.get_flag(WHITELIST))
             if has_credentials or is_unknown:
-                live = as_listed(live, self.at(live.host))
-            path = f"{self.path(resource)}/targets"
+                live = with_listed_login(live, self.fetch_host_resources(live.host))
+            path = f"{self.format_resource_path(resource)}/targets"
             live = replace(
-                live, targets=self.pages(path, "targets", "listTargets", parse.target, _by_offset)
+                live,
+                targets=self.fetch_paged_list(
+                    path, "targets", "listTargets", parse.parse_backend, _build_offset_query
+                ),
             )
-            return live if wanted is None else self.with_access(live, wanted)
+            return live if wanted is None else self.fetch_access(live, wanted)
         except GoneError:
             return None
 
-    def resource(self, resource: int) -> Live:
+    def fetch_bare_resource(self, resource: int) -> Live:
         """Read the fields of a resource, by one request.
 
         Raises:
             GoneError: Pangolin does not have it.
         """
-        path = self.path(resource)
-        live = live_of(self.get(path, "getResource"), f"GET {path}")
+        path = self.format_resource_path(resource)
+        live = parse_resource_response(self.fetch_data(path, "getResource"), f"GET {path}")
         if live.policy is None:
             return live
         # Under a shared policy the answer has switches that the proxy ignores.
         return replace(live, fields={**live.fields, SSO: None, WHITELIST: None, RULED: None})
 
-    def exists(self, resource: int) -> bool:
+    def has_resource(self, resource: int) -> bool:
         """Say whether Pangolin has a resource, by one request."""
         try:
-            self.get(self.path(resource), "getResource")
+            self.fetch_data(self.format_resource_path(resource), "getResource")
         except GoneError:
             return False
         return True
@@ -245,29 +259,31 @@ class Reader:
         """The path of the organisation."""
         return f"/org/{quote(self.org, safe='')}"
 
-    def path(self, resource: int) -> str:
+    def format_resource_path(self, resource: int) -> str:
         """Return the path of a resource."""
         return f"/{self.dialect.resource_segment}/{resource}"
 
-    def with_access(self, live: Live, wanted: Asked) -> Live:
+    def fetch_access(self, live: Live, wanted: Asked) -> Live:
         """Return a resource with those of its rules, roles, users and emails that `wanted` sets.
 
         Under a shared policy, none of them is read.
         """
-        return self.with_parts(
-            live, wanted, self.path(live.id), ("rules", "roles", "users", "emails")
+        return self.fetch_access_parts(
+            live, wanted, self.format_resource_path(live.id), ("rules", "roles", "users", "emails")
         )
 
-    def with_parts(self, live: Live, wanted: Asked, path: str, names: Iterable[str]) -> Live:
+    def fetch_access_parts(
+        self, live: Live, wanted: Asked, path: str, names: Iterable[str]
+    ) -> Live:
         """Return the resource at `path` with each list in `names` read that `wanted` sets.
 
         A list that Pangolin rejects is noted in `Live.unread`. Under a shared policy, none is read.
         """
         readers = {
-            "rules": self._with_rules,
-            "roles": self._with_roles,
-            "users": self._with_users,
-            "emails": self._with_emails,
+            "rules": self._fetch_resource_rules,
+            "roles": self._fetch_resource_roles,
+            "users": self._fetch_resource_users,
+            "emails": self._fetch_resource_emails,
         }
         for name in names:
             if getattr(wanted, name) is not None and live.policy is None:
@@ -277,46 +293,53 @@ class Reader:
                     live = replace(live, unread={**live.unread, name: error})
         return live
 
-    def _with_rules(self, live: Live, path: str) -> Live:
+    def _fetch_resource_rules(self, live: Live, path: str) -> Live:
         """Return a resource with its rules read, sorted by priority."""
         read_own_route = partial(
-            self.pages, f"{path}/rules", "rules", "listResourceRules", parse.rule, _by_offset
+            self.fetch_paged_list,
+            f"{path}/rules",
+            "rules",
+            "listResourceRules",
+            parse.parse_rule,
+            _build_offset_query,
         )
-        rows = self._access_list(live, read_own_route, "rules", parse.rule)
+        rows = self._fetch_access_list(live, read_own_route, "rules", parse.parse_rule)
         # The rules of an inline policy do not come in the order of their priorities.
         return replace(live, rules=tuple(sorted(rows, key=lambda row: row[1].priority)))
 
-    def _with_roles(self, live: Live, path: str) -> Live:
+    def _fetch_resource_roles(self, live: Live, path: str) -> Live:
         """Return a resource with its roles read, except the role of administrators."""
         read_own_route = partial(
-            self.rows, f"{path}/roles", "roles", "listResourceRoles", parse.role
+            self.fetch_rows, f"{path}/roles", "roles", "listResourceRoles", parse.parse_role
         )
-        roles = self._access_list(live, read_own_route, "roles", parse.role)
+        roles = self._fetch_access_list(live, read_own_route, "roles", parse.parse_role)
         return replace(live, roles=frozenset(role.id for role in roles if not role.admin))
 
-    def _with_users(self, live: Live, path: str) -> Live:
+    def _fetch_resource_users(self, live: Live, path: str) -> Live:
         """Read the users of the resource and those of its own policy: the proxy lets in both.
 
         From 1.19 to 1.22, Pangolin writes the second kind and lists the first.
         """
-        users = self.rows(f"{path}/users", "users", "listResourceUsers", parse.user)
+        users = self.fetch_rows(f"{path}/users", "users", "listResourceUsers", parse.parse_user)
         hidden = None
         if live.has_inline_policy:
             try:
-                users += self._from_inline_policy(live, "users", parse.user)
+                users += self._fetch_inline_policy_list(live, "users", parse.parse_user)
             except (RejectedError, NoRouteError) as error:
                 # A key that was made for pic 0.1.0, which did not use the action, may lack it.
                 hidden = error
         return replace(live, users=frozenset(user.id for user in users), hides_users=hidden)
 
-    def _with_emails(self, live: Live, path: str) -> Live:
+    def _fetch_resource_emails(self, live: Live, path: str) -> Live:
         """Return a resource with the emails of its whitelist read."""
         action = "getResourceWhitelist"
-        read_own_route = partial(self.rows, f"{path}/whitelist", "whitelist", action, parse.email)
-        emails = self._access_list(live, read_own_route, "emailWhiteList", parse.email)
+        read_own_route = partial(
+            self.fetch_rows, f"{path}/whitelist", "whitelist", action, parse.parse_email
+        )
+        emails = self._fetch_access_list(live, read_own_route, "emailWhiteList", parse.parse_email)
         return replace(live, emails=frozenset(emails))
 
-    def _access_list(
+    def _fetch_access_list(
         self,
         live: Live,
         read_own_route: Callable[[], Sequence[Row]],
@@ -332,46 +355,48 @@ class Reader:
         except RejectedError as error:
             if error.kind is FailureClass.AUTH and live.has_inline_policy:
                 with suppress(RejectedError, NoRouteError):
-                    return self._from_inline_policy(live, name, parse_row)
+                    return self._fetch_inline_policy_list(live, name, parse_row)
             raise
 
-    def _from_inline_policy(
+    def _fetch_inline_policy_list(
         self, live: Live, name: str, parse_row: Callable[[Raw], Row]
     ) -> list[Row]:
         """Read one list, such as `users`, from the inline policy of a resource."""
-        path = f"{self.path(live.id)}/policies"
-        policy = self.get(path, POLICY_ACTION).get("defaultPolicy")
+        path = f"{self.format_resource_path(live.id)}/policies"
+        policy = self.fetch_data(path, POLICY_ACTION).get("defaultPolicy")
         return self._parse_rows(policy if isinstance(policy, dict) else {}, name, path, parse_row)[
             0
         ]
 
-    def _members(self, name: str, action: str, parse_row: Callable[[Raw], Row]) -> tuple[Row, ...]:
+    def _fetch_members(
+        self, name: str, action: str, parse_row: Callable[[Raw], Row]
+    ) -> tuple[Row, ...]:
         """List roles or users. Before 1.18 they page by offset, and refuse the other form.
 
         To try costs only those versions a request; to ask openapi.json would cost all of them one.
         """
         path = f"{self.org_path}/{name}"
         try:
-            return self.pages(path, name, action, parse_row)
+            return self.fetch_paged_list(path, name, action, parse_row)
         except RejectedError as error:
             if error.kind is not FailureClass.INVALID or "pageSize" not in error.quote:
                 raise
-        return self.pages(path, name, action, parse_row, _by_offset)
+        return self.fetch_paged_list(path, name, action, parse_row, _build_offset_query)
 
-    def pages(
+    def fetch_paged_list(
         self,
         path: str,
         name: str,
         action: str,
         parse_row: Callable[[Raw], Row],
-        paging: Paging = _by_number,
+        paging: Paging = _build_page_query,
     ) -> tuple[Row, ...]:
         """Return a whole list that has pages; `name` is its field in the answer."""
 
-        def read() -> tuple[Row, ...]:
+        def read_list() -> tuple[Row, ...]:
             return self._read_pages(path, name, action, parse_row, paging)
 
-        return self._result(path, read)
+        return self._read_through_cache(path, read_list)
 
     def _read_pages(
         self, path: str, name: str, action: str, parse_row: Callable[[Raw], Row], paging: Paging
@@ -382,8 +407,8 @@ class Reader:
             page = 0
             total = 1
             while len(rows) < total:
-                response = self._ask(path, paging(page, len(rows)))
-                data = responses.data(response, f"GET {path}", action)
+                response = self._send_get(path, paging(page, len(rows)))
+                data = responses.require_data(response, f"GET {path}", action)
                 more, total = self._parse_rows(data, name, path, parse_row)
                 if not more:
                     break
@@ -398,11 +423,11 @@ class Reader:
             " pic was reading it. Run pic again"
         )
 
-    def _result(self, _path: str, read: Callable[[], Row], /) -> Row:
+    def _read_through_cache(self, _path: str, read: Callable[[], Row], /) -> Row:
         """Return what `read` returns. A `ResourceReader` overrides this to cache it by its path."""
         return read()
 
-    def _ask(self, path: str, query: Mapping[str, str] | None = None) -> ApiResponse:
+    def _send_get(self, path: str, query: Mapping[str, str] | None = None) -> ApiResponse:
         return self.connection.send("GET", path, query=query)
 
     def _parse_rows(
@@ -410,17 +435,19 @@ class Reader:
     ) -> tuple[list[Row], int]:
         """Return the parsed rows of one answer, and how many rows the list has on all its pages."""
         if not isinstance(data.get(name), list):
-            raise responses.broken(f"GET {path}", f"it has no list {name}")
+            raise responses.make_malformed_error(f"GET {path}", f"it has no list {name}")
         try:
-            rows = [parse_row(mapping(row, name)) for row in sequence(data.get(name), name)]
-            total = integer(mapping(data.get("pagination"), "pagination").get("total"))
+            rows = [parse_row(as_map(row, name)) for row in as_list(data.get(name), name)]
+            total = as_int(as_map(data.get("pagination"), "pagination").get("total"))
         except (MalformedError, ValueError) as error:
-            raise responses.broken(f"GET {path}", str(error)) from error
+            raise responses.make_malformed_error(f"GET {path}", str(error)) from error
         return rows, len(rows) if total is None else total
 
-    def rows(self, path: str, name: str, action: str, parse_row: Callable[[Raw], Row]) -> list[Row]:
+    def fetch_rows(
+        self, path: str, name: str, action: str, parse_row: Callable[[Raw], Row]
+    ) -> list[Row]:
         """Return a list that comes in one answer."""
-        return self._parse_rows(self.get(path, action), name, path, parse_row)[0]
+        return self._parse_rows(self.fetch_data(path, action), name, path, parse_row)[0]
 
 
 @dataclass(frozen=True, slots=True)
@@ -435,11 +462,11 @@ class ResourceReader(Reader):
     row: PublicResource = field(kw_only=True)
     own: Memo = field(kw_only=True, compare=False, repr=False)
 
-    def at(self, host: str) -> tuple[PublicResource, ...]:
+    def fetch_host_resources(self, host: str) -> tuple[PublicResource, ...]:
         """Return the row if it has this host, without a search."""
         return (self.row,) if self.row.host == host else ()
 
-    def _access_list(
+    def _fetch_access_list(
         self,
         live: Live,
         read_own_route: Callable[[], Sequence[Row]],
@@ -449,13 +476,15 @@ class ResourceReader(Reader):
         """Read a list from the inline policy, which has all lists, or else by its own route."""
         if live.has_inline_policy:
             with suppress(RejectedError, NoRouteError):
-                return self._from_inline_policy(live, name, parse_row)
+                return self._fetch_inline_policy_list(live, name, parse_row)
         return read_own_route()
 
-    def _result(self, path: str, read: Callable[[], Row], /) -> Row:
+    def _read_through_cache(self, path: str, read: Callable[[], Row], /) -> Row:
         """Read a path once: for all resources if it is the organisation's, else for this one."""
         memo = self.org_lists if path.startswith(self.org_path) else self.own
-        return memo.once(path, read)
+        return memo.read_once(path, read)
 
-    def _ask(self, path: str, query: Mapping[str, str] | None = None) -> ApiResponse:
-        return self.refusals.answer(path, partial(self.connection.send, "GET", path, query=query))
+    def _send_get(self, path: str, query: Mapping[str, str] | None = None) -> ApiResponse:
+        return self.refusals.send_unless_refused(
+            path, partial(self.connection.send, "GET", path, query=query)
+        )

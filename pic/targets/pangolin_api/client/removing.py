@@ -28,8 +28,8 @@ class Removals:
         self._sending = 0
         self._waiting: dict[ResourceId, Future[None]] = {}
 
-    def remove(self, resource: ResourceId, port: Port | None = None) -> None:
-        """Delete a resource as `Client.delete` does, and verify that it is gone.
+    def remove_resource(self, resource: ResourceId, port: Port | None = None) -> None:
+        """Delete a resource as `Client.delete_resource` does, and verify that it is gone.
 
         Raises:
             PangolinError: The resource still exists, as far as pic knows.
@@ -38,12 +38,12 @@ class Removals:
         with self._lock:
             self._sending += 1
         try:
-            self._client.delete(resource, port)
+            self._client.delete_resource(resource, port)
             with self._lock:
                 self._waiting[resource] = verification
         finally:
             # Whoever is the last one looks for all, also if its own delete has failed.
-            self._look(self._finish_sending())
+            self._verify_removals(self._finish_sending())
         verification.result()
 
     def _finish_sending(self) -> Verifications:
@@ -59,32 +59,32 @@ class Removals:
             self._waiting = {}
             return due
 
-    def _look(self, due: Verifications) -> None:
+    def _verify_removals(self, due: Verifications) -> None:
         """Verify that resources are gone, and give each waiting thread its result or error."""
         try:
-            left = self._still_existing(due)
+            left = self._fetch_existing_ids(due)
         except Exception as error:  # noqa: BLE001 - each waiting thread raises it, or would wait for ever
             for verification in due.values():
                 verification.set_exception(error)
             return
         for resource, verification in due.items():
             if resource in left:
-                verification.set_exception(_still_there(resource))
+                verification.set_exception(_make_not_deleted_error(resource))
             else:
                 verification.set_result(None)
 
-    def _still_existing(self, due: Verifications) -> set[ResourceId]:
+    def _fetch_existing_ids(self, due: Verifications) -> set[ResourceId]:
         """Return ids that Pangolin still has, among them those of `due` that are not gone.
 
         A few resources are asked for one by one. For more, the whole list is cheaper.
         """
         reader = self._client.reader
         if len(due) <= _FEW:
-            return {resource for resource in due if reader.exists(resource)}
-        return {row.id for row in reader.resources()}
+            return {resource for resource in due if reader.has_resource(resource)}
+        return {row.id for row in reader.fetch_resources()}
 
 
-def _still_there(resource: ResourceId) -> PangolinError:
+def _make_not_deleted_error(resource: ResourceId) -> PangolinError:
     return PangolinError(
         f"Pangolin still has resource {resource}, although it accepted the request to"
         " delete it. Run pic again"

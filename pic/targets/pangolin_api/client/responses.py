@@ -10,7 +10,7 @@ from urllib.parse import unquote
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.json_values import MalformedError, Raw, mapping, text
+from pic.core.json_values import MalformedError, Raw, as_map, as_str
 from pic.core.remedies import NewKey
 from pic.targets.pangolin_api.client.connection import DOWN, ApiResponse
 from pic.targets.pangolin_api.client.errors import (
@@ -46,7 +46,7 @@ _REMEDIES = {
 }
 
 
-def data(response: ApiResponse, request: str, action: str) -> Raw:
+def require_data(response: ApiResponse, request: str, action: str) -> Raw:
     """Return the data of a successful answer.
 
     Args:
@@ -58,18 +58,18 @@ def data(response: ApiResponse, request: str, action: str) -> Raw:
         PangolinError: The request failed, or the answer is not of Pangolin.
     """
     if response.status >= 400:
-        raise _error(response, request, action)
+        raise _make_status_error(response, request, action)
     if response.body is None:
         raise PangolinError(
             f"the answer of {response.server} to {request} is not JSON: {response.text!r}. Set"
-            f" {wording.setting('pangolinUrl')} to the URL of the Integration API, not of the"
+            f" {wording.name_setting('pangolinUrl')} to the URL of the Integration API, not of the"
             " dashboard",
             kind=FailureClass.INVALID,
         )
     try:
-        return mapping(response.body.get("data"), "data")
+        return as_map(response.body.get("data"), "data")
     except MalformedError as error:
-        raise broken(request, str(error)) from error
+        raise make_malformed_error(request, str(error)) from error
 
 
 def without_message(response: ApiResponse) -> ApiResponse:
@@ -86,7 +86,7 @@ def without_message(response: ApiResponse) -> ApiResponse:
     return replace(response, body={"message": message, "data": {}})
 
 
-def masked(response: ApiResponse, secret: str) -> ApiResponse:
+def mask_secret(response: ApiResponse, secret: str) -> ApiResponse:
     """Return the answer to a request with a random secret, hiding the words that may echo it.
 
     Quotes and escapes leave letters and digits as they are, so an echo of such a secret has pieces
@@ -97,12 +97,12 @@ def masked(response: ApiResponse, secret: str) -> ApiResponse:
         return without_message(response)
     pieces = {secret[at : at + _PIECE].lower() for at in range(len(secret) - _PIECE + 1)}
 
-    def shown(word: str) -> str:
+    def mask_word(word: str) -> str:
         if len(word) > _LONGEST_WORD or any(piece in word.lower() for piece in pieces):
             return _HIDDEN
         return word
 
-    message = " ".join(map(shown, _words(response)[:_LONGEST_QUOTE]))
+    message = " ".join(map(mask_word, _split_message(response)[:_LONGEST_QUOTE]))
     if response.body is None:
         return replace(response, text=message)
     return replace(response, body={"message": message, "data": {}})
@@ -115,11 +115,11 @@ def refuses_route(response: ApiResponse) -> bool:
 
 def needs_root(response: ApiResponse) -> bool:
     """Say whether a request was refused because its key is that of one organisation."""
-    return response.status == 403 and _LACKS_ROOT in message_of(response)
+    return response.status == 403 and _LACKS_ROOT in quote_message(response)
 
 
 def _lacks_action(response: ApiResponse) -> bool:
-    return response.status == 403 and _LACKS_ACTION in message_of(response)
+    return response.status == 403 and _LACKS_ACTION in quote_message(response)
 
 
 def _lacks_route(response: ApiResponse) -> bool:
@@ -127,7 +127,7 @@ def _lacks_route(response: ApiResponse) -> bool:
     return response.status == 404 and response.body is None
 
 
-def broken(request: str, problem: str) -> PangolinError:
+def make_malformed_error(request: str, problem: str) -> PangolinError:
     """Return the error for an answer with a form that pic does not know."""
     return RejectedError(
         f"the answer to {request} has a form that pic does not know: {problem}. Check the version"
@@ -136,20 +136,20 @@ def broken(request: str, problem: str) -> PangolinError:
     )
 
 
-def _error(response: ApiResponse, request: str, action: str) -> PangolinError:
+def _make_status_error(response: ApiResponse, request: str, action: str) -> PangolinError:
     """Return the error for a failed answer, of the class by which callers tell the causes apart."""
     if _lacks_route(response):
         return NoRouteError(
             f"{response.server} does not know {request} (404, not JSON). Check that"
-            f" {wording.setting('pangolinUrl')} is the URL of the Integration API and not that of"
+            f" {wording.name_setting('pangolinUrl')} is the URL of the Integration API and not that of"
             " the dashboard, and check the version of Pangolin",
             kind=FailureClass.INVALID,
         )
-    message = message_of(response)
+    message = quote_message(response)
     if response.status == 401:
         return PangolinError(
-            f"Pangolin does not accept the key in {wording.api_key()} ({message})."
-            f" {wording.sentence(NewKey())}",
+            f"Pangolin does not accept the key in {wording.name_api_key()} ({message})."
+            f" {wording.format_sentence(NewKey())}",
             kind=FailureClass.AUTH,
             remedy=NewKey(),
         )
@@ -161,13 +161,13 @@ def _error(response: ApiResponse, request: str, action: str) -> PangolinError:
             kind=FailureClass.INVALID,
         )
     if response.status == 403:
-        return _forbidden(message, request, action)
-    kind = _failure_class(response.status)
+        return _make_forbidden_error(message, request, action)
+    kind = _classify_status(response.status)
     remedy = _REMEDIES.get(kind, "")
     if response.status in DOWN:
         remedy = (
             f". Check that Pangolin runs behind {response.server}, and check"
-            f" {wording.setting('pangolinUrl')}"
+            f" {wording.name_setting('pangolinUrl')}"
         )
     problem = f"Pangolin answers {request} with {response.status}: {message}{remedy}"
     if response.status in (400, 500):
@@ -178,36 +178,36 @@ def _error(response: ApiResponse, request: str, action: str) -> PangolinError:
     return error_class(problem, kind=kind, retry_after=response.retry_after)
 
 
-def _failure_class(status: int) -> FailureClass:
+def _classify_status(status: int) -> FailureClass:
     if status == 429:
         return FailureClass.RATE_LIMITED
     return FailureClass.TEMPORARY if status >= 500 else FailureClass.INVALID
 
 
-def label(action: str) -> str:
+def format_action_label(action: str) -> str:
     """Return what the dashboard calls an action of a key."""
     return _LABELS.get(action) or re.sub(r"(?<=[a-z])(?=[A-Z])", " ", action).title()
 
 
-def lacks(action: str) -> PangolinError:
+def make_permission_error(action: str) -> PangolinError:
     """Return the error for a key without an action."""
     remedy = (
-        f'the key in {wording.api_key()} lacks the permission {action}. Tick "{label(action)}" for'
+        f'the key in {wording.name_api_key()} lacks the permission {action}. Tick "{format_action_label(action)}" for'
         f" the key {wording.KEY_PAGE}"
     )
     return RejectedError(remedy, kind=FailureClass.AUTH)
 
 
-def _forbidden(message: str, request: str, action: str) -> PangolinError:
+def _make_forbidden_error(message: str, request: str, action: str) -> PangolinError:
     """Return the error for a 403: a missing permission, a wrong organisation, or a refusal."""
     if _LACKS_ACTION in message:
-        return lacks(action)
+        return make_permission_error(action)
     if "organization" in message or _LACKS_ROOT in message:
         named = _ORG_IN_PATH.search(request)
         org = f"the organisation {unquote(named[1])}" if named else "this organisation"
         remedy = (
-            f"the key in {wording.api_key()} has no access to {org} ({message}). Set"
-            f" {wording.setting('pangolinOrg')} to the organisation of the key, or use another key"
+            f"the key in {wording.name_api_key()} has no access to {org} ({message}). Set"
+            f" {wording.name_setting('pangolinOrg')} to the organisation of the key, or use another key"
         )
         return PangolinError(remedy, kind=FailureClass.AUTH)
     refused = NotOfferedError(f"Pangolin refuses {action}: {message}", kind=FailureClass.INVALID)
@@ -215,11 +215,11 @@ def _forbidden(message: str, request: str, action: str) -> PangolinError:
     return refused
 
 
-def message_of(response: ApiResponse) -> str:
+def quote_message(response: ApiResponse) -> str:
     """Return the beginning of what Pangolin says, on one line."""
-    return " ".join(_words(response))[:_LONGEST_QUOTE] or "no message"
+    return " ".join(_split_message(response))[:_LONGEST_QUOTE] or "no message"
 
 
-def _words(response: ApiResponse) -> list[str]:
-    message = text(response.body.get("message")) if response.body else response.text
+def _split_message(response: ApiResponse) -> list[str]:
+    message = as_str(response.body.get("message")) if response.body else response.text
     return message.split()

@@ -15,7 +15,7 @@ open is to admit more visitors, and to close is to admit fewer. Targets are the 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from pic.targets.pangolin_api.client.errors import invalid
+from pic.targets.pangolin_api.client.errors import make_invalid_error
 from pic.targets.pangolin_api.client.model import PangolinRule
 
 _STEP = 100  # leaves room for rules in between
@@ -48,7 +48,7 @@ class LoginPhases:
     between: bool
 
 
-def check(rules: Sequence[PangolinRule], matches: frozenset[str]) -> None:
+def require_supported_matches(rules: Sequence[PangolinRule], matches: frozenset[str]) -> None:
     """Refuse rules that this Pangolin does not have.
 
     Args:
@@ -62,7 +62,7 @@ def check(rules: Sequence[PangolinRule], matches: frozenset[str]) -> None:
         return
     unknown = sorted({rule.match for rule in rules} - matches)
     if unknown:
-        raise invalid(
+        raise make_invalid_error(
             f"this Pangolin does not support rules by {', '.join(unknown).lower()}. Update"
             " Pangolin, or remove these rules"
         )
@@ -99,15 +99,15 @@ class RuleChange:
         usable = live
         if not is_ruled:
             usable = [(rule_id, rule) for rule_id, rule in live if rule.action != _ACCEPT]
-        self._kept, rules = _aligned(usable, wanted)
-        self._find_gone_and_new(live, rules)
+        self._kept, rules = _align_rules(usable, wanted)
+        self._record_gone_and_new(live, rules)
         if is_ruled and self._has_two_way_pass:
             self._kept = {
                 rule_id: rule for rule_id, rule in self._kept.items() if rule.action != _ACCEPT
             }
-            self._find_gone_and_new(live, rules)
+            self._record_gone_and_new(live, rules)
 
-    def _find_gone_and_new(self, live: Sequence[LiveRule], rules: Sequence[PangolinRule]) -> None:
+    def _record_gone_and_new(self, live: Sequence[LiveRule], rules: Sequence[PangolinRule]) -> None:
         """Note the live rules to delete and the `rules` to create, given those that are kept."""
         kept_priorities = {rule.priority for rule in self._kept.values()}
         self._gone = [(rule_id, rule) for rule_id, rule in live if rule_id not in self._kept]
@@ -121,22 +121,24 @@ class RuleChange:
         """
         if not self._is_ruled:
             gone = tuple(rule_id for rule_id, _ in self._gone)
-            return (RuleBatch(old=gone), RuleBatch(new=self._new_rules(_DROP, _PASS)))
+            return (RuleBatch(old=gone), RuleBatch(new=self._select_new_rules(_DROP, _PASS)))
         leaving_ids = tuple(rule_id for rule_id, _ in self._passes_leaving_early)
         passes = RuleBatch(new=self._passes_coming_early, old=leaving_ids)
         return (
-            RuleBatch(old=self._gone_ids(_ACCEPT)),
+            RuleBatch(old=self._select_gone_ids(_ACCEPT)),
             passes,
-            RuleBatch(new=self._new_rules(_DROP)),
+            RuleBatch(new=self._select_new_rules(_DROP)),
         )
 
     @property
     def opening(self) -> tuple[PangolinRule, ...]:
         """Which rules come after the targets have changed, in this order."""
         if not self._is_ruled:
-            return self._new_rules(_ACCEPT)
-        late = (rule for rule in self._new_rules(_PASS) if rule not in self._passes_coming_early)
-        return (*late, *self._new_rules(_ACCEPT))
+            return self._select_new_rules(_ACCEPT)
+        late = (
+            rule for rule in self._select_new_rules(_PASS) if rule not in self._passes_coming_early
+        )
+        return (*late, *self._select_new_rules(_ACCEPT))
 
     @property
     def last(self) -> tuple[int, ...]:
@@ -148,7 +150,7 @@ class RuleChange:
             for rule_id, rule in self._gone
             if rule.action == _PASS and (rule_id, rule) not in self._passes_leaving_early
         ]
-        return (*self._gone_ids(_DROP), *late_passes)
+        return (*self._select_gone_ids(_DROP), *late_passes)
 
     @property
     def _passes_coming_early(self) -> tuple[PangolinRule, ...]:
@@ -158,7 +160,9 @@ class RuleChange:
         """
         present = [*self._kept.values(), *(rule for _, rule in self._gone)]
         return tuple(
-            rule for rule in self._new_rules(_PASS) if not _has_below(_DROP, rule, present)
+            rule
+            for rule in self._select_new_rules(_PASS)
+            if not _has_action_below(_DROP, rule, present)
         )
 
     @property
@@ -171,7 +175,7 @@ class RuleChange:
         return [
             (rule_id, rule)
             for rule_id, rule in self._gone
-            if rule.action == _PASS and _has_below(_DROP, rule, staying)
+            if rule.action == _PASS and _has_action_below(_DROP, rule, staying)
         ]
 
     @property
@@ -181,27 +185,29 @@ class RuleChange:
         Such a PASS opens against a DROP and closes against the ACCEPT, so no moment is safe to
         change it. That matters only while the host has a login for the PASS to ask for.
         """
-        late = [rule for rule in self._new_rules(_PASS) if rule not in self._passes_coming_early]
+        late = [
+            rule for rule in self._select_new_rules(_PASS) if rule not in self._passes_coming_early
+        ]
         passes: list[PangolinRule] = []
         if self._logins.between:
             passes += late
         if self._logins.before:
             passes += [rule for _, rule in self._passes_leaving_early]
-        return any(_has_below(_ACCEPT, rule, self._kept.values()) for rule in passes)
+        return any(_has_action_below(_ACCEPT, rule, self._kept.values()) for rule in passes)
 
-    def _new_rules(self, *actions: str) -> tuple[PangolinRule, ...]:
+    def _select_new_rules(self, *actions: str) -> tuple[PangolinRule, ...]:
         return tuple(rule for action in actions for rule in self._new if rule.action == action)
 
-    def _gone_ids(self, action: str) -> tuple[int, ...]:
+    def _select_gone_ids(self, action: str) -> tuple[int, ...]:
         return tuple(rule_id for rule_id, rule in self._gone if rule.action == action)
 
 
-def _has_below(action: str, above: PangolinRule, rules: Iterable[PangolinRule]) -> bool:
+def _has_action_below(action: str, above: PangolinRule, rules: Iterable[PangolinRule]) -> bool:
     """Say whether one of `rules` has an action, and a priority at or after that of `above`."""
     return any(it.action == action and it.priority >= above.priority for it in rules)
 
 
-def _aligned(
+def _align_rules(
     live: Sequence[LiveRule], wanted: Sequence[PangolinRule]
 ) -> tuple[dict[int, PangolinRule], tuple[PangolinRule, ...]]:
     """Return the live rules that stay, by their ids, and all rules as Pangolin should have them.
@@ -209,8 +215,8 @@ def _aligned(
     Those have the priority of the live rule that stays for them, or a new one in between.
     """
     ordered = sorted(set(wanted))
-    kept = _longest_common(_one_per_priority(live), ordered)
-    priorities = list(_priorities(kept, len(ordered)))
+    kept = _find_common_subsequence(_select_one_per_priority(live), ordered)
+    priorities = list(_choose_priorities(kept, len(ordered)))
     staying = {rule_id: rule for _, (rule_id, rule) in kept}
     if None in priorities:
         # There is no room, so all wanted rules come after the live ones, which are then deleted.
@@ -224,7 +230,7 @@ def _aligned(
     return staying, tuple(rules)
 
 
-def _one_per_priority(live: Sequence[LiveRule]) -> list[LiveRule]:
+def _select_one_per_priority(live: Sequence[LiveRule]) -> list[LiveRule]:
     """Return the live rules in their order. Of those with one priority, the lowest id counts."""
     first: dict[int, LiveRule] = {}
     for rule_id, rule in sorted(live, key=lambda it: (it[1].priority, it[0])):
@@ -232,7 +238,7 @@ def _one_per_priority(live: Sequence[LiveRule]) -> list[LiveRule]:
     return [*first.values()]
 
 
-def _longest_common(live: Sequence[LiveRule], wanted: Sequence[PangolinRule]) -> Pairs:
+def _find_common_subsequence(live: Sequence[LiveRule], wanted: Sequence[PangolinRule]) -> Pairs:
     """Return the longest common subsequence of the live and the wanted rules, which can stay.
 
     Each entry is a position in `wanted` with its live rule. `table[i][j]` is the result for the
@@ -260,7 +266,7 @@ def _serves_as(live: PangolinRule, wanted: PangolinRule) -> bool:
     return is_safe and (live.planned, live.enabled) == (wanted.planned, wanted.enabled)
 
 
-def _priorities(kept: Pairs, count: int) -> Iterator[int | None]:
+def _choose_priorities(kept: Pairs, count: int) -> Iterator[int | None]:
     """Yield a priority for each of `count` wanted rules; None where there is no room for one.
 
     A kept rule keeps its priority. New rules are spread over the gap before the next kept one, or
@@ -269,7 +275,7 @@ def _priorities(kept: Pairs, count: int) -> Iterator[int | None]:
     next_position = 0
     last_priority = 0
     for position, (_, rule) in kept:
-        yield from _between(last_priority, rule.priority, count=position - next_position)
+        yield from _spread_priorities(last_priority, rule.priority, count=position - next_position)
         yield rule.priority
         next_position = position + 1
         last_priority = rule.priority
@@ -277,7 +283,7 @@ def _priorities(kept: Pairs, count: int) -> Iterator[int | None]:
     yield from (last_priority + _STEP * nth for nth in range(1, remaining + 1))
 
 
-def _between(low: int, high: int, count: int) -> Iterator[int | None]:
+def _spread_priorities(low: int, high: int, count: int) -> Iterator[int | None]:
     """Yield `count` evenly spaced priorities between two others, or Nones if they do not fit.
 
     Three rules between 100 and 200 get 125, 150 and 175.

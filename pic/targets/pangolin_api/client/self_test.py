@@ -41,7 +41,7 @@ from pic.targets.pangolin_api.client.errors import (
     NotOfferedError,
     RejectedError,
     UnfinishedError,
-    invalid,
+    make_invalid_error,
 )
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
@@ -121,45 +121,47 @@ def run(
     Raises:
         PangolinError: The organisation has no place for the resources, or cannot be listed.
     """
-    domain = _domain(client)
+    domain = _fetch_test_domain(client)
     ports = (_Port(client, stack_id, it, is_spoken_for) for it in PORTS)
     resources = (_Host(client, stack_id, domain), *ports, _Private(client, stack_id, domain))
     results: list[Result] = []
     try:
         for resource in resources:
-            results += resource.features()
+            results += resource.try_features()
             # Where the key may not delete, each further resource would be left behind as well.
-            if _tried("removal", resource.clear).error:
+            if _run_feature_test("removal", resource.delete_own_resources).error:
                 break
     finally:
-        removals = [_tried("removal", it.clear) for it in resources]
-    failures = _distinct_failures(removals)
+        removals = [_run_feature_test("removal", it.delete_own_resources) for it in resources]
+    failures = _select_distinct_failures(removals)
     if not failures:
         return [*results, Result("removal")]
     return [*results, *failures]
 
 
-def _distinct_failures(results: Sequence[Result]) -> list[Result]:
+def _select_distinct_failures(results: Sequence[Result]) -> list[Result]:
     """Return the results that failed, one for each error message."""
     by_message = {str(result.error): result for result in results if result.error}
     return list(by_message.values())
 
 
-def _domain(client: Client) -> BaseDomain:
+def _fetch_test_domain(client: Client) -> BaseDomain:
     """Return the first base domain by name that is verified and allows subdomains."""
-    domains = [it for it in client.reader.domains() if it.verified and not it.exact]
+    domains = [it for it in client.reader.fetch_domains() if it.verified and not it.exact]
     if not domains:
-        raise invalid("the organisation has no verified base domain that allows subdomains")
+        raise make_invalid_error(
+            "the organisation has no verified base domain that allows subdomains"
+        )
     return min(domains, key=lambda it: it.base)
 
 
-def _label(name: str, stack_id: str) -> str:
+def _format_test_label(name: str, stack_id: str) -> str:
     """Return the niceId of a test resource, which is also the subdomain of a test host."""
     # Without the hyphen at the end, no stack takes it for one of its hosts.
-    return naming.prefix(name, stack_id).removesuffix("-").lower()
+    return naming.format_prefix(name, stack_id).removesuffix("-").lower()
 
 
-def _host_below(domain: BaseDomain, label: str) -> Wanted:
+def _build_test_host(domain: BaseDomain, label: str) -> Wanted:
     """Return the host `label` below a base domain, without targets and without a login."""
     return Wanted(
         host=f"{label}.{domain.base}",
@@ -171,7 +173,7 @@ def _host_below(domain: BaseDomain, label: str) -> Wanted:
     )
 
 
-def _tried(feature: str, work: Callable[[], None]) -> Result:
+def _run_feature_test(feature: str, work: Callable[[], None]) -> Result:
     """Run the test of one feature, and return whether it works, fails or could not be tried."""
     try:
         work()
@@ -180,7 +182,7 @@ def _tried(feature: str, work: Callable[[], None]) -> Result:
     except PangolinError as error:
         cause = error.__cause__ if isinstance(error, UnfinishedError) else error
         if isinstance(cause, NotInForceError):
-            return Result(feature, _differs(cause.gaps))
+            return Result(feature, _make_mismatch_error(cause.gaps))
         if feature in _OPTIONAL and (isinstance(cause, _LackingError) or lacks_action(cause)):
             return Result(feature, untried=str(error), is_lacking=True)
         return Result(feature, error)
@@ -192,11 +194,11 @@ def lacks_action(error: BaseException | None) -> bool:
     return isinstance(error, RejectedError) and error.kind is FailureClass.AUTH
 
 
-def _differs(how: str) -> PangolinError:
+def _make_mismatch_error(how: str) -> PangolinError:
     return PangolinError(f"Pangolin accepts it, but {how}")
 
 
-def _credentials(credential: str, _stamp: str) -> CredentialValue:
+def _generate_credential(credential: str, _stamp: str) -> CredentialValue:
     """Return a random value for a lock, which nobody ever learns."""
     if credential == "pincode":
         return CredentialValue(f"{secrets.randbelow(10**6):06}")
@@ -213,113 +215,113 @@ class _TestResource(ABC):
         self._id = NO_ID
 
     @abstractmethod
-    def features(self) -> Iterator[Result]:
+    def try_features(self) -> Iterator[Result]:
         """Create the resource, and try on it what its kind can have."""
 
     @abstractmethod
-    def _rows(self) -> list[PublicResource]:
+    def _fetch_own_rows(self) -> list[PublicResource]:
         """Return the resources that this test, or one that was killed, has made."""
 
-    def clear(self) -> None:
+    def delete_own_resources(self) -> None:
         """Delete the resources of the test, and verify that they are gone."""
-        rows = self._rows()
+        rows = self._fetch_own_rows()
         if not rows:
             return
         names_and_remedy = f"{', '.join(it.name for it in rows)}. Delete that in the dashboard"
         try:
             for row in rows:
-                self._delete(row.id)
+                self._delete_resource(row.id)
         except PangolinError as error:
             raise PangolinError(
                 f"{error}. Pangolin still has {names_and_remedy}", kind=error.kind
             ) from error
-        if self._rows():
-            raise _differs(f"it still has {names_and_remedy}")
+        if self._fetch_own_rows():
+            raise _make_mismatch_error(f"it still has {names_and_remedy}")
 
-    def _delete(self, number: ResourceId) -> None:
-        self._client.delete(number)
+    def _delete_resource(self, number: ResourceId) -> None:
+        self._client.delete_resource(number)
 
-    def _publish(self) -> ResourceId:
-        return self._client.create(self._wanted)
+    def _create_resource(self) -> ResourceId:
+        return self._client.create_resource(self._wanted)
 
-    def _write(self, live: Live, wanted: Wanted) -> None:
-        self._client.update(live, wanted)
+    def _update_resource(self, live: Live, wanted: Wanted) -> None:
+        self._client.update_resource(live, wanted)
 
-    def _create(self) -> None:
+    def _create_and_check(self) -> None:
         """Create the resource and check it. Its id is noted even if the create fails half-way."""
-        self.clear()  # what a killed run has left
+        self.delete_own_resources()  # what a killed run has left
         try:
-            self._id = self._publish()
+            self._id = self._create_resource()
         except UnfinishedError as error:
             self._id = error.resource
             raise
-        self._check(self._wanted)
+        self._check_readback(self._wanted)
 
     def _try_members(self, name: str, part: str) -> Result:
         """Try to grant access to one role or user and to revoke it; `part` is roles or users."""
 
-        def work() -> None:
+        def grant_and_revoke() -> None:
             ids: Sequence[object]
             if part == "roles":
-                ids = [it.id for it in self._reader.roles() if not it.admin]
+                ids = [it.id for it in self._reader.fetch_roles() if not it.admin]
             else:
-                ids = [it.id for it in self._reader.users()]
+                ids = [it.id for it in self._reader.fetch_users()]
             if not ids:
                 raise _UntriedError(f"the organisation has no {part} that can be named")
-            self._go_through({part: frozenset(ids[:1])}, {part: frozenset()})
+            self._write_and_check_states({part: frozenset(ids[:1])}, {part: frozenset()})
 
-        return _tried(name, work)
+        return _run_feature_test(name, grant_and_revoke)
 
     def _try_feature(self, name: str, *states: Fields) -> Result:
-        return _tried(name, lambda: self._go_through(*states))
+        return _run_feature_test(name, lambda: self._write_and_check_states(*states))
 
-    def _go_through(self, *states: Fields) -> None:
+    def _write_and_check_states(self, *states: Fields) -> None:
         """Update the resource to each state in turn, and check that Pangolin reads it back so."""
         for fields in states:
-            live = self._live(replace(self._wanted, **fields))
+            live = self._fetch_live(replace(self._wanted, **fields))
             # What an earlier feature has left must not fail this one.
             current_switches = {
-                "sso": live.flag(SSO) is not False,
-                "block": bool(live.flag(BLOCK)),
-                "enabled": live.flag(ENABLED) is not False,
+                "sso": live.get_flag(SSO) is not False,
+                "block": bool(live.get_flag(BLOCK)),
+                "enabled": live.get_flag(ENABLED) is not False,
             }
             wanted = replace(self._wanted, **{**current_switches, **fields})
-            self._write(live, wanted)
-            self._check(wanted)
+            self._update_resource(live, wanted)
+            self._check_readback(wanted)
             if "sso" in fields:
-                self._check_list(wanted)
+                self._check_listed_login(wanted)
 
-    def _live(self, wanted: Wanted) -> Live:
+    def _fetch_live(self, wanted: Wanted) -> Live:
         """Read the resource with the parts that `wanted` sets; raise if one cannot be read."""
-        live = private.of_either_kind(self._reader, self._id, wanted)
+        live = private.fetch_public_or_private(self._reader, self._id, wanted)
         if live is None:
             raise PangolinError(f"someone has deleted {wanted.host}. Run the test again")
         for error in live.unread.values():
             raise error
         return live
 
-    def _check_list(self, wanted: Wanted) -> None:
+    def _check_listed_login(self, wanted: Wanted) -> None:
         """Raise unless the list of resources shows the wanted `sso`.
 
         A run that has nothing to change reads the login from that list.
         """
-        if [row.sso for row in self._rows() if row.id == self._id] != [wanted.sso]:
-            raise _differs("its list of resources does not show that login")
+        if [row.sso for row in self._fetch_own_rows() if row.id == self._id] != [wanted.sso]:
+            raise _make_mismatch_error("its list of resources does not show that login")
 
-    def _check(self, wanted: Wanted) -> None:
+    def _check_readback(self, wanted: Wanted) -> None:
         """Read the resource back, and raise if it differs from `wanted` or hides its users."""
-        live = self._live(wanted)
+        live = self._fetch_live(wanted)
         problems = [
-            readback.unknown(live, wanted),
-            *(mismatch.text for mismatch in readback.gaps(live, wanted)),
-            *_header_and_option_gaps(live, wanted),
+            readback.describe_unknown_access(live, wanted),
+            *(mismatch.text for mismatch in readback.find_mismatches(live, wanted)),
+            *_compare_headers_and_options(live, wanted),
         ]
         if any(problems):
-            raise _differs(", ".join(filter(None, problems)))
+            raise _make_mismatch_error(", ".join(filter(None, problems)))
         if live.hides_users:
             raise RejectedError(
                 "pic cannot read back which users get in. Tick"
-                f' "{responses.label(reading.POLICY_ACTION)}" for the key',
+                f' "{responses.format_action_label(reading.POLICY_ACTION)}" for the key',
                 kind=FailureClass.AUTH,
             )
 
@@ -328,12 +330,12 @@ class _Host(_TestResource):
     """A public host without targets."""
 
     def __init__(self, client: Client, stack_id: str, domain: BaseDomain) -> None:
-        wanted = _host_below(domain, _label("self-test", stack_id))
-        super().__init__(client, replace(wanted, read_credential=_credentials))
+        wanted = _build_test_host(domain, _format_test_label("self-test", stack_id))
+        super().__init__(client, replace(wanted, read_credential=_generate_credential))
 
-    def features(self) -> Iterator[Result]:
+    def try_features(self) -> Iterator[Result]:
         """Create the host, and yield the result of setting and unsetting each feature on it."""
-        yield _tried("public host", self._begin)
+        yield _run_feature_test("public host", self._try_creation)
         if not self._id:
             return
         yield self._try_feature("login", {"sso": True}, {"sso": False}, {"sso": True})
@@ -353,7 +355,7 @@ class _Host(_TestResource):
                 {"credentials": {credential: ""}},
             )
         yield self._try_feature("headers", {"headers": ("X-Pic: test",)}, {"headers": ()})
-        yield _tried(RESPONSE_HEADERS, self._response_headers)
+        yield _run_feature_test(RESPONSE_HEADERS, self._try_response_headers)
         yield from (self._try_option(option) for option in OPTIONS if option.self_test)
 
     def _try_option(self, option: Option) -> Result:
@@ -365,20 +367,22 @@ class _Host(_TestResource):
         states = ({"pass_through": OptionValues({option: value})} for value in values)
         return self._try_feature(option.self_test, *states)
 
-    def _begin(self) -> None:
-        self._create()
-        self._check_list(self._wanted)
+    def _try_creation(self) -> None:
+        self._create_and_check()
+        self._check_listed_login(self._wanted)
 
-    def _response_headers(self) -> None:
+    def _try_response_headers(self) -> None:
         if not self._reader.dialect.response_headers:
             raise _LackingError("this Pangolin cannot set response headers: update it to 1.24")
-        self._go_through({"response_headers": ("X-Pic: test",)}, {"response_headers": ()})
+        self._write_and_check_states(
+            {"response_headers": ("X-Pic: test",)}, {"response_headers": ()}
+        )
 
-    def _rows(self) -> list[PublicResource]:
+    def _fetch_own_rows(self) -> list[PublicResource]:
         """Return the hosts of this test or a killed one: ours, with its label, without targets."""
         # A killed test may have chosen another base domain.
         label = self._wanted.nice_id
-        rows = [it for it in self._reader.resources(label) if it.host.startswith(f"{label}.")]
+        rows = [it for it in self._reader.fetch_resources(label) if it.host.startswith(f"{label}.")]
         return [it for it in rows if naming.is_ours(it, label) and not it.targets]
 
 
@@ -392,7 +396,7 @@ class _Port(_TestResource):
         protocol: str,
         is_spoken_for: Callable[[Port], bool],
     ) -> None:
-        label = _label(f"self-test-{protocol}", stack_id)
+        label = _format_test_label(f"self-test-{protocol}", stack_id)
         super().__init__(
             client,
             Wanted(host="", nice_id=label, domain_id="", subdomain=None, targets=(), sso=False),
@@ -401,37 +405,37 @@ class _Port(_TestResource):
         ports = (Port(protocol, number) for number in PORT_NUMBERS)
         self._ports = {it.name for it in ports if not is_spoken_for(it)}
 
-    def features(self) -> Iterator[Result]:
-        yield _tried(self._name, self._begin)
+    def try_features(self) -> Iterator[Result]:
+        yield _run_feature_test(self._name, self._try_creation_and_switch)
 
-    def _begin(self) -> None:
-        self._create()
-        self._go_through(*_OFF_AND_ON)
+    def _try_creation_and_switch(self) -> None:
+        self._create_and_check()
+        self._write_and_check_states(*_OFF_AND_ON)
 
-    def _publish(self) -> ResourceId:
+    def _create_resource(self) -> ResourceId:
         """Create a resource on a free port of `PORT_NUMBERS`, and return its id."""
-        free = sorted(self._ports - {it.host for it in self._reader.resources()})
+        free = sorted(self._ports - {it.host for it in self._reader.fetch_resources()})
         if not free:
             raise _UntriedError(
                 f"the ports {PORT_NUMBERS[0]} to {PORT_NUMBERS[-1]}, which the test uses, are all"
-                f" in {wording.setting('portPolicy')} or have a resource"
+                f" in {wording.name_setting('portPolicy')} or have a resource"
             )
         # By chance, so that the tests of two stacks seldom meet.
         self._wanted = replace(self._wanted, host=secrets.choice(free))
         try:
-            return super()._publish()
+            return super()._create_resource()
         except NoPortsError as error:
             raise _LackingError(
                 "this Pangolin does not allow TCP and UDP ports. Set flags.allow_raw_resources in"
                 " its config.yml"
             ) from error
 
-    def _rows(self) -> list[PublicResource]:
+    def _fetch_own_rows(self) -> list[PublicResource]:
         """Return the ports without targets that have this test's niceId, or are killed creates."""
         # A create that was killed has no marker yet, so only its number tells that it is ours.
         return [
             it
-            for it in self._reader.resources()
+            for it in self._reader.fetch_resources()
             if (it.nice_id == self._wanted.nice_id and not it.targets)
             or (it.host in self._ports and naming.is_unfinished(it))
         ]
@@ -441,29 +445,29 @@ class _Private(_TestResource):
     """A private host that leads nowhere."""
 
     def __init__(self, client: Client, stack_id: str, domain: BaseDomain) -> None:
-        wanted = _host_below(domain, _label("self-test-private", stack_id))
+        wanted = _build_test_host(domain, _format_test_label("self-test-private", stack_id))
         super().__init__(client, replace(wanted, sso=True, private=True))
 
-    def features(self) -> Iterator[Result]:
-        yield _tried(PRIVATE, self._begin)
+    def try_features(self) -> Iterator[Result]:
+        yield _run_feature_test(PRIVATE, self._try_creation_and_switches)
         if self._id:
             yield self._try_members(PRIVATE_ROLES, "roles")
             yield self._try_members(PRIVATE_USERS, "users")
 
-    def _begin(self) -> None:
-        self._create()
-        self._go_through(*_BLOCK_AND_LIFT, *_OFF_AND_ON)
+    def _try_creation_and_switches(self) -> None:
+        self._create_and_check()
+        self._write_and_check_states(*_BLOCK_AND_LIFT, *_OFF_AND_ON)
 
-    def _publish(self) -> ResourceId:
+    def _create_resource(self) -> ResourceId:
         """Create a private resource on a newt site, with a backend that does not exist."""
         # Only a newt checks health, and only a newt serves a private resource.
-        newts = [it.id for it in self._reader.sites() if it.checks]
+        newts = [it.id for it in self._reader.fetch_sites() if it.checks]
         if not newts:
             raise _LackingError("a private host needs a site of the kind newt: create one")
         nowhere = Backend(NOWHERE, 80, "http", site=min(newts))
         self._wanted = replace(self._wanted, targets=(nowhere,))
         try:
-            return private_writing.create(self._reader, self._wanted)
+            return private_writing.create_resource(self._reader, self._wanted)
         except NoRouteError as error:
             raise _LackingError(
                 "this Pangolin does not support private resources. Update Pangolin"
@@ -471,16 +475,16 @@ class _Private(_TestResource):
         except NotOfferedError as error:
             raise _LackingError(str(error)) from error
 
-    def _write(self, live: Live, wanted: Wanted) -> None:
-        private_writing.update(self._reader, live, wanted)
+    def _update_resource(self, live: Live, wanted: Wanted) -> None:
+        private_writing.update_resource(self._reader, live, wanted)
 
-    def _delete(self, number: ResourceId) -> None:
-        private_writing.delete(self._reader, number)
+    def _delete_resource(self, number: ResourceId) -> None:
+        private_writing.delete_resource(self._reader, number)
 
-    def _rows(self) -> list[PublicResource]:
+    def _fetch_own_rows(self) -> list[PublicResource]:
         """Return the private hosts that have this test's label and lead nowhere."""
         try:
-            rows = private.resources(self._reader)
+            rows = private.fetch_resources(self._reader)
         except PangolinError as error:
             # A create lists first, so a test that cannot list has made none.
             if not self._id and (lacks_action(error) or isinstance(error, NoRouteError)):
@@ -491,13 +495,13 @@ class _Private(_TestResource):
         return [it for it in ours if all(backend.ip == NOWHERE for backend in it.targets)]
 
 
-def _header_and_option_gaps(live: Live, wanted: Wanted) -> Iterator[str]:
+def _compare_headers_and_options(live: Live, wanted: Wanted) -> Iterator[str]:
     """Yield a phrase for each list of headers and each option that does not read back as set."""
     pairs = {
-        "headers": (wanted.headers, access.header_lines(live.fields.get("headers"))),
+        "headers": (wanted.headers, access.format_header_lines(live.fields.get("headers"))),
         parse.RESPONSE_HEADERS: (
             wanted.response_headers,
-            access.header_lines(live.fields.get(parse.RESPONSE_HEADERS)),
+            access.format_header_lines(live.fields.get(parse.RESPONSE_HEADERS)),
         ),
         **{
             it.field: (value, live.fields.get(it.field))

@@ -21,11 +21,11 @@ from ipaddress import IPv6Address
 from typing import TypeVar
 
 from pic.core.json_values import Raw
-from pic.model.access import header_rows
+from pic.model.access import build_header_rows
 from pic.model.backends import Backend
 from pic.model.pass_through import SSO_PROVIDER
 from pic.targets.pangolin_api.client import credentials, naming, parse, rules, targets
-from pic.targets.pangolin_api.client.errors import invalid
+from pic.targets.pangolin_api.client.errors import make_invalid_error
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,
@@ -91,7 +91,7 @@ class Steps:
         return (*self.tighten, *self.new, *self.old, *self.loosen, *self.reopen, *self.provider)
 
 
-def problems(wanted: Wanted) -> tuple[str, ...]:
+def list_problems(wanted: Wanted) -> tuple[str, ...]:
     """Return why a resource must not be sent: Pangolin would accept it, and serve something else.
 
     Pangolin does not escape a path, so a backtick in one ends the rule and can add another host. It
@@ -102,10 +102,10 @@ def problems(wanted: Wanted) -> tuple[str, ...]:
         if is_protected:
             return ("a port has no login and no rules, so nothing would protect it",)
         wanted = replace(wanted, targets=tuple(replace(it, method="http") for it in wanted.targets))
-    return tuple(problem for backend in wanted.targets for problem in _target_problems(backend))
+    return tuple(problem for backend in wanted.targets for problem in _check_backend(backend))
 
 
-def of_port(wanted: Wanted) -> Wanted:
+def without_http_fields(wanted: Wanted) -> Wanted:
     """Return a port's resource without the fields that only HTTP hosts have.
 
     A port has no block, so a blocked port is disabled. Its options are dropped too, because
@@ -124,7 +124,7 @@ def of_port(wanted: Wanted) -> Wanted:
     )
 
 
-def _target_problems(backend: Backend) -> Iterator[str]:
+def _check_backend(backend: Backend) -> Iterator[str]:
     """Yield each reason why Pangolin would not serve a backend as it is meant."""
     where = f"target {backend.ip}:{backend.port}"
     for name, value in (("path", backend.path), ("rewrite path", backend.rewrite)):
@@ -150,39 +150,39 @@ def _is_ipv6(text: str) -> bool:
     return True
 
 
-def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
+def plan_update(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
     """Return the requests that make a live resource the wanted one; none if nothing differs.
 
     Raises:
         PangolinError: This Pangolin does not have a field that is needed.
     """
-    rules.check(wanted.rules or (), dialect.matches)
-    change = targets.compare(live.targets, wanted.targets, dialect.backend)
+    rules.require_supported_matches(wanted.rules or (), dialect.matches)
+    change = targets.compute_changes(live.targets, wanted.targets, dialect.backend)
     moves = bool(change.creates or change.updates or change.deletes)
     access = _AccessChange(live, wanted, moves=moves)
-    neutral = _neutral_fields(live, wanted, dialect)
+    neutral = _build_neutral_fields(live, wanted, dialect)
     reopen: list[WriteStep] = []
     neutral.pop(SSO_PROVIDER.field, None)
     if access.needs_block and not wanted.block:
         access = _AccessChange(live, replace(wanted, block=True), moves=moves)
-        reopen = _update_steps({BLOCK: False, "name": wanted.host})
+        reopen = _build_update_steps({BLOCK: False, "name": wanted.host})
         neutral.pop("name", None)
-    tighten = access.tighten()
-    loosen = access.loosen()
-    if reopen and not live.flag(BLOCK):
-        tighten = _with_fields(tighten, {"name": naming.changing(wanted.host)})
+    tighten = access.plan_tightening()
+    loosen = access.plan_loosening()
+    if reopen and not live.get_flag(BLOCK):
+        tighten = _with_fields(tighten, {"name": naming.format_temporary_block_name(wanted.host)})
     if not live.targets:
-        tighten = _merged([*tighten, *loosen])
+        tighten = _merge_updates([*tighten, *loosen])
         loosen = []
     closes = bool(tighten)
-    tighten, loosen = _with_neutral(tighten, loosen, neutral)
-    for body in _update_bodies([*tighten, *loosen]):
+    tighten, loosen = _with_neutral_fields(tighten, loosen, neutral)
+    for body in _list_update_bodies([*tighten, *loosen]):
         _refuse_unknown_fields(body, dialect.update, "a resource")
     for body in [*change.creates, *(body for _, body in change.updates)]:
         _refuse_unknown_fields(body, dialect.backend, "a target")
     return Steps(
         tighten=tuple(tighten),
-        new=tuple(_new_targets(change)),
+        new=tuple(_build_backend_steps(change)),
         old=tuple(
             WriteStep("DELETE", f"/target/{backend_id}", "deleteTarget")
             for backend_id in change.deletes
@@ -192,7 +192,7 @@ def plan(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
         closes=closes,
         is_blocked=access.needs_block,
         reopen=tuple(reopen),
-        provider=tuple(_provider_steps(live, wanted)),
+        provider=tuple(_build_provider_steps(live, wanted)),
     )
 
 
@@ -202,15 +202,15 @@ def leaves_a_backend(live: Live, wanted: Wanted) -> bool:
     return any(it.fields.get("ip") not in addresses for it in live.targets)
 
 
-def protection(live: Live, wanted: Wanted) -> Raw:
+def build_protection_fields(live: Live, wanted: Wanted) -> Raw:
     """Return the fields that block, disable or first protect a host, if it still lacks them.
 
     After an update has failed, they are sent alone, so that no other field can make them fail.
     """
     fields: dict[str, object] = {}
-    if wanted.block and not live.flag(BLOCK):
+    if wanted.block and not live.get_flag(BLOCK):
         fields[BLOCK] = True
-    if not wanted.enabled and live.flag(ENABLED) is not False:
+    if not wanted.enabled and live.get_flag(ENABLED) is not False:
         fields[ENABLED] = False
     if (wanted.sso or wanted.emails) and not live.in_force.has_login and live.policy is None:
         login_switch = SSO if wanted.sso else WHITELIST
@@ -218,7 +218,7 @@ def protection(live: Live, wanted: Wanted) -> Raw:
     return fields
 
 
-def _new_targets(change: targets.BackendChanges) -> Iterator[WriteStep]:
+def _build_backend_steps(change: targets.BackendChanges) -> Iterator[WriteStep]:
     """Yield the requests that create targets, and then those that update targets."""
     for body in change.creates:
         yield WriteStep("PUT", "/target", "createTarget", body)
@@ -226,16 +226,16 @@ def _new_targets(change: targets.BackendChanges) -> Iterator[WriteStep]:
         yield WriteStep("POST", f"/target/{backend_id}", "updateTarget", body)
 
 
-def _update_steps(fields: Raw) -> list[WriteStep]:
+def _build_update_steps(fields: Raw) -> list[WriteStep]:
     """Return a list with the request that sets fields of the resource; empty for no fields."""
     return [WriteStep("POST", "", "updateResource", fields)] if fields else []
 
 
-def _update_bodies(steps: Iterable[WriteStep]) -> list[Raw]:
+def _list_update_bodies(steps: Iterable[WriteStep]) -> list[Raw]:
     return [step.body or {} for step in steps if step.action == "updateResource"]
 
 
-def _merged(steps: list[WriteStep]) -> list[WriteStep]:
+def _merge_updates(steps: list[WriteStep]) -> list[WriteStep]:
     """Return the steps with all updates merged into one, for a resource that has no targets.
 
     Such a resource is not public, so the order of tightening and loosening does not matter.
@@ -244,24 +244,24 @@ def _merged(steps: list[WriteStep]) -> list[WriteStep]:
     whitelist. The rules that go come before it, because `applyRules` would wake them.
     """
     fields: dict[str, object] = {}
-    for body in _update_bodies(steps):
+    for body in _list_update_bodies(steps):
         fields.update(body)
     early_actions = {"deleteResourceRule"}
     if fields.get(WHITELIST) is False:
         early_actions.add("setResourceWhitelist")
     early_steps = [step for step in steps if step.action in early_actions]
     others = [step for step in steps if step.action != "updateResource" and step not in early_steps]
-    return [*early_steps, *_update_steps(fields), *others]
+    return [*early_steps, *_build_update_steps(fields), *others]
 
 
-def _with_neutral(
+def _with_neutral_fields(
     tighten: list[WriteStep], loosen: list[WriteStep], neutral: Raw
 ) -> tuple[list[WriteStep], list[WriteStep]]:
     """Return `tighten` and `loosen`, with the fields that do not affect access in one of them.
 
     Where possible, the fields go into an update that is sent anyway, which saves a request.
     """
-    if _update_bodies(loosen) and not _update_bodies(tighten):
+    if _list_update_bodies(loosen) and not _list_update_bodies(tighten):
         return tighten, _with_fields(loosen, neutral)
     return _with_fields(tighten, neutral), loosen
 
@@ -274,11 +274,11 @@ def _with_fields(steps: list[WriteStep], fields: Raw) -> list[WriteStep]:
     for at, step in enumerate(steps):
         if step.action == "updateResource":
             body = {**fields, **(step.body or {})}
-            return [*steps[:at], *_update_steps(body), *steps[at + 1 :]]
-    return [*_update_steps(fields), *steps]
+            return [*steps[:at], *_build_update_steps(body), *steps[at + 1 :]]
+    return [*_build_update_steps(fields), *steps]
 
 
-def _neutral_fields(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, object]:
+def _build_neutral_fields(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, object]:
     """Return the changed fields that do not decide who passes, such as name, host and headers."""
     fields: dict[str, object] = {"niceId": wanted.nice_id, "name": wanted.host}
     if wanted.ssl is not None:
@@ -286,20 +286,20 @@ def _neutral_fields(live: Live, wanted: Wanted, dialect: Dialect) -> dict[str, o
     for option, value in wanted.pass_through.items():
         fields[option.field] = option.type.to_pangolin(value)
     if wanted.headers is not None:
-        fields[parse.HEADERS] = header_rows(wanted.headers) or None
+        fields[parse.HEADERS] = build_header_rows(wanted.headers) or None
     if wanted.response_headers is not None:
-        fields[parse.RESPONSE_HEADERS] = header_rows(wanted.response_headers) or None
-    changed = _changed(live, fields)
+        fields[parse.RESPONSE_HEADERS] = build_header_rows(wanted.response_headers) or None
+    changed = _select_changed_fields(live, fields)
     if _is_suspended(live):
         del changed["name"]  # it says who has disabled the host, so it changes with that
     if parse.HEADERS in changed and parse.REQUEST_HEADERS in dialect.update:
         changed[parse.REQUEST_HEADERS] = changed.pop(parse.HEADERS)
     if live.host != wanted.host:
-        changed |= _address_fields(wanted)
+        changed |= _build_address_fields(wanted)
     return changed
 
 
-def _address_fields(wanted: Wanted) -> Raw:
+def _build_address_fields(wanted: Wanted) -> Raw:
     """Return the fields that move a resource to the wanted host or port."""
     if wanted.port:
         return {"proxyPort": wanted.port.number}
@@ -307,21 +307,23 @@ def _address_fields(wanted: Wanted) -> Raw:
     return {"subdomain": wanted.subdomain, "domainId": wanted.domain_id}
 
 
-def _provider_steps(live: Live, wanted: Wanted) -> list[WriteStep]:
+def _build_provider_steps(live: Live, wanted: Wanted) -> list[WriteStep]:
     """Return the request that changes the identity provider; none if that stays."""
     provider_id = wanted.pass_through.get(SSO_PROVIDER)
     if provider_id is None:
         return []
     fields = {SSO_PROVIDER.field: int(provider_id) if provider_id else None}
-    return _update_steps(_changed(live, fields))
+    return _build_update_steps(_select_changed_fields(live, fields))
 
 
 def _is_suspended(live: Live) -> bool:
     """Say whether pic itself has disabled the host after a failed change, as its name shows."""
-    return live.flag(ENABLED) is False and live.fields.get("name") == naming.suspended(live.host)
+    return live.get_flag(ENABLED) is False and live.fields.get(
+        "name"
+    ) == naming.format_suspended_name(live.host)
 
 
-def _changed(live: Live, fields: Mapping[str, object]) -> dict[str, object]:
+def _select_changed_fields(live: Live, fields: Mapping[str, object]) -> dict[str, object]:
     """Return those of `fields` whose values differ from the live ones."""
     # An empty text and null are the same for Pangolin.
     return {
@@ -335,25 +337,25 @@ def _refuse_unknown_fields(body: Raw, fields: frozenset[str], what: str) -> None
     """Raise if a body has a field that is not among the `fields` that this Pangolin has."""
     unknown = sorted(body.keys() - fields)
     if unknown:
-        raise invalid(
+        raise make_invalid_error(
             f"this Pangolin does not support {', '.join(unknown)} of {what}. Update Pangolin, or"
             " remove the annotation that needs it"
         )
 
 
-def _is_on(live: Live, switch: str, wanted: object) -> bool:
+def _is_switch_on(live: Live, switch: str, wanted: object) -> bool:
     """Say whether a switch of the live resource is on.
 
     An unknown switch counts as the opposite of what is wanted, so that it is sent. If `wanted` is
     None, pic does not set the switch, and an unknown one counts as off.
     """
-    known = live.flag(switch)
+    known = live.get_flag(switch)
     if known is not None:
         return known
     return wanted is not None and not wanted
 
 
-def _login_switches(*, sso: bool, whitelist: bool) -> set[str]:
+def _list_login_switches(*, sso: bool, whitelist: bool) -> set[str]:
     """Return the names of those of the two login switches that are on."""
     switches: set[str] = set()
     if sso:
@@ -363,7 +365,7 @@ def _login_switches(*, sso: bool, whitelist: bool) -> set[str]:
     return switches
 
 
-def _switch_fields(start: set[str], end: set[str]) -> dict[str, object]:
+def _build_switch_fields(start: set[str], end: set[str]) -> dict[str, object]:
     """Return the fields that change the login switches that are on from `start` to `end`."""
     return {name: name in end for name in (SSO, WHITELIST) if (name in start) != (name in end)}
 
@@ -382,16 +384,16 @@ class _AccessChange:
         """Decide the phases; `moves` says whether any target is created, updated or deleted."""
         self._live = live
         self._wanted = wanted
-        self._is_ruled = _is_on(live, RULED, wanted.rules)
-        has_whitelist = _is_on(live, WHITELIST, wanted.emails)
+        self._is_ruled = _is_switch_on(live, RULED, wanted.rules)
+        has_whitelist = _is_switch_on(live, WHITELIST, wanted.emails)
         wants_whitelist = has_whitelist if wanted.emails is None else bool(wanted.emails)
-        has_sso = _is_on(live, SSO, wanted.sso)
-        self._logins_before = _login_switches(sso=has_sso, whitelist=has_whitelist)
-        self._logins_after = _login_switches(sso=wanted.sso, whitelist=wants_whitelist)
-        credential_change = credentials.compare(live, wanted)
+        has_sso = _is_switch_on(live, SSO, wanted.sso)
+        self._logins_before = _list_login_switches(sso=has_sso, whitelist=has_whitelist)
+        self._logins_after = _list_login_switches(sso=wanted.sso, whitelist=wants_whitelist)
+        credential_change = credentials.compute_change(live, wanted)
         policy_before = replace(live.in_force, sso=has_sso, emails=() if has_whitelist else None)
         self._had_login = policy_before.has_login
-        will_have_login = wanted.declared.filled_from(policy_before).has_login
+        will_have_login = wanted.declared.with_unmanaged_from(policy_before).has_login
         staying_logins = self._logins_before & self._logins_after
         keeps_a_method = bool(staying_logins or credential_change.staying)
         replaces_login = self._had_login and will_have_login and not keeps_a_method
@@ -400,7 +402,9 @@ class _AccessChange:
         is_risky_move = gains_or_loses_login and leaves_a_backend(live, wanted)
         changes_credentials = bool(credential_change.going or credential_change.coming)
         credentials_need_block = changes_credentials and (replaces_login or is_risky_move)
-        has_leftover_block = live.fields.get("name") == naming.changing(wanted.host)
+        has_leftover_block = live.fields.get("name") == naming.format_temporary_block_name(
+            wanted.host
+        )
         self.needs_block = bool(live.targets) and (credentials_need_block or has_leftover_block)
         # The locks that come and go before the targets change; the others do so afterwards.
         self._credentials = credential_change
@@ -431,33 +435,35 @@ class _AccessChange:
             live_rules, wanted.rules or (), logins, is_ruled=self._is_ruled
         )
 
-    def tighten(self) -> list[WriteStep]:
+    def plan_tightening(self) -> list[WriteStep]:
         """Return the requests that are sent before the targets change, and admit fewer visitors."""
-        fields = _switch_fields(self._logins_before, self._logins_between)
+        fields = _build_switch_fields(self._logins_before, self._logins_between)
         if self._wanted.block or (WHITELIST in fields and self._has_old_emails()):
-            fields |= _changed(self._live, {"blockAccess": True})
-        if not self._wanted.enabled and self._live.flag(ENABLED) is not False:
+            fields |= _select_changed_fields(self._live, {"blockAccess": True})
+        if not self._wanted.enabled and self._live.get_flag(ENABLED) is not False:
             fields["enabled"] = False
         if self._starts_rules() and self._has_closing_rule():
             fields["applyRules"] = True
         return [
-            *_lock_steps(
+            *_build_credential_steps(
                 coming=self._early_credentials.coming, going=self._early_credentials.going
             ),
-            *self._rules_closing(),
-            *_update_steps(fields),
-            *_email_steps(self._live.emails, self._emails_between()),
-            *self._member_steps(before=True),
+            *self._build_closing_rule_steps(),
+            *_build_update_steps(fields),
+            *_build_email_steps(self._live.emails, self._compute_interim_emails()),
+            *self._build_member_steps(before=True),
         ]
 
-    def loosen(self) -> list[WriteStep]:
+    def plan_loosening(self) -> list[WriteStep]:
         """Return the requests that are sent after the targets change, and admit more visitors."""
-        whitelist_fields = self._late_whitelist()
-        fields = _switch_fields(self._logins_between | whitelist_fields.keys(), self._logins_after)
-        was_blocked = self._live.flag(BLOCK) is not False or self._has_old_emails()
+        whitelist_fields = self._build_late_whitelist_fields()
+        fields = _build_switch_fields(
+            self._logins_between | whitelist_fields.keys(), self._logins_after
+        )
+        was_blocked = self._live.get_flag(BLOCK) is not False or self._has_old_emails()
         if was_blocked and not self._wanted.block:
             fields["blockAccess"] = False
-        if self._wanted.enabled and not self._live.flag(ENABLED):
+        if self._wanted.enabled and not self._live.get_flag(ENABLED):
             fields["enabled"] = True
             if _is_suspended(self._live):
                 fields["name"] = self._wanted.host
@@ -466,16 +472,16 @@ class _AccessChange:
         if self._is_ruled and self._wanted.rules == ():
             fields["applyRules"] = False
         return [
-            *self._member_steps(before=False),
-            *_update_steps(whitelist_fields),
-            *_email_steps(self._emails_between(), self._emails_after()),
-            *self._late_locks(),
-            *self._rules_opening(),
-            *_update_steps(fields),
-            *self._rules_last(),
+            *self._build_member_steps(before=False),
+            *_build_update_steps(whitelist_fields),
+            *_build_email_steps(self._compute_interim_emails(), self._compute_final_emails()),
+            *self._build_late_credential_steps(),
+            *self._build_opening_rule_steps(),
+            *_build_update_steps(fields),
+            *self._build_last_rule_steps(),
         ]
 
-    def _late_whitelist(self) -> dict[str, object]:
+    def _build_late_whitelist_fields(self) -> dict[str, object]:
         """Return the fields that switch the whitelist on, if that happens after the targets change.
 
         Its emails can only be set afterwards, so a block keeps out the old ones until then.
@@ -487,12 +493,12 @@ class _AccessChange:
                 fields["blockAccess"] = True
         return fields
 
-    def _late_locks(self) -> list[WriteStep]:
+    def _build_late_credential_steps(self) -> list[WriteStep]:
         """Return the requests for the changes of locks that `tighten` has not made."""
         coming = self._credentials.coming - self._early_credentials.coming
         # To set a lock replaces its old value, so a lock that comes needs no removal.
         going = self._credentials.going - self._early_credentials.going - self._credentials.coming
-        return _lock_steps(coming, going)
+        return _build_credential_steps(coming, going)
 
     # Emails. Pangolin accepts them only while the whitelist is on, and keeps them while it is off.
 
@@ -502,10 +508,10 @@ class _AccessChange:
         Where all visitors pass before, the emails are replaced before the targets change.
         """
         begins = WHITELIST in self._logins_after - self._logins_before and self._had_login
-        allowed = self._emails_wanted() if SSO in self._logins_after else frozenset()
+        allowed = self._compute_admitted_emails() if SSO in self._logins_after else frozenset()
         return begins and bool(self._live.emails - allowed)
 
-    def _emails_between(self) -> frozenset[str]:
+    def _compute_interim_emails(self) -> frozenset[str]:
         """Return the emails that Pangolin stores after `tighten`, while the targets change.
 
         A whitelist that stays on keeps only the emails that are still wanted. One that is the
@@ -515,16 +521,16 @@ class _AccessChange:
         if WHITELIST not in self._logins_between or not self._logins_after:
             return live
         if WHITELIST in self._logins_before:
-            return live & self._emails_wanted()
-        return live if self._had_login else self._emails_wanted()
+            return live & self._compute_admitted_emails()
+        return live if self._had_login else self._compute_admitted_emails()
 
-    def _emails_after(self) -> frozenset[str]:
+    def _compute_final_emails(self) -> frozenset[str]:
         """Return the emails that Pangolin stores in the end, even if the whitelist is off then."""
         if WHITELIST in self._logins_after:
-            return self._emails_wanted()
-        return self._emails_between()
+            return self._compute_admitted_emails()
+        return self._compute_interim_emails()
 
-    def _emails_wanted(self) -> frozenset[str]:
+    def _compute_admitted_emails(self) -> frozenset[str]:
         """Return whom the whitelist lets pass in the end."""
         if WHITELIST not in self._logins_after:
             return frozenset()
@@ -532,10 +538,10 @@ class _AccessChange:
 
     # Roles and users
 
-    def _member_steps(self, *, before: bool) -> list[WriteStep]:
+    def _build_member_steps(self, *, before: bool) -> list[WriteStep]:
         """Return the requests for roles and users: removals if `before`, else additions."""
-        roles = _members_to_send(self._live.roles, self._wanted.roles, before=before)
-        users = _members_to_send(self._live.users, self._wanted.users, before=before)
+        roles = _choose_members_to_send(self._live.roles, self._wanted.roles, before=before)
+        users = _choose_members_to_send(self._live.users, self._wanted.users, before=before)
         if self._live.hides_users:
             # Only the whole wanted list, sent early, removes users whom pic cannot see.
             users = self._wanted.users if before else None
@@ -558,30 +564,30 @@ class _AccessChange:
     def _has_closing_rule(self) -> bool:
         return any(rule.action != "ACCEPT" for rule in self._wanted.rules or ())
 
-    def _rules_closing(self) -> list[WriteStep]:
+    def _build_closing_rule_steps(self) -> list[WriteStep]:
         """Return the requests that create and delete rules before the targets change."""
         steps: list[WriteStep] = []
         for batch in self._rules.closing:
-            steps += [_create_rule_step(rule) for rule in batch.new]
-            steps += [_delete_rule_step(rule_id) for rule_id in batch.old]
+            steps += [_build_rule_creation(rule) for rule in batch.new]
+            steps += [_build_rule_deletion(rule_id) for rule_id in batch.old]
         return steps
 
-    def _rules_opening(self) -> list[WriteStep]:
+    def _build_opening_rule_steps(self) -> list[WriteStep]:
         """Return the requests that create rules after the targets have changed."""
-        return [_create_rule_step(rule) for rule in self._rules.opening]
+        return [_build_rule_creation(rule) for rule in self._rules.opening]
 
-    def _rules_last(self) -> list[WriteStep]:
+    def _build_last_rule_steps(self) -> list[WriteStep]:
         """Return the requests that delete rules at the end of `loosen`."""
-        return [_delete_rule_step(rule_id) for rule_id in self._rules.last]
+        return [_build_rule_deletion(rule_id) for rule_id in self._rules.last]
 
 
-def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[WriteStep]:
+def _build_credential_steps(coming: Iterable[str], going: Iterable[str]) -> list[WriteStep]:
     """Return the requests that set the `coming` locks, and then remove the `going` ones.
 
     A step that sets a lock has no body. The secret value is added only when it is sent.
     """
 
-    def step(name: str, body: Raw | None) -> WriteStep:
+    def build_step(name: str, body: Raw | None) -> WriteStep:
         return WriteStep(
             method="POST",
             path=credentials.ROUTES[name].path,
@@ -591,23 +597,23 @@ def _lock_steps(coming: Iterable[str], going: Iterable[str]) -> list[WriteStep]:
         )
 
     return [
-        *(step(name, None) for name in sorted(coming)),
-        *(step(name, credentials.body(name, None)) for name in sorted(going)),
+        *(build_step(name, None) for name in sorted(coming)),
+        *(build_step(name, credentials.build_body(name, None)) for name in sorted(going)),
     ]
 
 
-def _email_steps(start: frozenset[str], end: frozenset[str]) -> list[WriteStep]:
+def _build_email_steps(start: frozenset[str], end: frozenset[str]) -> list[WriteStep]:
     """Return the request that changes the whitelist from `start` to `end`; none if equal."""
     if start == end:
         return []
     return [WriteStep("POST", "/whitelist", "setResourceWhitelist", {"emails": sorted(end)})]
 
 
-def _delete_rule_step(rule_id: int) -> WriteStep:
+def _build_rule_deletion(rule_id: int) -> WriteStep:
     return WriteStep("DELETE", f"/rule/{rule_id}", "deleteResourceRule")
 
 
-def _members_to_send(
+def _choose_members_to_send(
     live: frozenset[Member], wanted: frozenset[Member] | None, *, before: bool
 ) -> frozenset[Member] | None:
     """Return the list of roles or users to send in one phase; None if no request is needed.
@@ -623,7 +629,7 @@ def _members_to_send(
     return wanted if wanted != staying else None
 
 
-def _create_rule_step(rule: PangolinRule) -> WriteStep:
+def _build_rule_creation(rule: PangolinRule) -> WriteStep:
     body = {
         "action": rule.action,
         "match": rule.match,

@@ -10,7 +10,7 @@ to a target's health check, which newt, the tunnel client, runs.
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from pic.core.json_values import Raw, integer, text
+from pic.core.json_values import Raw, as_int, as_str
 from pic.model import backends
 from pic.model.backends import CHECK_UNKNOWN, Backend, HealthCheck
 from pic.targets.pangolin_api.client.model import LiveBackend
@@ -40,7 +40,7 @@ class BackendChanges:
     wait_for_health: bool = False
 
 
-def compare(
+def compute_changes(
     live: Sequence[LiveBackend], wanted: Sequence[Backend], fields: frozenset[str]
 ) -> BackendChanges:
     """Return the changes from live targets to wanted ones.
@@ -58,7 +58,7 @@ def compare(
     creates: list[Raw] = []
     updates: list[tuple[int, Raw]] = []
     for backend in dict.fromkeys(wanted):
-        body = _body(backend)
+        body = _build_body(backend)
         match = next((row for row in unmatched if _can_update_in_place(row.fields, body)), None)
         live_fields: Raw = match.fields if match else {}
         # A body that does not mention the check leaves the live one as it is.
@@ -70,8 +70,11 @@ def compare(
             continue
         unmatched.remove(match)
         if _has_check(match.fields, backend.health):
-            body = _body(replace(backend, health=None))
-        if any(_value(match.fields, name) != (value or None) for name, value in body.items()):
+            body = _build_body(replace(backend, health=None))
+        if any(
+            _get_normalised_field(match.fields, name) != (value or None)
+            for name, value in body.items()
+        ):
             kept = {name: match.fields[name] for name in fields & match.fields.keys()}
             updates.append((match.id, {**kept, **body}))
     deletes = tuple(row.id for row in unmatched)
@@ -89,7 +92,7 @@ def _has_check(fields: Raw, wanted: HealthCheck | None) -> bool:
     A check has parts that a plan cannot say, such as its host name, and writing it resets them.
     That matters most for a host whose change awaits approval, which is planned as it is read.
     """
-    if wanted is None or not wanted.is_met_by(backend_of(fields).health):
+    if wanted is None or not wanted.is_met_by(decode_backend(fields).health):
         return False
     # Pangolin never runs a check that lacks one of these.
     needed = ["hcHostname", "hcPort"]
@@ -105,82 +108,84 @@ def _can_update_in_place(fields: Raw, body: Raw) -> bool:
     target is another one.
     """
     begins_check = body.get("hcEnabled") is True and fields.get("hcEnabled") is not True
-    return _key(fields) == _key(body) and not begins_check
+    return _make_identity_key(fields) == _make_identity_key(body) and not begins_check
 
 
-def _key(fields: Raw) -> tuple[object, ...]:
+def _make_identity_key(fields: Raw) -> tuple[object, ...]:
     """Return what identifies a target: its site, address, method and path."""
-    return tuple(_value(fields, name) for name in _KEY)
+    return tuple(_get_normalised_field(fields, name) for name in _KEY)
 
 
-def _value(fields: Raw, name: str) -> object:
+def _get_normalised_field(fields: Raw, name: str) -> object:
     # For Pangolin, an empty text or false is the same as null.
     return fields.get(name) or None
 
 
-def _body(backend: Backend) -> Raw:
+def _build_body(backend: Backend) -> Raw:
     """Return the body of a request. It names each unset field too, to reset the live one."""
     return {
         "siteId": backend.site,
         "enabled": backend.enabled,
         **dict.fromkeys(backends.ROUTE_KEYS),
         "priority": DEFAULT_PRIORITY,
-        **backends.route_json(backend),
-        **(_health_fields(backend, backend.health) if backend.health else {}),
+        **backends.serialise_route(backend),
+        **(_build_health_fields(backend, backend.health) if backend.health else {}),
     }
 
 
-def backend_of(fields: Raw) -> Backend:
+def decode_backend(fields: Raw) -> Backend:
     """Return the backend that a live target is."""
     # Pangolin strips a prefix with an empty replacement as it does with `/`, but not with null.
     if fields.get("rewritePathType") == "stripPrefix" and fields.get("rewritePath") == "":
         fields = {**fields, "rewritePath": "/"}
     if fields.get("hcEnabled") is not True:
         return backends.from_json(fields, None)
-    return backends.from_json(fields, health_of(fields) if is_checked(fields) else CHECK_UNKNOWN)
+    return backends.from_json(
+        fields, decode_health_check(fields) if is_checked(fields) else CHECK_UNKNOWN
+    )
 
 
-def health_of(fields: Raw) -> HealthCheck:
+def decode_health_check(fields: Raw) -> HealthCheck:
     """Return the health check of a live target for which `is_checked` is true."""
-    checked_port = integer(fields.get("hcPort"))
-    interval = integer(fields.get("hcInterval"))
-    port = None if checked_port == integer(fields.get("port")) else checked_port
+    checked_port = as_int(fields.get("hcPort"))
+    interval = as_int(fields.get("hcInterval"))
+    port = None if checked_port == as_int(fields.get("port")) else checked_port
     if _is_tcp_check(fields):
         return HealthCheck(interval=interval, port=port, mode="tcp")
-    path = text(fields.get("hcPath")) or "/"
-    status = integer(fields.get("hcStatus"))
+    path = as_str(fields.get("hcPath")) or "/"
+    status = as_int(fields.get("hcStatus"))
     return HealthCheck(path, interval, port, status=status)
 
 
 def has_own_request(fields: Raw) -> bool:
     """Say whether a live check has a method, scheme or host name that pic would overwrite."""
-    backend = backend_of(fields)
+    backend = decode_backend(fields)
     if not backend.health:
         return False
-    body = _health_fields(backend, backend.health)
+    body = _build_health_fields(backend, backend.health)
     names = ("hcHostname",) if _is_tcp_check(fields) else ("hcHostname", "hcScheme", "hcMethod")
-    return any(_value(fields, name) not in (None, body[name]) for name in names)
+    return any(_get_normalised_field(fields, name) not in (None, body[name]) for name in names)
 
 
-def vital_parts(fields: Raw) -> list[str]:
+def list_vital_check_parts(fields: Raw) -> list[str]:
     """Return the parts of a live check that no annotation can say, and without which it may fail.
 
     Pangolin takes a target out of its pool if the check fails.
     """
     if not is_checked(fields):
         return []
-    address = text(fields.get("ip")).lower()
-    timeout = integer(fields.get("hcTimeout")) or _DEFAULT_TIMEOUT
+    address = as_str(fields.get("ip")).lower()
+    timeout = as_int(fields.get("hcTimeout")) or _DEFAULT_TIMEOUT
     parts = {
-        "host name": text(fields.get("hcHostname")).lower() not in ("", address),
+        "host name": as_str(fields.get("hcHostname")).lower() not in ("", address),
         "long timeout": timeout > _DEFAULT_TIMEOUT,
     }
     if fields.get("hcMode") != "tcp":
         scheme = "https" if fields.get("method") == "https" else "http"
-        expects_redirect = text(fields.get("hcStatus")).startswith("3")
+        expects_redirect = as_str(fields.get("hcStatus")).startswith("3")
         parts |= {
-            "scheme": (text(fields.get("hcScheme")) or "http") != scheme,
-            "method": text(fields.get("hcMethod")) not in ("", "GET", "HEAD"),
+            "scheme": (as_str(fields.get("hcScheme")) or "http") != scheme,
+            "method": as_str(fields.get("hcMethod")) not in ("", "GET", "HEAD"),
             "headers": fields.get("hcHeaders") not in (None, "", "[]", []),
             "TLS server name": bool(fields.get("hcTlsServerName")),
             "expected redirect": expects_redirect and not fields.get("hcFollowRedirects"),
@@ -188,7 +193,7 @@ def vital_parts(fields: Raw) -> list[str]:
     return [part for part, has_it in parts.items() if has_it]
 
 
-def _health_fields(backend: Backend, health: HealthCheck) -> Raw:
+def _build_health_fields(backend: Backend, health: HealthCheck) -> Raw:
     """Return the fields of a request that set the health check of a target, or switch it off."""
     if not health.enabled:
         return {"hcEnabled": False}
@@ -198,7 +203,7 @@ def _health_fields(backend: Backend, health: HealthCheck) -> Raw:
     if health.mode == "tcp":
         mode = "tcp"
     else:
-        mode = _check_mode(backend.method, on_own_port=port == backend.port)
+        mode = _choose_check_mode(backend.method, on_own_port=port == backend.port)
     return {
         "hcEnabled": True,
         "hcPath": None if health.mode == "tcp" else health.path,
@@ -212,7 +217,7 @@ def _health_fields(backend: Backend, health: HealthCheck) -> Raw:
     }
 
 
-def _check_mode(method: object, *, on_own_port: bool) -> str:
+def _choose_check_mode(method: object, *, on_own_port: bool) -> str:
     """Return `http` if a check can ask a backend for a path, and `tcp` if it can only connect.
 
     `on_own_port` says whether the check uses the port that serves the backend's requests.
@@ -226,7 +231,9 @@ def _is_tcp_check(fields: Raw) -> bool:
 
     An HTTP check of an h2c backend is stored with the mode `tcp` too, but it keeps its path.
     """
-    mode = _check_mode(fields.get("method"), on_own_port=fields.get("hcPort") == fields.get("port"))
+    mode = _choose_check_mode(
+        fields.get("method"), on_own_port=fields.get("hcPort") == fields.get("port")
+    )
     return fields.get("hcMode") == "tcp" and not (mode == "tcp" and fields.get("hcPath"))
 
 
@@ -235,14 +242,14 @@ def are_in_pool(backend_rows: Iterable[Raw]) -> bool:
     usable: dict[tuple[object, ...], bool] = {}
     for fields in backend_rows:
         is_out = bool(fields.get("hcEnabled")) and fields.get("hcHealth") == "unhealthy"
-        backend = _key({**fields, "siteId": None})
+        backend = _make_identity_key({**fields, "siteId": None})
         usable[backend] = usable.get(backend, False) or not is_out
     return all(usable.values())
 
 
 def is_checked(fields: Raw) -> bool:
     """Say whether a live target has a health check that can succeed."""
-    possible_mode = _check_mode(
+    possible_mode = _choose_check_mode(
         fields.get("method"), on_own_port=fields.get("hcPort") == fields.get("port")
     )
     is_possible = possible_mode == "http" or fields.get("hcMode") == "tcp"

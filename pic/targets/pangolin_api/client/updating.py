@@ -38,8 +38,8 @@ from pic.targets.pangolin_api.client.errors import (
     GoneError,
     NotInForceError,
     RejectedError,
-    invalid,
     is_temporary,
+    make_invalid_error,
 )
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
@@ -61,7 +61,7 @@ _MEMBER_PATHS = ("/roles", "/users", "/whitelist")
 _KEEPS_POLICY = "loadBalancingStrategy"
 
 
-def backoff(timeouts: PangolinTimeouts, error: PangolinError, attempt: int) -> float:
+def compute_backoff(timeouts: PangolinTimeouts, error: PangolinError, attempt: int) -> float:
     """Return the seconds to wait after an attempt has failed."""
     if error.retry_after is not None:
         return min(float(error.retry_after), timeouts.retry_after)
@@ -127,7 +127,7 @@ class ResourceUpdate:
         except PangolinError as error:
             outcome = ""
             if self._live.targets and not self._is_tightened:
-                outcome = self._protect(error)
+                outcome = self._send_protection_alone(error)
             if self._has_temporary_block:
                 outcome = self._settle_temporary_block()
             if not outcome:
@@ -149,14 +149,17 @@ class ResourceUpdate:
             original.credentials
             and original.credentials.keys()
             == {name for name, stamp in wanted.credentials.items() if stamp}
-            and bool(original.flag(SSO)) == wanted.sso
+            and bool(original.get_flag(SSO)) == wanted.sso
             and not steps.leaves_a_backend(original, wanted)
         )
-        if self._is_credential_refused and is_rotation and not original.flag(BLOCK):
+        if self._is_credential_refused and is_rotation and not original.get_flag(BLOCK):
             with contextlib.suppress(PangolinError):
-                if self._reader.locks(original.id, wanted.host) == original.credentials:
+                if (
+                    self._reader.fetch_credential_ids(original.id, wanted.host)
+                    == original.credentials
+                ):
                     self._send_update({BLOCK: False, "name": wanted.host})
-                    if self._reader.resource(original.id).flag(BLOCK) is False:
+                    if self._reader.fetch_bare_resource(original.id).get_flag(BLOCK) is False:
                         return "The host keeps its old login"
         return "The host stays blocked until a run has changed its login"
 
@@ -165,32 +168,34 @@ class ResourceUpdate:
         attempt = 0
         while True:
             try:
-                return self._send(self._plan())
+                return self._send_all_phases(self._prepare_steps())
             except PangolinError as error:
                 attempt += 1
                 if attempt == ATTEMPTS or not is_temporary(error):
                     raise
-                self._sleep(backoff(self._reader.connection.timeouts, error, attempt))
-            live = self._reader.live(self._live.id, self._wanted)
+                self._sleep(compute_backoff(self._reader.connection.timeouts, error, attempt))
+            live = self._reader.fetch_live(self._live.id, self._wanted)
             if live is None:
-                raise self._gone()
+                raise self._make_gone_error()
             self._live = live
 
-    def _gone(self) -> GoneError:
+    def _make_gone_error(self) -> GoneError:
         return GoneError(
             f"resource {self._live.id} of {self._wanted.host} was deleted during this run"
         )
 
-    def _plan(self) -> Steps:
+    def _prepare_steps(self) -> Steps:
         """Return the requests to send; raise if the live access is unknown or not pic's to set."""
         live = self._live
         wanted = self._wanted
         # Without a target nothing is public, so every unknown switch can just be sent.
-        unknown = readback.unknown(live, wanted) if live.targets or live.unread else ""
-        problem = unknown or readback.beyond_policy(live, wanted)
+        unknown = (
+            readback.describe_unknown_access(live, wanted) if live.targets or live.unread else ""
+        )
+        problem = unknown or readback.describe_shared_policy_conflict(live, wanted)
         if problem:
-            raise invalid(problem)
-        change = steps.plan(live, self._wanted_outside_policy(), self._reader.dialect)
+            raise make_invalid_error(problem)
+        change = steps.plan_update(live, self._without_shared_policy_parts(), self._reader.dialect)
         self._read_credentials(change)
         return change
 
@@ -200,32 +205,32 @@ class ResourceUpdate:
         names = {step.credential for step in change.all if step.credential and step.body is None}
         for name in sorted(names - self._credential_values.keys()):
             if read_value is None:
-                raise invalid(f"pic has no value for the {name}")
+                raise make_invalid_error(f"pic has no value for the {name}")
             self._credential_values[name] = read_value(name, self._wanted.credentials[name])
 
-    def _wanted_outside_policy(self) -> Wanted:
+    def _without_shared_policy_parts(self) -> Wanted:
         """Return what is wanted, without what a shared policy decides."""
         if self._live.policy is None:
             return self._wanted
-        sso = bool(self._live.flag(SSO))
+        sso = bool(self._live.get_flag(SSO))
         return replace(
             self._wanted, sso=sso, credentials={}, rules=None, roles=None, users=None, emails=None
         )
 
-    def _send(self, change: Steps) -> None:
+    def _send_all_phases(self, change: Steps) -> None:
         """Send all requests in their safe order, with the pauses and the read-backs in between."""
         is_public = bool(self._live.targets)
         moves = bool(change.new or change.old)
         if change.closes:
             self._is_unconfirmed = True
-            pause = _cache_seconds(change.tighten) if is_public else 0.0
+            pause = _choose_cache_pause(change.tighten) if is_public else 0.0
             self._access_pause = max(self._access_pause, pause)
-        wanted = self._wanted_outside_policy()
+        wanted = self._without_shared_policy_parts()
         if change.reopen:
             wanted = replace(wanted, block=True)
         self._send_steps(change.tighten)
         if self._is_unconfirmed or self._is_new or change.is_blocked:
-            self._confirm(wanted, is_final=not change.loosen)
+            self._confirm_access(wanted, is_final=not change.loosen)
         self._is_tightened = True
         self._has_temporary_block = bool(change.reopen)
         if change.is_blocked:
@@ -236,9 +241,9 @@ class ResourceUpdate:
             self._pause(self._access_pause)
             self._access_pause = 0.0
             self._route_pause = lag.ROUTES if is_public else 0.0
-            self._change_targets(change)
-        self._loosen(change.loosen, wanted)
-        self._loosen(change.reopen, self._wanted_outside_policy())
+            self._change_backends(change)
+        self._loosen_access(change.loosen, wanted)
+        self._loosen_access(change.reopen, self._without_shared_policy_parts())
         try:
             self._send_steps(change.provider)
         except RejectedError as error:
@@ -248,14 +253,14 @@ class ResourceUpdate:
                 kind=error.kind,
             ) from error
 
-    def _change_targets(self, change: Steps) -> None:
+    def _change_backends(self, change: Steps) -> None:
         """Create and update targets, wait for their health if need be, and delete the old ones."""
         self._send_steps(change.new)
         if change.wait_for_health:
             self._wait_for_health({step.path for step in change.old})
         self._send_steps(change.old)
 
-    def _loosen(self, part: Sequence[WriteStep], wanted: Wanted) -> None:
+    def _loosen_access(self, part: Sequence[WriteStep], wanted: Wanted) -> None:
         """Send requests that admit more visitors, once the proxy has the new targets; read back."""
         if part:
             self._pause(self._route_pause)
@@ -264,7 +269,7 @@ class ResourceUpdate:
             self._send_steps(part)
             if not wanted.block:
                 self._has_temporary_block = False
-            self._confirm(wanted, is_final=True)
+            self._confirm_access(wanted, is_final=True)
 
     def _pause(self, seconds: float) -> None:
         if seconds:
@@ -277,27 +282,33 @@ class ResourceUpdate:
                 self._send_update(step.body or {})
                 continue
             if step.credential:
-                self._send_lock(step)
+                self._send_credential(step)
                 continue
             is_backend = step.path.startswith("/target/")
-            path = step.path if is_backend else f"{self._reader.path(self._live.id)}{step.path}"
+            path = (
+                step.path
+                if is_backend
+                else f"{self._reader.format_resource_path(self._live.id)}{step.path}"
+            )
             try:
-                self._reader.request(step.method, path, step.action, step.body)
+                self._reader.send_request(step.method, path, step.action, step.body)
             except GoneError:
                 # A retry of a delete whose answer was lost, or someone else was faster.
                 if step.method != "DELETE":
                     raise
 
-    def _send_lock(self, step: WriteStep) -> None:
+    def _send_credential(self, step: WriteStep) -> None:
         """Set or remove a lock. No error quotes Pangolin's answer, which may echo the secret."""
         name = step.credential
-        path = f"{self._reader.path(self._live.id)}{step.path}"
-        body = step.body or credentials.body(name, self._credential_values[name])
+        path = f"{self._reader.format_resource_path(self._live.id)}{step.path}"
+        body = step.body or credentials.build_body(name, self._credential_values[name])
         self._credentials_sent += 1
         response = self._reader.connection.send(step.method, path, body)
         # After any other answer Pangolin may still be at work on the lock.
         self._is_credential_refused = response.status == 403 and self._credentials_sent == 1
-        responses.data(responses.without_message(response), f"{step.method} {path}", step.action)
+        responses.require_data(
+            responses.without_message(response), f"{step.method} {path}", step.action
+        )
         if name in self._live.credentials:
             self._old_credential_ids[name] = self._live.credentials[name]
         if step.body is None:
@@ -311,41 +322,45 @@ class ResourceUpdate:
         """
         if BLOCK in fields:
             self._has_sent_block_field = True
-        path = self._reader.path(self._live.id)
+        path = self._reader.format_resource_path(self._live.id)
         policy = self._live.policy
         if policy is not None and _KEEPS_POLICY not in self._reader.dialect.update:
             try:
-                self._reader.request("POST", path, "updateResource", {**fields, POLICY: policy})
+                self._reader.send_request(
+                    "POST", path, "updateResource", {**fields, POLICY: policy}
+                )
             except RejectedError:
                 # Without a licence, Pangolin refuses the id. Only a block is worth the loss.
                 if fields.get(BLOCK) is not True:
                     raise
             else:
                 return
-        self._reader.request("POST", path, "updateResource", fields)
+        self._reader.send_request("POST", path, "updateResource", fields)
 
-    def _confirm(self, wanted: Wanted, *, is_final: bool) -> None:
+    def _confirm_access(self, wanted: Wanted, *, is_final: bool) -> None:
         """Read back what the proxy will use.
 
         Raises:
             NotInForceError: It differs. Where it is more open, the host is switched off.
         """
-        live = self._in_force(wanted)
+        live = self._fetch_access_in_force(wanted)
         for error in live.unread.values():
             raise error
-        mismatches = readback.gaps(live, wanted, self._old_credential_ids, is_final=is_final)
+        mismatches = readback.find_mismatches(
+            live, wanted, self._old_credential_ids, is_final=is_final
+        )
         if mismatches:
-            raise self._not_in_force(mismatches)
+            raise self._handle_failed_readback(mismatches)
         self._is_unconfirmed = self._is_new = False
 
-    def _in_force(self, wanted: Wanted) -> Live:
+    def _fetch_access_in_force(self, wanted: Wanted) -> Live:
         """Read the access that the proxy will use, as far as `wanted` sets it.
 
         The list of resources has the proxy's login. The resource itself is read only if the list
         does not tell enough, as for a block or for rules.
         """
         resource_id = self._live.id
-        rows = self._listed_rows()
+        rows = self._fetch_listed_rows()
         if self._is_new and any(row.id < resource_id for row in rows):
             raise ConflictError(f"another resource has {wanted.host}", kind=FailureClass.INVALID)
         row = next((row for row in rows if row.id == resource_id), None)
@@ -356,37 +371,37 @@ class ResourceUpdate:
         if row and not needs_details and row.sso is not None:
             fields = {SSO: row.sso, WHITELIST: row.whitelist, ENABLED: row.enabled}
             return Live(resource_id, row.host, fields, credentials=row.credential_ids)
-        live = reading.as_listed(self._reader.resource(resource_id), rows)
-        return self._reader.with_access(live, wanted)
+        live = reading.with_listed_login(self._reader.fetch_bare_resource(resource_id), rows)
+        return self._reader.fetch_access(live, wanted)
 
-    def _listed_rows(self) -> Sequence[PublicResource]:
+    def _fetch_listed_rows(self) -> Sequence[PublicResource]:
         """Return the listed resources that have the wanted host.
 
         If the resource has another host and is not yet among them, return those of that other host.
         """
-        rows = self._reader.at(self._wanted.host)
+        rows = self._reader.fetch_host_resources(self._wanted.host)
         found = self._live
         is_elsewhere = found.host not in ("", self._wanted.host)
         if is_elsewhere and all(row.id != found.id for row in rows):
-            return self._reader.at(found.host)
+            return self._reader.fetch_host_resources(found.host)
         return rows
 
-    def _not_in_force(self, mismatches: Sequence[readback.Mismatch]) -> NotInForceError:
+    def _handle_failed_readback(self, mismatches: Sequence[readback.Mismatch]) -> NotInForceError:
         """Return the error for a failed read-back, after switching off a host that is too open."""
         if not self._live.targets:
             outcome = "It is not published"
         elif any(mismatch.opens for mismatch in mismatches):
-            outcome = self._switch_off()
+            outcome = self._switch_host_off()
         else:
             outcome = "The host is not more open than you asked for"
         texts = ", ".join(mismatch.text for mismatch in mismatches)
         return NotInForceError(
             f"Pangolin has accepted the access of {self._wanted.host}, but {texts}. {outcome}. Run"
-            f" {wording.command('doctor')} --self-test",
+            f" {wording.format_command('doctor')} --self-test",
             texts,
         )
 
-    def _switch_off(self) -> str:
+    def _switch_host_off(self) -> str:
         """Take a host off the internet, and say how that went.
 
         To disable comes first: the list shows it, and the run that succeeds takes it back.
@@ -395,9 +410,9 @@ class ResourceUpdate:
             with contextlib.suppress(PangolinError):
                 fields: dict[str, object] = {switch: value}
                 if switch == ENABLED:
-                    fields["name"] = naming.suspended(self._wanted.host)
+                    fields["name"] = naming.format_suspended_name(self._wanted.host)
                 self._send_update(fields)
-                if self._reader.resource(self._live.id).flag(switch) is value:
+                if self._reader.fetch_bare_resource(self._live.id).get_flag(switch) is value:
                     return (
                         f"pic has {done} the host, because it would be more open than you asked for"
                     )
@@ -406,29 +421,29 @@ class ResourceUpdate:
             " in the dashboard"
         )
 
-    def _protect(self, failure: PangolinError) -> str:
+    def _send_protection_alone(self, failure: PangolinError) -> str:
         """After a failure, send the block or the first login alone, in case another field failed.
 
         Returns a sentence for the error that says how that went; empty if there is nothing to say.
         """
-        fields = steps.protection(self._live, self._wanted)
+        fields = steps.build_protection_fields(self._live, self._wanted)
         if not fields:
             return self._block_if_public()
         what = "block" if BLOCK in fields or ENABLED in fields else "login"
         try:
             self._send_update(fields)
-            rows = self._listed_rows()
-            live = reading.as_listed(self._reader.resource(self._live.id), rows)
+            rows = self._fetch_listed_rows()
+            live = reading.with_listed_login(self._reader.fetch_bare_resource(self._live.id), rows)
         except PangolinError as error:
             # The message begins with the first failure, and need not repeat it.
             why = "" if error.args == failure.args else f": {error}"
             return f"Its {what} may not be in force{why}"
-        found = {name: live.flag(name) for name in fields}
+        found = {name: live.get_flag(name) for name in fields}
         if found == fields:
             return f"Its {what} is in force"
         if None in found.values():
             return f"Its {what} was sent"
-        return f"Its {what} is not in force. {self._switch_off()}"
+        return f"Its {what} is not in force. {self._switch_host_off()}"
 
     def _block_if_public(self) -> str:
         """Block a public host whose first password or allow list has failed, and say so.
@@ -443,12 +458,14 @@ class ResourceUpdate:
             return ""
         with contextlib.suppress(PangolinError):
             # The login may have arrived in spite of the error.
-            rows = (row for row in self._listed_rows() if row.id == live.id)
+            rows = (row for row in self._fetch_listed_rows() if row.id == live.id)
             if not live.in_force.has_login and any(row.credentials for row in rows):
                 return ""
         with contextlib.suppress(PangolinError):
-            self._send_update({BLOCK: True, "name": naming.changing(wanted.host)})
-            if self._reader.resource(live.id).flag(BLOCK):
+            self._send_update(
+                {BLOCK: True, "name": naming.format_temporary_block_name(wanted.host)}
+            )
+            if self._reader.fetch_bare_resource(live.id).get_flag(BLOCK):
                 return "pic has blocked the host until a run can protect it"
         return "The host may still be public"
 
@@ -456,13 +473,13 @@ class ResourceUpdate:
         """Wait until the new targets are in the pool, because the old ones are about to go."""
         waited = 0.0
         while True:
-            live = self._reader.live(self._live.id)
+            live = self._reader.fetch_live(self._live.id)
             rows = live.targets if live else ()
             staying = [row.fields for row in rows if f"/target/{row.id}" not in old_paths]
             if targets.are_in_pool(staying):
                 return
             if waited >= self._reader.connection.timeouts.health:
-                raise invalid(
+                raise make_invalid_error(
                     f"a new backend is not healthy after {waited:g} s, so the old backend stays."
                     " Check the path of its health check"
                 )
@@ -470,6 +487,6 @@ class ResourceUpdate:
             waited += _POLL
 
 
-def _cache_seconds(tighten: Sequence[WriteStep]) -> float:
+def _choose_cache_pause(tighten: Sequence[WriteStep]) -> float:
     """Return for how long the proxy's caches may admit visitors whom these requests shut out."""
     return lag.MEMBERS if any(step.path in _MEMBER_PATHS for step in tighten) else lag.ACCESS

@@ -13,14 +13,14 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
-from pic.core.text import enumerated
+from pic.core.text import join_with_and
 from pic.model import reach
 from pic.model.backends import Backend
 from pic.model.notices import Level
 from pic.model.plan import LiveResource, Plan, Resource, Snapshot
 from pic.model.policy import AccessPolicy
 from pic.model.published import Published
-from pic.model.widening import widenings
+from pic.model.widening import find_widenings
 from pic.planning.hosts import reached
 from pic.report.import_report import Entry, Movability
 from pic.targets.pangolin_api import forwarding, sites, take_over
@@ -55,7 +55,9 @@ class Trial:
             for host in notice.named_hosts:
                 self._warnings[host].append(notice.message)
 
-    def proved(self, entry: Entry, proposal: ProposedMove, asked: Resource | None) -> Entry:
+    def verify_proposal(
+        self, entry: Entry, proposal: ProposedMove, asked: Resource | None
+    ) -> Entry:
         """Return the report's entry for a resource, with its proposal and what the move changes.
 
         `asked` is the host as its Ingresses ask for it, before any of its changes is held.
@@ -80,15 +82,20 @@ class Trial:
             raise CannotMoveError(
                 live.refusal or ". ".join(warnings) or "pic would not take it over"
             )
-        all_changes = [*self._target_changes(live, planned), *_option_changes(live, planned)]
+        all_changes = [
+            *self._list_backend_changes(live, planned),
+            *_list_option_changes(live, planned),
+        ]
         _check_access(live.policy, planned)
         differences = [it.text for it in all_changes if it.is_noticeable]
         differences += [f"it loses {it}" for it in planned.losses]
         unnoticeable = [it.text for it in all_changes if not it.is_noticeable]
-        detail = self._published.detail(live.pangolin_id)
+        detail = self._published.get_detail(live.pangolin_id)
         if detail and "ssl" in detail.forwarding:
             warnings = [*warnings, _NO_HTTPS]
-        kept_settings, _ = forwarding.fates(self._published, live.pangolin_id, planned)
+        kept_settings, _ = forwarding.list_kept_and_lost_settings(
+            self._published, live.pangolin_id, planned
+        )
         return replace(
             entry,
             outcome=Movability.DIFFERS if differences else Movability.EQUAL,
@@ -96,17 +103,17 @@ class Trial:
             differences=list(dict.fromkeys(differences)),
             changes=list(dict.fromkeys(unnoticeable)),
             warnings=warnings,
-            in_dashboard=[*take_over.unmanaged(planned, live), *kept_settings],
+            in_dashboard=[*take_over.describe_unmanaged_protection(planned, live), *kept_settings],
         )
 
-    def _target_changes(self, live: LiveResource, planned: Resource) -> Iterator[_Change]:
+    def _list_backend_changes(self, live: LiveResource, planned: Resource) -> Iterator[_Change]:
         """Yield how each target would change, or raise a `CannotMoveError`."""
-        old, new = self._old_and_new_targets(live, planned)
+        old, new = self._list_old_and_new_backends(live, planned)
         self._check_reach(old, new, planned)
         for backend in old:
-            successor = self._successor(backend, new, planned)
+            successor = self._find_successor(backend, new, planned)
             self._check_health(backend, successor, live)
-            yield from map(_Change, routers.differences(backend, successor))
+            yield from map(_Change, routers.describe_differences(backend, successor))
             if successor.health and successor.health.enabled and not backend.health:
                 yield _Change(f"{backend.ip}:{backend.port} gets a health check")
             if backend.rewrite_type and not backend.rewrite:
@@ -117,18 +124,20 @@ class Trial:
             if successor.ip != backend.ip:
                 yield _Change(f"{backend.ip} becomes {successor.ip}", is_noticeable=False)
 
-    def _old_and_new_targets(
+    def _list_old_and_new_backends(
         self, live: LiveResource, planned: Resource
     ) -> tuple[list[Backend], list[Backend]]:
         """Return the enabled targets of a resource and the planned ones, each with its site."""
-        detail = self._published.detail(live.pangolin_id)
+        detail = self._published.get_detail(live.pangolin_id)
         old = [it for it in detail.targets if it.enabled] if detail else []
-        placed = sites.placed(self._published, planned, live.pangolin_id) or ()
+        placed = sites.spread_over_sites(self._published, planned, live.pangolin_id) or ()
         return old, [replace(it, site=site) for site, it in placed]
 
-    def _routes(self, backends: Iterable[Backend], planned: Resource) -> list[reach.PathRoute]:
+    def _compute_routes(
+        self, backends: Iterable[Backend], planned: Resource
+    ) -> list[reach.PathRoute]:
         """Return which paths the targets send to which backends, however an address is spelt."""
-        return reached.of_targets(
+        return reached.build_path_routes(
             backends, self._snapshot, self._cluster_sites, planned.port, by_scheme=True
         )
 
@@ -136,25 +145,29 @@ class Trial:
         self, old: Sequence[Backend], new: Sequence[Backend], planned: Resource
     ) -> None:
         """Raise a `CannotMoveError` if a request may go to another backend than before."""
-        after = self._routes(new, planned)
-        before = reached.as_meant(self._routes(old, planned), after)
+        after = self._compute_routes(new, planned)
+        before = reached.align_prefixes(self._compute_routes(old, planned), after)
         old_schemes = {it.method or "http" for it in old}
         if old_schemes.isdisjoint(it.method or "http" for it in new):
             raise CannotMoveError("pic would reach its backend by another protocol")
-        if gained := reach.gained(before, after):
-            raise CannotMoveError(f"pic would newly send {_listed(gained)}")
-        if lost := reach.gained(after, before):
-            raise CannotMoveError(f"pic would no longer send {_listed(lost)}")
+        if gained := reach.find_gained_routes(before, after):
+            raise CannotMoveError(f"pic would newly send {_format_routes(gained)}")
+        if lost := reach.find_gained_routes(after, before):
+            raise CannotMoveError(f"pic would no longer send {_format_routes(lost)}")
         if {it.site for it in old} != {it.site for it in new}:
             raise CannotMoveError("pic would reach its backend through another site")
 
-    def _successor(self, backend: Backend, new: Sequence[Backend], planned: Resource) -> Backend:
+    def _find_successor(
+        self, backend: Backend, new: Sequence[Backend], planned: Resource
+    ) -> Backend:
         """Return the planned target with the same site, scheme, backend and path."""
         # Both sides get the same priority, so that a difference in priority does not count.
         for candidate in new:
-            after = self._routes([replace(candidate, priority=1)], planned)
-            before = reached.as_meant(self._routes([replace(backend, priority=1)], planned), after)
-            if before == after and _connection(candidate) == _connection(backend):
+            after = self._compute_routes([replace(candidate, priority=1)], planned)
+            before = reached.align_prefixes(
+                self._compute_routes([replace(backend, priority=1)], planned), after
+            )
+            if before == after and _make_connection_key(candidate) == _make_connection_key(backend):
                 return candidate
         raise CannotMoveError(
             f"no Ingress can describe its target {backend.ip}:{backend.port} for {backend.path or '/'}"
@@ -165,7 +178,7 @@ class Trial:
 
         A vital part is one that no annotation can express, and without which the check may fail.
         """
-        detail = self._published.detail(live.pangolin_id)
+        detail = self._published.get_detail(live.pangolin_id)
         key = (backend.ip, backend.port, backend.path)
         vital_parts = detail.vital_checks.get(key) if detail else None
         # Pangolin keeps a target, and so its check, only while its address and its path stay.
@@ -179,11 +192,11 @@ class Trial:
             advice += f", or give the target and its check the address {successor.ip} there"
         raise CannotMoveError(
             f"the health check of {backend.ip}:{backend.port} would lose its"
-            f" {enumerated(vital_parts)}, and a check that fails takes the host down. {advice}"
+            f" {join_with_and(vital_parts)}, and a check that fails takes the host down. {advice}"
         )
 
 
-def _option_changes(live: LiveResource, planned: Resource) -> Iterator[_Change]:
+def _list_option_changes(live: LiveResource, planned: Resource) -> Iterator[_Change]:
     """Yield the changes of fields such as the Host header."""
     set_to_host = []
     for option, value in planned.spec.access.pass_through.items():
@@ -194,21 +207,21 @@ def _option_changes(live: LiveResource, planned: Resource) -> Iterator[_Change]:
         elif (before or value) and before != value:
             yield _Change(f"{option.title} changes from {before or 'none'} to {value or 'none'}")
     if set_to_host:
-        yield _Change(f"pic sets {enumerated(set_to_host)} to the host", is_noticeable=False)
+        yield _Change(f"pic sets {join_with_and(set_to_host)} to the host", is_noticeable=False)
 
 
 def _check_access(before: AccessPolicy, planned: Resource) -> None:
     """Raise a `CannotMoveError` if the plan would let in more visitors, or fewer."""
-    after = planned.spec.policy.filled_from(before)
-    if opening := widenings(before, after):
+    after = planned.spec.policy.with_unmanaged_from(before)
+    if opening := find_widenings(before, after):
         raise CannotMoveError(f"more visitors would get in: {', '.join(map(str, opening))}")
-    if widenings(after, before):
+    if find_widenings(after, before):
         raise CannotMoveError("annotations in the cluster would keep out visitors who get in now")
 
 
-def _listed(routes: Iterable[reach.PathRoute]) -> str:
+def _format_routes(routes: Iterable[reach.PathRoute]) -> str:
     return ", ".join(f"{it.match.path} to {it.backend}" for it in routes)
 
 
-def _connection(backend: Backend) -> tuple[int, int, str]:
+def _make_connection_key(backend: Backend) -> tuple[int, int, str]:
     return backend.site, backend.port, backend.method or "http"

@@ -7,19 +7,19 @@ and so expose it under any new name.
 from collections.abc import Collection
 from dataclasses import replace
 
-from pic.core.text import enumerated
+from pic.core.text import join_with_and
 from pic.model.access import CREDENTIALS
 from pic.model.notices import Ref
 from pic.model.policy import AccessPolicy
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
-from pic.snapshot.loose import part
+from pic.snapshot.loose import get_map
 from pic.targets.pangolin_api.importing.manifests import Objects
 from pic.targets.pangolin_api.importing.proposals import ProposedMove
 
 _SSO = f"{PREFIX}sso"
 
 
-def name_login(policy: AccessPolicy) -> str:
+def describe_login(policy: AccessPolicy) -> str:
     """Return words such as "password and PIN"; empty without a login, or with one in code."""
     if policy.sso or policy.emails:
         return ""
@@ -28,10 +28,10 @@ def name_login(policy: AccessPolicy) -> str:
         methods.append("empty whitelist")
     if policy.certificate:
         methods.append("client certificate")
-    return enumerated(methods) if methods else ""
+    return join_with_and(methods) if methods else ""
 
 
-def require_login(
+def with_require_login(
     proposal: ProposedMove, objects: Objects, routes_of_others: Collection[Ref]
 ) -> ProposedMove:
     """Return a host's proposal with `require-login` in place of `sso: "false"`.
@@ -45,7 +45,7 @@ def require_login(
         if _SSO in annotations and edit.about not in routes_of_others:
             annotations[f"{PREFIX}{REQUIRE_LOGIN}"] = "true"
             # A manifest cannot remove an annotation, so it must overwrite one that turns SSO on.
-            existing = part(objects.body(edit.about), "metadata", "annotations")
+            existing = get_map(objects.get_body(edit.about), "metadata", "annotations")
             if existing.get(_SSO, "false") == "false":
                 del annotations[_SSO]
         edits.append(edit._replace(annotations=annotations))

@@ -46,7 +46,7 @@ class Destination:
     lines: Sequence[str]
     is_gone: bool
 
-    def endpoint(self, backend: Backend) -> ServiceAndPort | None:
+    def get_endpoint(self, backend: Backend) -> ServiceAndPort | None:
         """Return the Service of a target; None if its address has to stay as it is."""
         return self.endpoints.get((backend.ip, backend.port))
 
@@ -67,45 +67,52 @@ class Destinations:
     ) -> None:
         self._published = published
         self._settings = settings
-        self._services = snapshot.services_by_key()
+        self._services = snapshot.index_services()
         self._virtual_hosts = VirtualHosts(snapshot, settings)
         with_backends = replace(snapshot, published=published)
         named = (*settings.cluster_sites, *named_sites)
-        self.sites = cluster_addresses.resolving_sites(with_backends, named)
+        self.sites = cluster_addresses.find_resolving_sites(with_backends, named)
 
-    def of(self, row: PublicResource) -> Destination:
+    def find_destination(self, row: PublicResource) -> Destination:
         """Return where the requests for a resource go, through a proxy if there is one."""
-        detail = self._published.detail(row.id)
-        backends = [replace(it, site=site) for site, it in sites.in_force((detail or row).targets)]
+        detail = self._published.get_detail(row.id)
+        backends = [
+            replace(it, site=site)
+            for site, it in sites.list_enabled_backends((detail or row).targets)
+        ]
         # pic gives each site of a host the same targets, so all of them must resolve a name.
         outside_addresses = {it.ip for it in backends if it.site not in self.sites}
         endpoints = {}
         for backend in backends:
-            endpoint = cluster_addresses.endpoint_of(backend, self._services.values(), row.port)
+            endpoint = cluster_addresses.find_backend_service(
+                backend, self._services.values(), row.port
+            )
             # pic writes a full name for the Service of an Ingress, wherever the site runs.
-            is_from_ingress = row.is_of_pic and cluster_addresses.named_service(backend.ip)
+            is_from_ingress = row.is_of_pic and cluster_addresses.parse_service_address(backend.ip)
             if endpoint and (is_from_ingress or backend.ip not in outside_addresses):
                 endpoints[backend.ip, backend.port] = endpoint
-        lines = [self._report_line(it, endpoints.get((it.ip, it.port))) for it in backends]
+        lines = [self._format_report_line(it, endpoints.get((it.ip, it.port))) for it in backends]
         # The Services that answer in the end; None for a backend that does not name a Service.
         final_services = [
-            None if it.ip in outside_addresses else cluster_addresses.named_service(it.ip)
+            None if it.ip in outside_addresses else cluster_addresses.parse_service_address(it.ip)
             for it in backends
         ]
 
         # A proxy finds its routes by the Host header.
         host_header = detail.access.pass_through.get(HOST_HEADER) if detail else None
         host = str(host_header or row.host)
-        planned = [self._as_planned(it, endpoints.get((it.ip, it.port))) for it in backends]
+        planned = [
+            self._with_service_address(it, endpoints.get((it.ip, it.port))) for it in backends
+        ]
         spec = Spec(targets=tuple(planned))
         as_live = LiveResource(namespace="", name="", uid="", host=host, spec=spec)
-        virtual_host = self._virtual_hosts.at(as_live)
+        virtual_host = self._virtual_hosts.find_virtual_host(as_live)
         served = virtual_host.served if virtual_host else ()
         routes = [route for it in served for route in it.routes if route.host == host]
         behind_proxy = [(it, route_backend) for it in routes for route_backend in it.rule.backends]
         for route, route_backend in behind_proxy:
             title = f"{route_backend.kind} {route_backend.namespace}/{route_backend.name}"
-            lines.append(f"then {route.about.title}: {', '.join(route.shown)} → {title}")
+            lines.append(f"then {route.about.title}: {', '.join(route.shown_paths)} → {title}")
         if behind_proxy:
             final_services = [
                 (it.namespace, it.name) if it.kind == names.SERVICE else None
@@ -119,30 +126,31 @@ class Destinations:
             endpoints=endpoints,
             outside_sites=[it for it in own_sites if it.id not in self.sites],
             site_titles={
-                site.reference: site_title(self._published, site.id) for site in own_sites
+                site.reference: choose_site_title(self._published, site.id) for site in own_sites
             },
             proxy=virtual_host.proxy if virtual_host else None,
             routes=routes,
             lines=list(dict.fromkeys(lines)),
-            is_gone=bool(final_services) and all(it and self._is_gone(it) for it in final_services),
+            is_gone=bool(final_services)
+            and all(it and self._is_service_gone(it) for it in final_services),
         )
 
-    def _is_gone(self, key: Key) -> bool:
+    def _is_service_gone(self, key: Key) -> bool:
         """Say whether a Service is known to be missing: pic reads its namespace and finds none."""
         namespace, _ = key
         is_read = not self._settings.namespaces or namespace in self._settings.namespaces
         return is_read and key not in self._services
 
-    def _report_line(self, backend: Backend, endpoint: ServiceAndPort | None) -> str:
+    def _format_report_line(self, backend: Backend, endpoint: ServiceAndPort | None) -> str:
         """Return a line such as `/api → Service shop/web:80 at site home`."""
         address = backend.ip
         if endpoint:
             address = f"Service {endpoint.service.namespace}/{endpoint.service.name}"
         port = f":{backend.port}" if backend.port else ""
-        site = site_title(self._published, backend.site)
+        site = choose_site_title(self._published, backend.site)
         return f"{backend.path or ''} → {address}{port} at site {site}".strip()
 
-    def _as_planned(self, backend: Backend, endpoint: ServiceAndPort | None) -> Backend:
+    def _with_service_address(self, backend: Backend, endpoint: ServiceAndPort | None) -> Backend:
         """Return a target with its Service's full name as the address; empty without a Service.
 
         pic recognises a proxy by that form of the address.
@@ -154,10 +162,10 @@ class Destinations:
         return replace(backend, ip=address)
 
 
-def site_title(published: Published, number: int) -> str:
+def choose_site_title(published: Published, number: int) -> str:
     """Return the name of a site in the dashboard, or its niceId if `--site` could not take that."""
     for site in published.sites:
         is_usable = site.name and "," not in site.name and site.name == site.name.strip()
-        if site.id == number and is_usable and published.site_named(site.name) == (site,):
+        if site.id == number and is_usable and published.find_sites_by_name(site.name) == (site,):
             return site.name
-    return sites.site_name(published, number)
+    return sites.find_site_name(published, number)

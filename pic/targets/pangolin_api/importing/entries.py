@@ -7,7 +7,13 @@ pic would take the resource over.
 from pic.core import wording
 from pic.model.access import PASS
 from pic.model.plan import LiveResource
-from pic.model.policy import AccessLevel, AccessPolicy, Part, lets_everyone_in, reached
+from pic.model.policy import (
+    AccessLevel,
+    AccessPolicy,
+    Part,
+    lets_everyone_in,
+    select_reachable_rules,
+)
 from pic.model.published import PublicResource
 from pic.report.explain.access_summary import AccessMethods
 from pic.report.import_report import Entry, Flaw, Movability
@@ -19,9 +25,9 @@ from pic.targets.pangolin_api.importing.organisation import Organisation
 from pic.targets.pangolin_api.importing.proposals import CannotMoveError
 
 
-def of(org: Organisation, row: PublicResource, destination: Destination) -> Entry:
+def build_entry(org: Organisation, row: PublicResource, destination: Destination) -> Entry:
     """Return the entry of a resource, with all that is known before any proposal."""
-    live = org.live(row)
+    live = org.build_live_host(row)
     return Entry(
         host=row.host,
         name=row.name,
@@ -32,20 +38,22 @@ def of(org: Organisation, row: PublicResource, destination: Destination) -> Entr
         # was set outside pic.
         access=AccessMethods(live, live.policy).as_json(),
         leads_to=destination.lines,
-        flaws=_flaws(live.policy, destination),
+        flaws=_list_flaws(live.policy, destination),
         outcome=Movability.MANAGED if row.is_of_pic else Movability.STAYS,
         level=live.policy.label,
         partly_read=bool(live.policy.unknown or live.access.why),
-        dashboard_login=dashboard_logins.name_login(live.policy),
+        dashboard_login=dashboard_logins.describe_login(live.policy),
     )
 
 
-def _flaws(policy: AccessPolicy, destination: Destination) -> list[Flaw]:
+def _list_flaws(policy: AccessPolicy, destination: Destination) -> list[Flaw]:
     """Return the flaws of a resource: rules that bypass its login, or missing Services."""
     flaws = []
-    if _lets_everyone_skip(policy):
+    if _lets_everyone_skip_login(policy):
         # A `pass` before the rule for everyone still sends some requests to the login.
-        some_must_log_in = any(it.action == PASS for it in reached(policy.rules)[:-1])
+        some_must_log_in = any(
+            it.action == PASS for it in select_reachable_rules(policy.rules)[:-1]
+        )
         flaws.append(Flaw.SKIPPED if some_must_log_in else Flaw.OPEN)
     elif policy.level is AccessLevel.LOGIN_OR_RULE:
         flaws.append(Flaw.SKIPPED)
@@ -54,7 +62,7 @@ def _flaws(policy: AccessPolicy, destination: Destination) -> list[Flaw]:
     return flaws
 
 
-def _lets_everyone_skip(policy: AccessPolicy) -> bool:
+def _lets_everyone_skip_login(policy: AccessPolicy) -> bool:
     """Say whether a host that is served has a login, and a rule that lets everyone skip it."""
     is_served = policy.enabled and not policy.blocked
     return is_served and policy.has_login and lets_everyone_in(policy.rules)
@@ -64,16 +72,18 @@ def check_movable(org: Organisation, row: PublicResource, entry: Entry, settings
     """Raise a `CannotMoveError` if a resource must get no proposal, wherever it leads."""
     if row.private or not row.host:
         raise CannotMoveError("pic takes over only public hosts and ports")
-    live = org.live(row)
-    if _lets_everyone_skip(live.policy):
+    live = org.build_live_host(row)
+    if _lets_everyone_skip_login(live.policy):
         raise CannotMoveError("first remove the rule that lets everyone in, or the login")
     if Flaw.FORGOTTEN in entry.flaws:
         raise CannotMoveError("delete it in the dashboard, or create its Service again")
     if settings.capabilities.objects or not settings.capabilities.hosts:
-        raise CannotMoveError(f"{wording.setting('targets')} needs pangolin-api, and no operator")
-    _check_read(org, live)
+        raise CannotMoveError(
+            f"{wording.name_setting('targets')} needs pangolin-api, and no operator"
+        )
+    _check_fully_read(org, live)
     if live.policy.shared:
-        raise CannotMoveError(f"{rules.shared_policy(live)}. Detach it in the dashboard")
+        raise CannotMoveError(f"{rules.describe_shared_policy(live)}. Detach it in the dashboard")
     if hindrance := org.hindrances.get(row.id):
         raise CannotMoveError(hindrance)
     # Only a block could keep it closed under pic, and the dashboard cannot lift a block.
@@ -81,7 +91,7 @@ def check_movable(org: Organisation, row: PublicResource, entry: Entry, settings
         raise CannotMoveError("it is disabled. To move it, enable it in the dashboard first")
 
 
-def _check_read(org: Organisation, live: LiveResource) -> None:
+def _check_fully_read(org: Organisation, live: LiveResource) -> None:
     """Raise a `CannotMoveError` if pic has not read all that a move could change."""
     # pic never changes share links, so unread ones do not prevent a move.
     unread = [why for part, why in live.policy.unknown.items() if part is not Part.LINKS]

@@ -29,7 +29,7 @@ class ExternalServices:
         self.is_new = is_new
         self._addresses = {(it.namespace, it.name): it.external_name for it in services}
 
-    def name(self, namespace: str, subject: str, address: str) -> Ref:
+    def reserve_name(self, namespace: str, subject: str, address: str) -> Ref:
         """Choose and reserve the name of the Service for an address, such as `pangolin-nas-lan`.
 
         The name is made from `subject`, which is that address, or a public port such as `tcp:5432`.

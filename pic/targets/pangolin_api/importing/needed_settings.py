@@ -18,7 +18,7 @@ from pic.settings.parse import Settings, Tenants
 from pic.targets.pangolin_api.importing.proposals import ProposedMove, join_names
 
 
-def of(
+def compute_values(
     proposals: Collection[ProposedMove],
     settings: Settings,
     exposed: Iterable[Resource],
@@ -32,7 +32,7 @@ def of(
         exposed: The stack's current hosts, which a first `pic:hostPolicy` must allow too.
         cluster_sites: The result of `list_cluster_sites`.
     """
-    values = _proxy_settings(proposals, settings)
+    values = _build_proxy_settings(proposals, settings)
     # Pairs of a namespace and the host or port that it would expose.
     asked = [
         (edit.about.namespace, proposal.host)
@@ -40,20 +40,20 @@ def of(
         for edit in proposal.edits
         if edit.annotations and edit.about.kind != names.GATEWAY
     ]
-    hosts = [(namespace, host) for namespace, host in asked if not Port.named(host)]
+    hosts = [(namespace, host) for namespace, host in asked if not Port.parse(host)]
     has_controllers = "controllers" in values or settings.controllers
     if settings.host_policy is not None:
-        values["hostPolicy"] = _extended(settings.host_policy, hosts)
+        values["hostPolicy"] = _extend_policy(settings.host_policy, hosts)
     elif "gateways" in values or (has_controllers and settings.tenants is Tenants.MANY):
         # If the annotation of a new Gateway is reverted, only this keeps its other routes private.
         for resource in (it for it in exposed if not it.port):
             namespaces = resource.tenants or [resource.namespace]
             hosts += [(namespace, resource.host) for namespace in namespaces]
-        values["hostPolicy"] = _extended({}, hosts)
-    if ports := [(namespace, host) for namespace, host in asked if Port.named(host)]:
-        values["portPolicy"] = _extended(settings.port_policy, ports)
+        values["hostPolicy"] = _extend_policy({}, hosts)
+    if ports := [(namespace, host) for namespace, host in asked if Port.parse(host)]:
+        values["portPolicy"] = _extend_policy(settings.port_policy, ports)
     if addresses := [address for it in proposals for address in it.addresses]:
-        values["addressPolicy"] = _extended(settings.address_policy, addresses)
+        values["addressPolicy"] = _extend_policy(settings.address_policy, addresses)
     if cluster_sites:
         values["clusterSites"] = join_names(cluster_sites, ",")
     values["takeOver"] = ",".join(sorted({*settings.take_over, *(it.host for it in proposals)}))
@@ -72,7 +72,9 @@ def list_cluster_sites(
     return [*settings.cluster_sites, *added]
 
 
-def _proxy_settings(proposals: Collection[ProposedMove], settings: Settings) -> dict[str, object]:
+def _build_proxy_settings(
+    proposals: Collection[ProposedMove], settings: Settings
+) -> dict[str, object]:
     """Return the settings that add the ingress controllers and Gateways of the proposals."""
     values: dict[str, object] = {}
     # A proxy can have only one entry, so the most common one wins. A host that reaches the proxy at
@@ -82,19 +84,19 @@ def _proxy_settings(proposals: Collection[ProposedMove], settings: Settings) -> 
         proxy_name = entry.class_name if isinstance(entry, ControllerEntry) else entry.gateway
         entries.setdefault((type(entry), proxy_name), entry)
     if controllers := [it for it in entries.values() if isinstance(it, ControllerEntry)]:
-        values["controllers"] = list(map(_as_json, (*settings.controllers, *controllers)))
+        values["controllers"] = list(map(_serialise_entry, (*settings.controllers, *controllers)))
     if gateways := [it for it in entries.values() if isinstance(it, GatewayEntry)]:
-        values["gateways"] = list(map(_as_json, (*settings.gateways, *gateways)))
+        values["gateways"] = list(map(_serialise_entry, (*settings.gateways, *gateways)))
         values["sources"] = ",".join(dict.fromkeys((*settings.sources, "httproute")))
     return values
 
 
-def _as_json(entry: ControllerEntry | GatewayEntry) -> dict[str, object]:
+def _serialise_entry(entry: ControllerEntry | GatewayEntry) -> dict[str, object]:
     """Return an entry as the setting spells it: `class` for `class_name`, and no empty field."""
     return {key.removesuffix("_name"): it for key, it in entry._asdict().items() if it}
 
 
-def _extended(
+def _extend_policy(
     policy: Mapping[str, Sequence[str]], allowed: Iterable[tuple[str, str]]
 ) -> Mapping[str, Sequence[str]]:
     """Return a policy that also allows each namespace its host, port or address."""

@@ -41,9 +41,9 @@ class Organisation:
     unread: Mapping[str, str]
     hindrances: Mapping[ResourceId, str]
 
-    def live(self, row: PublicResource) -> LiveResource:
+    def build_live_host(self, row: PublicResource) -> LiveResource:
         """Return a resource in the form that reports take."""
-        return live.of_row(self.published, row, HostEntry(row.host, "", ""), {}, offered=True)
+        return live.convert_row(self.published, row, HostEntry(row.host, "", ""), {}, offered=True)
 
     @property
     def listed(self) -> Published:
@@ -60,10 +60,12 @@ def read(
     Raises:
         PangolinError: Pangolin does not answer, or does not list its public resources.
     """
-    reader = replace(reading.connect(settings, environment, None), kept={})
+    reader = replace(reading.open_reader(settings, environment, None), kept={})
     unread: dict[str, str] = {}
 
-    def list_or_note(title: str, read_list: Callable[[], tuple[Row, ...]]) -> tuple[Row, ...]:
+    def fetch_optional_list(
+        title: str, read_list: Callable[[], tuple[Row, ...]]
+    ) -> tuple[Row, ...]:
         """Return a list of Pangolin. If it is refused, note why in `unread` and return no rows."""
         try:
             return read_list()
@@ -71,12 +73,12 @@ def read(
             unread[title] = str(error)
             return ()
 
-    rows = reader.resources()
-    rows += list_or_note("private resources", lambda: private.resources(reader))
-    sites = list_or_note("sites", reader.sites)
-    domains = list_or_note("base domains", reader.domains)
-    reading.refuse_nothing(settings, [*rows, *sites, *domains, *unread])
-    members = reading.members(reader)
+    rows = reader.fetch_resources()
+    rows += fetch_optional_list("private resources", lambda: private.fetch_resources(reader))
+    sites = fetch_optional_list("sites", reader.fetch_sites)
+    domains = fetch_optional_list("base domains", reader.fetch_domains)
+    reading.refuse_empty_organisation(settings, [*rows, *sites, *domains, *unread])
+    members = reading.fetch_members(reader)
     host_reader = ApiHostReader(reader, members)
     readings = {}
     for start in range(0, len(rows), BATCH):
@@ -100,6 +102,6 @@ def read(
     )
     details = (it.detail for it in readings.values() if it.detail)
     needs = Needs(providers=any(it.access.pass_through.provider for it in details))
-    published = reading.with_needs(reader, published, needs)
-    hindrances = rules.hindrances(Snapshot(published=published))
+    published = reading.fetch_needed_lists(reader, published, needs)
+    hindrances = rules.find_takeover_hindrances(Snapshot(published=published))
     return Organisation(published, host_reader, {**unread, **members.unread}, hindrances)

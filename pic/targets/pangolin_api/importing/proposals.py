@@ -25,8 +25,8 @@ from pic.model.plan import LiveResource
 from pic.model.policy import lets_everyone_in
 from pic.model.published import BY_ID
 from pic.planning.hosts import reached
-from pic.planning.hosts.gateway.attachment import entry_for
-from pic.planning.hosts.proxies.proxy_service import unreserved
+from pic.planning.hosts.gateway.attachment import find_gateway_entry
+from pic.planning.hosts.proxies.proxy_service import without_reserved_annotations
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
 from pic.settings import addresses
@@ -75,7 +75,7 @@ class ProposedMove:
     entry: ControllerEntry | GatewayEntry | None = None
     addresses: Sequence[tuple[str, str]] = ()
 
-    def check_shared(self, edits: Mapping[str, Sequence[Edit]]) -> None:
+    def check_shared_objects(self, edits: Mapping[str, Sequence[Edit]]) -> None:
         """Raise a `CannotMoveError` if an edited object has a host that lacks the same edit.
 
         Annotations apply to all hosts of an Ingress, so all of those hosts must move together.
@@ -97,7 +97,7 @@ class _ServiceBackend(NamedTuple):
     port: int
 
 
-def propose(
+def propose_move(
     live: LiveResource, destination: Destination, settings: Settings, external: ExternalServices
 ) -> ProposedMove:
     """Return the proposal for a public resource that pic has read completely.
@@ -111,7 +111,7 @@ def propose(
         raise CannotMoveError("it has no enabled target")
     if tunnel is None:
         raise CannotMoveError("its sites have different targets, and pic gives each the same")
-    matches = [reached.match_of(it) for it in backends]
+    matches = [reached.make_path_match(it) for it in backends]
     if len(set(matches)) < len(matches):
         raise CannotMoveError(
             "it has several targets for one path, and pic can give a path only one. Keep one of"
@@ -125,13 +125,13 @@ def propose(
     )
     # A plain address means something only at its site. So its tunnel is named, whatever the stack's
     # default will be.
-    keeps_address = not all(map(destination.endpoint, backends))
+    keeps_address = not all(map(destination.get_endpoint, backends))
     if keeps_address or has_own_tunnel or tunnel.name != settings.default_tunnel:
         values["tunnel-name"] = join_names(
             [destination.site_titles.get(site, site) for site in tunnel.sites], ", "
         )
     if destination.proxy and not live.port:
-        host_values = {**values, **_host_annotations(live)}
+        host_values = {**values, **_build_host_annotations(live)}
         return _propose_behind_proxy(live, destination, host_values, settings)
     return _propose_direct(live, destination, values, settings, external)
 
@@ -159,17 +159,17 @@ def _propose_direct(
     A port gets an annotation on its Service, and a host gets new Ingresses. A target that is no
     Service gets an ExternalName Service first.
     """
-    namespace = _namespace(destination, settings, external)
+    namespace = _choose_namespace(destination, settings, external)
     service_backends: list[_ServiceBackend] = []
     new_services: dict[Ref, Edit] = {}
     needed_addresses = []
     for backend in live.spec.targets:
-        if endpoint := destination.endpoint(backend):
+        if endpoint := destination.get_endpoint(backend):
             service_backends.append(_ServiceBackend(backend, *endpoint))
             continue
-        address = _external_name(backend)
+        address = _format_external_name(backend)
         # The annotations of a port say its site, so each port needs a Service of its own.
-        about = external.name(
+        about = external.reserve_name(
             namespace, subject=live.host if live.port else address, address=address
         )
         new_services[about] = Edit(
@@ -191,15 +191,17 @@ def _propose_direct(
         about = Ref(names.SERVICE, namespace, service_backends[0].service.name)
         port_annotation = {f"{port.protocol}-ports": f"{port.number}:{service_backends[0].port}"}
         spec = new_services[about].spec if about in new_services else None
-        edits.append(Edit(about, _annotations({**values, **port_annotation}), spec))
+        edits.append(Edit(about, _serialise_annotations({**values, **port_annotation}), spec))
     else:
         edits += new_services.values()
-        host_values = {**values, **_host_annotations(live)}
-        edits += _new_ingresses(live, service_backends, host_values, settings)
+        host_values = {**values, **_build_host_annotations(live)}
+        edits += _build_new_ingresses(live, service_backends, host_values, settings)
     return ProposedMove(live.host, edits, addresses=needed_addresses)
 
 
-def _namespace(destination: Destination, settings: Settings, external: ExternalServices) -> str:
+def _choose_namespace(
+    destination: Destination, settings: Settings, external: ExternalServices
+) -> str:
     """Return the namespace of a resource's Services, or the chosen one if it leads to none."""
     found = {it.service.namespace for it in destination.endpoints.values()}
     if len(found) > 1:
@@ -209,12 +211,12 @@ def _namespace(destination: Destination, settings: Settings, external: ExternalS
     if settings.namespaces and external.namespace not in settings.namespaces:
         raise CannotMoveError(
             f"its objects would go into the namespace {external.namespace}, which"
-            f" {wording.setting('namespaces')} leaves out. Choose another with --namespace"
+            f" {wording.name_setting('namespaces')} leaves out. Choose another with --namespace"
         )
     return external.namespace
 
 
-def _external_name(backend: Backend) -> str:
+def _format_external_name(backend: Backend) -> str:
     """Return the address of a target as the `externalName` of a Service."""
     try:
         return addresses.normalise(backend.ip)
@@ -226,20 +228,20 @@ def _external_name(backend: Backend) -> str:
         ) from error
 
 
-def _host_annotations(live: LiveResource) -> Values:
+def _build_host_annotations(live: LiveResource) -> Values:
     """Return the annotations of a whole host. A password gets none, since nobody can read it."""
     policy = live.policy
     values: dict[str, object] = {
         # Also for false, so that `pic:defaultLogin` adds no login.
         "sso": str(policy.sso).lower(),
-        "sso-roles": _listed(policy.roles) if policy.sso else None,
-        "sso-users": _listed(policy.users) if policy.sso else None,
-        "whitelist-emails": _listed(policy.emails or ()),
+        "sso-roles": _format_list(policy.roles) if policy.sso else None,
+        "sso-users": _format_list(policy.users) if policy.sso else None,
+        "whitelist-emails": _format_list(policy.emails or ()),
         "block-access": policy.blocked,
     }
     # In an annotation, a rule that lets everyone in would look intended.
     if not lets_everyone_in(policy.rules):
-        values["rules"] = "".join(f"- {_item(str(it))}\n" for it in policy.rules)
+        values["rules"] = "".join(f"- {_quote_list_item(str(it))}\n" for it in policy.rules)
     options = live.spec.access.pass_through
     values |= {it.annotation: value for it, value in options.items()}
     # `sso-provider` would turn on the login, and cannot name a provider by its id.
@@ -258,13 +260,13 @@ def _propose_behind_proxy(
     `pic:gateways` or `pic:controllers`, if the settings lack the proxy.
     """
     host = live.host
-    proxy_service = _proxy_service(destination)
+    proxy_service = _format_proxy_service(destination)
     scheme = SCHEMES.get(live.spec.targets[0].method)
     routes = [it for it in destination.routes if it.host == host]
     if not routes:
         raise CannotMoveError(f"its requests reach no route for {host} that pic can see")
-    annotations = _annotations({"enabled": True, **values})
-    annotations = {key: annotations[key] for key in unreserved(annotations)}
+    annotations = _serialise_annotations({"enabled": True, **values})
+    annotations = {key: annotations[key] for key in without_reserved_annotations(annotations)}
     sources = {it.about: it.source for it in routes}
     edits = [Edit(about, annotations, hosts=it.hosts) for about, it in sources.items() if it]
 
@@ -272,10 +274,12 @@ def _propose_behind_proxy(
     listeners = [it.listener for it in routes if it.listener]
     if listeners and (len(listeners) == len(routes) or not classes):
         gateway = listeners[0].gateway.source.about
-        if entry_for(ParentRef(gateway.kind, gateway.namespace, gateway.name), settings.gateways):
+        if find_gateway_entry(
+            ParentRef(gateway.kind, gateway.namespace, gateway.name), settings.gateways
+        ):
             return ProposedMove(host, edits)
         # Without this, pic would expose every route of the Gateway.
-        edits.append(Edit(gateway, _annotations({"enabled": "false"})))
+        edits.append(Edit(gateway, _serialise_annotations({"enabled": "false"})))
         entry = GatewayEntry(
             gateway=str(gateway),
             tunnel="",
@@ -309,19 +313,19 @@ def _can_annotate(source: Ingress, host: str, class_name: str) -> bool:
         return False
     if any(map(SECRET_NAME.search, source.annotations)):
         return False
-    return selection.class_of(source) == class_name
+    return selection.get_class_name(source) == class_name
 
 
-def _proxy_service(destination: Destination) -> str:
+def _format_proxy_service(destination: Destination) -> str:
     """Return the Service of a host's proxy as the settings name it, such as `edge/traefik:443`."""
-    endpoints = [destination.endpoint(it) for it in destination.backends]
+    endpoints = [destination.get_endpoint(it) for it in destination.backends]
     endpoint = endpoints[0]
     if endpoint is None or any(it != endpoint for it in endpoints):
         raise CannotMoveError("it leads to a proxy and elsewhere, and a proxy gets the whole host")
     return f"{endpoint.service.namespace}/{endpoint.service.name}:{endpoint.port}"
 
 
-def _new_ingresses(
+def _build_new_ingresses(
     live: LiveResource,
     service_backends: Iterable[_ServiceBackend],
     values: Values,
@@ -332,11 +336,11 @@ def _new_ingresses(
     namespace = ""
     for backend, service, port in service_backends:
         namespace = service.namespace
-        path, path_type = target_annotations.path_of(backend)
-        backend_values = target_annotations.of(backend, service, settings)
+        path, path_type = target_annotations.compute_ingress_path(backend)
+        backend_values = target_annotations.build_annotations(backend, service, settings)
         ingress_backend = {"service": {"name": service.name, "port": {"number": port}}}
         row = {"path": path, "pathType": path_type, "backend": ingress_backend}
-        annotations = _annotations({**values, **backend_values})
+        annotations = _serialise_annotations({**values, **backend_values})
         paths_by_annotations.setdefault(tuple(annotations.items()), []).append(row)
     for number, (pairs, rows) in enumerate(paths_by_annotations.items(), start=1):
         name = f"pangolin{number if number > 1 else ''}-{live.host}"
@@ -345,7 +349,7 @@ def _new_ingresses(
         yield Edit(Ref(names.INGRESS, namespace, name), dict(pairs), spec)
 
 
-def _annotations(values: Values) -> dict[str, str]:
+def _serialise_annotations(values: Values) -> dict[str, str]:
     """Return values as annotations with their full keys. Empty and false values are left out."""
     return {PREFIX + key: "true" if it is True else str(it) for key, it in values.items() if it}
 
@@ -353,15 +357,15 @@ def _annotations(values: Values) -> dict[str, str]:
 def join_names(sites: Sequence[str], separator: str) -> str:
     """Return a list of sites, with quotes only if pic would read other names without them."""
     text = separator.join(sites)
-    if lists.items(text) == list(sites):
+    if lists.split_items(text) == list(sites):
         return text
-    return separator.join(map(_item, sites))
+    return separator.join(map(_quote_list_item, sites))
 
 
-def _listed(items: Iterable[str]) -> str:
-    return ", ".join(map(_item, items))
+def _format_list(items: Iterable[str]) -> str:
+    return ", ".join(map(_quote_list_item, items))
 
 
-def _item(text: str) -> str:
+def _quote_list_item(text: str) -> str:
     """Return an item of a list, in quotes if it could be taken for several or for a comment."""
     return text if _PLAIN_ITEM.fullmatch(text) else json.dumps(text, ensure_ascii=False)

@@ -18,8 +18,8 @@ from pic.planning.hosts import cluster_addresses
 from pic.planning.hosts.proxies.index import ProxyIndex
 from pic.planning.hosts.proxies.routes import ProxyRoutes
 from pic.settings.parse import Settings
-from pic.snapshot.loose import maps_at, part
-from pic.targets.pangolin_api.importing.destinations import Destination, site_title
+from pic.snapshot.loose import get_map, get_maps
+from pic.targets.pangolin_api.importing.destinations import Destination, choose_site_title
 from pic.targets.pangolin_api.importing.manifests import Objects
 from pic.targets.pangolin_api.importing.proposals import CannotMoveError
 
@@ -35,7 +35,7 @@ class WaysToProxies:
         self._published = published
         self._domain = settings.cluster_domain
         self._objects = objects
-        self._services = snapshot.services_by_key()
+        self._services = snapshot.index_services()
         self._routes = ProxyRoutes(snapshot)
         self._proxies = {(it.backend.namespace, it.backend.service) for it in settings.controllers}
         self._proxies.update(*ProxyIndex(snapshot, settings).services.values())
@@ -47,23 +47,23 @@ class WaysToProxies:
             if ingress.kind == names.INGRESS and not ingress.has_own_address:
                 self._status_addresses.update(ingress.addresses)
 
-    def check(self, destination: Destination) -> None:
+    def check_destination(self, destination: Destination) -> None:
         """Raise a `CannotMoveError` if a target that would keep its address may be a proxy."""
         for backend in destination.backends:
-            if destination.endpoint(backend):
+            if destination.get_endpoint(backend):
                 continue
-            address = self._resolved(backend.ip.lower())
+            address = self._resolve_external_name(backend.ip.lower())
             found = [
                 it for it in sorted(self._proxies) if self._may_lead_to(it, address, backend.port)
             ]
             if found or self._is_of_unknown_proxy(address, backend.port):
                 proxy = found[0] if found else None
-                raise CannotMoveError(self._refusal(backend, proxy, destination))
+                raise CannotMoveError(self._describe_refusal(backend, proxy, destination))
 
-    def _resolved(self, address: str) -> str:
+    def _resolve_external_name(self, address: str) -> str:
         """Return the `externalName` of the Service that an address names, or else the address."""
         labels = address.split(".")
-        key = cluster_addresses.named_service(address)
+        key = cluster_addresses.parse_service_address(address)
         if len(labels) == 2:
             name, namespace = labels
             key = namespace, name
@@ -73,11 +73,11 @@ class WaysToProxies:
     def _may_lead_to(self, key: Key, address: str, port: int) -> bool:
         """Say whether an address and a port may lead to the Service of a proxy."""
         namespace, name = key
-        if key == cluster_addresses.named_service(address):
+        if key == cluster_addresses.parse_service_address(address):
             return True
-        spec = part(self._objects.body(Ref(names.SERVICE, namespace, name)), "spec")
+        spec = get_map(self._objects.get_body(Ref(names.SERVICE, namespace, name)), "spec")
         # pic does not read the nodes, so a node's port counts at every address.
-        if any(it.get("nodePort") == port for it in maps_at(spec, "ports")):
+        if any(it.get("nodePort") == port for it in get_maps(spec, "ports")):
             return True
         service = self._services.get(key)
         if service is None:
@@ -98,20 +98,24 @@ class WaysToProxies:
             return False
         if address in self._status_addresses:
             return True
-        return any(it.host == address for it in self._routes.at(address))
+        return any(it.host == address for it in self._routes.find_routes(address))
 
-    def _refusal(self, backend: Backend, proxy: Key | None, destination: Destination) -> str:
+    def _describe_refusal(
+        self, backend: Backend, proxy: Key | None, destination: Destination
+    ) -> str:
         """Return why a target that may be a proxy is refused, and what the user can do next."""
         whose = f"the proxy {'/'.join(proxy)}" if proxy else "a proxy of the cluster"
         reason = (
             f"{backend.ip}:{backend.port} may be {whose}, and pic checks a proxy's routes only for a"
             " host that leads to its Service"
         )
-        outside = [site_title(self._published, it.id) for it in destination.outside_sites]
+        outside = [choose_site_title(self._published, it.id) for it in destination.outside_sites]
         condition = f"If the site {' and '.join(outside)} resolves the cluster's names"
-        if outside and cluster_addresses.endpoint_of(backend, self._services.values(), None):
+        if outside and cluster_addresses.find_backend_service(
+            backend, self._services.values(), None
+        ):
             return f"{reason}. {condition}, add --site {shlex.quote(','.join(outside))}"
-        if cluster_addresses.named_service(backend.ip):
+        if cluster_addresses.parse_service_address(backend.ip):
             return f"{reason}. pic finds no such Service with that port"
         address = "the proxy's Service"
         if proxy:

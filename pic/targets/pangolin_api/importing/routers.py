@@ -41,17 +41,17 @@ class _Middleware(NamedTuple):
     strips: bool = False
 
 
-def differences(old: Backend, new: Backend) -> Iterator[str]:
+def describe_differences(old: Backend, new: Backend) -> Iterator[str]:
     """Yield how the router of a target changes. `new` is the planned target for the same path.
 
     Raises:
         CannotMoveError: The backend would get other requests, or get them at other paths.
     """
-    rule = _rule(old)
-    if rule != _rule(new):
+    rule = _build_rule(old)
+    if rule != _build_rule(new):
         yield _describe_new_rule(rule, new)
-    middleware = _middleware(old)
-    new_middleware = _middleware(new)
+    middleware = _build_middleware(old)
+    new_middleware = _build_middleware(new)
     if middleware == new_middleware:
         return
     if middleware is None or new_middleware is None or rule.match == MatchType.REGEX:
@@ -61,13 +61,13 @@ def differences(old: Backend, new: Backend) -> Iterator[str]:
             f"requests for {rule.path} get the header X-Replaced-Path in place of"
             " X-Forwarded-Prefix"
         )
-    for path in _sample_paths(rule):
-        before = _rewritten(middleware, path)
-        after = _rewritten(new_middleware, path)
+    for path in _list_sample_paths(rule):
+        before = _rewrite_path(middleware, path)
+        after = _rewrite_path(new_middleware, path)
         if before == after:
             continue
         change = f"{path} arrives as {after} in place of {before}"
-        if _elements(before) != _elements(after):
+        if _split_path(before) != _split_path(after):
             raise CannotMoveError(f"an Ingress cannot say its rewrite: {change}")
         yield change
 
@@ -77,12 +77,12 @@ def _describe_new_rule(rule: _Rule, new: Backend) -> str:
     # Traefik matches the decoded path, so a rule with `%20` is dead. pic's spelling would match.
     if "%" in rule.path:
         raise CannotMoveError(f"its path {rule.path} matches nothing now, and would match then")
-    if rule.match == MatchType.PREFIX and reached.match_of(new).kind is MatchKind.ELEMENTS:
+    if rule.match == MatchType.PREFIX and reached.make_path_match(new).kind is MatchKind.ELEMENTS:
         return f"the prefix {rule.path} no longer matches paths such as {rule.path}x"
     return f"the path {rule.path} becomes the expression {new.path}, which matches the same"
 
 
-def _rule(backend: Backend) -> _Rule:
+def _build_rule(backend: Backend) -> _Rule:
     """Return the rule that Pangolin builds for a target."""
     if not (backend.path and backend.match):
         return _Rule(MatchType.PREFIX, "/")
@@ -91,27 +91,27 @@ def _rule(backend: Backend) -> _Rule:
     return _Rule(backend.match, f"/{backend.path.removeprefix('/')}")
 
 
-def _middleware(backend: Backend) -> _Middleware | None:
+def _build_middleware(backend: Backend) -> _Middleware | None:
     """Return the middleware that Pangolin builds for a target; None if it builds none."""
     kind = backend.rewrite_type
     new_path = backend.rewrite
     if not (kind and new_path and backend.path and backend.match):
         return None
-    rule = _rule(backend)
+    rule = _build_rule(backend)
     if kind != RewriteType.REGEX:
         new_path = f"/{new_path.removeprefix('/')}"
     # With the type `exact`, even a prefix or an expression is taken as one literal path.
     if kind == RewriteType.EXACT or rule.match == MatchType.EXACT:
         return _Middleware(f"^{paths.quote(rule.path)}$", new_path)
     if rule.match == MatchType.REGEX:
-        return _Middleware(paths.unmarked(rule.path), new_path)
+        return _Middleware(paths.strip_added_groups(rule.path), new_path)
     if kind == RewriteType.STRIP_PREFIX:
         return _Middleware(rule.path, "" if new_path == "/" else new_path, strips=True)
     rest = "$1" if kind == RewriteType.PREFIX else ""
     return _Middleware(f"^{paths.quote(rule.path)}(.*)", new_path + rest)
 
 
-def _sample_paths(rule: _Rule) -> list[str]:
+def _list_sample_paths(rule: _Rule) -> list[str]:
     """Return some requests that an exact path or a prefix matches."""
     if rule.match == MatchType.EXACT:
         return [rule.path]
@@ -119,7 +119,7 @@ def _sample_paths(rule: _Rule) -> list[str]:
     return list(dict.fromkeys((rule.path, f"{stem}/", f"{stem}/x")))
 
 
-def _rewritten(middleware: _Middleware, path: str) -> str:
+def _rewrite_path(middleware: _Middleware, path: str) -> str:
     """Return the path at which the backend gets a request for `path`.
 
     The pattern is never a user's regular expression, so Python's `re` can stand in for Traefik's.
@@ -137,5 +137,5 @@ def _rewritten(middleware: _Middleware, path: str) -> str:
     return (start + path[found.end() :]) or "/"
 
 
-def _elements(path: str) -> list[str]:
+def _split_path(path: str) -> list[str]:
     return [it for it in path.split("/") if it]

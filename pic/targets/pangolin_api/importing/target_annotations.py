@@ -14,18 +14,18 @@ SCHEMES: Mapping[str | None, Scheme] = {it.value: it for it in Scheme}
 _EXPRESSION = "ImplementationSpecific"
 
 
-def of(backend: Backend, service: Service, settings: Settings) -> Values:
+def build_annotations(backend: Backend, service: Service, settings: Settings) -> Values:
     """Return the annotations for one target (a backend): scheme, rewrite and health check."""
-    _, path_type = path_of(backend)
+    _, path_type = compute_ingress_path(backend)
     return {
-        "backend-scheme": _scheme(backend, service, settings),
+        "backend-scheme": _choose_scheme(backend, service, settings),
         "path-regex": path_type == _EXPRESSION,
-        **_rewrite_annotations(backend, path_type),
-        **_health_check_annotations(backend),
+        **_build_rewrite_annotations(backend, path_type),
+        **_build_health_check_annotations(backend),
     }
 
 
-def path_of(backend: Backend) -> tuple[str, str]:
+def compute_ingress_path(backend: Backend) -> tuple[str, str]:
     """Return the `path` and `pathType` of an Ingress for a target. The path begins with `/`."""
     if not (backend.path and backend.match):
         return "/", "Prefix"
@@ -44,7 +44,7 @@ def path_of(backend: Backend) -> tuple[str, str]:
     return path, "Prefix"
 
 
-def _scheme(backend: Backend, service: Service, settings: Settings) -> Scheme | None:
+def _choose_scheme(backend: Backend, service: Service, settings: Settings) -> Scheme | None:
     """Return the value of `backend-scheme`; None if the stack's default is right.
 
     A Service with an `appProtocol` could override the default, so its scheme is always named.
@@ -54,7 +54,7 @@ def _scheme(backend: Backend, service: Service, settings: Settings) -> Scheme | 
     return None
 
 
-def _rewrite_annotations(backend: Backend, path_type: str) -> Values:
+def _build_rewrite_annotations(backend: Backend, path_type: str) -> Values:
     """Return the annotations for the rewrite of a target. One without a new path does nothing."""
     kind = backend.rewrite_type
     new_path = backend.rewrite
@@ -72,7 +72,7 @@ def _rewrite_annotations(backend: Backend, path_type: str) -> Values:
     return {"rewrite-type": kind, "rewrite-path": new_path}
 
 
-def _health_check_annotations(backend: Backend) -> Values:
+def _build_health_check_annotations(backend: Backend) -> Values:
     """Return the annotations for the health check of a target."""
     check = backend.health
     # A check that annotations cannot describe comes without a path, and pic leaves it alone.

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, TypedDict
 
-from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map, as_str
 from pic.model import access
 from pic.model.pass_through import OPTIONS, OptionValues
 from pic.targets.pangolin_api.client.model import WHITELIST, Live, PangolinRule, Wanted
@@ -80,7 +80,7 @@ def encode(wanted: Wanted) -> dict[str, Any]:
     return {
         RULES: None if wanted.rules is None else [*map(_encode_rule, sorted(wanted.rules))],
         **{name: None if it is None else sorted(it) for name, it in lists.items()},
-        **wanted.pass_through.by_field(),
+        **wanted.pass_through.index_by_field(),
     }
 
 
@@ -94,56 +94,56 @@ def decode(properties: Raw) -> Parts:
     Raises:
         MalformedError: A property has the wrong type.
     """
-    rules = _optional_list(properties, RULES)
-    roles = _optional_list(properties, ROLES)
-    users = _optional_list(properties, USERS)
-    emails = _optional_list(properties, EMAILS)
-    headers = _optional_list(properties, HEADERS)
-    response_headers = _optional_list(properties, RESPONSE_HEADERS)
+    rules = _get_optional_list(properties, RULES)
+    roles = _get_optional_list(properties, ROLES)
+    users = _get_optional_list(properties, USERS)
+    emails = _get_optional_list(properties, EMAILS)
+    headers = _get_optional_list(properties, HEADERS)
+    response_headers = _get_optional_list(properties, RESPONSE_HEADERS)
     given = (option for option in OPTIONS if properties.get(option.field) is not None)
     return {
         "rules": None if rules is None else _decode_rules(rules),
-        "roles": None if roles is None else frozenset(map(_role_id, roles)),
-        "users": None if users is None else frozenset(map(text, users)),
-        "emails": None if emails is None else frozenset(map(text, emails)),
-        "headers": _header_lines(headers),
-        "response_headers": _header_lines(response_headers),
+        "roles": None if roles is None else frozenset(map(_decode_role_id, roles)),
+        "users": None if users is None else frozenset(map(as_str, users)),
+        "emails": None if emails is None else frozenset(map(as_str, emails)),
+        "headers": _decode_header_lines(headers),
+        "response_headers": _decode_header_lines(response_headers),
         "pass_through": OptionValues({it: it.type.from_json(properties[it.field]) for it in given}),
     }
 
 
-def _optional_list(properties: Raw, name: str) -> Sequence[object] | None:
+def _get_optional_list(properties: Raw, name: str) -> Sequence[object] | None:
     value = properties.get(name)
-    return None if value is None else sequence(value, name)
+    return None if value is None else as_list(value, name)
 
 
-def _header_lines(values: Sequence[object] | None) -> tuple[str, ...] | None:
-    return None if values is None else tuple(map(text, values))
+def _decode_header_lines(values: Sequence[object] | None) -> tuple[str, ...] | None:
+    return None if values is None else tuple(map(as_str, values))
 
 
 def _decode_rules(values: Sequence[object]) -> tuple[PangolinRule, ...]:
     """Return the rules of a list. The position of a rule, from 1, is its priority."""
     rules = []
     for priority, value in enumerate(values, start=1):
-        row = mapping(value, "a rule")
+        row = as_map(value, "a rule")
         rule = PangolinRule(
             priority=priority,
-            action=text(row.get("action")),
-            match=text(row.get("match")),
-            value=text(row.get("value")),
+            action=as_str(row.get("action")),
+            match=as_str(row.get("match")),
+            value=as_str(row.get("value")),
         )
         rules.append(rule)
     return tuple(rules)
 
 
-def _role_id(value: object) -> int:
-    number = integer(value)
+def _decode_role_id(value: object) -> int:
+    number = as_int(value)
     if number is None:
         raise MalformedError("the id of a role is no number")
     return number
 
 
-def problems(name: str, value: object) -> Iterator[str]:
+def check_list(name: str, value: object) -> Iterator[str]:
     """Yield what is wrong with one of the `LISTS`. Only rules are checked beyond their type.
 
     Raises:
@@ -154,7 +154,7 @@ def problems(name: str, value: object) -> Iterator[str]:
             yield f"{rule.action} {rule.match} {rule.value} is no rule"
 
 
-def normal(properties: Raw) -> dict[str, object]:
+def normalise(properties: Raw) -> dict[str, object]:
     """Return the properties as the state stores them: sets sorted, and empty values left out."""
     parts = decode(properties)
     values: dict[str, object] = {
@@ -164,7 +164,7 @@ def normal(properties: Raw) -> dict[str, object]:
         EMAILS: sorted(parts["emails"] or ()),
         HEADERS: sorted(parts["headers"] or ()),
         RESPONSE_HEADERS: sorted(parts["response_headers"] or ()),
-        **parts["pass_through"].by_field(),
+        **parts["pass_through"].index_by_field(),
     }
     return {name: value for name, value in values.items() if value}
 
@@ -180,20 +180,20 @@ def with_removals(before: Raw, properties: Raw) -> dict[str, object]:
         properties: What is asked for now.
     """
     ended = {}
-    for name, old_value in normal(before).items():
+    for name, old_value in normalise(before).items():
         if properties.get(name) is None:
             ended[name] = type(old_value)()  # The empty value of its type: [], "", 0 or False.
     return {**properties, **ended}
 
 
-def of_live(live: Live, asked: Raw) -> dict[str, object]:
+def encode_live(live: Live, asked: Raw) -> dict[str, object]:
     """Return the live value of each property that `asked` sets.
 
     pic does not manage the other properties, so a change of those in the dashboard is no drift.
     """
     parts = decode(asked)
     fields = live.fields
-    emails = live.emails if live.flag(WHITELIST) else ()
+    emails = live.emails if live.get_flag(WHITELIST) else ()
     users = live.users
     if live.hides_users:
         # Pangolin does not list all users, so assume that those whom pic has written are there.
@@ -203,8 +203,8 @@ def of_live(live: Live, asked: Raw) -> dict[str, object]:
         ROLES: sorted(live.roles),
         USERS: sorted(users),
         EMAILS: sorted(emails),
-        HEADERS: list(access.header_lines(fields.get(HEADERS))),
-        RESPONSE_HEADERS: list(access.header_lines(fields.get(RESPONSE_HEADERS))),
-        **parts["pass_through"].found_in(fields).by_field(),
+        HEADERS: list(access.format_header_lines(fields.get(HEADERS))),
+        RESPONSE_HEADERS: list(access.format_header_lines(fields.get(RESPONSE_HEADERS))),
+        **parts["pass_through"].parse_live_values(fields).index_by_field(),
     }
     return {name: value for name, value in found.items() if asked.get(name) is not None}

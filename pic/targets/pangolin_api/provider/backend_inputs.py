@@ -6,7 +6,7 @@ A target is Pangolin's word for a backend. The state is Pulumi's record of the l
 from collections.abc import Mapping
 from dataclasses import replace
 
-from pic.core.json_values import Raw, integer, mapping, sequence, text
+from pic.core.json_values import Raw, as_int, as_list, as_map, as_str
 from pic.model import backends
 from pic.model.backends import CHECK_OFF, Backend, HealthCheck
 from pic.targets.pangolin_api.client import targets
@@ -49,7 +49,7 @@ TYPES: Mapping[str, object] = {
 
 def encode(backend: Backend) -> dict[str, object]:
     """Return the properties of a backend, without those that are unset."""
-    row = backends.route_json(backend)
+    row = backends.serialise_route(backend)
     row.update(siteId=backend.site, enabled=backend.enabled)
     if backend.health:
         row[HEALTH] = _encode_health(backend.health)
@@ -62,11 +62,11 @@ def decode(properties: Raw) -> tuple[Backend, ...]:
     Raises:
         MalformedError: The list, a backend or a health check has the wrong type.
     """
-    rows = (mapping(row, "a target") for row in sequence(properties.get(BACKENDS), BACKENDS))
-    return tuple(map(_decode, rows))
+    rows = (as_map(row, "a target") for row in as_list(properties.get(BACKENDS), BACKENDS))
+    return tuple(map(_decode_backend, rows))
 
 
-def _decode(row: Raw) -> Backend:
+def _decode_backend(row: Raw) -> Backend:
     backend = backends.from_json(row, _decode_health(row.get(HEALTH)))
     return backend if backend.method else replace(backend, method="http")
 
@@ -89,23 +89,23 @@ def _decode_health(value: object) -> HealthCheck | None:
     """Return the health check of a target; None if pic leaves the live check as it is."""
     if value is None:
         return None
-    row = mapping(value, "a health check")
+    row = as_map(value, "a health check")
     if row.get("enabled") not in (None, True):
         return CHECK_OFF
-    port = integer(row.get("port"))
-    interval = integer(row.get("interval"))
-    status = integer(row.get("status"))
-    path = text(row.get("path")) or "/"
-    mode = text(row.get("mode")) or "http"
+    port = as_int(row.get("port"))
+    interval = as_int(row.get("interval"))
+    status = as_int(row.get("status"))
+    path = as_str(row.get("path")) or "/"
+    mode = as_str(row.get("mode")) or "http"
     return HealthCheck(path=path, interval=interval, port=port, mode=mode, status=status)
 
 
-def normal(properties: Raw) -> list[dict[str, object]]:
+def normalise(properties: Raw) -> list[dict[str, object]]:
     """Return the backends of a resource as the state stores them: sorted, with defaults unified."""
-    return sorted(map(_normal, decode(properties)), key=repr)
+    return sorted(map(_normalise_backend, decode(properties)), key=repr)
 
 
-def _normal(backend: Backend) -> dict[str, object]:
+def _normalise_backend(backend: Backend) -> dict[str, object]:
     """Return one backend as the state stores it, without required properties that are empty."""
     encoded = encode(backend)
     row = {name: it for name, it in encoded.items() if it or name not in _REQUIRED}
@@ -137,34 +137,34 @@ def _with_explicit_status(backend: Backend) -> Backend:
     return replace(backend, health=replace(check, status=check.status or 0))
 
 
-def of_live(live: Live, state: Raw) -> list[dict[str, object]]:
+def encode_live(live: Live, state: Raw) -> list[dict[str, object]]:
     """Return the backends of a live resource as properties.
 
     A backend gets its live health check only if the state has a check for that backend. pic does
     not manage the other checks, so they must not show as drift.
     """
     managed_checks = {
-        _identity(backend): backend.health for backend in decode(state) if backend.health
+        _make_identity_key(backend): backend.health for backend in decode(state) if backend.health
     }
     rows = []
     for live_backend in live.targets:
-        backend = _decode({**live_backend.fields, HEALTH: None})
-        managed_check = managed_checks.get(_identity(backend))
-        health = _live_health(live_backend.fields, managed_check) if managed_check else None
+        backend = _decode_backend({**live_backend.fields, HEALTH: None})
+        managed_check = managed_checks.get(_make_identity_key(backend))
+        health = _decode_live_health(live_backend.fields, managed_check) if managed_check else None
         rows.append(encode(replace(backend, health=health)))
     return rows
 
 
-def _identity(backend: Backend) -> tuple[object, ...]:
+def _make_identity_key(backend: Backend) -> tuple[object, ...]:
     """Return the fields by which a live backend is matched with one in the state."""
     return backend.site, backend.ip, backend.port, backend.method, backend.path, backend.match
 
 
-def _live_health(row: Raw, asked: HealthCheck) -> HealthCheck:
+def _decode_live_health(row: Raw, asked: HealthCheck) -> HealthCheck:
     """Return the health check of a live target, without the fields that `asked` leaves unset."""
     if not targets.is_checked(row):
         return CHECK_OFF
-    check = targets.health_of(row)
+    check = targets.decode_health_check(row)
     interval = None if asked.interval is None else check.interval
     status = None if asked.status is None else check.status
     return replace(check, interval=interval, status=status)

@@ -11,7 +11,7 @@ the next update writes it again.
 
 from collections.abc import Iterator, Mapping
 
-from pic.core.json_values import Raw, integer, mapping, text
+from pic.core.json_values import Raw, as_int, as_map, as_str
 from pic.model.access import CREDENTIALS
 from pic.model.plan import CREDENTIAL_IDS
 from pic.model.secrets import Stamp
@@ -21,55 +21,57 @@ STAMPS = "locks"
 Ids = Mapping[str, int]
 
 
-def stamps(properties: Raw) -> dict[str, str]:
+def parse_stamps(properties: Raw) -> dict[str, str]:
     """Return the stamp of each lock in the properties of a resource.
 
     Raises:
         MalformedError: The property `locks` is no map.
     """
-    return {name: text(it) for name, it in sorted(mapping(properties.get(STAMPS), STAMPS).items())}
+    return {name: as_str(it) for name, it in sorted(as_map(properties.get(STAMPS), STAMPS).items())}
 
 
-def problems(value: object) -> Iterator[str]:
+def check_stamps(value: object) -> Iterator[str]:
     """Yield what is wrong with the stamps, or raise a `MalformedError` if they are no map."""
-    for name, stamp in mapping(value, STAMPS).items():
+    for name, stamp in as_map(value, STAMPS).items():
         if name not in CREDENTIALS or not isinstance(stamp, str):
             yield f"{name} is not an authentication method that refers to a version of a Secret"
 
 
-def _stored_ids(state: Raw) -> dict[str, int | None]:
+def _parse_stored_ids(state: Raw) -> dict[str, int | None]:
     return {
-        name: integer(it) for name, it in mapping(state.get(CREDENTIAL_IDS), CREDENTIAL_IDS).items()
+        name: as_int(it) for name, it in as_map(state.get(CREDENTIAL_IDS), CREDENTIAL_IDS).items()
     }
 
 
-def renewed(state: Raw, properties: Raw, live: Ids) -> frozenset[str]:
+def find_unproven(state: Raw, properties: Raw, live: Ids) -> frozenset[str]:
     """Return the declared locks that must be written, because their stamp is not proven."""
-    proven = stamps(refreshed(state, live))
+    proven = parse_stamps(build_refreshed_outputs(state, live))
     return frozenset(
-        name for name, stamp in stamps(properties).items() if stamp and proven.get(name) != stamp
+        name
+        for name, stamp in parse_stamps(properties).items()
+        if stamp and proven.get(name) != stamp
     )
 
 
-def refreshed(state: Raw, live: Ids) -> dict[str, object]:
+def build_refreshed_outputs(state: Raw, live: Ids) -> dict[str, object]:
     """Return the lock outputs of the state, checked against the ids that Pangolin has (`live`).
 
     A lock that Pangolin no longer has is dropped. A lock whose id has changed is in doubt.
     """
-    stored_ids = _stored_ids(state)
-    kept = {name: stamp for name, stamp in stamps(state).items() if stamp and name in live}
+    stored_ids = _parse_stored_ids(state)
+    kept = {name: stamp for name, stamp in parse_stamps(state).items() if stamp and name in live}
     unchanged_ids = {name: live[name] for name in kept if live[name] == stored_ids.get(name)}
-    return _outputs(kept, unchanged_ids)
+    return _build_outputs(kept, unchanged_ids)
 
 
-def written(properties: Raw, live: Ids) -> dict[str, object]:
+def build_written_outputs(properties: Raw, live: Ids) -> dict[str, object]:
     """Return the lock outputs after a successful write. `live` has the ids after that write."""
-    asked = stamps(properties)
+    asked = parse_stamps(properties)
     ids = {name: live[name] for name in asked if asked[name] and name in live}
-    return _outputs(asked, ids)
+    return _build_outputs(asked, ids)
 
 
-def unfinished(state: Raw, properties: Raw, new: Ids) -> dict[str, object]:
+def build_unfinished_outputs(state: Raw, properties: Raw, new: Ids) -> dict[str, object]:
     """Return the lock outputs after a create or an update that has failed half-way.
 
     Args:
@@ -78,15 +80,15 @@ def unfinished(state: Raw, properties: Raw, new: Ids) -> dict[str, object]:
         properties: The inputs of the attempt.
         new: The locks that were seen to be written, which a second attempt need not write again.
     """
-    before = stamps(state)
-    asked = stamps(properties)
-    ids = {name: it for name, it in _stored_ids(state).items() if it is not None}
+    before = parse_stamps(state)
+    asked = parse_stamps(properties)
+    ids = {name: it for name, it in _parse_stored_ids(state).items() if it is not None}
     old_stamps = {name: stamp for name, stamp in before.items() if stamp}
     written_stamps = {name: asked[name] for name in new}
-    return _outputs({**asked, **old_stamps, **written_stamps}, {**ids, **new})
+    return _build_outputs({**asked, **old_stamps, **written_stamps}, {**ids, **new})
 
 
-def _outputs(credential_stamps: Mapping[str, str], ids: Ids) -> dict[str, object]:
+def _build_outputs(credential_stamps: Mapping[str, str], ids: Ids) -> dict[str, object]:
     """Return the outputs for stamps and ids. A lock without an id is stored as in doubt."""
     stored_stamps = {}
     for name, stamp in credential_stamps.items():

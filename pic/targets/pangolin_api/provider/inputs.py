@@ -3,7 +3,7 @@
 The module does no I/O. `access_inputs`, `backend_inputs` and `locks` convert their own parts.
 """
 
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, credentials
 
@@ -45,15 +45,15 @@ def decode(properties: Raw) -> Wanted:
         MalformedError: A property has the wrong type.
     """
     return Wanted(
-        host=text(properties.get("host")),
-        nice_id=text(properties.get("niceId")),
-        domain_id=text(properties.get("domainId")),
-        subdomain=text(properties.get("subdomain")) or None,
+        host=as_str(properties.get("host")),
+        nice_id=as_str(properties.get("niceId")),
+        domain_id=as_str(properties.get("domainId")),
+        subdomain=as_str(properties.get("subdomain")) or None,
         targets=backend_inputs.decode(properties),
         sso=properties.get("sso") is not False,
         block=properties.get("blockAccess") not in (None, False),
         enabled=properties.get("enabled") in (None, True),
-        credentials=credentials.stamps(properties),
+        credentials=credentials.parse_stamps(properties),
         private=properties.get(PRIVATE) not in (None, False),
         **access_inputs.decode(properties),
     )

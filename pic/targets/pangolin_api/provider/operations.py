@@ -13,15 +13,15 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.model.access import CREDENTIALS
 from pic.model.plan import UNCLAIMED, WAS_PRIVATE
 from pic.model.policy import Part
 from pic.model.resource_id import ResourceId
 from pic.model.secrets import Stamp
-from pic.model.widening import widenings
+from pic.model.widening import find_widenings
 from pic.targets.base.partial import Partial, PartialError
-from pic.targets.base.values import wrapped
+from pic.targets.base.values import wrap_values
 from pic.targets.pangolin_api.client import lag, naming, private, private_writing
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.errors import (
@@ -29,7 +29,7 @@ from pic.targets.pangolin_api.client.errors import (
     GoneError,
     RejectedError,
     UnfinishedError,
-    invalid,
+    make_invalid_error,
 )
 from pic.targets.pangolin_api.client.memo import Memo
 from pic.targets.pangolin_api.client.model import (
@@ -62,7 +62,7 @@ class SharedClient:
     """
 
     def __init__(self, connect: Callable[[], Client]) -> None:
-        self.read_secret: ReadSecret = _no_secrets
+        self.read_secret: ReadSecret = _refuse_secret_read
         self._connect = connect
         self._memo = Memo((PangolinError,))
 
@@ -73,42 +73,44 @@ class SharedClient:
         Raises:
             PangolinError: The key is malformed, or the server is unreachable, no Pangolin or old.
         """
-        return self._memo.once("client", self._connect)
+        return self._memo.read_once("client", self._connect)
 
     @property
     def removals(self) -> Removals:
         """The one `Removals` object, which all concurrent deletions share."""
         client = self.client
-        return self._memo.once("removals", lambda: Removals(client))
+        return self._memo.read_once("removals", lambda: Removals(client))
 
 
-def _no_secrets(credential: str, stamp: str) -> CredentialValue:
+def _refuse_secret_read(credential: str, stamp: str) -> CredentialValue:
     """Fail in place of reading a Secret. This is the reader while `pic:readSecrets` is off."""
-    raise invalid(
+    raise make_invalid_error(
         f"the {CREDENTIALS[credential]} comes from the Secret {Stamp.of(stamp).secret}, but"
-        f" {wording.setting('readSecrets')} is off. Set it to true"
+        f" {wording.name_setting('readSecrets')} is off. Set it to true"
     )
 
 
-def read(client: Client, number: ResourceId, asked: Wanted | None = None) -> Live | None:
+def read_resource(client: Client, number: ResourceId, asked: Wanted | None = None) -> Live | None:
     """Read a public or a private resource; None if Pangolin does not have it."""
-    return private.of_either_kind(client.reader, number, asked)
+    return private.fetch_public_or_private(client.reader, number, asked)
 
 
-def as_listed(link: SharedClient, number: ResourceId) -> Raw | None:
+def read_state_from_list(link: SharedClient, number: ResourceId) -> Raw | None:
     """Return a state for a resource that pic cannot read, from its row in Pangolin's list.
 
     The state is an unfinished one, which causes an update. The result is None unless the resource
     is public, is listed, and has a marker.
     """
-    row = link.client.catalogue.row(number) if number.public else None
+    row = link.client.catalogue.find_row(number) if number.public else None
     if row is None or not naming.is_marker(row.nice_id):
         return None
     fields = {resource.HOST: row.host, "niceId": row.nice_id, "domainId": row.domain_id}
-    return resource.unfinished({**fields, SSO: row.sso, ENABLED: row.enabled}, before={})
+    return resource.build_unfinished_outputs(
+        {**fields, SSO: row.sso, ENABLED: row.enabled}, before={}
+    )
 
 
-def create(link: SharedClient, properties: Raw) -> tuple[ResourceId, Raw]:
+def create_resource(link: SharedClient, properties: Raw) -> tuple[ResourceId, Raw]:
     """Publish a host, and return its id and its outputs.
 
     Raises:
@@ -130,11 +132,13 @@ def create(link: SharedClient, properties: Raw) -> tuple[ResourceId, Raw]:
         _remove_other_visibility(link, wanted)
     try:
         if wanted.private:
-            return private_writing.create(client.reader, wanted), resource.outputs(properties)
-        number = client.create(wanted)
+            return private_writing.create_resource(client.reader, wanted), resource.build_outputs(
+                properties
+            )
+        number = client.create_resource(wanted)
     except UnfinishedError as error:
-        raise _partial_error(error, properties, before={}, written={}) from error
-    return number, _outputs(client, number, properties)
+        raise _make_partial_error(error, properties, before={}, written={}) from error
+    return number, _fetch_outputs(client, number, properties)
 
 
 def _remove_other_visibility(link: SharedClient, wanted: Wanted) -> None:
@@ -148,11 +152,11 @@ def _remove_other_visibility(link: SharedClient, wanted: Wanted) -> None:
     """
     reader = link.client.reader
     if not wanted.private:
-        for row in private.resources(reader):
+        for row in private.fetch_resources(reader):
             if (row.host, row.nice_id) == (wanted.host, wanted.nice_id):
-                private_writing.delete(reader, row.id)
+                private_writing.delete_resource(reader, row.id)
         return
-    for row in reader.at(wanted.host):
+    for row in reader.fetch_host_resources(wanted.host):
         if not naming.is_ours(row, wanted.nice_id):
             raise ConflictError(
                 f"host {wanted.host} would stay public through the resource {row.nice_id}"
@@ -161,29 +165,29 @@ def _remove_other_visibility(link: SharedClient, wanted: Wanted) -> None:
                 kind=FailureClass.INVALID,
             )
         try:
-            link.removals.remove(row.id)
+            link.removals.remove_resource(row.id)
         except PangolinError as error:
-            outcome = _disable(link, row.id, wanted.host)
+            outcome = _try_disabling_resource(link, row.id, wanted.host)
             message = f"host {wanted.host} is not private yet: {error}. {outcome}"
             raise PangolinError(message, kind=error.kind, retry_after=error.retry_after) from error
 
 
-def _disable(link: SharedClient, number: ResourceId, host: str) -> str:
+def _try_disabling_resource(link: SharedClient, number: ResourceId, host: str) -> str:
     """Try to disable a public resource, and return a sentence that tells the user the result."""
     reader = link.client.reader
     with contextlib.suppress(PangolinError):
         # With a shared policy, an update would erase the resource's own access settings.
-        if reader.resource(number).policy is None:
-            body = {ENABLED: False, "name": naming.suspended(host)}
-            reader.request("POST", reader.path(number), "updateResource", body)
-        if reader.resource(number).flag(ENABLED) is False:
+        if reader.fetch_bare_resource(number).policy is None:
+            body = {ENABLED: False, "name": naming.format_suspended_name(host)}
+            reader.send_request("POST", reader.format_resource_path(number), "updateResource", body)
+        if reader.fetch_bare_resource(number).get_flag(ENABLED) is False:
             return "pic has disabled its public resource"
     return (
         "The host may STILL BE PUBLIC, and pic cannot close it. Disable the host in the dashboard"
     )
 
 
-def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) -> Raw:
+def update_resource(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) -> Raw:
     """Change a resource, and return its outputs.
 
     Raises:
@@ -201,7 +205,7 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
     wanted = inputs.decode(with_removals)
     client = link.client
     removed_credentials = {
-        credential: "" for credential, stamp in credentials.stamps(state).items() if stamp
+        credential: "" for credential, stamp in credentials.parse_stamps(state).items() if stamp
     }
     wanted = replace(
         wanted,
@@ -213,54 +217,65 @@ def update(link: SharedClient, number: ResourceId, state: Raw, properties: Raw) 
     # the id, so after a failure these ids show which locks were written.
     old_credential_ids: dict[str, int | None] = {}
 
-    def send(live: Live) -> lag.Lag:
+    def send_change(live: Live) -> lag.Lag:
         """Write the change, and return for how long the proxy may still use the old settings."""
         _check_is_same_resource(number, live.host, live.nice_id, state)
         _refuse_old_name(live, state, wanted)
         if wanted.private:
-            private_writing.update(client.reader, live, wanted)
+            private_writing.update_resource(client.reader, live, wanted)
             return lag.NO_LAG
-        to_write = _locks_to_write(wanted, live, state, properties)
+        to_write = _select_credentials_to_write(wanted, live, state, properties)
         old_credential_ids.update(
             {credential: live.credentials.get(credential) for credential in to_write}
         )
-        asked = inputs.decode(resource.outputs(properties))
-        earlier_lag = lag.left(state, before=inputs.decode(state), wanted=asked, now=time.time())
-        sent = _without_opening(wanted, declared, live)
+        asked = inputs.decode(resource.build_outputs(properties))
+        earlier_lag = lag.compute_remaining(
+            state, before=inputs.decode(state), wanted=asked, now=time.time()
+        )
+        sent = _without_widening_removals(wanted, declared, live)
         sent = _with_unseen_block(sent, live, state, properties)
-        return client.update(
+        return client.update_resource(
             live, replace(sent, renewed=frozenset(old_credential_ids)), earlier_lag
         )
 
     try:
-        if why := text(properties.get(resource.UNREAD)):
-            unread = invalid(why)
+        if why := as_str(properties.get(resource.UNREAD)):
+            unread = make_invalid_error(why)
             proxy_lag = _protect_unreadable(client, number, state, wanted, unread)
         else:
-            proxy_lag = _read_and_send(client, number, state, wanted, send)
+            proxy_lag = _read_and_send(client, number, state, wanted, send_change)
     except UnfinishedError as error:
-        new_credential_ids = _lock_ids(client, number, wanted.host) if old_credential_ids else {}
+        new_credential_ids = (
+            _fetch_credential_ids(client, number, wanted.host) if old_credential_ids else {}
+        )
         written = {
             credential: it
             for credential, it in new_credential_ids.items()
             if credential in old_credential_ids and old_credential_ids[credential] != it
         }
-        raise _partial_error(error, properties, before=state, written=written) from error
-    return {**_outputs(client, number, properties), **lag.outputs(proxy_lag, time.time())}
+        raise _make_partial_error(error, properties, before=state, written=written) from error
+    return {
+        **_fetch_outputs(client, number, properties),
+        **lag.build_outputs(proxy_lag, time.time()),
+    }
 
 
-def _locks_to_write(wanted: Wanted, live: Live, state: Raw, properties: Raw) -> frozenset[str]:
+def _select_credentials_to_write(
+    wanted: Wanted, live: Live, state: Raw, properties: Raw
+) -> frozenset[str]:
     """Return the locks that an update has to write from their Secrets.
 
     `KEEPS_CREDENTIALS` says that a Secret of the host was missing or unusable when pic planned. Then a
     live lock stays as it is if the state does not know the lock, or if its Secret gives no value.
     """
-    renewed = credentials.renewed(state, properties, live.credentials)
+    renewed = credentials.find_unproven(state, properties, live.credentials)
     if not properties.get(resource.KEEPS_CREDENTIALS):
         return renewed
-    unknown_to_state = live.credentials.keys() - credentials.stamps(state).keys()
+    unknown_to_state = live.credentials.keys() - credentials.parse_stamps(state).keys()
     renewed -= unknown_to_state
-    unwritable = {it for it in renewed.intersection(live.credentials) if not _can_write(wanted, it)}
+    unwritable = {
+        it for it in renewed.intersection(live.credentials) if not _can_read_credential(wanted, it)
+    }
     return renewed - unwritable
 
 
@@ -274,14 +289,14 @@ def _with_unseen_block(wanted: Wanted, live: Live, state: Raw, properties: Raw) 
     A block is not kept after an unfinished update, which may have set the block itself. Such an
     update leaves a state without targets or, if it was killed, a special name on the resource.
     """
-    is_marked = live.fields.get("name") == naming.changing(wanted.host)
+    is_marked = live.fields.get("name") == naming.format_temporary_block_name(wanted.host)
     is_unfinished = is_marked or not state.get(backend_inputs.BACKENDS)
     if properties.get(resource.ENDS_BLOCK) or state.get("blockAccess") or is_unfinished:
         return wanted
     return replace(wanted, block=wanted.block or live.in_force.blocked)
 
 
-def _can_write(wanted: Wanted, credential: str) -> bool:
+def _can_read_credential(wanted: Wanted, credential: str) -> bool:
     """Say whether the value of a lock can be read from its Secret."""
     with contextlib.suppress(PangolinError):
         return bool(
@@ -291,16 +306,16 @@ def _can_write(wanted: Wanted, credential: str) -> bool:
     return False
 
 
-def _without_opening(wanted: Wanted, declared: Wanted, live: Live) -> Wanted:
+def _without_widening_removals(wanted: Wanted, declared: Wanted, live: Live) -> Wanted:
     """Return `wanted` without those removals of rules or logins that would let in new visitors.
 
     The guard has judged only `declared`, and has assumed that all undeclared protection stays.
     `wanted` also removes what an earlier deployment declared, such as a password.
     """
     in_force = live.in_force
-    as_judged = declared.declared.filled_from(in_force)
-    with_removals = wanted.declared.filled_from(in_force)
-    opened = {it.part for it in widenings(as_judged, with_removals)}
+    as_judged = declared.declared.with_unmanaged_from(in_force)
+    with_removals = wanted.declared.with_unmanaged_from(in_force)
+    opened = {it.part for it in find_widenings(as_judged, with_removals)}
     if Part.RULES in opened:
         wanted = replace(wanted, rules=declared.rules)
     if Part.SSO in opened:
@@ -317,7 +332,7 @@ def _read_and_send(
         GoneError: The resource no longer exists.
     """
     try:
-        live = read(client, number, wanted)
+        live = read_resource(client, number, wanted)
     except RejectedError as error:
         return _protect_unreadable(client, number, state, wanted, error)
     if live is None:
@@ -327,29 +342,36 @@ def _read_and_send(
     return send(live)
 
 
-def _outputs(client: Client, number: ResourceId, properties: Raw) -> Raw:
+def _fetch_outputs(client: Client, number: ResourceId, properties: Raw) -> Raw:
     """Return the outputs after a successful write, with the ids that the locks have now."""
-    has_credentials = any(credentials.stamps(properties).values())
-    ids = _lock_ids(client, number, text(properties.get(resource.HOST))) if has_credentials else {}
-    return {**resource.outputs(properties), **credentials.written(properties, ids)}
+    has_credentials = any(credentials.parse_stamps(properties).values())
+    ids = (
+        _fetch_credential_ids(client, number, as_str(properties.get(resource.HOST)))
+        if has_credentials
+        else {}
+    )
+    return {
+        **resource.build_outputs(properties),
+        **credentials.build_written_outputs(properties, ids),
+    }
 
 
-def _lock_ids(client: Client, number: ResourceId, host: str) -> credentials.Ids:
+def _fetch_credential_ids(client: Client, number: ResourceId, host: str) -> credentials.Ids:
     """Return the ids of a resource's locks, or none if Pangolin fails to list them.
 
     The next update writes a lock again whose id the state lacks.
     """
     with contextlib.suppress(PangolinError):
-        return client.reader.locks(number, host)
+        return client.reader.fetch_credential_ids(number, host)
     return {}
 
 
-def _partial_error(
+def _make_partial_error(
     error: UnfinishedError, properties: Raw, before: Raw, written: credentials.Ids
 ) -> PartialError:
     """Return the error by which Pulumi stores a half-written resource for the next run."""
-    state = resource.unfinished(properties, before, written)
-    return PartialError(Partial(str(error.resource), wrapped(state)), error)
+    state = resource.build_unfinished_outputs(properties, before, written)
+    return PartialError(Partial(str(error.resource), wrap_values(state)), error)
 
 
 def _protect_unreadable(
@@ -362,11 +384,11 @@ def _protect_unreadable(
     fails.
     """
     if number.private:
-        if found := read(client, number):
+        if found := read_resource(client, number):
             _check_is_same_resource(number, found.host, found.nice_id, state)
-            private_writing.close(client.reader, number, wanted)
+            private_writing.try_closing_resource(client.reader, number, wanted)
         raise why
-    row = client.catalogue.row(number)
+    row = client.catalogue.find_row(number)
     if row is None:
         raise why
     _check_is_same_resource(number, row.host, row.nice_id, state)
@@ -380,26 +402,28 @@ def _protect_unreadable(
         unread={"resource": why},
         credentials=row.credential_ids,
     )
-    return client.update(live, wanted)
+    return client.update_resource(live, wanted)
 
 
-def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
+def remove_resource(link: SharedClient, number: ResourceId, state: Raw) -> None:
     """Delete a resource, unless it is gone, is another host by now, or is not this stack's.
 
     In those cases the function returns without an error, so Pulumi only drops it from the state.
     """
     client = link.client
-    row = client.catalogue.row(number) if number.public else None
-    if row and naming.is_marker(row.nice_id) and not naming.is_for(row.nice_id, row.host):
+    row = client.catalogue.find_row(number) if number.public else None
+    if row and naming.is_marker(row.nice_id) and not naming.is_for_host(row.nice_id, row.host):
         # This run may have followed the rename since it read the list.
-        row = next((new for new in client.reader.at(row.host) if new.id == number), None)
+        row = next(
+            (new for new in client.reader.fetch_host_resources(row.host) if new.id == number), None
+        )
     if row:
         host = row.host
         port = row.port
         nice_id = row.nice_id
         is_killed_create = naming.is_unfinished(row)
     # The resource is private, or may be newer than the list.
-    elif live := read(client, number):
+    elif live := read_resource(client, number):
         host = live.host
         port = live.port
         nice_id = live.nice_id
@@ -416,9 +440,9 @@ def remove(link: SharedClient, number: ResourceId, state: Raw) -> None:
     if resource.is_taken(nice_id, state):
         return
     if number.private:
-        private_writing.delete(client.reader, number)
+        private_writing.delete_resource(client.reader, number)
     else:
-        link.removals.remove(number, port)
+        link.removals.remove_resource(number, port)
 
 
 def _refuse_old_name(live: Live, state: Raw, wanted: Wanted) -> None:
@@ -426,9 +450,9 @@ def _refuse_old_name(live: Live, state: Raw, wanted: Wanted) -> None:
 
     The state of a closed host has the name from the dashboard, so only the marker tells them apart.
     """
-    is_other_host = live.nice_id != wanted.nice_id and naming.is_for(live.nice_id, live.host)
+    is_other_host = live.nice_id != wanted.nice_id and naming.is_for_host(live.nice_id, live.host)
     if is_other_host and resource.is_superseded(live.nice_id, state):
-        raise invalid(
+        raise make_invalid_error(
             f"resource {live.id} has become {live.host}, so pic leaves it unchanged. Run pulumi"
             " refresh to remove its old name from the state"
         )
@@ -437,9 +461,9 @@ def _refuse_old_name(live: Live, state: Raw, wanted: Wanted) -> None:
 def _check_is_same_resource(number: ResourceId, host: str, nice_id: str, state: Raw) -> None:
     """Raise a `PangolinError` if the id belongs to another resource than the state describes."""
     if not resource.is_same(host, nice_id, state):
-        raise invalid(
+        raise make_invalid_error(
             f"resource {number} of this Pangolin belongs to {host} ({nice_id}) and not to"
-            f" {text(state.get(resource.HOST))}, so pic leaves it unchanged. Check"
-            f" {wording.setting('pangolinUrl')} and {wording.setting('pangolinOrg')}, or run"
+            f" {as_str(state.get(resource.HOST))}, so pic leaves it unchanged. Check"
+            f" {wording.name_setting('pangolinUrl')} and {wording.name_setting('pangolinOrg')}, or run"
             " pulumi refresh to remove the resource from the state"
         )

@@ -16,13 +16,13 @@ from pulumi.provider.experimental import provider as sdk
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
-from pic.core.json_values import text
+from pic.core.json_values import as_str
 from pic.model.plan import READS_SECRETS
 from pic.targets.base import INTERRUPTED, NOT_CONFIGURED, values
-from pic.targets.base.values import plain, wrapped
+from pic.targets.base.values import unwrap_values, wrap_values
 from pic.targets.pangolin_api.client import readback
 from pic.targets.pangolin_api.client.client import ApiServer, Client
-from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError, invalid
+from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError, make_invalid_error
 from pic.targets.pangolin_api.provider import inputs, operations, resource
 from pic.targets.pangolin_api.provider.operations import ReadSecret, SharedClient
 
@@ -53,33 +53,33 @@ class PangolinProvider(sdk.Provider):
 
     async def configure(self, request: sdk.ConfigureRequest) -> sdk.ConfigureResponse:
         """Store where Pangolin is; send nothing yet."""
-        args = plain(request.args)
+        args = unwrap_values(request.args)
         server = ApiServer(
-            url=text(args.get("url")), org=text(args.get("org")), ca=text(args.get("ca"))
+            url=as_str(args.get("url")), org=as_str(args.get("org")), ca=as_str(args.get("ca"))
         )
         if not server.url or not server.org:
-            raise invalid(
-                f"the provider needs url and org: set {wording.setting('pangolinUrl')} and"
-                f" {wording.setting('pangolinOrg')}"
+            raise make_invalid_error(
+                f"the provider needs url and org: set {wording.name_setting('pangolinUrl')} and"
+                f" {wording.name_setting('pangolinOrg')}"
             )
         self._link = SharedClient(lambda: self._connect(server))
         if self._secrets and args.get(READS_SECRETS):
-            kubeconfig = text(args.get("kubeconfig"))
-            context = text(args.get("context"))
+            kubeconfig = as_str(args.get("kubeconfig"))
+            context = as_str(args.get("context"))
             self._link.read_secret = self._secrets(kubeconfig, context)
         return sdk.ConfigureResponse(accept_secrets=True, supports_preview=True)
 
     async def check(self, request: sdk.CheckRequest) -> sdk.CheckResponse:
         """Validate the inputs of a resource, and return them unchanged with their problems."""
-        given = plain(request.new_inputs)
-        return values.checked(request.new_inputs, given, resource.problems(given))
+        given = unwrap_values(request.new_inputs)
+        return values.build_check_response(request.new_inputs, given, resource.check_inputs(given))
 
     async def diff(self, request: sdk.DiffRequest) -> sdk.DiffResponse:
         """Compare state and inputs. Another visibility replaces the resource."""
-        old, new = plain(request.old_state), plain(request.new_inputs)
+        old, new = unwrap_values(request.old_state), unwrap_values(request.new_inputs)
         # Pangolin allows one resource for a host, and a move back and forth must not leave two.
-        differences = resource.differences(old, new)
-        return values.diffed(differences, stable=resource.HOST, delete_first=True)
+        differences = resource.list_differences(old, new)
+        return values.build_diff_response(differences, stable=resource.HOST, delete_first=True)
 
     async def create(self, request: sdk.CreateRequest) -> sdk.CreateResponse:
         """Publish a host, or finish the resource that a killed create has left.
@@ -89,9 +89,11 @@ class PangolinProvider(sdk.Provider):
         """
         if request.preview:
             return sdk.CreateResponse("", request.properties)
-        properties = plain(request.properties)
-        number, outputs = await self._in_thread(lambda link: operations.create(link, properties))
-        return sdk.CreateResponse(str(number), wrapped(outputs))
+        properties = unwrap_values(request.properties)
+        number, outputs = await self._run_in_thread(
+            lambda link: operations.create_resource(link, properties)
+        )
+        return sdk.CreateResponse(str(number), wrap_values(outputs))
 
     async def read(self, request: sdk.ReadRequest) -> sdk.ReadResponse:
         """Return a resource as Pangolin has it, or an empty id if the resource is gone.
@@ -99,20 +101,24 @@ class PangolinProvider(sdk.Provider):
         The engine calls this for a refresh, and with an empty state for an import.
         """
         number = resource.parse_id(request.resource_id)
-        state = plain(request.properties)
-        given = plain(request.inputs)
+        state = unwrap_values(request.properties)
+        given = unwrap_values(request.inputs)
         known = {**given, **state}
         asked = inputs.decode(known)
         unchanged = sdk.ReadResponse(request.resource_id, request.properties, request.inputs)
         try:
-            live = await self._in_thread(lambda link: operations.read(link.client, number, asked))
+            live = await self._run_in_thread(
+                lambda link: operations.read_resource(link.client, number, asked)
+            )
         except (RejectedError, NoRouteError) as error:
             if not state:
-                row = await self._in_thread(lambda link: operations.as_listed(link, number))
+                row = await self._run_in_thread(
+                    lambda link: operations.read_state_from_list(link, number)
+                )
                 if row:
                     # Import the resource from its row in Pangolin's list. Without an import, the
                     # host could not get an update that blocks it.
-                    return sdk.ReadResponse(request.resource_id, wrapped(row), wrapped(row))
+                    return sdk.ReadResponse(request.resource_id, wrap_values(row), wrap_values(row))
             if not state or not (number.private or _concerns_one_resource(error)):
                 raise
             # Keep the state, because a failed refresh would end the run for all other hosts too.
@@ -127,16 +133,16 @@ class PangolinProvider(sdk.Provider):
             # Another stack has taken the resource over. With that stack's marker in this state, a
             # destroy would delete that stack's host.
             return unchanged
-        if state and readback.unknown(live, asked):
+        if state and readback.describe_unknown_access(live, asked):
             # Protection that pic could not read must not enter the state as absent. An unfinished
             # state causes an update, which reports the problem.
-            unfinished = resource.unfinished(given or state, before=state)
-            return sdk.ReadResponse(request.resource_id, wrapped(unfinished), request.inputs)
-        found = resource.live_outputs(live, known)
+            unfinished = resource.build_unfinished_outputs(given or state, before=state)
+            return sdk.ReadResponse(request.resource_id, wrap_values(unfinished), request.inputs)
+        found = resource.build_live_outputs(live, known)
         # No update detaches a policy that Pangolin shares between resources, so the inputs of a
         # resource with such a policy stay as they were declared.
-        new_inputs = given if given and live.policy else resource.live_inputs(found, given)
-        return sdk.ReadResponse(request.resource_id, wrapped(found), wrapped(new_inputs))
+        new_inputs = given if given and live.policy else resource.build_live_inputs(found, given)
+        return sdk.ReadResponse(request.resource_id, wrap_values(found), wrap_values(new_inputs))
 
     async def update(self, request: sdk.UpdateRequest) -> sdk.UpdateResponse:
         """Change a resource in place, from what Pangolin has now.
@@ -147,25 +153,25 @@ class PangolinProvider(sdk.Provider):
         if request.preview:
             return sdk.UpdateResponse(request.news)
         number = resource.parse_id(request.resource_id)
-        state = plain(request.olds)
-        properties = plain(request.news)
-        outputs = await self._in_thread(
-            lambda link: operations.update(link, number, state, properties)
+        state = unwrap_values(request.olds)
+        properties = unwrap_values(request.news)
+        outputs = await self._run_in_thread(
+            lambda link: operations.update_resource(link, number, state, properties)
         )
-        return sdk.UpdateResponse(wrapped(outputs))
+        return sdk.UpdateResponse(wrap_values(outputs))
 
     async def delete(self, request: sdk.DeleteRequest) -> None:
         """Delete the resource of a host. A resource that is already gone is no error."""
         number = resource.parse_id(request.resource_id)
-        state = plain(request.properties)
-        await self._in_thread(lambda link: operations.remove(link, number, state))
+        state = unwrap_values(request.properties)
+        await self._run_in_thread(lambda link: operations.remove_resource(link, number, state))
 
     async def cancel(self) -> None:
         """Finish the calls that have begun, and refuse those that wait."""
         self._is_cancelled = True
         await asyncio.to_thread(self._threads.shutdown)
 
-    async def _in_thread(self, work: Callable[[SharedClient], T]) -> T:
+    async def _run_in_thread(self, work: Callable[[SharedClient], T]) -> T:
         """Run blocking work with the client in a thread, and return its result.
 
         Raises:
@@ -175,14 +181,14 @@ class PangolinProvider(sdk.Provider):
         if link is None:
             raise PangolinError(NOT_CONFIGURED)
 
-        def begin() -> T:
+        def run_unless_cancelled() -> T:
             if self._is_cancelled:
                 raise PangolinError(INTERRUPTED)
             return work(link)
 
         if self._is_cancelled:
             raise PangolinError(INTERRUPTED)
-        return await asyncio.get_running_loop().run_in_executor(self._threads, begin)
+        return await asyncio.get_running_loop().run_in_executor(self._threads, run_unless_cancelled)
 
 
 def _concerns_one_resource(error: PangolinError) -> bool:

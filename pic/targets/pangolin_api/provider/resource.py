@@ -9,13 +9,13 @@ lock is a password, a PIN or a basic login. A marker is the niceId that pic give
 import re
 from collections.abc import Iterator, Mapping
 
-from pic.core.json_values import MalformedError, Raw, integer, mapping, sequence, text
+from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map, as_str
 from pic.model import names
 from pic.model.plan import CREDENTIAL_IDS, PUBLIC_TYPE, REPAIRS, UNCLAIMED, WAS_PRIVATE
 from pic.model.ports import Port
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import lag, naming, steps
-from pic.targets.pangolin_api.client.errors import invalid
+from pic.targets.pangolin_api.client.errors import make_invalid_error
 from pic.targets.pangolin_api.client.model import Live
 from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, credentials, inputs
 from pic.targets.pangolin_api.provider.backend_inputs import BACKENDS, HEALTH, PROPERTIES
@@ -96,16 +96,16 @@ def parse_id(identifier: str) -> ResourceId:
     """
     if identifier.isascii() and identifier.removeprefix("-").isdecimal():
         return ResourceId(identifier)
-    raise invalid(
+    raise make_invalid_error(
         f"{identifier[:80]!r} is not the id of a resource: write the resourceId, such as 12"
     )
 
 
-def problems(properties: Raw) -> Iterator[tuple[str, str]]:
+def check_inputs(properties: Raw) -> Iterator[tuple[str, str]]:
     """Yield the name of each invalid input, with what is wrong."""
     for name in sorted(properties.keys() - _FIELDS.keys()):
         yield name, "is not a property of a public host"
-    is_port = Port.named(text(properties.get(HOST)))
+    is_port = Port.parse(as_str(properties.get(HOST)))
     for name, schema in _FIELDS.items():
         value = properties.get(name)
         if value is None:
@@ -115,33 +115,33 @@ def problems(properties: Raw) -> Iterator[tuple[str, str]]:
             yield name, f"must be {_TYPE_LABELS[str(schema['type'])]}"
         else:
             try:
-                yield from ((name, problem) for problem in _value_problems(name, value))
+                yield from ((name, problem) for problem in _check_input(name, value))
             except MalformedError as error:
                 yield name, str(error)
 
 
-def _value_problems(name: str, value: object) -> Iterator[str]:
+def _check_input(name: str, value: object) -> Iterator[str]:
     """Yield what is wrong with an input, or raise a `MalformedError` if it has another shape."""
     match name:
-        case "host" if not Port.named(str(value)):
-            yield from _host_problems(str(value))
+        case "host" if not Port.parse(str(value)):
+            yield from _check_host(str(value))
         case "niceId" if not _NICE_ID.fullmatch(str(value)):
             yield "may have letters, digits and hyphens only"
         case "domainId" if not value:
             yield "is empty"
         case "targets":
-            yield from _targets_problems(value)
+            yield from _check_backends(value)
         case credentials.STAMPS:
-            yield from credentials.problems(value)
+            yield from credentials.check_stamps(value)
         case _ if name in access_inputs.LISTS:
-            yield from access_inputs.problems(name, value)
+            yield from access_inputs.check_list(name, value)
         case _:
             return
 
 
-def _host_problems(host: str) -> Iterator[str]:
+def _check_host(host: str) -> Iterator[str]:
     try:
-        normal = names.normalise(host)
+        normal = names.normalise_host(host)
     except names.UnusableHostError as error:
         yield f"{host[:80]!r} cannot be a host name: {error}"
         return
@@ -149,28 +149,28 @@ def _host_problems(host: str) -> Iterator[str]:
         yield f"{host[:80]!r} is not in its normal form. Write {normal}"
 
 
-def _targets_problems(value: object) -> Iterator[str]:
+def _check_backends(value: object) -> Iterator[str]:
     """Yield what is wrong with the input `targets`: first the fields, then their meaning.
 
     The second step finds targets that Pangolin would accept but route wrongly, such as one with an
     IPv6 address, or with a backtick in its path.
     """
-    rows = [mapping(row, "a target") for row in sequence(value, BACKENDS)]
+    rows = [as_map(row, "a target") for row in as_list(value, BACKENDS)]
     for row in rows:
-        yield from _target_field_problems(row)
+        yield from _check_backend_fields(row)
     # A health check of the wrong type is reported above, and would make `decode` raise.
     without_health_checks = [{**row, HEALTH: None} for row in rows]
-    yield from steps.problems(inputs.decode({BACKENDS: without_health_checks}))
+    yield from steps.list_problems(inputs.decode({BACKENDS: without_health_checks}))
 
 
-def _target_field_problems(row: Raw) -> Iterator[str]:
+def _check_backend_fields(row: Raw) -> Iterator[str]:
     """Yield a message for each field of one target that is unknown, missing or invalid."""
-    port = integer(row.get("port"))
-    where = f"target {text(row.get('ip'))}:{'' if port is None else port}"
+    port = as_int(row.get("port"))
+    where = f"target {as_str(row.get('ip'))}:{'' if port is None else port}"
     for name in sorted(row.keys() - PROPERTIES.keys()):
         yield f"{where}: {name} is not a property of a target"
     for name in ("siteId", "port"):
-        number = integer(row.get(name))
+        number = as_int(row.get(name))
         if number is None or number < 1 or (name == "port" and number > 65535):
             yield f"{where}: {name} is missing or is not a valid number"
     if not row.get("ip"):
@@ -190,13 +190,13 @@ def _has_type(value: object, schema: Mapping[str, object]) -> bool:
         case None:  # The schema is a `$ref` to an object type.
             return isinstance(value, Mapping)
         case _:
-            return integer(value) is not None
+            return as_int(value) is not None
 
 
-def differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
+def list_differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
     """Yield each property that differs, and whether it needs a new resource."""
-    before = _normal(old)
-    after = outputs(new)
+    before = _normalise_properties(old)
+    after = build_outputs(new)
     # `REPAIRS` is a counter that forces an update to undo drift. Only such a run declares the
     # counter, so its absence is no difference.
     after.setdefault(REPAIRS, before.get(REPAIRS))
@@ -207,14 +207,14 @@ def differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
             yield name, name == PRIVATE
 
 
-def outputs(properties: Raw) -> dict[str, object]:
+def build_outputs(properties: Raw) -> dict[str, object]:
     """Return the outputs after a successful write: the normalised inputs, each target once."""
-    normal = _normal(properties)
-    distinct = {repr(backend): backend for backend in backend_inputs.normal(properties)}
+    normal = _normalise_properties(properties)
+    distinct = {repr(backend): backend for backend in backend_inputs.normalise(properties)}
     return {**normal, BACKENDS: [*distinct.values()]}
 
 
-def unfinished(
+def build_unfinished_outputs(
     properties: Raw, before: Raw, written: credentials.Ids | None = None
 ) -> dict[str, object]:
     """Return outputs that make the next run update a resource that is not yet as declared.
@@ -228,20 +228,25 @@ def unfinished(
         before: What the engine knew before; empty for a new one.
         written: The locks that were seen to be written.
     """
-    kept = credentials.unfinished(before, properties, written or {})
+    kept = credentials.build_unfinished_outputs(before, properties, written or {})
     if before.get(UNCLAIMED):
         kept[UNCLAIMED] = True
-    return {**access_inputs.normal(before), **_normal(properties), **kept, BACKENDS: []}
+    return {
+        **access_inputs.normalise(before),
+        **_normalise_properties(properties),
+        **kept,
+        BACKENDS: [],
+    }
 
 
-def live_outputs(live: Live, state: Raw) -> dict[str, object]:
+def build_live_outputs(live: Live, state: Raw) -> dict[str, object]:
     """Return a live resource as the engine stores it.
 
     Args:
         live: The resource in Pangolin.
         state: What the engine knows of it; empty for an import.
     """
-    host = text(state.get(HOST)) or live.host
+    host = as_str(state.get(HOST)) or live.host
     # Another base domain is no drift while the host is the same, so the state's values stay. If the
     # resource has moved to another host, they are left out, and that difference causes an update.
     is_moved = live.host != host
@@ -252,33 +257,35 @@ def live_outputs(live: Live, state: Raw) -> dict[str, object]:
     notes = {name: state.get(name) for name in (OBJECT, REPAIRS, WAS_PRIVATE)}
     overrides = {
         HOST: host,
-        BACKENDS: backend_inputs.of_live(live, state),
+        BACKENDS: backend_inputs.encode_live(live, state),
         PRIVATE: live.id.private,
         **notes,
     }
 
     fields = {name: it for name, it in live.fields.items() if name not in access_inputs.NAMES}
-    found = _normal({**fields, **domain, **overrides, **access_inputs.of_live(live, state)})
+    found = _normalise_properties(
+        {**fields, **domain, **overrides, **access_inputs.encode_live(live, state)}
+    )
     # `UNCLAIMED` flags an imported resource that someone else made, until pic first updates it.
     is_only_imported = not state or state.get(UNCLAIMED)
-    if is_only_imported and not naming.is_marker(text(found.get("niceId"))):
+    if is_only_imported and not naming.is_marker(as_str(found.get("niceId"))):
         found[UNCLAIMED] = True
-    return {**found, **credentials.refreshed(state, live.credentials)}
+    return {**found, **credentials.build_refreshed_outputs(state, live.credentials)}
 
 
-def live_inputs(found: Raw, given: Raw) -> dict[str, object]:
+def build_live_inputs(found: Raw, given: Raw) -> dict[str, object]:
     """Return the inputs that describe a live resource.
 
     Where nothing differs, they stay as the program wrote them.
 
     Args:
-        found: What `live_outputs` returned.
+        found: What `build_live_outputs` returned.
         given: The inputs in the state; empty for an import.
     """
     found = {name: it for name, it in found.items() if name not in (CREDENTIAL_IDS, UNCLAIMED)}
     if not given:
         return found
-    before = _normal(given)
+    before = _normalise_properties(given)
     kept = {name: value for name, value in given.items() if before.get(name) == found.get(name)}
     drifted = {name: value for name, value in found.items() if before.get(name) != value}
     return {**kept, **drifted}
@@ -296,12 +303,12 @@ def is_same(host: str, nice_id: str, state: Raw) -> bool:
     """
     if not state:
         return True
-    return host == text(state.get(HOST)) or nice_id == text(state.get("niceId"))
+    return host == as_str(state.get(HOST)) or nice_id == as_str(state.get("niceId"))
 
 
 def is_taken(nice_id: str, state: Raw) -> bool:
     """Say whether another stack has taken a resource over: `nice_id` is that stack's marker."""
-    known = text(state.get("niceId"))
+    known = as_str(state.get("niceId"))
     if not (naming.is_marker(known) and naming.is_marker(nice_id)):
         return False
     # The part before the last hyphen names the stack, and the rest is a hash of the host.
@@ -313,25 +320,25 @@ def is_superseded(nice_id: str, state: Raw) -> bool:
 
     That happens when pic follows a rename. The old name then only has to leave the state.
     """
-    known = text(state.get("niceId"))
-    if not naming.stack_of(known) or not naming.stack_of(nice_id):
+    known = as_str(state.get("niceId"))
+    if not naming.parse_stack_name(known) or not naming.parse_stack_name(nice_id):
         return False
     return known != nice_id and not is_taken(nice_id, state)
 
 
-def _normal(properties: Raw) -> dict[str, object]:
+def _normalise_properties(properties: Raw) -> dict[str, object]:
     """Return the properties in the form that is stored and compared, with defaults filled in."""
     keys = HOST, "niceId", *_DOMAIN_FIELDS, OBJECT, UNREAD, REPAIRS
-    texts = {name: text(properties.get(name)) for name in keys}
+    texts = {name: as_str(properties.get(name)) for name in keys}
     normal: dict[str, object] = {
         **{name: value for name, value in texts.items() if value},
         "sso": properties.get("sso") is not False,
         "blockAccess": properties.get("blockAccess") is True,
         "enabled": properties.get("enabled") is not False,
-        BACKENDS: backend_inputs.normal(properties),
-        **access_inputs.normal(properties),
+        BACKENDS: backend_inputs.normalise(properties),
+        **access_inputs.normalise(properties),
         **{name: True for name in (PRIVATE, WAS_PRIVATE) if properties.get(name) is True},
     }
-    if stamps := credentials.stamps(properties):
+    if stamps := credentials.parse_stamps(properties):
         normal[credentials.STAMPS] = stamps
     return normal

@@ -14,7 +14,7 @@ from pic.targets.pihole.client import hosts_lines, responses
 from pic.targets.pihole.client.dns_local import DnsLocal
 from pic.targets.pihole.client.http import HttpTimeouts, PiholeClient, Trust
 from pic.targets.pihole.client.lock import LockTimeouts, hold_lock
-from pic.targets.pihole.client.protocol import LocalRecords, invalid
+from pic.targets.pihole.client.protocol import LocalRecords, make_invalid_error
 from pic.targets.pihole.client.v6 import V6
 from pic.targets.pihole.client.v6_session import Session
 
@@ -37,13 +37,13 @@ class SessionTimeouts:
     sleep: Callable[[float], None] = time.sleep
 
 
-def password(environment: Environment) -> str:
+def read_password(environment: Environment) -> str:
     """Return the password or token of Pi-hole, without a line break at its end.
 
     Raises:
         PiholeError: There is none, or the two variables differ.
     """
-    place = wording.pihole_password()
+    place = wording.name_pihole_password()
     try:
         given = credentials.read(PASSWORD, environment)
     except credentials.UnreadableError as error:
@@ -87,36 +87,42 @@ def open_session(
             answer, or refuses the login.
     """
     timeouts = timeouts or SessionTimeouts()
-    client = new_client(settings, timeouts)
+    client = make_client(settings, timeouts)
     # With an empty id, two clusters could delete each other's records: they would share one marker.
     if not cluster_id:
-        raise invalid(
+        raise make_invalid_error(
             "the id of the cluster is unknown, and pic marks its records with it: set"
-            f" {wording.setting('clusterId')}"
+            f" {wording.name_setting('clusterId')}"
         )
-    secret = password(environment)
+    secret = read_password(environment)
     if settings.pihole_api is PiholeApi.V6:
         take_over = settings.pihole_take_over
-        rules = hosts_lines.rules_for(cluster_id, settings.stack_id, take_over=take_over)
-        return _v6(client, secret, rules, timeouts)
-    hosts = DnsLocal(client, _token(secret), owned, take_over=settings.pihole_take_over)
-    return _dns_local(client, hosts, timeouts)
+        rules = hosts_lines.make_rules(cluster_id, settings.stack_id, take_over=take_over)
+        return _open_v6(client, secret, rules, timeouts)
+    hosts = DnsLocal(
+        client, _require_valid_token(secret), owned, take_over=settings.pihole_take_over
+    )
+    return _open_dns_local(client, hosts, timeouts)
 
 
-def new_client(settings: Settings, timeouts: SessionTimeouts) -> PiholeClient:
+def make_client(settings: Settings, timeouts: SessionTimeouts) -> PiholeClient:
     """Return a client for the Pi-hole of a stack; sends nothing.
 
     Raises:
         PiholeError: The URL is not set, or the certificate file is not readable.
     """
     if not settings.pihole_url:
-        raise invalid(f"the URL of Pi-hole is not set: set {wording.setting('piholeUrl')}")
+        raise make_invalid_error(
+            f"the URL of Pi-hole is not set: set {wording.name_setting('piholeUrl')}"
+        )
     trust = Trust(settings.pihole_ca, settings.pihole_server_name, settings.pihole_insecure)
     return PiholeClient(settings.pihole_url, trust, timeouts.http)
 
 
 @contextlib.contextmanager
-def logged_in(client: PiholeClient, secret: str, timeouts: SessionTimeouts) -> Iterator[Session]:
+def lock_and_log_in(
+    client: PiholeClient, secret: str, timeouts: SessionTimeouts
+) -> Iterator[Session]:
     """Open a session of version 6 for requests of any kind.
 
     Raises:
@@ -135,7 +141,7 @@ def ping(settings: Settings, timeouts: SessionTimeouts) -> bool:
     Raises:
         PiholeError: Pi-hole does not answer, or a proxy answers in its place.
     """
-    client = new_client(settings, timeouts)
+    client = make_client(settings, timeouts)
     with contextlib.ExitStack() as stack:
         try:
             # Two requests at once can crash Pi-hole.
@@ -144,7 +150,7 @@ def ping(settings: Settings, timeouts: SessionTimeouts) -> bool:
             return False
         response = client.send("GET", "/api/auth")
     if response.status >= 500:
-        raise responses.refusal(response, "asking whether it is there")
+        raise responses.make_refusal_error(response, "asking whether it is there")
     return True
 
 
@@ -160,7 +166,7 @@ class PiholeContents:
     shadows: Mapping[str, str] = field(default_factory=dict)
 
 
-def read(
+def read_contents(
     settings: Settings,
     cluster_id: str,
     environment: Environment,
@@ -174,26 +180,26 @@ def read(
         PiholeError: The session could not be opened, or Pi-hole did not return all records.
     """
     with open_session(settings, cluster_id, environment, timeouts=timeouts) as hosts:
-        return PiholeContents(hosts.read(), hosts.shadows())
+        return PiholeContents(hosts.read(), hosts.read_shadows())
 
 
 @contextlib.contextmanager
-def _v6(
+def _open_v6(
     client: PiholeClient, secret: str, rules: hosts_lines.Rules, timeouts: SessionTimeouts
 ) -> Iterator[LocalRecords]:
-    with logged_in(client, secret, timeouts) as session:
+    with lock_and_log_in(client, secret, timeouts) as session:
         yield V6(session, rules)
 
 
 @contextlib.contextmanager
-def _dns_local(
+def _open_dns_local(
     client: PiholeClient, hosts: DnsLocal, timeouts: SessionTimeouts
 ) -> Iterator[LocalRecords]:
     with hold_lock(client.url, timeouts.lock):
         yield hosts
 
 
-def _token(secret: str) -> str:
+def _require_valid_token(secret: str) -> str:
     # The token becomes a header. A line break in it would start another header.
     if not secret.isascii() or not secret.isprintable():
         raise PiholeError(

@@ -17,20 +17,20 @@ from dataclasses import dataclass, field
 
 from pic.core import wording
 from pic.core.errors import PiholeError
-from pic.model.names import UnusableHostError, normalise
+from pic.model.names import UnusableHostError, normalise_host
 from pic.model.plan import Family, LiveRecord, Maker
 from pic.planning.dns.records import may_take_over
 from pic.settings.field import TakeOver
 from pic.targets.pihole.client.lines import (
     Line,
-    address_of,
+    count_written_names,
+    format_shared_line,
     is_ours,
-    name_of,
+    normalise_address,
+    normalise_name,
     parse,
-    shared_line,
-    written_names,
 )
-from pic.targets.pihole.client.protocol import RecordEdit, invalid
+from pic.targets.pihole.client.protocol import RecordEdit, make_invalid_error
 
 Key = tuple[str, Family]
 
@@ -58,20 +58,20 @@ class Rules:
         if is_ours(text, self.marker):
             return True
         line = parse(text)
-        if self.take_over is TakeOver.NONE or line is None or not _stack_id(line):
+        if self.take_over is TakeOver.NONE or line is None or not _parse_stack_id(line):
             return False
         marker = (line.comment or "").partition("*")[0]
-        return self.marker.endswith(f".{_stack_id(line)}") and is_ours(text, marker)
+        return self.marker.endswith(f".{_parse_stack_id(line)}") and is_ours(text, marker)
 
     def is_legacy(self, text: str) -> bool:
         """Return whether an earlier version wrote a line, for any stack of the cluster."""
         return self.legacy is not None and is_ours(text, self.legacy)
 
-    def maker(self, line: Line) -> Maker:
+    def identify_maker(self, line: Line) -> Maker:
         """Return which other pic made a line that is not ours."""
         match = _OF_PIC.fullmatch(line.comment or "")
         # With our own marker, it is a line to which a user has added a name.
-        if match is None or written_names(line, self.marker):
+        if match is None or count_written_names(line, self.marker):
             return Maker.UNKNOWN
         cluster = self.marker.removeprefix(PREFIX).partition(".")[0]
         same = match["cluster"][:SHOWN] == cluster[:SHOWN]
@@ -80,7 +80,7 @@ class Rules:
     def may_take_over(self, line: Line) -> bool:
         """Return whether an edit may replace a foreign line."""
         alone = len(line.names) == 1
-        return may_take_over(self.take_over, self.maker(line), alone=alone)
+        return may_take_over(self.take_over, self.identify_maker(line), alone=alone)
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,7 +114,7 @@ class Merged:
     refusals: Mapping[RecordEdit, PiholeError] = field(default_factory=dict)
 
 
-def rules_for(cluster_id: str, stack_id: str, *, take_over: TakeOver = TakeOver.NONE) -> Rules:
+def make_rules(cluster_id: str, stack_id: str, *, take_over: TakeOver = TakeOver.NONE) -> Rules:
     """Return the rules for the lines of a stack.
 
     Args:
@@ -130,21 +130,24 @@ def rules_for(cluster_id: str, stack_id: str, *, take_over: TakeOver = TakeOver.
     return Rules(f"{PREFIX}{cluster_id[:SHOWN]}.{stack_id[:SHOWN]}", take_over, legacy)
 
 
-def records(lines: Sequence[str], rules: Rules) -> tuple[LiveRecord, ...]:
+def parse_records(lines: Sequence[str], rules: Rules) -> tuple[LiveRecord, ...]:
     """Return each name and address of the lines once, sorted."""
     unique = {
-        record for text in lines if (line := parse(text)) for record in _records(text, line, rules)
+        record
+        for text in lines
+        if (line := parse(text))
+        for record in _list_line_records(text, line, rules)
     }
-    return tuple(sorted(unique, key=_record_order))
+    return tuple(sorted(unique, key=_make_sort_key))
 
 
-def _records(text: str, line: Line, rules: Rules) -> Iterator[LiveRecord]:
+def _list_line_records(text: str, line: Line, rules: Rules) -> Iterator[LiveRecord]:
     """Yield a record for each name in one line. `text` is that line as Pi-hole has it."""
     legacy = rules.is_legacy(text)
     ours = legacy or rules.is_ours(text)
-    maker = Maker.UNKNOWN if legacy else rules.maker(line)
+    maker = Maker.UNKNOWN if legacy else rules.identify_maker(line)
     alone = ours or len(line.names) == 1
-    stack_id = _stack_id(line) if maker else ""
+    stack_id = _parse_stack_id(line) if maker else ""
     for name in line.names:
         yield LiveRecord(
             host=name,
@@ -157,31 +160,33 @@ def _records(text: str, line: Line, rules: Rules) -> Iterator[LiveRecord]:
         )
 
 
-def _stack_id(line: Line) -> str:
+def _parse_stack_id(line: Line) -> str:
     match = _OF_PIC.fullmatch(line.comment or "")
     return (match and match["stack"]) or ""
 
 
-def _record_order(record: LiveRecord) -> tuple[object, ...]:
+def _make_sort_key(record: LiveRecord) -> tuple[object, ...]:
     return *record.key, record.ip, record.ours, record.alone, record.legacy, record.maker
 
 
-def merge(lines: Sequence[str], edits: Sequence[RecordEdit], rules: Rules) -> Merged:
+def merge_edits(lines: Sequence[str], edits: Sequence[RecordEdit], rules: Rules) -> Merged:
     """Return the lines after some edits; the last edit of a host and family counts.
 
     An edit replaces a line of ours in place. New lines come last, sorted by host.
     """
-    lines_by_key = _by_key(lines)
+    lines_by_key = _group_by_host_and_family(lines)
     own = {at for at, text in enumerate(lines) if rules.is_ours(text)}
     with_legacy = own | {at for at, text in enumerate(lines) if rules.is_legacy(text)}
-    wanted: dict[Key, RecordEdit] = {(name_of(edit.host), edit.family): edit for edit in edits}
+    wanted: dict[Key, RecordEdit] = {
+        (normalise_name(edit.host), edit.family): edit for edit in edits
+    }
     changes = []
     refusals = {}
     # The threads of the engine come in any order, and the same edits should give the same list.
     for key in sorted(wanted):
         edit = wanted[key]
         try:
-            change = _decide(
+            change = _plan_line_change(
                 edit, lines_by_key.get(key, {}), with_legacy if edit.legacy else own, rules
             )
         except PiholeError as error:
@@ -191,17 +196,19 @@ def merge(lines: Sequence[str], edits: Sequence[RecordEdit], rules: Rules) -> Me
     return Merged(apply_changes(lines, changes, rules.marker), tuple(changes), refusals)
 
 
-def remainders(lines: Sequence[str], changes: Sequence[LineChange], marker: str) -> dict[int, str]:
+def compute_remaining_lines(
+    lines: Sequence[str], changes: Sequence[LineChange], marker: str
+) -> dict[int, str]:
     """Return what is left of the shared lines that lose names, by position; "" for nothing."""
     leaving: dict[int, set[str]] = {}
     for change in changes:
         for index in change.left:
-            leaving.setdefault(index, set()).add(name_of(change.edit.host))
+            leaving.setdefault(index, set()).add(normalise_name(change.edit.host))
     texts = {}
     for index, hosts_ in leaving.items():
         line = parse(lines[index])
         names = [name for name in line.names if name not in hosts_] if line else []
-        texts[index] = shared_line(line.ip, names, marker) if line and names else ""
+        texts[index] = format_shared_line(line.ip, names, marker) if line and names else ""
     return texts
 
 
@@ -210,7 +217,8 @@ def apply_changes(
 ) -> tuple[str, ...]:
     """Return the lines after some changes."""
     replacements: dict[int, str | None] = {
-        index: text or None for index, text in remainders(lines, changes, marker).items()
+        index: text or None
+        for index, text in compute_remaining_lines(lines, changes, marker).items()
     }
     replacements |= {index: None for change in changes for index in change.removed}
     for change in changes:
@@ -221,7 +229,7 @@ def apply_changes(
     return tuple(text for text in (*remaining, *added) if text is not None)
 
 
-def lost_lines(sent: Sequence[str], live: Sequence[str], marker: str) -> tuple[str, ...]:
+def find_lost_lines(sent: Sequence[str], live: Sequence[str], marker: str) -> tuple[str, ...]:
     """Return the foreign lines that pic sent and that Pi-hole no longer has.
 
     Args:
@@ -231,17 +239,17 @@ def lost_lines(sent: Sequence[str], live: Sequence[str], marker: str) -> tuple[s
     """
     # Pi-hole normalises white space when it stores a line, so spaces do not count. It may store
     # equal lines more than once, so the number of copies counts.
-    unmatched = Counter(_tidy(text) for text in live)
+    unmatched = Counter(_normalise_spaces(text) for text in live)
     lost = []
     for text in sent:
-        if unmatched[_tidy(text)] > 0:
-            unmatched[_tidy(text)] -= 1
+        if unmatched[_normalise_spaces(text)] > 0:
+            unmatched[_normalise_spaces(text)] -= 1
         elif not is_ours(text, marker):
             lost.append(text)
     return tuple(lost)
 
 
-def _by_key(lines: Sequence[str]) -> dict[Key, dict[int, Line]]:
+def _group_by_host_and_family(lines: Sequence[str]) -> dict[Key, dict[int, Line]]:
     """Return the lines of each host and family, by position."""
     lines_by_key: dict[Key, dict[int, Line]] = {}
     for index, text in enumerate(lines):
@@ -251,76 +259,80 @@ def _by_key(lines: Sequence[str]) -> dict[Key, dict[int, Line]]:
     return lines_by_key
 
 
-def _decide(
+def _plan_line_change(
     edit: RecordEdit, live: Mapping[int, Line], own: set[int], rules: Rules
 ) -> LineChange | None:
     """Decide by the lines of the edit's host and family; `own` has the positions of our lines."""
     ours = {at: line for at, line in live.items() if at in own}
     foreign = {at: line for at, line in live.items() if at not in own}
     if edit.ip is None:
-        return _removal(edit, None, ours) if ours else None
-    ip = checked_address(edit, edit.ip)
-    text = f"{ip} {normalise(edit.host)} # {rules.marker}"
+        return _make_removal(edit, None, ours) if ours else None
+    ip = require_valid_address(edit, edit.ip)
+    text = f"{ip} {normalise_host(edit.host)} # {rules.marker}"
     # A line of ours stays up to date even next to a foreign line with another address.
     if ours:
         # An interrupted update may have left several lines. The correct one stays where it is.
-        correct = (at for at, it in ours.items() if it.ip == ip and written_names(it, rules.marker))
+        correct = (
+            at for at, it in ours.items() if it.ip == ip and count_written_names(it, rules.marker)
+        )
         keep = next(correct, None)
         others = {index: line for index, line in ours.items() if index != keep}
-        return _removal(edit, text if keep is None else None, others) if others else None
+        return _make_removal(edit, text if keep is None else None, others) if others else None
     if not foreign:
         return LineChange(edit, text)
     may_replace = all(map(rules.may_take_over, foreign.values()))
-    if may_replace and all(rules.maker(it) is Maker.OTHER_STACK for it in foreign.values()):
+    if may_replace and all(
+        rules.identify_maker(it) is Maker.OTHER_STACK for it in foreign.values()
+    ):
         return LineChange(edit, text, tuple(foreign))  # this stack may have had that id before
     # The host resolves as wanted already; a second line with the same address adds nothing.
     addresses = {line.ip for line in foreign.values()}
     if ip in addresses:
         return None
     if not may_replace:
-        raise conflict_error(edit, addresses, rules.take_over)
+        raise make_conflict_error(edit, addresses, rules.take_over)
     return LineChange(edit, text, tuple(foreign))
 
 
-def _removal(edit: RecordEdit, text: str | None, ours: Mapping[int, Line]) -> LineChange:
+def _make_removal(edit: RecordEdit, text: str | None, ours: Mapping[int, Line]) -> LineChange:
     """Return a change that removes a host from lines: the whole line, or only its name."""
     removed = tuple(index for index, line in ours.items() if len(line.names) == 1)
     return LineChange(edit, text, removed, tuple(index for index in ours if index not in removed))
 
 
-def conflict_error(edit: RecordEdit, addresses: set[str], take_over: TakeOver) -> PiholeError:
+def make_conflict_error(edit: RecordEdit, addresses: set[str], take_over: TakeOver) -> PiholeError:
     """Return the error for a host that has foreign records with other addresses."""
     advice = (
-        f"{wording.setting('piholeTakeOver')} does not cover it, or its line has other names too:"
+        f"{wording.name_setting('piholeTakeOver')} does not cover it, or its line has other names too:"
         " change it by hand"
         if take_over is not TakeOver.NONE
-        else f"remove it by hand, or set {wording.setting('piholeTakeOver')} to all (to pic for"
+        else f"remove it by hand, or set {wording.name_setting('piholeTakeOver')} to all (to pic for"
         " the record of another stack)"
     )
-    return invalid(
+    return make_invalid_error(
         f"RecordConflict: pic wants {edit.host} with {edit.ip}, but Pi-hole has a record of another"
         f" owner with {', '.join(sorted(addresses))}. pic leaves it as it is: {advice}"
     )
 
 
-def checked_address(edit: RecordEdit, ip: str) -> str:
+def require_valid_address(edit: RecordEdit, ip: str) -> str:
     """Return an address of an edit in its shortest form.
 
     Raises:
         PiholeError: The address or the host is invalid, or the address has another family.
     """
-    address = address_of(ip)
+    address = normalise_address(ip)
     refusal = f"{edit.host!r} gets no record in Pi-hole"
     # A zone such as %eth0 names an interface of one machine, and Pi-hole refuses it.
     if address is None or "%" in address or Family.of(address) is not edit.family:
         problem = f"{refusal}: {ip!r} is not an address for a record of type {edit.family}"
-        raise invalid(problem)
+        raise make_invalid_error(problem)
     try:
-        normalise(edit.host)
+        normalise_host(edit.host)
     except UnusableHostError as error:
-        raise invalid(f"{refusal}: {error}") from None
+        raise make_invalid_error(f"{refusal}: {error}") from None
     return address
 
 
-def _tidy(text: str) -> str:
+def _normalise_spaces(text: str) -> str:
     return " ".join(text.split())

@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 from pic.core import http, wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.json_values import Raw
-from pic.targets.pihole.client.protocol import invalid
+from pic.targets.pihole.client.protocol import make_invalid_error
 
 # Bytes of an answer. It is far more than a list of records needs, and keeps a server that is not a
 # Pi-hole from filling the memory.
@@ -64,7 +64,7 @@ class PiholeResponse:
     text: str = ""
 
 
-def normalise(url: str) -> str:
+def normalise_url(url: str) -> str:
     """Return the base URL of a Pi-hole, without a path that a user copied from a browser.
 
     Args:
@@ -81,7 +81,7 @@ def normalise(url: str) -> str:
     return f"{parts.scheme}://{host}{port}{path}"
 
 
-def encode(body: object) -> bytes:
+def encode_body(body: object) -> bytes:
     """Return the bytes of a body as they are sent: ASCII JSON without spaces."""
     return json.dumps(body, separators=(",", ":")).encode()
 
@@ -102,12 +102,14 @@ class PiholeClient:
         Raises:
             PiholeError: The certificate file is not readable.
         """
-        self.url = normalise(url)
+        self.url = normalise_url(url)
         self.settled = True
         self._trust = trust = trust or Trust()
         self._policy = http.Policy(timeouts or HttpTimeouts(), LARGEST_RESPONSE, reuse=False)
-        self._tls = _context(trust) if self.url.startswith("https:") else None
-        self._pool = http.pool(self._tls, quiet=True, server_hostname=trust.server_name or None)
+        self._tls = _make_tls_context(trust) if self.url.startswith("https:") else None
+        self._pool = http.make_pool(
+            self._tls, quiet=True, server_hostname=trust.server_name or None
+        )
 
     def send(
         self,
@@ -130,67 +132,65 @@ class PiholeClient:
         Raises:
             PiholeError: There is no answer, or it is a redirect.
         """
-        content = None if body is None else encode(body)
+        content = None if body is None else encode_body(body)
         request = http.Request(method, self.url + path, {**_HEADERS, **(headers or {})}, content)
         with _one_at_a_time:
             self.settled = False
             try:
                 response = http.send(self._pool, self._policy, request)
             except http.NoResponseError as error:
-                raise self._unanswered(error) from error
+                raise self._make_no_response_error(error) from error
             if response.redirect:
-                raise invalid(
+                raise make_invalid_error(
                     f"{self.url} redirects to {response.redirect}. Set"
-                    f" {wording.setting('piholeUrl')} to the URL of Pi-hole itself"
+                    f" {wording.name_setting('piholeUrl')} to the URL of Pi-hole itself"
                 )
             self.settled = True
-        data, text = response.object_or_quote()
+        data, text = response.decode_or_quote()
         return PiholeResponse(response.status, data or {}, text)
 
-    def _unanswered(self, failure: http.NoResponseError) -> PiholeError:
+    def _make_no_response_error(self, failure: http.NoResponseError) -> PiholeError:
         # The most specific class comes first: most of these are subclasses of OSError.
         match error := failure.root:
             case ssl.SSLCertVerificationError():
-                return self._untrusted(error)
+                return self._make_certificate_error(error)
             # Which error a closed handshake is depends on the versions of Python and OpenSSL.
             case ssl.SSLEOFError() | ssl.SSLZeroReturnError() | ConnectionResetError():
                 problem = "Pi-hole closed the connection without an answer"
-                advice = self._closed
+                advice = self._closed_connection_advice
             case ssl.SSLError():
                 problem = f"the TLS handshake failed ({error.reason or error})"
-                advice = (
-                    f"Check whether {wording.setting('piholeUrl')} must begin with http:// instead"
-                )
+                advice = f"Check whether {wording.name_setting('piholeUrl')} must begin with http:// instead"
             case TimeoutError():
                 silence = f"no data within {self._policy.timeouts.read:g} s"
                 problem = str(error) if isinstance(failure, http.TooLateError) else silence
                 advice = "Pi-hole may be busy or stuck. Check its web interface"
             case OSError():
                 problem = error.strerror or str(error) or type(error).__name__
-                advice = f"Check that Pi-hole runs, and check {wording.setting('piholeUrl')}"
+                advice = f"Check that Pi-hole runs, and check {wording.name_setting('piholeUrl')}"
             case _:
                 is_cut = isinstance(failure, http.TooLargeError)
                 kind = "IncompleteRead" if is_cut else type(error).__name__
                 problem = f"the answer is broken, with {kind}"
-                advice = f"Check that {wording.setting('piholeUrl')} is the URL of a Pi-hole"
+                advice = f"Check that {wording.name_setting('piholeUrl')} is the URL of a Pi-hole"
         return PiholeError(f"no answer from {self.url} ({problem}). {advice}")
 
     @property
-    def _closed(self) -> str:
+    def _closed_connection_advice(self) -> str:
         advice = "Check that webserver.acl of Pi-hole allows this machine, and that Pi-hole runs"
         if self._tls is None:
             advice += (
-                f". If its port is one for https, {wording.setting('piholeUrl')} must begin with"
+                f". If its port is one for https, {wording.name_setting('piholeUrl')} must begin with"
                 " https://"
             )
         return advice
 
-    def _untrusted(self, error: ssl.SSLCertVerificationError) -> PiholeError:
+    def _make_certificate_error(self, error: ssl.SSLCertVerificationError) -> PiholeError:
         name = self._trust.server_name or urlsplit(self.url).hostname
         reason = error.verify_message.rstrip(".")
         return PiholeError(
             f"pic does not accept the certificate of {self.url}: {reason}."
-            f" {certificate_remedy(error.verify_code, name)}",
+            f" {describe_certificate_remedy(error.verify_code, name)}",
             kind=FailureClass.AUTH,
         )
 
@@ -206,17 +206,17 @@ _OTHER_NAME = (62, 64)
 _EXPIRED = 10
 
 
-def _context(trust: Trust) -> ssl.SSLContext:
+def _make_tls_context(trust: Trust) -> ssl.SSLContext:
     try:
-        return http.tls(ca_file=trust.ca, verify=not trust.insecure, common_name=True)
+        return http.make_tls_context(ca_file=trust.ca, verify=not trust.insecure, common_name=True)
     except OSError as error:
-        raise invalid(
-            f"{wording.setting('piholeCa')} is {trust.ca!r}: {error.strerror or error}; set it to"
+        raise make_invalid_error(
+            f"{wording.name_setting('piholeCa')} is {trust.ca!r}: {error.strerror or error}; set it to"
             " a PEM file of certificates"
         ) from error
 
 
-def certificate_remedy(code: int, name: str | None) -> str:
+def describe_certificate_remedy(code: int, name: str | None) -> str:
     """Return the remedy for a certificate that the client does not accept.
 
     Args:
@@ -226,14 +226,14 @@ def certificate_remedy(code: int, name: str | None) -> str:
     if code in _OTHER_NAME:
         return (
             f"It is not valid for {name}. The certificate that Pi-hole generates is only valid for"
-            f" the name pi.hole, and for no address: set {wording.setting('piholeServerName')} to"
+            f" the name pi.hole, and for no address: set {wording.name_setting('piholeServerName')} to"
             " its name"
         )
     if code == _EXPIRED:
         return "Renew it; Pi-hole generates a new one when it restarts"
     return (
-        f"Set {wording.setting('piholeCa')} to a file with the certificate of its issuer. For the"
+        f"Set {wording.name_setting('piholeCa')} to a file with the certificate of its issuer. For the"
         " certificate that Pi-hole generates, that is its /etc/pihole/tls_ca.crt, which changes"
         " with each renewal, every 45 days. A certificate of your own lasts longer."
-        f" {wording.setting('piholeInsecure')} accepts any certificate"
+        f" {wording.name_setting('piholeInsecure')} accepts any certificate"
     )

@@ -47,14 +47,14 @@ def parse(text: str) -> Line | None:
         return None
     entry, sign, comment = text.partition("#")
     tokens = entry.split()
-    ip = address_of(tokens[0]) if tokens else None
+    ip = normalise_address(tokens[0]) if tokens else None
     if ip is None or len(tokens) == 1:
         return None
-    names = tuple(dict.fromkeys(name_of(token) for token in tokens[1:]))
+    names = tuple(dict.fromkeys(normalise_name(token) for token in tokens[1:]))
     return Line(ip, names, comment.strip() if sign and entry[-1].isspace() else None)
 
 
-def problem(text: str, *, utf8: bool = False) -> str:
+def describe_problem(text: str, *, utf8: bool = False) -> str:
     """Return why Pi-hole refuses a list with this line; empty if it accepts the line.
 
     Args:
@@ -63,7 +63,7 @@ def problem(text: str, *, utf8: bool = False) -> str:
     """
     address, *tokens = text.split() or [""]
     names = list(takewhile(lambda token: not token.startswith("#"), tokens))
-    if "%" in address or address_of(address) is None:
+    if "%" in address or normalise_address(address) is None:
         return f"{address!r} is no IP address"
     if not names:
         return "it has no host name"
@@ -83,10 +83,10 @@ def _is_accepted(name: str) -> bool:
 def is_ours(text: str, marker: str) -> bool:
     """Return whether pic wrote a line with this marker; a user may have taken names out."""
     line = parse(text)
-    return line is not None and len(line.names) <= written_names(line, marker)
+    return line is not None and len(line.names) <= count_written_names(line, marker)
 
 
-def written_names(line: Line, marker: str) -> int:
+def count_written_names(line: Line, marker: str) -> int:
     """Return with how many names pic wrote a line, by its comment; 0 without this marker."""
     if line.comment == marker:
         return 1
@@ -94,22 +94,22 @@ def written_names(line: Line, marker: str) -> int:
     return int(count) if before == marker and _SHARED.fullmatch(count) else 0
 
 
-def shared_line(ip: str, names: Sequence[str], marker: str) -> str:
+def format_shared_line(ip: str, names: Sequence[str], marker: str) -> str:
     """Return the line of ours with some names."""
     count = "" if len(names) == 1 else f"*{len(names)}"
     return f"{ip} {' '.join(names)} # {marker}{count}"
 
 
-def shared_lines(ip: str, names: Sequence[str], marker: str) -> Iterator[str]:
+def format_shared_lines(ip: str, names: Sequence[str], marker: str) -> Iterator[str]:
     """Yield the lines of ours that some names need, each as long as a line may be."""
     batch: list[str] = []
     for name in names:
-        if batch and len(shared_line(ip, [*batch, name], marker)) > LONGEST_LINE:
-            yield shared_line(ip, batch, marker)
+        if batch and len(format_shared_line(ip, [*batch, name], marker)) > LONGEST_LINE:
+            yield format_shared_line(ip, batch, marker)
             batch = []
         batch.append(name)
     if batch:
-        yield shared_line(ip, batch, marker)
+        yield format_shared_line(ip, batch, marker)
 
 
 def compact(lines: Sequence[str], marker: str) -> tuple[str, ...]:
@@ -122,11 +122,11 @@ def compact(lines: Sequence[str], marker: str) -> tuple[str, ...]:
             names.setdefault(line.ip, set()).update(line.names)
         else:
             foreign.append(text)
-    shared = (shared_lines(ip, sorted(names[ip]), marker) for ip in sorted(names))
+    shared = (format_shared_lines(ip, sorted(names[ip]), marker) for ip in sorted(names))
     return *foreign, *(text for group in shared for text in group)
 
 
-def address_of(text: str) -> str | None:
+def normalise_address(text: str) -> str | None:
     """Return an address in its shortest form; None if it is none."""
     try:
         return str(ipaddress.ip_address(text))
@@ -134,6 +134,6 @@ def address_of(text: str) -> str | None:
         return None
 
 
-def name_of(text: str) -> str:
+def normalise_name(text: str) -> str:
     """Return a host name as pic compares it."""
     return text.lower().removesuffix(".")

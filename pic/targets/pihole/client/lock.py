@@ -48,10 +48,10 @@ def hold_lock(url: str, timeouts: LockTimeouts | None = None) -> Iterator[None]:
         SettingsError: This is Windows.
     """
     windows.refuse("working with Pi-hole")
-    path = lock_path(url)
+    path = build_lock_path(url)
     timeouts = timeouts or LockTimeouts()
     try:
-        handle = _open(path)
+        handle = _open_lock_file(path)
     except OSError as error:
         raise PiholeError(
             f"pic cannot open its lock file {path}: {error.strerror}. Remove whatever is at that"
@@ -64,13 +64,13 @@ def hold_lock(url: str, timeouts: LockTimeouts | None = None) -> Iterator[None]:
         os.close(handle)
 
 
-def lock_path(url: str) -> Path:
+def build_lock_path(url: str) -> Path:
     """Return the lock file of a Pi-hole, which is the same for all users of this machine."""
     name = hashlib.sha256(url.encode()).hexdigest()[:16]
-    return private_folder.shared() / f"pic-pihole-{name}.lock"
+    return private_folder.locate_parent() / f"pic-pihole-{name}.lock"
 
 
-def _open(path: Path) -> int:
+def _open_lock_file(path: Path) -> int:
     # NOFOLLOW and NONBLOCK: the folder is world-writable, so a link or a FIFO may wait at the path.
     reading = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC
     # Without O_CREAT at first: in a world-writable folder, Linux may refuse O_CREAT for a file of

@@ -39,7 +39,7 @@ class LocalRecords(Protocol):
             PiholeError: Pi-hole did not return all records.
         """
 
-    def shadows(self) -> Mapping[str, str]:
+    def read_shadows(self) -> Mapping[str, str]:
         """Return what Pi-hole answers for a host in place of its record, in words, by host.
 
         What Pi-hole does not let pic read is left out.
@@ -48,7 +48,7 @@ class LocalRecords(Protocol):
             PiholeError: Pi-hole did not answer.
         """
 
-    def apply(self, edits: Sequence[RecordEdit]) -> Mapping[RecordEdit, PiholeError]:
+    def apply_edits(self, edits: Sequence[RecordEdit]) -> Mapping[RecordEdit, PiholeError]:
         """Apply edits and verify them; write nothing if nothing differs.
 
         A record that is not ours stays as it is, unless pic may take it over.
@@ -61,6 +61,6 @@ class LocalRecords(Protocol):
         """
 
 
-def invalid(message: str) -> PiholeError:
+def make_invalid_error(message: str) -> PiholeError:
     """Return an error that comes again until someone changes an object or a setting."""
     return PiholeError(message, kind=FailureClass.INVALID)

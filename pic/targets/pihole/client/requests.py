@@ -12,9 +12,9 @@ from dataclasses import dataclass, field
 from pic.core.errors import PiholeError
 from pic.targets.pihole.client import hosts_lines
 from pic.targets.pihole.client.hosts_lines import LineChange, Merged, apply_changes
-from pic.targets.pihole.client.http import encode
-from pic.targets.pihole.client.lines import compact, parse, shared_lines
-from pic.targets.pihole.client.protocol import RecordEdit, invalid
+from pic.targets.pihole.client.http import encode_body
+from pic.targets.pihole.client.lines import compact, format_shared_lines, parse
+from pic.targets.pihole.client.protocol import RecordEdit, make_invalid_error
 
 # Bytes. Pi-hole treats a body of 65,535 bytes or more as empty.
 LARGEST_BODY = 65_000
@@ -61,17 +61,17 @@ class EditLines:
     refusals: Mapping[RecordEdit, PiholeError] = field(default_factory=dict)
 
 
-def list_size(lines: Sequence[str]) -> int:
+def compute_body_size(lines: Sequence[str]) -> int:
     """Return the size of a request body with the whole list, in bytes."""
-    return len(encode(list_body(lines)))
+    return len(encode_body(build_list_body(lines)))
 
 
-def list_body(lines: Sequence[str]) -> Mapping[str, object]:
+def build_list_body(lines: Sequence[str]) -> Mapping[str, object]:
     """Return the request body with the whole list."""
     return {"config": {"dns": {"hosts": list(lines)}}}
 
 
-def next_write(
+def choose_next_write(
     lines: Sequence[str], changes: Sequence[LineChange], marker: str
 ) -> ReplaceList | EditLines:
     """Return the next write.
@@ -80,59 +80,66 @@ def next_write(
     program writes at the same moment. Several changes go as one list, and so does one with which
     names begin to share lines.
     """
-    single = _line_by_line(lines, changes, marker)
+    single = _plan_line_edits(lines, changes, marker)
     requests = max(len(changes), len(single.puts), len(single.deletes))
     after = apply_changes(lines, changes, marker)
     if requests <= 1 and not single.refusals and not _needs_sharing(after, marker):
         return single
-    return _fitting(after, changes, marker) or single
+    return _plan_whole_list_write(after, changes, marker) or single
 
 
 def _needs_sharing(lines: Sequence[str], marker: str) -> bool:
     """Say whether the web interface can save a list only if its names share lines."""
-    return list_size(lines) > LARGEST_FOR_WEB >= list_size(compact(lines, marker))
+    return compute_body_size(lines) > LARGEST_FOR_WEB >= compute_body_size(compact(lines, marker))
 
 
-def restore(merged: Merged, marker: str) -> ReplaceList:
+def plan_restore(merged: Merged, marker: str) -> ReplaceList:
     """Return the write that brings back lost foreign lines: it must hold the whole list."""
-    write = _fitting(merged.lines, merged.changes, marker)
-    return write or ReplaceList(merged.lines, _added(merged.changes, merged.lines))
+    write = _plan_whole_list_write(merged.lines, merged.changes, marker)
+    return write or ReplaceList(
+        merged.lines, _group_additions_by_line(merged.changes, merged.lines)
+    )
 
 
-def _fitting(
+def _plan_whole_list_write(
     lines: Sequence[str], changes: Sequence[LineChange], marker: str
 ) -> ReplaceList | None:
     """Return the write of a whole list, on as few lines as it needs; None if it is too long."""
-    if list_size(lines) > SHARED_FROM:
+    if compute_body_size(lines) > SHARED_FROM:
         lines = compact(lines, marker)
-    if list_size(lines) > LARGEST_BODY:
+    if compute_body_size(lines) > LARGEST_BODY:
         return None
-    return ReplaceList(tuple(lines), _added(changes, lines))
+    return ReplaceList(tuple(lines), _group_additions_by_line(changes, lines))
 
 
-def _added(
+def _group_additions_by_line(
     changes: Sequence[LineChange], lines: Sequence[str]
 ) -> dict[str, tuple[LineChange, ...]]:
     """Return the changes that add a name, by the line that has the name after the write."""
-    by_name = {key: change for change in changes for key in _names(change.put or "")}
-    added = {text: tuple(by_name[it] for it in _names(text) if it in by_name) for text in lines}
+    by_name = {
+        key: change for change in changes for key in _parse_names_with_address(change.put or "")
+    }
+    added = {
+        text: tuple(by_name[it] for it in _parse_names_with_address(text) if it in by_name)
+        for text in lines
+    }
     return {text: its_changes for text, its_changes in added.items() if its_changes}
 
 
-def _names(text: str) -> list[tuple[str, str]]:
+def _parse_names_with_address(text: str) -> list[tuple[str, str]]:
     """Return each name of a line with its address."""
     line = parse(text)
     return [(name, line.ip) for name in line.names] if line else []
 
 
-def _line_by_line(lines: Sequence[str], changes: Sequence[LineChange], marker: str) -> EditLines:
+def _plan_line_edits(lines: Sequence[str], changes: Sequence[LineChange], marker: str) -> EditLines:
     """Return the requests for single lines.
 
     A change that removes a line with a slash is refused. Pi-hole decodes a path before it splits
     it, so no URL can name such a line.
     """
     refusals = {
-        change.edit: invalid(
+        change.edit: make_invalid_error(
             f"{change.edit.host}: the API of Pi-hole cannot delete the line {lines[at]!r} because"
             " it contains a slash, and the list is too long for one request: delete the line in"
             " pihole.toml, since the web interface cannot either"
@@ -142,8 +149,8 @@ def _line_by_line(lines: Sequence[str], changes: Sequence[LineChange], marker: s
         if "/" in lines[at]
     }
     possible = [change for change in changes if change.edit not in refusals]
-    remainders = hosts_lines.remainders(lines, possible, marker)
-    puts = (*_new_lines(possible, marker), *(Put(text) for text in remainders.values() if text))
+    remainders = hosts_lines.compute_remaining_lines(lines, possible, marker)
+    puts = (*_build_puts(possible, marker), *(Put(text) for text in remainders.values() if text))
     by_index: dict[int, list[LineChange]] = {}
     for change in possible:
         for index in (*change.removed, *change.left):
@@ -158,12 +165,12 @@ def _line_by_line(lines: Sequence[str], changes: Sequence[LineChange], marker: s
     return EditLines(tuple(put for put in puts if put.text not in lines), deletes, refusals)
 
 
-def _new_lines(changes: Sequence[LineChange], marker: str) -> Iterator[Put]:
+def _build_puts(changes: Sequence[LineChange], marker: str) -> Iterator[Put]:
     """Yield the lines to add: names with one address share them."""
     by_address: dict[str, dict[str, LineChange]] = {}
     for change in changes:
-        for name, ip in _names(change.put or ""):
+        for name, ip in _parse_names_with_address(change.put or ""):
             by_address.setdefault(ip, {})[name] = change
     for ip, by_name in by_address.items():
-        for text in shared_lines(ip, [*by_name], marker):
-            yield Put(text, tuple(by_name[name] for name, _ in _names(text)))
+        for text in format_shared_lines(ip, [*by_name], marker):
+            yield Put(text, tuple(by_name[name] for name, _ in _parse_names_with_address(text)))

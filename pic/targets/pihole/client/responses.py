@@ -4,10 +4,10 @@ import re
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PiholeError
-from pic.core.json_values import text
-from pic.snapshot.loose import part
+from pic.core.json_values import as_str
+from pic.snapshot.loose import get_map
 from pic.targets.pihole.client.http import PiholeResponse
-from pic.targets.pihole.client.protocol import invalid
+from pic.targets.pihole.client.protocol import make_invalid_error
 
 # Seconds to wait after a 429, because Pi-hole sends no Retry-After header.
 RETRY_AFTER = 60
@@ -37,115 +37,117 @@ SEATS = (
 RATE = "Pi-hole refuses the login because too many logins came within a second"
 
 
-def wrong_password() -> str:
+def describe_wrong_password() -> str:
     """Return the message for a password that Pi-hole rejects."""
     return (
-        f"Pi-hole does not accept the password. Set {wording.pihole_password()} to its web password"
+        f"Pi-hole does not accept the password. Set {wording.name_pihole_password()} to its web password"
         f" or to an app password. {_HOW_TO_CREATE_ONE}"
     )
 
 
-def second_factor() -> str:
+def describe_second_factor() -> str:
     """Return the message for a login that needs a second factor."""
     return (
         "Pi-hole asks for a second factor, which a program cannot give. Set"
-        f" {wording.pihole_password()} to an app password, which needs no second factor."
+        f" {wording.name_pihole_password()} to an app password, which needs no second factor."
         f" {_HOW_TO_CREATE_ONE}"
     )
 
 
-def app_session_reads_only() -> str:
+def describe_read_only_app_password() -> str:
     """Return the message for an app password that may not write."""
     return (
         "Pi-hole allows app passwords to read only. Switch on webserver.api.app_sudo in Settings,"
         " All settings (or in FTLCONF_webserver_api_app_sudo, if its container has that variable),"
-        f" or set {wording.pihole_password()} to the web password"
+        f" or set {wording.name_pihole_password()} to the web password"
     )
 
 
-def app_sudo_by_variable() -> str:
+def describe_app_sudo_variable() -> str:
     """Return the same message for a Pi-hole whose container is known to have the variable."""
     return (
         "Pi-hole allows app passwords to read only, since the variable"
         " FTLCONF_webserver_api_app_sudo of its container says so. Set the variable to true and"
-        f" restart the container, or set {wording.pihole_password()} to the web password"
+        f" restart the container, or set {wording.name_pihole_password()} to the web password"
     )
 
 
-def cli_session_reads_only() -> str:
+def describe_read_only_cli_password() -> str:
     """Return the message for the password of Pi-hole's own command line."""
     return (
-        f"Pi-hole never allows its CLI password to write. Set {wording.pihole_password()} to the"
+        f"Pi-hole never allows its CLI password to write. Set {wording.name_pihole_password()} to the"
         " web password or to an app password"
     )
 
 
-def refusal(response: PiholeResponse, action: str) -> PiholeError:
+def make_refusal_error(response: PiholeResponse, action: str) -> PiholeError:
     """Return the error that an unsuccessful answer stands for.
 
     Args:
         response: An answer with a status of 400 or higher.
         action: What pic tried to do, as in `reading its records`.
     """
-    problem = f"{action} failed: Pi-hole answered {_quoted(response)}"
+    problem = f"{action} failed: Pi-hole answered {_quote_response(response)}"
     match response.status:
         case 400:
-            problem = ENVIRONMENT if "environment variable" in error_message(response) else problem
-            return invalid(problem)
+            problem = (
+                ENVIRONMENT if "environment variable" in get_error_message(response) else problem
+            )
+            return make_invalid_error(problem)
         case 401:
             # The session has already logged in again, so this is not an expired session id.
-            return PiholeError(wrong_password(), kind=FailureClass.AUTH)
+            return PiholeError(describe_wrong_password(), kind=FailureClass.AUTH)
         case 403:
-            return PiholeError(_forbidden(response, action), kind=FailureClass.AUTH)
+            return PiholeError(_describe_forbidden_action(response, action), kind=FailureClass.AUTH)
         case 429:
             # No session is free, or there were too many logins.
-            problem = SEATS if error_key(response) == "api_seats_exceeded" else RATE
+            problem = SEATS if get_error_key(response) == "api_seats_exceeded" else RATE
             return PiholeError(problem, kind=FailureClass.RATE_LIMITED, retry_after=RETRY_AFTER)
         case _:
             return PiholeError(problem)
 
 
-def error_key(response: PiholeResponse) -> str:
+def get_error_key(response: PiholeResponse) -> str:
     """Return the key of Pi-hole's error; empty if the answer has none."""
-    return _error(response, "key")
+    return _get_error_field(response, "key")
 
 
-def error_message(response: PiholeResponse) -> str:
+def get_error_message(response: PiholeResponse) -> str:
     """Return the message of Pi-hole's error; empty if the answer has none."""
-    return _error(response, "message")
+    return _get_error_field(response, "message")
 
 
-def position(response: PiholeResponse) -> int | None:
+def parse_rejected_line_index(response: PiholeResponse) -> int | None:
     """Return the index of the line that Pi-hole complains about; None if it names no line."""
-    match = _LINE_NUMBER.search(_error(response, "hint"))
+    match = _LINE_NUMBER.search(_get_error_field(response, "hint"))
     return int(match[1]) if match else None
 
 
-def complaint(response: PiholeResponse) -> str:
+def describe_rejected_line(response: PiholeResponse) -> str:
     """Return what is wrong with the line that `position` names, in Pi-hole's words."""
-    hint = _error(response, "hint")
+    hint = _get_error_field(response, "hint")
     # Versions before 6.0.3 take the comment of a line for a host name.
     advice = "; Pi-hole before v6.0.3 accepts no comments: update it" if '("#' in hint else ""
     return _LINE_NUMBER.sub("", hint).removeprefix(": ") + advice
 
 
-def _forbidden(response: PiholeResponse, action: str) -> str:
+def _describe_forbidden_action(response: PiholeResponse, action: str) -> str:
     # A 403 has three causes, and only the English text of the answer tells them apart.
-    hint = _error(response, "hint")
+    hint = _get_error_field(response, "hint")
     if "app_sudo" in hint:
-        return app_session_reads_only()
+        return describe_read_only_app_password()
     if "CLI session" in hint:
-        return cli_session_reads_only()
-    if "read-only mode" in error_message(response):
+        return describe_read_only_cli_password()
+    if "read-only mode" in get_error_message(response):
         return READ_ONLY
-    return f"{action} is forbidden: Pi-hole answered {_quoted(response)}"
+    return f"{action} is forbidden: Pi-hole answered {_quote_response(response)}"
 
 
-def _error(response: PiholeResponse, field: str) -> str:
+def _get_error_field(response: PiholeResponse, field: str) -> str:
     # A wrong password gets a 401 without this object.
-    return text(part(response.data, "error").get(field))
+    return as_str(get_map(response.data, "error").get(field))
 
 
-def _quoted(response: PiholeResponse) -> str:
-    parts = (error_message(response), _error(response, "hint"), response.text)
+def _quote_response(response: PiholeResponse) -> str:
+    parts = (get_error_message(response), _get_error_field(response, "hint"), response.text)
     return " ".join([str(response.status), *(f"({it})" for it in parts if it)])

@@ -11,11 +11,11 @@ from urllib.parse import quote
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.json_values import Raw
 from pic.model.plan import LiveRecord
-from pic.snapshot.loose import part
+from pic.snapshot.loose import get_map
 from pic.targets.pihole.client import hosts_lines, requests, responses
 from pic.targets.pihole.client.http import PiholeResponse
-from pic.targets.pihole.client.lines import address_of, is_ours, name_of
-from pic.targets.pihole.client.protocol import RecordEdit, invalid
+from pic.targets.pihole.client.lines import is_ours, normalise_address, normalise_name
+from pic.targets.pihole.client.protocol import RecordEdit, make_invalid_error
 from pic.targets.pihole.client.requests import EditLines, Put, ReplaceList
 from pic.targets.pihole.client.v6_session import Session
 
@@ -39,42 +39,45 @@ class V6:
 
     def read(self) -> tuple[LiveRecord, ...]:
         """Return every record, as `Hosts.read` does."""
-        return hosts_lines.records(self.lines(), self._rules)
+        return hosts_lines.parse_records(self.read_lines(), self._rules)
 
-    def shadows(self) -> Mapping[str, str]:
+    def read_shadows(self) -> Mapping[str, str]:
         """Return what other settings answer, as `Hosts.shadows` does."""
-        return shadows_of(self._texts("dns", "cnameRecords"), self._texts("misc", "dnsmasq_lines"))
+        return parse_shadows(
+            self._read_config_list("dns", "cnameRecords"),
+            self._read_config_list("misc", "dnsmasq_lines"),
+        )
 
-    def _texts(self, *path: str) -> list[str]:
+    def _read_config_list(self, *path: str) -> list[str]:
         """Return a list of the configuration; empty if Pi-hole does not show it."""
         response = self._session.request("GET", f"/api/config/{'/'.join(path)}")
-        value = config_value(response.data, *path) if response.status == 200 else None
+        value = get_config_value(response.data, *path) if response.status == 200 else None
         return [item for item in value if isinstance(item, str)] if isinstance(value, list) else []
 
-    def apply(self, edits: Sequence[RecordEdit]) -> Mapping[RecordEdit, PiholeError]:
+    def apply_edits(self, edits: Sequence[RecordEdit]) -> Mapping[RecordEdit, PiholeError]:
         """Apply edits, as `Hosts.apply` does."""
         failures: Failures = {}
         sent: Sequence[str] = ()
         writes = 0
         marker = self._rules.marker
         while True:
-            live = self.lines()
+            live = self.read_lines()
             # The last write may have overwritten a line of another program, or the other way round.
-            lost = hosts_lines.lost_lines(sent, live, marker)
+            lost = hosts_lines.find_lost_lines(sent, live, marker)
             pending = [edit for edit in edits if edit not in failures]
-            merged = hosts_lines.merge((*live, *lost), pending, self._rules)
+            merged = hosts_lines.merge_edits((*live, *lost), pending, self._rules)
             failures |= merged.refusals
             if merged.lines == live:
                 return failures
             if writes == MAX_WRITES:
-                return failures | _overrun(merged, lost)
+                return failures | _make_overwritten_errors(merged, lost)
             if not self._may_write:
                 check_rights(self._session)
                 self._may_write = True
             write = (
-                requests.restore(merged, marker)
+                requests.plan_restore(merged, marker)
                 if lost
-                else requests.next_write(live, merged.changes, marker)
+                else requests.choose_next_write(live, merged.changes, marker)
             )
             if isinstance(write, ReplaceList):
                 sent, refusals = self._replace_list(write)
@@ -86,34 +89,39 @@ class V6:
             if not refusals:
                 writes += 1
 
-    def lines(self) -> tuple[str, ...]:
+    def read_lines(self) -> tuple[str, ...]:
         """Return the lines of the list, unchanged.
 
         Raises:
             PiholeError: Pi-hole did not return them.
         """
-        lines = config_value(self._session.get(HOSTS_PATH, "reading its records"), "dns", "hosts")
+        lines = get_config_value(
+            self._session.get(HOSTS_PATH, "reading its records"), "dns", "hosts"
+        )
         if not isinstance(lines, list) or not all(isinstance(line, str) for line in lines):
-            raise invalid(
+            raise make_invalid_error(
                 "Pi-hole returned its local DNS records in a form that pic does not know: dns.hosts"
                 " is not a list of text"
             )
         return tuple(lines)
 
     def _replace_list(self, write: ReplaceList) -> tuple[Sequence[str], Failures]:
-        response = self._session.request("PATCH", HOSTS_PATH, requests.list_body(write.lines))
+        response = self._session.request("PATCH", HOSTS_PATH, requests.build_list_body(write.lines))
         if response.status < 300:
             return write.lines, {}
         # Pi-hole refuses the whole list because of one line. If pic added that line, the next round
         # leaves its edit out. Any other line blocks every write.
-        index = responses.position(response)
+        index = responses.parse_rejected_line_index(response)
         if index is None or index >= len(write.lines):
-            raise responses.refusal(response, "writing its records")
+            raise responses.make_refusal_error(response, "writing its records")
         text = write.lines[index]
         changes = write.by_line.get(text)
         if changes is None:
-            raise self._blocked(text, response)
-        return (), {change.edit: _refusal(text, response) for change in _blamed(changes, response)}
+            raise self._make_blocking_line_error(text, response)
+        return (), {
+            change.edit: _make_refused_line_error(text, response)
+            for change in _select_blamed_changes(changes, response)
+        }
 
     def _edit_lines(self, live: Sequence[str], write: EditLines) -> Failures:
         failures = dict(write.refusals)
@@ -124,12 +132,12 @@ class V6:
             failures |= self._put_names(put, current)
         for text, changes in write.deletes:
             if not any(change.edit in failures for change in changes):
-                self._delete(text, current)
+                self._delete_line(text, current)
         return failures
 
     def _put_names(self, put: Put, current: list[str]) -> Failures:
         """Add a line; if Pi-hole refuses a shared line, add each of its names alone."""
-        error = self._put(put.text, current)
+        error = self._put_line(put.text, current)
         if error is None:
             return {}
         if len(put.changes) < 2:
@@ -139,42 +147,45 @@ class V6:
             failures |= self._put_names(Put(change.put or "", (change,)), current)
         return failures
 
-    def _put(self, text: str, current: list[str]) -> PiholeError | None:
+    def _put_line(self, text: str, current: list[str]) -> PiholeError | None:
         """Add a line; return the error if Pi-hole refuses this line."""
         response = self._session.request("PUT", f"{HOSTS_PATH}/{quote(text, safe='')}")
         if response.status < 300:
             current.append(text)
         # An earlier write without an answer may have added this line, byte for byte.
-        elif responses.error_message(response) != "Item already present":
+        elif responses.get_error_message(response) != "Item already present":
             self._check_blocked(response, current)
-            error = responses.refusal(response, f"writing {text!r}")
-            if error.kind is not FailureClass.INVALID or responses.position(response) is None:
+            error = responses.make_refusal_error(response, f"writing {text!r}")
+            if (
+                error.kind is not FailureClass.INVALID
+                or responses.parse_rejected_line_index(response) is None
+            ):
                 raise error
-            return _refusal(text, response)
+            return _make_refused_line_error(text, response)
         return None
 
-    def _delete(self, text: str, current: list[str]) -> None:
+    def _delete_line(self, text: str, current: list[str]) -> None:
         response = self._session.request("DELETE", f"{HOSTS_PATH}/{quote(text, safe='')}")
         # 404 means that the line does not exist any more.
         if response.status not in (204, 404):
             self._check_blocked(response, current)
-            raise responses.refusal(response, f"deleting {text!r}")
+            raise responses.make_refusal_error(response, f"deleting {text!r}")
         # Of equal lines, Pi-hole removes the first one as well.
         current.remove(text)
 
     def _check_blocked(self, response: PiholeResponse, current: Sequence[str]) -> None:
         """Raise if the refusal is about another line: Pi-hole validates all lines at each write."""
         # The position of a new line is the length of the list.
-        index = responses.position(response)
+        index = responses.parse_rejected_line_index(response)
         if index is not None and index < len(current):
-            raise self._blocked(current[index], response)
+            raise self._make_blocking_line_error(current[index], response)
 
-    def _blocked(self, text: str, response: PiholeResponse) -> PiholeError:
+    def _make_blocking_line_error(self, text: str, response: PiholeResponse) -> PiholeError:
         ours = is_ours(text, self._rules.marker) or self._rules.is_legacy(text)
         owner = "that pic wrote" if ours else "of another owner"
-        return invalid(
+        return make_invalid_error(
             f"Pi-hole refuses every change of its local DNS records because of a line {owner}:"
-            f" {text!r}: {responses.complaint(response)}. Correct or remove the line in pihole.toml or"
+            f" {text!r}: {responses.describe_rejected_line(response)}. Correct or remove the line in pihole.toml or"
             " in the web interface"
         )
 
@@ -188,35 +199,37 @@ def check_rights(session: Session) -> None:
     # With misc.readOnly, Pi-hole answers PUT and DELETE with success and forgets them at its next
     # start. So the answer to a write does not show the problem.
     detail = session.get(f"{HOSTS_PATH}?detailed=true", "reading its configuration")
-    if config_value(detail, "dns", "hosts", "flags", "env_var") is True:
-        raise invalid(responses.ENVIRONMENT)
+    if get_config_value(detail, "dns", "hosts", "flags", "env_var") is True:
+        raise make_invalid_error(responses.ENVIRONMENT)
     misc = session.get("/api/config/misc/readOnly?detailed=true", "reading its configuration")
-    if config_value(misc, "misc", "readOnly", "value") is True:
-        fixed = config_value(misc, "misc", "readOnly", "flags", "env_var") is True
+    if get_config_value(misc, "misc", "readOnly", "value") is True:
+        fixed = get_config_value(misc, "misc", "readOnly", "flags", "env_var") is True
         message = responses.READ_ONLY_BY_VARIABLE if fixed else responses.READ_ONLY
         raise PiholeError(message, kind=FailureClass.AUTH)
 
 
-def config_value(response: Raw, *path: str) -> object:
+def get_config_value(response: Raw, *path: str) -> object:
     """Return a value of Pi-hole's configuration; None if the answer has no such path."""
     # Pi-hole answers a path that it does not have with an empty object and status 200.
-    return part(response, "config", *path[:-1]).get(path[-1])
+    return get_map(response, "config", *path[:-1]).get(path[-1])
 
 
-def _blamed(
+def _select_blamed_changes(
     changes: Sequence[hosts_lines.LineChange], response: PiholeResponse
 ) -> Sequence[hosts_lines.LineChange]:
     """Return the changes that a refusal of a shared line is about: all, if it names no host."""
-    complaint = responses.complaint(response)
+    complaint = responses.describe_rejected_line(response)
     named = [change for change in changes if f'"{change.edit.host}"' in complaint]
     return named or changes
 
 
-def _refusal(text: str, response: PiholeResponse) -> PiholeError:
-    return invalid(f"Pi-hole refuses {text!r}: {responses.complaint(response)}")
+def _make_refused_line_error(text: str, response: PiholeResponse) -> PiholeError:
+    return make_invalid_error(
+        f"Pi-hole refuses {text!r}: {responses.describe_rejected_line(response)}"
+    )
 
 
-def _overrun(merged: hosts_lines.Merged, lost: Sequence[str]) -> Failures:
+def _make_overwritten_errors(merged: hosts_lines.Merged, lost: Sequence[str]) -> Failures:
     """Return an error for each edit that another program has undone every time.
 
     Raises:
@@ -235,7 +248,7 @@ def _overrun(merged: hosts_lines.Merged, lost: Sequence[str]) -> Failures:
     return {change.edit: error for change in merged.changes}
 
 
-def shadows_of(cname_records: Iterable[str], dnsmasq_lines: Iterable[str]) -> dict[str, str]:
+def parse_shadows(cname_records: Iterable[str], dnsmasq_lines: Iterable[str]) -> dict[str, str]:
     """Return what answers for each host, in words.
 
     Measured with dnsmasq: a CNAME of exactly the host wins over a record, and a `host-record`
@@ -247,34 +260,34 @@ def shadows_of(cname_records: Iterable[str], dnsmasq_lines: Iterable[str]) -> di
         dnsmasq_lines: Lines of a dnsmasq configuration, such as `cname=alias,target`.
     """
     return {
-        **dict(_of_lines(dnsmasq_lines)),
-        **dict(shadow for record in cname_records for shadow in _of_cname(record, CNAMES)),
+        **dict(_parse_dnsmasq_lines(dnsmasq_lines)),
+        **dict(shadow for record in cname_records for shadow in _parse_cname(record, CNAMES)),
     }
 
 
-def _of_lines(lines: Iterable[str]) -> Iterator[tuple[str, str]]:
+def _parse_dnsmasq_lines(lines: Iterable[str]) -> Iterator[tuple[str, str]]:
     for line in lines:
         option, _, value = line.partition("#")[0].partition("=")
         match option.strip().removeprefix("--"):
             case "cname":
-                yield from _of_cname(value, LINES)
+                yield from _parse_cname(value, LINES)
             case "host-record":
-                yield from _of_host_record(value)
+                yield from _parse_host_record(value)
             case _:
                 continue
 
 
-def _of_cname(record: str, source: str) -> Iterator[tuple[str, str]]:
+def _parse_cname(record: str, source: str) -> Iterator[tuple[str, str]]:
     tokens = [token.strip() for token in record.split(",")]
     # The last word may be the time to live.
     *aliases, canonical_name = tokens[:-1] if tokens[-1].isdecimal() else tokens
     for alias in aliases:
-        yield name_of(alias), f"{name_of(canonical_name)}, a CNAME of {source}"
+        yield normalise_name(alias), f"{normalise_name(canonical_name)}, a CNAME of {source}"
 
 
-def _of_host_record(value: str) -> Iterator[tuple[str, str]]:
+def _parse_host_record(value: str) -> Iterator[tuple[str, str]]:
     tokens = [token.strip() for token in value.split(",")]
-    addresses = [address for token in tokens if (address := address_of(token))]
+    addresses = [address for token in tokens if (address := normalise_address(token))]
     for name in tokens:
-        if not name.isdecimal() and address_of(name) is None:
-            yield name_of(name), f"{', '.join(addresses)} too, a host-record of {LINES}"
+        if not name.isdecimal() and normalise_address(name) is None:
+            yield normalise_name(name), f"{', '.join(addresses)} too, a host-record of {LINES}"

@@ -12,10 +12,10 @@ from typing import Self
 from pic.core import wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.http import NoResponseError
-from pic.core.json_values import Raw, text
+from pic.core.json_values import Raw, as_str
 from pic.targets.pihole.client import responses
 from pic.targets.pihole.client.http import PiholeClient, PiholeResponse
-from pic.targets.pihole.client.protocol import invalid
+from pic.targets.pihole.client.protocol import make_invalid_error
 
 ATTEMPTS = 3
 # Seconds. Pi-hole counts the logins within each second of its clock, so a longer pause is enough.
@@ -97,7 +97,7 @@ class Session:
         """
         response = self.request("GET", path)
         if response.status != 200:
-            raise responses.refusal(response, action)
+            raise responses.make_refusal_error(response, action)
         return response.data
 
     def _send(self, method: str, path: str, body: Raw | None = None) -> PiholeResponse:
@@ -112,9 +112,9 @@ class Session:
         response = self._try_login()
         session = response.data.get("session")
         if response.status != 200 or not isinstance(session, dict) or not session.get("valid"):
-            raise self._refusal(response)
+            raise self._make_login_error(response)
         sid = session.get("sid")
-        self._sid = None if sid is None else _header_value(text(sid))
+        self._sid = None if sid is None else _require_valid_session_id(as_str(sid))
 
     def _try_login(self) -> PiholeResponse:
         """Send the password, and again after a pause if the rate limit may have refused it.
@@ -124,27 +124,27 @@ class Session:
         """
         response = self._send("POST", "/api/auth", {"password": self._password})
         for attempt in range(1, ATTEMPTS):
-            limited = responses.error_key(response) == "rate_limiting"
+            limited = responses.get_error_key(response) == "rate_limiting"
             if not limited and not (response.status == 401 and attempt == 1):
                 break
             self._sleep(PAUSE)
             response = self._send("POST", "/api/auth", {"password": self._password})
         return response
 
-    def _refusal(self, response: PiholeResponse) -> PiholeError:
-        if "2FA" in responses.error_message(response):
-            return PiholeError(responses.second_factor(), kind=FailureClass.AUTH)
+    def _make_login_error(self, response: PiholeResponse) -> PiholeError:
+        if "2FA" in responses.get_error_message(response):
+            return PiholeError(responses.describe_second_factor(), kind=FailureClass.AUTH)
         if response.status in (401, 403, 429) or response.status >= 500:
-            return responses.refusal(response, "logging in")
-        reason = responses.error_message(response) or response.text or "no message"
-        return invalid(
+            return responses.make_refusal_error(response, "logging in")
+        reason = responses.get_error_message(response) or response.text or "no message"
+        return make_invalid_error(
             f"{self._client.url} answers, but not as a Pi-hole of version 6 does ({response.status}:"
-            f" {reason}). Check {wording.setting('piholeUrl')}. If that is right, upgrade Pi-hole"
-            f" to v6.0.3 or newer, which {wording.setting('piholeApi')} v6 needs"
+            f" {reason}). Check {wording.name_setting('piholeUrl')}. If that is right, upgrade Pi-hole"
+            f" to v6.0.3 or newer, which {wording.name_setting('piholeApi')} v6 needs"
         )
 
 
-def _header_value(sid: str) -> str:
+def _require_valid_session_id(sid: str) -> str:
     # A line break in a header would start another header.
     if not sid.isascii() or not sid.isprintable():
         raise PiholeError("Pi-hole returned a session id that an HTTP header cannot hold")

@@ -47,7 +47,7 @@ WIDE = Window(quiet=0.1, limit=3.0, idle=0.5)
 MANY_STEPS = 64
 
 
-def window_for(parallel: str) -> Window:
+def choose_window(parallel: str) -> Window:
     """Return the window that suits an engine.
 
     Args:
@@ -98,17 +98,17 @@ class Batcher:
         Raises:
             PicError: Pi-hole did not return all records.
         """
-        return await self._submit(None)
+        return await self._submit_request(None)
 
-    async def apply(self, edit: RecordEdit) -> None:
+    async def apply_edit(self, edit: RecordEdit) -> None:
         """Apply an edit.
 
         Raises:
             PicError: The edit failed.
         """
-        await self._submit(edit)
+        await self._submit_request(edit)
 
-    def own(self, host: str) -> None:
+    def add_owned_host(self, host: str) -> None:
         """Note that the records of a host are ours, for the interface that has no markers."""
         self._owned.add(host)
 
@@ -120,26 +120,26 @@ class Batcher:
             # A cancelled caller must not cut off the batch, which may be writing.
             await asyncio.shield(self._serving)
 
-    async def _submit(self, edit: RecordEdit | None) -> Records:
+    async def _submit_request(self, edit: RecordEdit | None) -> Records:
         if self._ended:
             raise PiholeError(INTERRUPTED)
         request = _Request(edit, asyncio.get_running_loop().create_future())
         self._requests.append(request)
         self._arrived.set()
         if self._serving is None:
-            self._serving = asyncio.create_task(self._serve())
+            self._serving = asyncio.create_task(self._serve_requests())
         return await request.result
 
-    async def _serve(self) -> None:
+    async def _serve_requests(self) -> None:
         while not self._ended:
             if not await self._await_request():
-                await self._in_thread(self._connection.close)
+                await self._run_in_thread(self._connection.close)
                 continue
             await self._await_quiet()
-            await self._run(self._next_batch())
+            await self._run_batch(self._take_next_batch())
         for request in self._requests:
             request.settle(PiholeError(INTERRUPTED))
-        await self._in_thread(self._connection.close)
+        await self._run_in_thread(self._connection.close)
         self._thread.shutdown()
 
     async def _await_request(self) -> bool:
@@ -159,11 +159,11 @@ class Batcher:
             count = len(self._requests)
             await asyncio.sleep(self._window.quiet)
 
-    def _next_batch(self) -> Sequence[_Request]:
+    def _take_next_batch(self) -> Sequence[_Request]:
         """Take the requests of the next batch: at most one edit of each record."""
         if self._ended:
             return []
-        # `LocalRecords.apply` drops the first of two edits of a record, so the second has to wait.
+        # `LocalRecords.apply_edits` drops the first of two edits of a record, so the second has to wait.
         keys: set[object] = set()
         batch: list[_Request] = []
         rest: list[_Request] = []
@@ -176,14 +176,16 @@ class Batcher:
             self._arrived.clear()
         return batch
 
-    async def _run(self, batch: Sequence[_Request]) -> None:
+    async def _run_batch(self, batch: Sequence[_Request]) -> None:
         edits = [request.edit for request in batch]
         owned = frozenset(self._owned)
-        results = await self._in_thread(lambda: list(self._connection.results(edits, owned)))
+        results = await self._run_in_thread(
+            lambda: list(self._connection.apply_and_read(edits, owned))
+        )
         for request, result in zip(batch, results, strict=True):
             request.settle(result)
 
-    async def _in_thread(self, work: Callable[[], T]) -> T:
+    async def _run_in_thread(self, work: Callable[[], T]) -> T:
         return await asyncio.get_running_loop().run_in_executor(self._thread, work)
 
 
@@ -207,7 +209,7 @@ class _Connection:
         with contextlib.suppress(PicError):
             self._closing.close()
 
-    def results(
+    def apply_and_read(
         self, edits: Sequence[RecordEdit | None], owned: Owned
     ) -> Iterator[Records | Exception]:
         """Yield the result of each edit, or all records where the edit is None."""
@@ -216,7 +218,7 @@ class _Connection:
             return
         try:
             hosts = self._open(owned)
-            failures = hosts.apply([edit for edit in edits if edit]) if any(edits) else {}
+            failures = hosts.apply_edits([edit for edit in edits if edit]) if any(edits) else {}
             records = hosts.read() if None in edits else ()
         except Exception as error:  # noqa: BLE001 - each caller waits for an answer
             self.close()

@@ -12,7 +12,7 @@ _PREFIX = "pihole"
 _PROGRAM_ONLY = ("piholeTargetIp", "piholeAllowAddresses", "piholeAnnotate")
 
 
-def write(settings: Settings, cluster_id: str) -> dict[str, str]:
+def serialise_settings(settings: Settings, cluster_id: str) -> dict[str, str]:
     """Return the properties of a provider, without empty ones."""
     properties = {"clusterId": cluster_id, "stackId": settings.stack_id}
     for row in FIELDS:
@@ -22,7 +22,7 @@ def write(settings: Settings, cluster_id: str) -> dict[str, str]:
     return {key: value for key, value in sorted(properties.items()) if value}
 
 
-def read(properties: Mapping[str, object]) -> tuple[Settings, str]:
+def parse_properties(properties: Mapping[str, object]) -> tuple[Settings, str]:
     """Return the settings and the cluster id of a provider.
 
     Raises:

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from pic.model import names
 from pic.model.plan import RECORD_TYPE, REPAIRS, Family, LiveRecord
-from pic.targets.pihole.client.protocol import invalid
+from pic.targets.pihole.client.protocol import make_invalid_error
 
 _TEXT = {"type": "string"}
 _FIELDS = {
@@ -40,7 +40,7 @@ def check_inputs(inputs: Mapping[str, object]) -> tuple[dict[str, object], list[
     """
     problems = []
     valid: dict[str, object] = {}
-    for name, reader in (("host", _host), ("ip", _ip)):
+    for name, reader in (("host", _parse_host), ("ip", _parse_ip)):
         try:
             valid[name] = reader(inputs.get(name))
         except ValueError as error:
@@ -53,16 +53,16 @@ def check_inputs(inputs: Mapping[str, object]) -> tuple[dict[str, object], list[
     return valid, problems
 
 
-def _host(value: object) -> str:
-    text = _text(value)
+def _parse_host(value: object) -> str:
+    text = _require_text(value)
     try:
-        return names.normalise(text)
+        return names.normalise_host(text)
     except names.UnusableHostError as error:
         raise ValueError(f"{text[:80]!r} cannot be a host name: {error}") from error
 
 
-def _ip(value: object) -> str:
-    text = _text(value)
+def _parse_ip(value: object) -> str:
+    text = _require_text(value)
     try:
         address = ipaddress.ip_address(text)
     except ValueError:
@@ -73,7 +73,7 @@ def _ip(value: object) -> str:
     return str(address)
 
 
-def _text(value: object) -> str:
+def _require_text(value: object) -> str:
     if isinstance(value, str):
         return value
     raise ValueError("must be text" if value is not None else "is missing")
@@ -87,14 +87,16 @@ def parse_id(identifier: str) -> tuple[str, Family]:
     """
     host, _, family = identifier.rpartition("/")
     try:
-        return names.normalise(host), Family(family)
+        return names.normalise_host(host), Family(family)
     except ValueError as error:
-        raise invalid(
+        raise make_invalid_error(
             f"{identifier[:80]!r} is not the id of a record: write HOST/A or HOST/AAAA"
         ) from error
 
 
-def differences(old: Mapping[str, object], new: Mapping[str, object]) -> Iterator[tuple[str, bool]]:
+def find_differences(
+    old: Mapping[str, object], new: Mapping[str, object]
+) -> Iterator[tuple[str, bool]]:
     """Yield each property that differs, and whether it needs a new resource."""
     if old.get("host") != new.get("host"):
         yield "host", True

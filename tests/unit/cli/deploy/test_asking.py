@@ -173,14 +173,14 @@ def with_login(*hosts: str) -> list[dict[str, Any]]:
 def deployed(monkeypatch: pytest.MonkeyPatch, root: Path, engines: UseEngine) -> list[RunContext]:
     """The situations that `pic up` has passed to the driver."""
     situations: list[RunContext] = []
-    up = driver.up
+    up = driver.deploy
 
     def spy(engine: FakeEngine, final: FinalPlan, *rest: Any, **flags: Any) -> DeployResult:
         situations.append(final.context)
         return up(engine, final, *rest, **flags)
 
     engines(FakeEngine(root, None))
-    monkeypatch.setattr(driver, "up", spy)
+    monkeypatch.setattr(driver, "deploy", spy)
     return situations
 
 

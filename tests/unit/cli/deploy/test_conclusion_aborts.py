@@ -89,10 +89,10 @@ def test_an_aborted_run_names_what_it_has_left(monkeypatch, has_failure, code):
     assert (run.code, run.report["unfinished"]) == (code, left)
     assert run.report["changed"] == ({} if has_failure else {"create": 1})
     assert says(run.out + run.err, NOT_REPLACEABLE, *left)
-    watched = run_report.read(json.dumps(run.report), run.code)
+    watched = run_report.parse(json.dumps(run.report), run.code)
     assert watched.temporary
     assert watched.failed_hosts.issuperset(left)
-    assert faults.RUN in faults.of_run(run.report, [])
+    assert faults.RUN in faults.find_run_faults(run.report, [])
     assert (next_run.code, next_run.report.get("unfinished")) == (8, None)
 
 

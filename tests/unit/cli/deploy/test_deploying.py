@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from pic.cli import main
-from pic.cli.deploy.conclusion import STILL_SERVED, Output, conclude
+from pic.cli.deploy.conclusion import STILL_SERVED, Output, report_result
 from pic.cli.deploy.progress import Progress
 from pic.core import logs
 from pic.core.errors import EngineError
@@ -302,7 +302,7 @@ def test_an_unreachable_backend_is_exit_code_5(
 def test_a_deployment_needs_a_cluster_id_and_a_project_file(
     root: Path, capsys: Capture, verb: str
 ) -> None:
-    StackFile(root, "prod").merge({"clusterId": ""})
+    StackFile(root, "prod").write_settings({"clusterId": ""})
     unbound = run_pic(capsys, verb, "--stack", "prod")
     assert complains(unbound, 2, "pic:clusterId", "pic init --stack prod")
 
@@ -329,7 +329,7 @@ def test_the_changes_that_are_done_are_printed_at_most_once_a_second(
     progress = Progress(argparse.Namespace(quiet=False, log_format=None), last=0, total=9)
 
     for done in (7, 8, 9):
-        progress.step(Outcome(done=frozenset(map(str, range(done)))))
+        progress.print_update(Outcome(done=frozenset(map(str, range(done)))))
 
     (line,) = terminal.getvalue().splitlines()
     assert says(line, 7, 9)
@@ -340,6 +340,6 @@ def test_what_only_a_full_pass_has_found_is_reported(capsys: Capture) -> None:
     result = DeployResult(situation.changes, CREATING, unexpected=(HOST,))
     logs.configure(None, logs.INFO)
 
-    conclude(Output(argparse.Namespace(verbose=False, log_format=None), {}), situation, result)
+    report_result(Output(argparse.Namespace(verbose=False, log_format=None), {}), situation, result)
 
     assert says(capsys.readouterr().err, HOST, "pic:fullHours", 0)

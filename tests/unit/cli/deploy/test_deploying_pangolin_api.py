@@ -41,7 +41,7 @@ def publisher(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Publi
             "clusterId": CLUSTER,
             **REMEMBERING,
         }
-        StackFile(tmp_path, "prod").merge(values)
+        StackFile(tmp_path, "prod").write_settings(values)
         publisher.ingresses(ingress("web", HOST))
         yield publisher
 
@@ -95,7 +95,7 @@ def test_a_probe_says_what_a_visitor_finds(
 
     publisher.deploy()
     use_engine(monkeypatch, FakeEngine(tmp_path, None, None, Outcome()))
-    monkeypatch.setattr(https_probe, "prober", lambda: ask)
+    monkeypatch.setattr(https_probe, "make_prober", lambda: ask)
 
     status = pic(capsys, publisher, "status", "--probe")
     waited = pic(capsys, publisher, "up", "--wait", "0.01", "--probe")
@@ -116,16 +116,16 @@ def test_a_run_looks_whether_removed_hosts_are_gone(capsys: Capture, publisher: 
     result = DeployResult(situation.changes, Outcome(), {})
 
     with pytest.raises(FailedError) as raised:
-        conclusion.conclude(conclusion.Output(OPTIONS, {}), situation, result)
+        conclusion.report_result(conclusion.Output(OPTIONS, {}), situation, result)
     assert says(raised.value, OTHER)
     assert says(capsys.readouterr().out)
 
-    publisher.client.delete(publisher.id_of(OTHER))
-    conclusion.conclude(conclusion.Output(OPTIONS, {}), situation, result)
+    publisher.client.delete_resource(publisher.id_of(OTHER))
+    conclusion.report_result(conclusion.Output(OPTIONS, {}), situation, result)
     assert says(capsys.readouterr().out)
 
     publisher.server.die("a test")
-    conclusion.conclude(conclusion.Output(OPTIONS, {}), situation, result)
+    conclusion.report_result(conclusion.Output(OPTIONS, {}), situation, result)
     assert says(capsys.readouterr().out)
 
 
@@ -134,7 +134,7 @@ def test_only_a_step_of_the_engine_is_told_as_a_change(capsys, publisher, operat
     situation = publisher.situation()
     outcome = Outcome({operation: [f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{HOST}"]})
 
-    conclusion.conclude(
+    conclusion.report_result(
         conclusion.Output(OPTIONS, {}), situation, DeployResult(situation.changes, outcome)
     )
 
@@ -147,7 +147,7 @@ def test_a_silent_pangolin_is_the_error_of_the_run(capsys: Capture, publisher: P
     situation = publisher.situation()
 
     with pytest.raises(PangolinError):
-        conclusion.conclude(
+        conclusion.report_result(
             conclusion.Output(OPTIONS, {}),
             situation,
             DeployResult(situation.changes, None, situation.unread_targets),
@@ -215,7 +215,9 @@ def test_a_run_with_nothing_to_do_says_why_it_takes_nothing(capsys, publisher) -
     publisher.server.store.resource("home", **theirs)
     situation = publisher.situation(take_over=(HOST,))
 
-    conclusion.conclude(conclusion.Output(OPTIONS, {}), situation, DeployResult(situation.changes))
+    conclusion.report_result(
+        conclusion.Output(OPTIONS, {}), situation, DeployResult(situation.changes)
+    )
 
     out, err = capsys.readouterr()
     assert says(out)

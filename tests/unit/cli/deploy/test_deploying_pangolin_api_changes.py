@@ -32,7 +32,7 @@ def publisher(tmp_path, monkeypatch):
             "defaultTunnel": "home",
         }
         settings = {"clusterId": CLUSTER, "targets": ["pangolin-api"], **place, **REMEMBERING}
-        StackFile(tmp_path, "prod").merge(settings)
+        StackFile(tmp_path, "prod").write_settings(settings)
         publisher.ingresses(ingress("web", HOST), ingress("other", OTHER, sso_roles="Member"))
         publisher.deploy()
         yield publisher
@@ -62,7 +62,7 @@ def test_an_update_of_the_state_alone_is_no_change(publisher, up):
 
 
 def test_a_host_without_a_resource_goes_without_a_word_of_kubernetes(publisher, up, capsys):
-    publisher.client.delete(publisher.id_of(OTHER))
+    publisher.client.delete_resource(publisher.id_of(OTHER))
     publisher.ingresses(ingress("web", HOST))
 
     diff = run_pic(capsys, "diff", **publisher.environment)[1]

@@ -7,7 +7,7 @@ import pytest
 
 from pic.cli.deploy.conclusion import STILL_SERVED
 from pic.engine.outcome.events import Outcome
-from pic.watch.status.metrics import run_outcome
+from pic.watch.status.metrics import classify_run
 from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.command_line import prints
 from tests.support.deployed import urn
@@ -29,7 +29,7 @@ def report_of(path: Path) -> tuple[object, object, object]:
     """Return what a report says, and how the metrics of a watcher count it."""
     report = json.loads((path / "report.json").read_text())
     changed, code = report["changed"], report["exitCode"]
-    return changed, report["error"], run_outcome(code, changed)
+    return changed, report["error"], classify_run(code, changed)
 
 
 def test_25_a_run_reports_what_all_of_its_passes_did(

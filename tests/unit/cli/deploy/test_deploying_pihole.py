@@ -27,7 +27,7 @@ def test_a_run_without_an_answer_of_pi_hole_does_the_rest_and_then_fails(
     situation = unchanged_situation()
 
     with pytest.raises(PiholeError) as caught:
-        conclusion.conclude(
+        conclusion.report_result(
             conclusion.Output(OPTIONS, {}),
             situation,
             DeployResult(situation.changes, outcome, {"pihole": UNREACHABLE}),
@@ -53,6 +53,6 @@ def test_a_terminal_gets_the_reason_once(capsys: Capture, monkeypatch: pytest.Mo
     result = DeployResult(replace(usual.changes, held=(held,)), None, {"pihole": UNREACHABLE})
 
     with pytest.raises(TargetError) as caught:
-        conclusion.conclude(conclusion.Output(OPTIONS, {}), situation, result)
+        conclusion.report_result(conclusion.Output(OPTIONS, {}), situation, result)
 
     assert f"{capsys.readouterr().err}{caught.value}".count(str(UNREACHABLE)) == 1

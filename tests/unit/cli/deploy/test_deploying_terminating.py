@@ -10,7 +10,7 @@ import pytest
 from pic.backend.state import StackState, StateResource
 from pic.cluster.listing import PANGOLIN
 from pic.model.ingress import Deletion
-from pic.model.register import GoneBy, timestamp
+from pic.model.register import GoneBy, format_time
 from pic.run import fingerprint
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject
@@ -48,7 +48,7 @@ def going() -> dict[str, Any]:
 def register_after_it_went() -> list[dict[str, Any]]:
     """Return the register of a run that has noticed that the object of HOST is going."""
     (config_map,) = config_maps(live_object(HOST, name=NAME))
-    gone = {"gone": timestamp(datetime.now(UTC)), "goneBy": GoneBy.KUBERNETES}
+    gone = {"gone": format_time(datetime.now(UTC)), "goneBy": GoneBy.KUBERNETES}
     entry = {**json.loads(config_map["data"][HOST]), **gone}
     return [{**config_map, "data": {**config_map["data"], HOST: json.dumps(entry)}}]
 
@@ -80,7 +80,7 @@ def test_20_up_tells_what_is_still_being_deleted_when_it_has_nothing_to_do(
     api.set_objects(REGISTER, *register_after_it_went())
     situation = make_situation((), (), Settings(cluster_id=CLUSTER))
     kept = OperatorObject("prod", NAME, "old", HOST, going=Deletion())
-    digest = fingerprint.digest(situation.plan, situation.settings, (kept,))
+    digest = fingerprint.compute_digest(situation.plan, situation.settings, (kept,))
     engine = FakeEngine(root, {**outputs_of(situation, cluster=CLUSTER), "digest": digest})
     engines(engine)
 

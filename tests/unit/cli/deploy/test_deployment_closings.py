@@ -51,7 +51,7 @@ def test_a_block_that_fails_is_reported_beside_the_refusal(engine, root, capsys)
 
 
 def test_a_run_that_doubts_its_stack_writes_nothing(engine, root, api, capsys):
-    StackFile(root, "prod").merge({"stackId": "f" * 16})
+    StackFile(root, "prod").write_settings({"stackId": "f" * 16})
 
     assert (run_pic(capsys, "up")[0], deployed(engine)) == (3, [])
     assert {it.method for it in api.requests} == {"GET"}

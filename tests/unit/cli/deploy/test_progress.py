@@ -25,11 +25,13 @@ def said(monkeypatch):
     def said(*outcomes):
         logs.configure(None, logs.INFO, io.StringIO())
         lines, now = {}, 0
-        monkeypatch.setattr(common, "say", lambda _, it: lines.setdefault(now, []).append(it))
+        monkeypatch.setattr(
+            common, "print_message", lambda _, it: lines.setdefault(now, []).append(it)
+        )
         options = argparse.Namespace(quiet=False, log_format=None)
         progress = Progress(options, last=-1, now=lambda: now)
         for now, outcome in enumerate(outcomes):  # noqa: B007 - the clock reads it
-            progress.step(outcome)
+            progress.print_update(outcome)
         return lines
 
     return said
@@ -72,7 +74,7 @@ def shown(stream, form, total, *outcomes):
     now, options = 0, argparse.Namespace(quiet=False, log_format=form)
     progress = Progress(options, last=-1, total=total, now=lambda: now)
     for now, outcome in enumerate(outcomes):  # noqa: B007 - the clock reads it
-        progress.step(outcome)
+        progress.print_update(outcome)
     return stream.getvalue()
 
 
@@ -90,7 +92,7 @@ def test_a_terminal_gets_one_line_that_names_what_it_waits_for():
 def test_a_log_line_replaces_the_progress_line_which_fits_one_row():
     logs.configure(None, logs.INFO, terminal := Terminal())
 
-    logs.progress("word " * 30)
+    logs.show_progress("word " * 30)
     logs.log(logs.WARN, "a problem")
 
     line, blank, last = terminal.getvalue().split("\r")
@@ -113,8 +115,8 @@ def test_the_caller_decides_what_stays_on_the_screen_and_no_word_does():
     logs.configure(None, logs.INFO, terminal := Terminal())
     options = argparse.Namespace(quiet=False, log_format=None)
 
-    deploying.progress_reporter(options)("step 2")
-    common.say(options, "nothing was pruned")
+    deploying.make_progress_reporter(options)("step 2")
+    common.print_message(options, "nothing was pruned")
     logs.end_progress()
 
     step, blank, problem = terminal.getvalue().split("\r")

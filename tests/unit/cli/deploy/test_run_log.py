@@ -65,7 +65,9 @@ def test_each_resource_that_the_engine_changed_is_one_line() -> None:
         "import": [urn("other.org")],
     }
 
-    lines = run_log.outcome_lines(Outcome(steps), context(wanted(A), wanted(B), changes=changes))
+    lines = run_log.build_outcome_lines(
+        Outcome(steps), context(wanted(A), wanted(B), changes=changes)
+    )
 
     assert lines == (
         LogLine(INFO, "resource created", fields(A)),
@@ -78,7 +80,7 @@ def test_each_resource_that_the_engine_changed_is_one_line() -> None:
 def test_a_replacement_is_one_line() -> None:
     steps = {op: [urn(A)] for op in ("create-replacement", "replace", "delete-replaced")}
 
-    assert run_log.outcome_lines(Outcome(steps), context(wanted(A))) == (
+    assert run_log.build_outcome_lines(Outcome(steps), context(wanted(A))) == (
         LogLine(INFO, "resource updated", fields(A)),
     )
 
@@ -94,7 +96,7 @@ def test_a_replacement_is_one_line() -> None:
 def test_the_ingresses_of_an_object_are_its_owners_or_the_one_in_its_labels(
     resource: Resource, ingress: str
 ) -> None:
-    lines = run_log.outcome_lines(Outcome({"create": [urn(A)]}), context(resource))
+    lines = run_log.build_outcome_lines(Outcome({"create": [urn(A)]}), context(resource))
 
     assert lines == (LogLine(INFO, "resource created", {**fields(A), "ingress": ingress}),)
 
@@ -104,7 +106,7 @@ def test_each_failure_is_an_error_and_its_ingress_gets_a_line_with_all_of_them()
     add_failure(outcome, urn(A), A, "HTTP 429")
     add_failure(outcome, urn(B), B, "no")
 
-    assert run_log.outcome_lines(outcome, context(wanted(A), wanted(B))) == (
+    assert run_log.build_outcome_lines(outcome, context(wanted(A), wanted(B))) == (
         LogLine(ERROR, "resource failed", fields(A, operation="create", error="HTTP 429")),
         LogLine(ERROR, "resource failed", fields(B, operation="update", error="no")),
         LogLine(
@@ -118,7 +120,7 @@ def test_each_failure_is_an_error_and_its_ingress_gets_a_line_with_all_of_them()
 def test_a_resource_that_could_not_be_read_is_an_error() -> None:
     outcome = add_failure(Outcome({"refresh": [urn(A)]}), urn(A), A, "gone")
 
-    assert run_log.outcome_lines(outcome, context(wanted(A))) == (
+    assert run_log.build_outcome_lines(outcome, context(wanted(A))) == (
         LogLine(ERROR, "resource failed", fields(A, operation="read", error="gone")),
         LogLine(ERROR, "reconcile failed", {"ingress": "prod/web", "error": f"{A}: gone"}),
     )
@@ -133,7 +135,9 @@ class Unread(Outcome):
 
 
 def test_a_record_that_could_not_be_read_is_an_error_of_pi_hole() -> None:
-    assert run_log.outcome_lines(Unread(), context(records=[Record(A, "192.0.2.7", (SHOP,))])) == (
+    assert run_log.build_outcome_lines(
+        Unread(), context(records=[Record(A, "192.0.2.7", (SHOP,))])
+    ) == (
         LogLine(
             ERROR,
             "pi-hole api error",
@@ -153,7 +157,7 @@ def test_dns_records_have_the_messages_and_fields_of_the_pi_hole_operator() -> N
         "delete": [record_urn(f"{C}/A"), record_urn("gone.org/A")],
     }
 
-    lines = run_log.outcome_lines(
+    lines = run_log.build_outcome_lines(
         Outcome(steps), context(records=[six, new], changes=changes, ingresses=[annotated])
     )
 
@@ -178,7 +182,7 @@ def test_the_register_names_the_deleted_source_of_a_deleted_record(source, ingre
     remembered = {f"{A}/A": RecordEntry(f"{A}/A", "192.0.2.7", "prod", source)}
     outcome = Outcome({"delete": [record_urn(f"{A}/A")]})
 
-    lines = run_log.outcome_lines(outcome, replace(context(), remembered=remembered))
+    lines = run_log.build_outcome_lines(outcome, replace(context(), remembered=remembered))
 
     assert lines == (LogLine(INFO, "dns record deleted", {"ingress": ingress, "host": A}),)
 
@@ -186,7 +190,9 @@ def test_the_register_names_the_deleted_source_of_a_deleted_record(source, ingre
 def test_the_old_address_is_empty_if_pi_hole_was_not_read() -> None:
     steps = {"update": [record_urn(f"{A}/A"), record_urn("b.org/A")]}
 
-    lines = run_log.outcome_lines(Outcome(steps), context(records=[Record(A, "192.0.2.7", ())]))
+    lines = run_log.build_outcome_lines(
+        Outcome(steps), context(records=[Record(A, "192.0.2.7", ())])
+    )
 
     assert [line.fields for line in lines] == [
         {"ingress": "", "host": A, "old_ip": "", "new_ip": "192.0.2.7"},
@@ -198,7 +204,9 @@ def test_an_error_of_pi_hole_is_logged_with_the_operation() -> None:
     name = record_urn(f"{A}/A")
     outcome = add_failure(Outcome({"create": [name]}), name, A, "HTTP 429")
 
-    assert run_log.outcome_lines(outcome, context(records=[Record(A, "192.0.2.7", (SHOP,))])) == (
+    assert run_log.build_outcome_lines(
+        outcome, context(records=[Record(A, "192.0.2.7", (SHOP,))])
+    ) == (
         LogLine(
             ERROR,
             "pi-hole api error",
@@ -221,7 +229,7 @@ def test_each_ingress_that_the_run_changes_something_for_has_one_line_at_the_sta
         removed=(make_live(wanted(B)),),
     )
 
-    assert run_log.start_lines(context(changes=changes)) == tuple(
+    assert run_log.build_start_lines(context(changes=changes)) == tuple(
         LogLine(DEBUG, "reconcile started", {"ingress": name})
         for name in ("dev/web", "dns/new", "prod/blog", "prod/shop", "prod/web")
     )
@@ -229,8 +237,10 @@ def test_each_ingress_that_the_run_changes_something_for_has_one_line_at_the_sta
 
 def test_an_update_that_is_not_counted_is_not_logged() -> None:
     outcome = Outcome({"update": [urn(A), urn(B)]})
-    uncounted = counting.only_in_state(DeployResult(NOTHING, outcome, unexpected=(B,)))
+    uncounted = counting.find_state_only_updates(DeployResult(NOTHING, outcome, unexpected=(B,)))
 
-    lines = run_log.outcome_lines(outcome, replace(context(wanted(B)), only_in_state=uncounted))
+    lines = run_log.build_outcome_lines(
+        outcome, replace(context(wanted(B)), only_in_state=uncounted)
+    )
 
     assert lines == (LogLine(INFO, "resource updated", fields(B)),)

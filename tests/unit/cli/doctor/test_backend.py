@@ -12,7 +12,7 @@ from pic.backend import processes, stores
 from pic.cli.doctor import backend
 from pic.cli.doctor.project import CheckedStack
 from pic.core import private_folder
-from pic.report.findings import Finding, passed
+from pic.report.findings import Finding, make_pass
 from pic.settings.stack_file import StackFile
 from tests.support.doctor_contexts import HOST, FakeCheckout
 from tests.support.doctor_findings import fails, passes, skips
@@ -46,7 +46,7 @@ def without(pid: int) -> dict[str, str]:
 def test_a_healthy_backend_passes_every_check(checkout: FakeCheckout) -> None:
     place, passphrase, locks = findings(checkout)
 
-    assert place == passed("backend", f"file://{checkout.root}/state")
+    assert place == make_pass("backend", f"file://{checkout.root}/state")
     assert passes(passphrase, "passphrase")
     assert passes(locks, "locks")
 
@@ -76,7 +76,7 @@ def test_a_password_in_the_url_is_not_printed(checkout: FakeCheckout) -> None:
 
     place, _, locks = findings(checkout)
 
-    assert place == passed("backend", "postgres://…@db.example.com/pulumi")
+    assert place == make_pass("backend", "postgres://…@db.example.com/pulumi")
     assert skips([locks], ["locks"], "file://")
 
 
@@ -93,14 +93,14 @@ def test_a_stack_that_does_not_exist_yet_is_no_failure(checkout: FakeCheckout) -
 def test_without_a_stack_the_checks_of_the_stack_are_skipped(checkout: FakeCheckout) -> None:
     place, *others = findings(checkout, None)
 
-    assert place == passed("backend", f"file://{checkout.root}/state")
+    assert place == make_pass("backend", f"file://{checkout.root}/state")
     assert skips(others, ["passphrase", "locks"])
 
 
 def test_a_wrong_passphrase_is_detected_with_a_copy_of_the_stack_file(
     checkout: FakeCheckout,
 ) -> None:
-    StackFile(checkout.root, "prod").merge({"maxRemovals": 3})
+    StackFile(checkout.root, "prod").write_settings({"maxRemovals": 3})
     before = StackFile(checkout.root, "prod").path.read_bytes()
     checkout.answer("config", err="error: incorrect passphrase", code=255)
     context = checkout.context()
@@ -144,7 +144,7 @@ def test_an_empty_url_of_the_backend_leaves_the_locks_unknown(checkout: FakeChec
 
 def record(checkout: FakeCheckout, pid: int, start: int | None) -> None:
     """Write a record of a run on this machine that may have made a lock at any time."""
-    machine = processes.this_machine()
+    machine = processes.identify_machine()
     assert machine is not None
     fields = {
         "boot": machine.boot,
@@ -155,8 +155,8 @@ def record(checkout: FakeCheckout, pid: int, start: int | None) -> None:
         "since": 0,
         "until": 2e9,
     }
-    folder = private_folder.prepare(private_folder.path(checkout.context().environment))
-    name = f"{stores.stack_key(f'file://{checkout.root}/state', 'prod')}-a.json"
+    folder = private_folder.prepare(private_folder.locate(checkout.context().environment))
+    name = f"{stores.make_stack_key(f'file://{checkout.root}/state', 'prod')}-a.json"
     (folder / "runs").mkdir()
     (folder / "runs" / name).write_text(json.dumps(fields))
 
@@ -171,7 +171,7 @@ def test_the_lock_of_a_process_that_has_ended_is_a_failure(checkout: FakeCheckou
 
 
 def test_the_lock_of_a_running_process_passes(checkout: FakeCheckout) -> None:
-    record(checkout, os.getpid(), processes.start_of(os.getpid()))
+    record(checkout, os.getpid(), processes.read_start_ticks(os.getpid()))
     checkout.lock("one", lock(os.getpid()))
 
     facts = (f"ann@{HOST}", os.getpid(), "2026-01-01 11:59:00")

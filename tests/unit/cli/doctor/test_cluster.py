@@ -10,7 +10,7 @@ from pic.cli.doctor import cluster, contents
 from pic.cli.doctor.project import CheckedStack
 from pic.cluster.listing import CRD, IDENTITY, PANGOLIN, Timeouts
 from pic.cluster.review_access import REVIEWS_PATH
-from pic.report.findings import Finding, passed
+from pic.report.findings import Finding, make_pass
 from pic.settings.parse import ResourceSchema, Settings, TargetName, parse
 from pic.targets.operator import doctor as operator
 from tests.support.api import CLUSTER, Answer, Api, serving
@@ -65,7 +65,7 @@ def test_a_healthy_cluster_passes_every_check(checkout: FakeCheckout, api: Api) 
     server, identity, crds, permissions = findings(checkout, api)
 
     assert passes(server, "cluster", "v1.36.3")
-    assert identity == passed("cluster id", CLUSTER)
+    assert identity == make_pass("cluster id", CLUSTER)
     assert passes(crds, "CRDs")
     assert passes(permissions, "permissions", 15)
 

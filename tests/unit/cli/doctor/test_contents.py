@@ -49,7 +49,7 @@ def with_organization(api: Api, *domains: str) -> None:
 
 def findings(transport: Transport, settings: Settings | None = None) -> list[Finding]:
     chosen = settings or Settings(tunnel_namespaces=(".",))
-    return list(contents.examine(transport, stack_config.of("prod", chosen)))
+    return list(contents.examine(transport, stack_config.build("prod", chosen)))
 
 
 def test_a_cluster_that_serves_its_hosts_passes(api: Api, transport: Transport) -> None:
@@ -84,7 +84,7 @@ def test_no_tunnel_names_the_targets_if_the_organisation_is_set(
     api.set_objects(f"{PANGOLIN}/pangolintunnels")
 
     _, tunnels, _ = contents.examine(
-        transport, stack_config.of("prod", Settings(pangolin_org="home"))
+        transport, stack_config.build("prod", Settings(pangolin_org="home"))
     )
 
     assert fails(tunnels, "tunnels", "pic:targets", "pangolin-api")
@@ -94,7 +94,7 @@ def test_a_cluster_without_tunnels_and_domains_fails(api: Api, transport: Transp
     fill_cluster(api, [])
     api.set_objects(f"{PANGOLIN}/pangolintunnels")
     _, tunnels, domains = findings(transport)
-    assert fails(tunnels, "tunnels", "PangolinTunnel", contents.no_tunnel())
+    assert fails(tunnels, "tunnels", "PangolinTunnel", contents.describe_tunnel_remedy())
     assert skips([domains], ["domains"], "PangolinOrganization")
 
     with_organization(api)
@@ -156,7 +156,7 @@ def test_each_entry_of_the_gateways_needs_a_gateway(api: Api, transport: Transpo
     (empty,) = of_gateways("")
 
     assert passes(public, "gateways", "edge/public", "routes")
-    assert fails(typo, "gateways", "edge/typo", contents.no_gateway())
-    assert fails(empty, "gateways", "pic:gateways", contents.no_gateway())
+    assert fails(typo, "gateways", "edge/typo", contents.describe_gateway_remedy())
+    assert fails(empty, "gateways", "pic:gateways", contents.describe_gateway_remedy())
     (local,) = of_gateways("", targets="pangolin,pihole")
     assert passes(local, "gateways", "pic:gateways")

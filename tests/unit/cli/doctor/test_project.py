@@ -74,7 +74,7 @@ def test_checkpoints_are_advice_only(checkout: FakeCheckout) -> None:
 
 
 def test_the_stack_is_read_with_its_settings(checkout: FakeCheckout) -> None:
-    StackFile(checkout.root, "prod").merge({"maxRemovals": 3, "events": False})
+    StackFile(checkout.root, "prod").write_settings({"maxRemovals": 3, "events": False})
 
     stack, (found,) = project.read_stack(checkout.context(stack=None, pairs=["adopt=true"]))
 
@@ -83,7 +83,7 @@ def test_the_stack_is_read_with_its_settings(checkout: FakeCheckout) -> None:
 
 
 def test_remarks_on_the_settings_are_advice(checkout: FakeCheckout) -> None:
-    StackFile(checkout.root, "prod").merge({"backendScheme": "http"})
+    StackFile(checkout.root, "prod").write_settings({"backendScheme": "http"})
 
     _, (found,) = project.read_stack(checkout.context({"PIC_BACKEND_SCHEME": "https"}))
 
@@ -92,7 +92,7 @@ def test_remarks_on_the_settings_are_advice(checkout: FakeCheckout) -> None:
 
 
 def test_one_team_without_a_limit_is_warned_about_lost_logins(checkout):
-    StackFile(checkout.root, "prod").merge({"tenants": "one"})
+    StackFile(checkout.root, "prod").write_settings({"tenants": "one"})
 
     _, (_, found) = project.read_stack(checkout.context())
 
@@ -102,7 +102,7 @@ def test_one_team_without_a_limit_is_warned_about_lost_logins(checkout):
 @pytest.mark.parametrize("pair", ["maxWeakened=0", "maxWeakened=3", "targets=pihole"])
 def test_one_team_with_a_limit_or_without_hosts_is_not_warned(checkout, pair):
     pihole = {"piholeUrl": "https://pihole.example", "piholeTargetIp": "192.0.2.1"}
-    StackFile(checkout.root, "prod").merge({"tenants": "one", **pihole})
+    StackFile(checkout.root, "prod").write_settings({"tenants": "one", **pihole})
 
     _, (found,) = project.read_stack(checkout.context(pairs=[pair]))
 
@@ -110,7 +110,7 @@ def test_one_team_with_a_limit_or_without_hosts_is_not_warned(checkout, pair):
 
 
 def test_with_invalid_settings_the_name_of_the_stack_is_still_known(checkout: FakeCheckout) -> None:
-    StackFile(checkout.root, "prod").merge({"tunel": 3})
+    StackFile(checkout.root, "prod").write_settings({"tunel": 3})
 
     stack, (found,) = project.read_stack(checkout.context())
 

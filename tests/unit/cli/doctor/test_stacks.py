@@ -55,7 +55,7 @@ def doctor(api: Api, tmp_path: Path) -> Doctor:
     def findings(**files: dict[str, object]) -> list[Finding]:
         usual = {"clusterId": CLUSTER, "registerNamespace": REGISTER_NAMESPACE}
         for name, values in files.items():
-            StackFile(tmp_path, name).merge(usual | values)
+            StackFile(tmp_path, name).write_settings(usual | values)
         context = FakeCheckout(tmp_path).context({"KUBECONFIG": api.kubeconfig(tmp_path / "c")})
         settings = stack_config.load(tmp_path, "shop", (), {}).settings
         transport = listing.connect(settings, context.environment, Timeouts(backoff=0.0))

@@ -21,18 +21,21 @@ FORGEJO, GITEA, GITHUB = ".forgejo/workflows", ".gitea/workflows", ".github/work
 @pytest.fixture(autouse=True)
 def installed(tmp_path, monkeypatch):
     found = Origin("git", "https://github.com/acme/pic", "c" * 40)
-    monkeypatch.setattr(origin, "origin", lambda: found)
+    monkeypatch.setattr(origin, "find_origin", lambda: found)
     monkeypatch.chdir(tmp_path)
 
 
 def write(forge, only, stack="prod"):
     if only == "review":
-        return list(single_workflows.review(Path.cwd(), stack, forge))
+        return list(single_workflows.write_review(Path.cwd(), stack, forge))
     if only == "schedule":
         settings, _ = parse({"targets": "pangolin-api", "registerNamespace": "pic"}, {})
         home = {"HOME": str(Path.cwd())}
         given = Path.cwd(), stack, forge, settings, home
-        return [*single_workflows.schedule(*given), *single_workflows.what_to_store(*given)]
+        return [
+            *single_workflows.write_schedule(*given),
+            *single_workflows.describe_needed_secrets(*given),
+        ]
     return list(pipeline_files.write(Path.cwd(), stack, forge))
 
 
@@ -73,8 +76,8 @@ def test_an_empty_folder_does_not_count_because_git_does_not_keep_it():
     Path(GITEA).mkdir(parents=True)
     add_workflows(GITHUB)
 
-    assert forges.folder(Path(), "gitea") == GITHUB
-    assert list(forges.advice(Path(), "github")) == []
+    assert forges.find_workflow_folder(Path(), "gitea") == GITHUB
+    assert list(forges.describe_workflow_obstacles(Path(), "github")) == []
 
 
 @pytest.mark.parametrize("forge", forges.LIKE_GITEA)
@@ -174,4 +177,4 @@ def test_a_held_change_is_approved_through_the_schedule(forge):
 
     renderers.choose(Namespace(verb="diff", stack="prod"), {})
 
-    assert "input acknowledge" in wording.approval("12")
+    assert "input acknowledge" in wording.advise_approval("12")

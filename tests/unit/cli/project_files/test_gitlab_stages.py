@@ -41,12 +41,16 @@ def test_the_stage_is_one_that_gitlab_accepts(tmp_path, files, expected):
 
 def test_each_written_file_names_that_stage(tmp_path, monkeypatch):
     found = origin.Origin("git", "https://github.com/acme/pic", "c" * 40)
-    monkeypatch.setattr(origin, "origin", lambda: found)
+    monkeypatch.setattr(origin, "find_origin", lambda: found)
     (tmp_path / MAIN).write_text("stages: [lint, build]")
     settings, _ = parse({"targets": "pangolin-api", "registerNamespace": "pic"}, {})
 
-    list(single_workflows.review(tmp_path, "prod", "gitlab"))
-    list(single_workflows.schedule(tmp_path, "prod", "gitlab", settings, {"HOME": str(tmp_path)}))
+    list(single_workflows.write_review(tmp_path, "prod", "gitlab"))
+    list(
+        single_workflows.write_schedule(
+            tmp_path, "prod", "gitlab", settings, {"HOME": str(tmp_path)}
+        )
+    )
     list(pipeline_files.write(tmp_path, "lab", "gitlab"))
 
     written = [it.read_text() for it in tmp_path.glob("pic*.yml")]

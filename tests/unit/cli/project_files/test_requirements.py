@@ -16,7 +16,7 @@ from tests.support.wording import says
 
 COMMIT, URL = "c" * 40, "https://git.example/pic"
 LOCK = (shipped.ROOT / "requirements.txt").read_text()
-LOCKED = requirements.pins(LOCK)
+LOCKED = requirements.parse_pins(LOCK)
 NEWER = {"pulumi-kubernetes": "4.99.0", "pyyaml": "9.0"}
 INFO = "pangolin_ingress_controller-1.2.3.dist-info"
 
@@ -35,9 +35,9 @@ INFO = "pangolin_ingress_controller-1.2.3.dist-info"
 def test_a_repository_comes_with_the_installed_versions_and_no_hash(
     tmp_path: Path, origin: Origin, place: str
 ) -> None:
-    source = requirements.source_of(origin)
+    source = requirements.choose_source(origin)
 
-    _, first, *pins = requirements.text(tmp_path, source, NEWER).splitlines()
+    _, first, *pins = requirements.render_file(tmp_path, source, NEWER).splitlines()
 
     assert first == f"{DISTRIBUTION} @ {place}"
     assert (source.caveat == "") is (origin == Origin("git", URL, COMMIT))
@@ -48,7 +48,7 @@ def test_a_repository_comes_with_the_installed_versions_and_no_hash(
 def test_a_wheel_comes_with_its_hash_and_the_whole_lock(tmp_path: Path) -> None:
     (tmp_path / "pic.whl").write_bytes(b"zip")
 
-    text = requirements.text(
+    text = requirements.render_file(
         tmp_path, requirements.PackageSource("./pic.whl", is_wheel=True), LOCKED
     )
 
@@ -56,7 +56,7 @@ def test_a_wheel_comes_with_its_hash_and_the_whole_lock(tmp_path: Path) -> None:
 
 
 def test_a_wheel_beside_another_plugin_comes_with_the_installed_versions(tmp_path):
-    text = requirements.text(
+    text = requirements.render_file(
         tmp_path, requirements.PackageSource("./pic.whl", is_wheel=True), NEWER
     )
 
@@ -70,28 +70,30 @@ def test_the_versions_are_those_that_python_finds(tmp_path, monkeypatch):
         (info / "METADATA").write_text(f"Name: {name}\nVersion: 4.99.0\n")
     monkeypatch.syspath_prepend(tmp_path)
 
-    versions = requirements.installed_versions()
+    versions = requirements.read_installed_versions()
 
     assert versions["pulumi-kubernetes"] == "4.99.0"
     assert versions.keys() == LOCKED.keys()
 
 
 def test_a_project_with_the_same_commit_and_another_plugin_is_a_problem(tmp_path):
-    source = requirements.source_of(Origin("git", URL, COMMIT))
-    own = requirements.text(tmp_path, source, requirements.installed_versions())
-    other = requirements.text(tmp_path, source, NEWER)
+    source = requirements.choose_source(Origin("git", URL, COMMIT))
+    own = requirements.render_file(tmp_path, source, requirements.read_installed_versions())
+    other = requirements.render_file(tmp_path, source, NEWER)
 
-    assert requirements.problem(own, source, COMMIT) == ""
-    assert says(requirements.problem(other, source, COMMIT), "4.99.0", LOCKED["pulumi-kubernetes"])
+    assert requirements.find_problem(own, source, COMMIT) == ""
+    assert says(
+        requirements.find_problem(other, source, COMMIT), "4.99.0", LOCKED["pulumi-kubernetes"]
+    )
 
 
 def test_a_pic_that_no_installer_knows_is_not_asked_of_an_index(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(wheel, "name", lambda: "")
-    source = requirements.source_of(Origin("unknown"))
+    monkeypatch.setattr(wheel, "find_file_name", lambda: "")
+    source = requirements.choose_source(Origin("unknown"))
 
-    assert DISTRIBUTION not in requirements.text(tmp_path, source, LOCKED)
+    assert DISTRIBUTION not in requirements.render_file(tmp_path, source, LOCKED)
     assert says(source.caveat)
 
 
@@ -104,11 +106,11 @@ def test_the_wheel_has_the_installed_files_and_nothing_of_the_installer(tmp_path
         (site / name).write_text(f"Name: {DISTRIBUTION}\nVersion: 1.2.3\n")
     (site / INFO / "RECORD").write_text("".join(f"{name},,\n" for name in (*own, *kept)))
 
-    with zipfile.ZipFile(io.BytesIO(wheel.packed(site))) as archive:
+    with zipfile.ZipFile(io.BytesIO(wheel.pack(site))) as archive:
         recorded = [row.split(",")[0] for row in archive.read(f"{INFO}/RECORD").decode().split()]
         assert archive.namelist() == recorded == [*kept, f"{INFO}/RECORD"]
-    assert wheel.name(site) == "pangolin_ingress_controller-1.2.3-py3-none-any.whl"
-    assert wheel.name(tmp_path) == ""
+    assert wheel.find_file_name(site) == "pangolin_ingress_controller-1.2.3-py3-none-any.whl"
+    assert wheel.find_file_name(tmp_path) == ""
 
 
 def test_the_tutorial_and_the_package_take_the_plugin_of_the_lock() -> None:

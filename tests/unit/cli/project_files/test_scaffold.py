@@ -76,9 +76,13 @@ def test_a_python_that_cannot_install_pip_is_named(tmp_path, monkeypatch) -> Non
 
 
 def test_a_wheel_goes_into_the_project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(scaffold, "origin", lambda: Origin("wheel", path=tmp_path / "gone.whl"))
-    monkeypatch.setattr(wheel, "name", lambda: "pangolin_ingress_controller-1-py3-none-any.whl")
-    monkeypatch.setattr(wheel, "packed", lambda: b"zip")
+    monkeypatch.setattr(
+        scaffold, "find_origin", lambda: Origin("wheel", path=tmp_path / "gone.whl")
+    )
+    monkeypatch.setattr(
+        wheel, "find_file_name", lambda: "pangolin_ingress_controller-1-py3-none-any.whl"
+    )
+    monkeypatch.setattr(wheel, "pack", lambda: b"zip")
 
     list(scaffold.write(tmp_path))
 

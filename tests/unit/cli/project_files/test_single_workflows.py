@@ -26,7 +26,7 @@ REVIEW = Path(".github/workflows/pic-review-prod.yml")
 @pytest.fixture(autouse=True)
 def installed(request, tmp_path, monkeypatch):
     found = getattr(request, "param", Origin("git", "https://git.example/pic", COMMIT))
-    monkeypatch.setattr(origin, "origin", lambda: found)
+    monkeypatch.setattr(origin, "find_origin", lambda: found)
     monkeypatch.chdir(tmp_path)
 
 
@@ -38,14 +38,17 @@ def schedule(forge="github", stack="prod", given=(), **variables):
     settings, _ = parse({"targets": "pangolin-api", "registerNamespace": "pic", **dict(given)}, {})
     environment = {"HOME": str(Path.cwd()), **variables}
     arguments = Path.cwd(), stack, forge, settings, environment
-    lines = [*single_workflows.schedule(*arguments), *single_workflows.what_to_store(*arguments)]
+    lines = [
+        *single_workflows.write_schedule(*arguments),
+        *single_workflows.describe_needed_secrets(*arguments),
+    ]
     return "\n".join(lines)
 
 
 def misfits(given=(), **variables):
     settings, _ = parse({"targets": "pangolin-api", "registerNamespace": "pic", **dict(given)}, {})
     environment = {"HOME": str(Path.cwd()), **variables}
-    return "\n".join(single_workflows.misfits(Path.cwd(), "prod", settings, environment))
+    return "\n".join(single_workflows.check_schedules(Path.cwd(), "prod", settings, environment))
 
 
 def files():
@@ -88,7 +91,9 @@ def test_a_flux_repository_is_rendered_from_its_top(forge, applied, entry):
     assert review(forge) == 0
 
     workflow = str(
-        yaml.safe_load(Path(pipeline_files.single_path(forge, "review", "prod")).read_text())
+        yaml.safe_load(
+            Path(pipeline_files.find_single_workflow_path(forge, "review", "prod")).read_text()
+        )
     )
     assert re.findall(r'--render-command "\S+/flate build all --path (\S+)', workflow) == [entry]
     assert workflow.count("flate_0.5.1_linux_amd64.tar.gz") == 1
@@ -103,8 +108,8 @@ def test_a_flux_repository_is_rendered_from_its_top(forge, applied, entry):
     indirect=True,
 )
 def test_a_pic_that_no_runner_could_fetch_comes_as_a_wheel_with_its_hash(monkeypatch):
-    monkeypatch.setattr(wheel, "name", lambda: "pic.whl")
-    monkeypatch.setattr(wheel, "packed", lambda: b"wheel")
+    monkeypatch.setattr(wheel, "find_file_name", lambda: "pic.whl")
+    monkeypatch.setattr(wheel, "pack", lambda: b"wheel")
 
     assert review() == 0
 
@@ -118,7 +123,7 @@ def test_a_pic_that_no_runner_could_fetch_comes_as_a_wheel_with_its_hash(monkeyp
     indirect=["installed"],
 )
 def test_a_pic_that_cannot_be_packed_says_what_the_job_needs(code, monkeypatch, capsys):
-    monkeypatch.setattr(wheel, "name", lambda: "")
+    monkeypatch.setattr(wheel, "find_file_name", lambda: "")
 
     assert (review(), REVIEW.exists()) == (code, code == 0)
     assert says("".join(capsys.readouterr()), "git")
@@ -235,9 +240,9 @@ def test_init_writes_the_schedule_with_the_namespace_of_the_register(api, capsys
 def test_a_new_project_gives_its_schedule_a_pic_and_one_advice(url, api, monkeypatch, capsys):
     allowed = Answer({"status": {"allowed": True}})
     api.set_answers("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", allowed)
-    monkeypatch.setattr(scaffold, "origin", lambda: Origin("git", url, COMMIT))
-    monkeypatch.setattr(wheel, "name", lambda: "pangolin_ingress_controller.whl")
-    monkeypatch.setattr(wheel, "packed", lambda: b"wheel")
+    monkeypatch.setattr(scaffold, "find_origin", lambda: Origin("git", url, COMMIT))
+    monkeypatch.setattr(wheel, "find_file_name", lambda: "pangolin_ingress_controller.whl")
+    monkeypatch.setattr(wheel, "pack", lambda: b"wheel")
     Path("Pulumi.yaml").unlink(missing_ok=True)
     words = ["init", "--ci=github", "--only=schedule", "--backend=file://state"]
 
@@ -267,7 +272,7 @@ def test_a_job_with_its_own_state_is_the_way_to_approve(forge, verb, stack, back
 
     renderers.choose(Namespace(verb=verb, stack=stack), {})
 
-    assert advice in wording.approval("12")
+    assert advice in wording.advise_approval("12")
 
 
 @pytest.mark.usefixtures("root")
@@ -291,7 +296,7 @@ def test_the_schedule_installs_all_but_pic_itself_with_hashes(forge, is_clone):
 
     schedule(forge, PULUMI_BACKEND_URL="s3://states")
 
-    text = files()[pipeline_files.single_path(forge, "schedule", "prod")]
+    text = files()[pipeline_files.find_single_workflow_path(forge, "schedule", "prod")]
     installs = re.findall("pip install.*", text)
     unchecked = [it for it in installs if "--require-hashes" not in it]
     assert unchecked == ([] if is_clone else ["pip install -q --no-deps -r /dev/stdin"])

@@ -26,7 +26,7 @@ YAML_ERROR = {"did not find expected node content": "<libyaml>"}
 def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Work in a checkout with one stack and the snapshot of an empty cluster."""
     monkeypatch.chdir(tmp_path)
-    StackFile(tmp_path, "prod").merge({"clusterId": "cluster-1"})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": "cluster-1"})
     raw = RawSnapshot({"Ingress": [], "Service": [], "PangolinResource": []}, "cluster-1")
     (tmp_path / "prod.json").write_text(snapshot_file.render(raw, Settings()))
     return tmp_path
@@ -238,7 +238,7 @@ def test_a_review_of_ingresses_of_other_classes_says_so(capsys: Capture) -> None
 
 def test_a_review_says_nothing_where_an_ingress_may_count(capsys: Capture) -> None:
     write("deploy/a.yaml", ingress("a", ""))
-    StackFile(Path.cwd(), "prod").merge({"ingressClasses": ["pangolin", ""]})
+    StackFile(Path.cwd(), "prod").write_settings({"ingressClasses": ["pangolin", ""]})
     raw = RawSnapshot({"Ingress": [], "Service": [], "IngressClass": []}, "cluster-1")
     settings = Settings(ingress_classes=("pangolin", ""))
     Path("prod.json").write_text(snapshot_file.render(raw, settings))

@@ -91,7 +91,7 @@ def test_a_backend_that_speaks_h2c_chooses_the_api(capsys):
 
 @pytest.mark.parametrize("flag", [OPERATOR, "--config=pic:resourceSchema=targets", "--stack=prod"])
 def test_a_chosen_operator_stays(capsys, flag):
-    StackFile(Path.cwd(), "prod").merge({"clusterId": "cluster-1"})
+    StackFile(Path.cwd(), "prod").write_settings({"clusterId": "cluster-1"})
 
     _, out, err = run_pic(capsys, *PLAN, flag)
 

@@ -49,7 +49,9 @@ Capture = pytest.CaptureFixture[str]
 def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Work in a checkout with one stack and a snapshot file, but without a kubeconfig."""
     monkeypatch.chdir(tmp_path)
-    StackFile(tmp_path, "prod").merge({"clusterId": "cluster-1", "tunnelNamespace": "pangolin"})
+    StackFile(tmp_path, "prod").write_settings(
+        {"clusterId": "cluster-1", "tunnelNamespace": "pangolin"}
+    )
     (tmp_path / "prod.json").write_text(snapshot())
     for folder in (BRANCH, MAIN):
         shutil.copytree(DATA / folder, tmp_path / folder)
@@ -267,7 +269,7 @@ def test_an_unreachable_cluster_is_exit_code_5(capsys: Capture) -> None:
 
 
 def test_without_a_snapshot_the_cluster_is_read(root: Path, capsys: Capture) -> None:
-    StackFile(root, "prod").merge({"clusterId": CLUSTER, **REMEMBERING})
+    StackFile(root, "prod").write_settings({"clusterId": CLUSTER, **REMEMBERING})
     with serving() as api:
         fill_cluster(api, [ingress("web", "app.example.com")], live_object("gone.example.com"))
         api.kubeconfig(root / ENVIRONMENT["KUBECONFIG"])

@@ -21,7 +21,7 @@ Capture = pytest.CaptureFixture[str]
 def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Work in a checkout with one stack and the snapshot of an empty cluster."""
     monkeypatch.chdir(tmp_path)
-    StackFile(tmp_path, "prod").merge({"clusterId": "cluster-1"})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": "cluster-1"})
     raw = RawSnapshot({"Ingress": [], "PangolinResource": []}, "cluster-1")
     (tmp_path / "prod.json").write_text(snapshot_file.render(raw, Settings()))
     return tmp_path

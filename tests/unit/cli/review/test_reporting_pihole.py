@@ -38,7 +38,7 @@ def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
         "piholeUrl": URL,
         "piholeTargetIp": "192.0.2.1",
     }
-    StackFile(tmp_path, "prod").merge(raw)
+    StackFile(tmp_path, "prod").write_settings(raw)
     return tmp_path
 
 

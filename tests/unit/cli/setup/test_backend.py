@@ -31,7 +31,7 @@ def test_a_pipeline_is_neither_offered_nor_advised_a_folder(tmp_path: Path) -> N
     url = backend.choose(tmp_path, None, home, lambda it: asked.append(it) or "", has_pipeline=True)
 
     assert (url, asked) == ("", [backend.URL_QUESTION])
-    (advice,) = backend.advice(tmp_path, home, has_pipeline=True)
+    (advice,) = backend.list_advice(tmp_path, home, has_pipeline=True)
     assert "PULUMI_BACKEND_URL" in advice
     assert backend.IN_FOLDER not in advice
 
@@ -41,7 +41,9 @@ def test_the_folder_does_not_replace_a_login_that_pic_cannot_read(tmp_path: Path
     without_cli = {"PULUMI_HOME": str(tmp_path), "PATH": str(tmp_path)}
 
     assert choose(tmp_path, "", **without_cli) == ""
-    assert says(list(backend.advice(tmp_path, without_cli, has_pipeline=False)), "pulumi whoami")
+    assert says(
+        list(backend.list_advice(tmp_path, without_cli, has_pipeline=False)), "pulumi whoami"
+    )
 
 
 def test_a_bad_answer_is_asked_again(tmp_path: Path) -> None:
@@ -75,19 +77,19 @@ def test_a_bad_url_a_credential_and_a_second_backend_are_refused(tmp_path: Path,
 def test_the_variable_wins_over_the_recorded_folder(tmp_path: Path, text) -> None:
     (tmp_path / "Pulumi.yaml").write_text(text)
 
-    list(backend.record(tmp_path, backend.IN_FOLDER))
+    list(backend.record_url(tmp_path, backend.IN_FOLDER))
 
     project_file.refuse_foreign(tmp_path)
-    assert location.backend_url(tmp_path, {}) == f"file://{tmp_path}/state"
-    assert location.backend_url(tmp_path, {"PULUMI_BACKEND_URL": "s3://b"}) == "s3://b"
-    (advice,) = backend.advice(tmp_path, {}, has_pipeline=True)
+    assert location.find_backend_url(tmp_path, {}) == f"file://{tmp_path}/state"
+    assert location.find_backend_url(tmp_path, {"PULUMI_BACKEND_URL": "s3://b"}) == "s3://b"
+    (advice,) = backend.list_advice(tmp_path, {}, has_pipeline=True)
     assert says(advice)
 
 
 def test_git_takes_only_the_checkpoint(tmp_path: Path) -> None:
     (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
     (tmp_path / ".gitignore").write_text(".pulumi/\n")
-    list(backend.record(tmp_path, backend.IN_FOLDER))
+    list(backend.record_url(tmp_path, backend.IN_FOLDER))
     kept = ["meta.yaml", "stacks/pic/prod.json"]
     others = ["stacks/pic/prod.json.bak", "stacks/pic/prod.json.attrs", "meta.yaml.attrs"]
     for name in (*kept, *others, "history/pic/a.json", "backups/pic/a.json", "locks/a.json"):

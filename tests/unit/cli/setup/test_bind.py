@@ -87,10 +87,10 @@ def init(
     user: User | None = None,
 ) -> bind.BindResult:
     file = StackFile(root, "prod")
-    stored = file.settings() if file.path.exists() else {}
+    stored = file.read_settings() if file.path.exists() else {}
     settings, _ = parse({**stored, **(overrides or {})}, {})
     user = user or User()
-    with wording.using(wording.Renderer().for_stack("prod")):
+    with wording.use_renderer(wording.Renderer().with_stack("prod")):
         return bind.write_stack_file(file, overrides or {}, settings, cluster, user.ask)
 
 
@@ -100,7 +100,7 @@ def stack_file(root: Path) -> object:
 
 def stack_id(root: Path) -> str:
     """Return the id that pic has given to the stack."""
-    value = StackFile(root, "prod").settings()["stackId"]
+    value = StackFile(root, "prod").read_settings()["stackId"]
     assert isinstance(value, str)
     assert re.fullmatch("[0-9a-f]{16}", value)
     return value
@@ -108,7 +108,7 @@ def stack_id(root: Path) -> str:
 
 def chosen(root: Path) -> object:
     """Return what `pic init` has written but ids."""
-    settings = StackFile(root, "prod").settings()
+    settings = StackFile(root, "prod").read_settings()
     return {key: value for key, value in settings.items() if not key.endswith("Id")}
 
 
@@ -249,7 +249,7 @@ def test_the_answers_lead_to_a_tunnel_that_exists(
 ) -> None:
     result = init(tmp_path, Cluster(*tunnels), user=User(*answers))
 
-    settings = StackFile(tmp_path, "prod").settings()
+    settings = StackFile(tmp_path, "prod").read_settings()
     assert (settings["tunnelNamespace"], settings.get("defaultTunnel")) == ("net", default)
     assert is_ready(result)
 
@@ -262,7 +262,9 @@ def test_a_default_tunnel_of_the_stack_stays_and_init_says_that_it_is_missing(
 ) -> None:
     result = init(tmp_path, Cluster("net/home"), given, User("y"))
 
-    assert StackFile(tmp_path, "prod").settings().get("defaultTunnel") == given.get("defaultTunnel")
+    assert StackFile(tmp_path, "prod").read_settings().get("defaultTunnel") == given.get(
+        "defaultTunnel"
+    )
     assert not is_ready(result)
     assert says(result.text.rpartition("\n\n")[2], "net", "defaultTunnel=home")
 
@@ -286,16 +288,16 @@ def test_an_existing_file_keeps_its_other_settings(tmp_path: Path) -> None:
         "tunnelNamespace": "mine",
         "registerNamespace": "register",
     }
-    file.merge(settings)
+    file.write_settings(settings)
 
     result = init(tmp_path, Cluster("tunnels", "mine"), {"context": "prod"})
 
-    assert file.settings() == {**settings, "context": "prod"}
+    assert file.read_settings() == {**settings, "context": "prod"}
     assert ends(result, 0, "pic:context", THIS_CLUSTER, *NEXT_STEPS)
 
 
 def test_the_stack_of_another_cluster_is_refused(tmp_path: Path) -> None:
-    StackFile(tmp_path, "prod").merge({"clusterId": OTHER_CLUSTER})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": OTHER_CLUSTER})
 
     with pytest.raises(SettingsError) as caught:
         init(tmp_path, Cluster("tunnels"))
@@ -359,7 +361,7 @@ def test_invalid_settings_are_reported_before_the_cluster_is_read(tmp_path: Path
 
 
 def test_the_settings_in_the_stack_file_select_the_cluster(tmp_path: Path) -> None:
-    StackFile(tmp_path, "prod").merge({"kubeconfig": "/nowhere"})
+    StackFile(tmp_path, "prod").write_settings({"kubeconfig": "/nowhere"})
 
     with pytest.raises(ClusterError) as caught:
         bind.bind_stack(tmp_path, "prod", {}, {})

@@ -62,5 +62,5 @@ def test_each_controller_is_offered_with_the_warning_and_the_default_is_no(trans
 
 
 def test_a_stack_with_a_controller_is_told_what_it_still_needs():
-    assert says(controllers.advice(parse({"controllers": FOUND}, {})[0]), "pic:hostPolicy")
-    assert controllers.advice(Settings()) == ()
+    assert says(controllers.list_advice(parse({"controllers": FOUND}, {})[0]), "pic:hostPolicy")
+    assert controllers.list_advice(Settings()) == ()

@@ -38,7 +38,7 @@ def test_a_chosen_gateway_gets_the_target_and_the_source(transport):
     values, _ = gateways.offer(transport, Settings(), ask)
 
     assert values["gateways"] == [{"gateway": "edge/public", "target": "gateway"}]
-    assert all(map(parse(values, {})[0].reads, ("Ingress", "HTTPRoute")))
+    assert all(map(parse(values, {})[0].reads_kind, ("Ingress", "HTTPRoute")))
     assert says(asked[1], "envoy-gateway-system/proxy", "local network")
 
 

@@ -18,7 +18,7 @@ from tests.support.wording import says
 def test_the_offer_keeps_a_job_out_of_kube_system(tmp_path, namespace):
     settings = Settings(register_namespace=namespace)
 
-    offer = job_account.offer(StackFile(tmp_path, "prod"), "gitea", settings)
+    offer = job_account.describe_how_to_set_up(StackFile(tmp_path, "prod"), "gitea", settings)
 
     assert says(offer, "--job-kubeconfig")
     assert ("--register-namespace pic" in offer) == (namespace != "pic")

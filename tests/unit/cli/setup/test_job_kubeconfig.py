@@ -14,7 +14,7 @@ from pic.core.errors import SettingsError
 from tests.support.wording import says
 
 CERTIFICATE = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
-TEXT = job_kubeconfig.text(ServerAccess("https://cluster"), "mine", "token", "here")
+TEXT = job_kubeconfig.render(ServerAccess("https://cluster"), "mine", "token", "here")
 
 
 @pytest.fixture
@@ -33,18 +33,18 @@ def test_a_token_goes_neither_into_the_project_nor_through_a_link(root, tmp_path
     (tmp_path / "to-file").symlink_to(root / "file")
 
     with pytest.raises(SettingsError) as raised:
-        job_kubeconfig.place(Path(name), root)
+        job_kubeconfig.resolve_safe_path(Path(name), root)
 
     assert says(raised.value, name)
 
 
 @pytest.mark.parametrize("make", [Path.mkdir, Path.touch], ids=["clone", "worktree"])
 def test_the_repository_around_the_project_is_refused_too(root, make):
-    assert job_kubeconfig.place(Path("../file"), root) == root.parent / "file"
+    assert job_kubeconfig.resolve_safe_path(Path("../file"), root) == root.parent / "file"
     make(root.parent / ".git")
 
     with pytest.raises(SettingsError, match="committed"):
-        job_kubeconfig.place(Path("../file"), root)
+        job_kubeconfig.resolve_safe_path(Path("../file"), root)
 
 
 @pytest.mark.parametrize("content", ["", "apiVersion: v1", TEXT.replace("mine", "mine-too")])
@@ -52,7 +52,7 @@ def test_no_other_file_is_replaced(root, tmp_path, content):
     (tmp_path / "file").write_text(content)
 
     with pytest.raises(SettingsError, match="exists"):
-        job_kubeconfig.place(tmp_path / "file", root, "mine")
+        job_kubeconfig.resolve_safe_path(tmp_path / "file", root, "mine")
 
 
 def test_a_file_of_this_job_is_replaced_by_a_private_one_without_its_other_names(root, tmp_path):
@@ -62,7 +62,7 @@ def test_a_file_of_this_job_is_replaced_by_a_private_one_without_its_other_names
     os.link(file, root / "other")
     assert not job_kubeconfig.is_written(file, TEXT)
 
-    job_kubeconfig.write(job_kubeconfig.place(file, root, "mine"), f"{TEXT}# new")
+    job_kubeconfig.write(job_kubeconfig.resolve_safe_path(file, root, "mine"), f"{TEXT}# new")
 
     assert (file.stat().st_mode & 0o777, (root / "other").read_text()) == (0o600, TEXT)
     assert job_kubeconfig.is_written(file, f"{TEXT}# new")
@@ -86,7 +86,7 @@ def test_the_job_trusts_what_the_user_trusts_and_gets_none_of_their_secrets():
         authorization="Bearer hidden",
     )
 
-    text = job_kubeconfig.text(access, "mine", "token", "here")
+    text = job_kubeconfig.render(access, "mine", "token", "here")
 
     assert "hidden" not in text
     assert yaml.safe_load(text)["clusters"][0]["cluster"] == {

@@ -11,7 +11,7 @@ from pic.settings.permissions import Permission
 from tests.support.api import Answer, serving
 from tests.support.wording import says
 
-SECRET = job_objects.token_secret("job", "pic")
+SECRET = job_objects.make_token_secret("job", "pic")
 GRANTED = [Permission("", "services", "list", "")]
 ALLOWED, DENIED = (Answer({"status": {"allowed": it}}) for it in (True, False))
 REJECTED = Answer({"message": "Unauthorized"}, 401)
@@ -36,13 +36,13 @@ def test_a_late_token_and_a_late_role_are_awaited(api, transport):
     api.set_answers(SECRET.path, Answer({}), Answer({"data": {"token": "bGF0ZQ=="}}))
     api.set_answers(REVIEWS_PATH, REJECTED, DENIED, ALLOWED)
 
-    assert job_token.issued(transport, SECRET, no_pause) == "late"
-    job_token.prove(transport, GRANTED, no_pause)
+    assert job_token.wait_for_token(transport, SECRET, no_pause) == "late"
+    job_token.wait_for_permissions(transport, GRANTED, no_pause)
 
 
 def test_a_cluster_that_issues_no_token_is_named(transport):
     with pytest.raises(ClusterError) as raised:
-        job_token.issued(transport, SECRET, no_pause)
+        job_token.wait_for_token(transport, SECRET, no_pause)
 
     assert says(raised.value, "pic/job")
 
@@ -52,6 +52,6 @@ def test_a_token_that_does_not_work_is_an_error(api, transport, answer):
     api.set_answers(REVIEWS_PATH, answer)
 
     with pytest.raises(ClusterError) as raised:
-        job_token.prove(transport, GRANTED, no_pause)
+        job_token.wait_for_permissions(transport, GRANTED, no_pause)
 
     assert says(raised.value, "token")

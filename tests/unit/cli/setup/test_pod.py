@@ -100,11 +100,11 @@ def leave_out_pangolin(chart, **settings):
 
 def test_each_pod_writes_the_same_stack_and_only_the_first_creates_sites(chart):
     code, lines = chart.start()
-    first = chart.file.settings()
+    first = chart.file.read_settings()
 
     assert (code, chart.start()[0]) == (0, 0)
     assert says(lines, "pic/newt-pic", "pic/newt-pic-2")
-    assert first == chart.file.settings()
+    assert first == chart.file.read_settings()
     assert chart.server.writes == ["PUT /org/home/site"] * 2
     assert first.items() >= {**chart.settings, "clusterId": CLUSTER}.items()
     known = [it["secret"] for it in chart.server.store.newts.values()]
@@ -113,9 +113,11 @@ def test_each_pod_writes_the_same_stack_and_only_the_first_creates_sites(chart):
 
 def test_the_id_of_a_stack_never_changes_and_differs_between_installations():
     # Hosts in Pangolin carry the id. With another one, an upgrade would disown them all.
-    assert stack_config.derived_id(CLUSTER, "pic", "acme/prod") == "e6ca77014bd216ae"
+    assert stack_config.derive_stack_id(CLUSTER, "pic", "acme/prod") == "e6ca77014bd216ae"
     others = [("other", "pic", "prod"), (CLUSTER, "edge", "prod"), (CLUSTER, "pic", "lab")]
-    assert len({stack_config.derived_id(*it) for it in [(CLUSTER, "pic", "prod"), *others]}) == 4
+    assert (
+        len({stack_config.derive_stack_id(*it) for it in [(CLUSTER, "pic", "prod"), *others]}) == 4
+    )
 
 
 def test_an_existing_stack_and_site_can_be_brought_along(chart):
@@ -123,7 +125,7 @@ def test_an_existing_stack_and_site_can_be_brought_along(chart):
     chart.values |= {"sites": [], "endpoint": "https://unused.invalid"}
 
     assert chart.start()[0] == 0
-    assert chart.file.settings()["stackId"] == "0a0a0a0a"
+    assert chart.file.read_settings()["stackId"] == "0a0a0a0a"
     assert (chart.server.writes, chart.stored.objects) == ([], {})
 
 
@@ -219,7 +221,7 @@ def test_pihole_alone_needs_no_pangolin(chart, pihole):
     leave_out_pangolin(chart, targets=["pihole"])
 
     assert chart.start()[0] == 0
-    assert chart.file.settings()["targets"] == ["pihole"]
+    assert chart.file.read_settings()["targets"] == ["pihole"]
     assert (chart.stored.objects, pihole.writes, pihole.sessions) == ({}, 0, 0)
 
 
@@ -314,6 +316,6 @@ def test_a_volume_that_cannot_be_written_is_named_before_anything_is_created(cha
     ("number", "fact"), [(errno.EACCES, "pod.user"), (errno.ENOSPC, "state.volume.size")]
 )
 def test_the_remedy_for_a_volume_fits_the_cause(number, fact):
-    remedy = pod_checks.volume_remedy(OSError(number, os.strerror(number)))
+    remedy = pod_checks.describe_volume_remedy(OSError(number, os.strerror(number)))
 
     assert says(remedy, fact, varying={r"-R \d+": "-R <id>"})

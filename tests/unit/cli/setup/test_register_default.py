@@ -52,7 +52,7 @@ def transport(api, tmp_path):
 
 @pytest.fixture
 def choose(transport):
-    return lambda **given: register.choose(
+    return lambda **given: register.choose_namespace(
         transport, Settings(**{"targets": API, **given}), lambda _: ""
     )
 
@@ -185,12 +185,14 @@ def test_a_user_who_may_create_no_namespace_is_offered_one_that_exists(api, tran
     allow(api, [True, False])
 
     assert at_terminal(transport)[0] == "kube-system"
-    assert register.create_usual(transport, "pic") == ()
+    assert register.create_usual_namespace(transport, "pic") == ()
 
 
 def test_only_readable_stacks_of_this_cluster_choose_the_place(tmp_path):
-    StackFile(tmp_path, "lab").merge({"clusterId": CLUSTER, "registerNamespace": "platform"})
-    StackFile(tmp_path, "far").merge({"clusterId": "another", "registerNamespace": "pic"})
-    StackFile(tmp_path, "broken").merge({"maxRemovals": "x"})
+    StackFile(tmp_path, "lab").write_settings(
+        {"clusterId": CLUSTER, "registerNamespace": "platform"}
+    )
+    StackFile(tmp_path, "far").write_settings({"clusterId": "another", "registerNamespace": "pic"})
+    StackFile(tmp_path, "broken").write_settings({"maxRemovals": "x"})
 
-    assert register.of_other_stacks(StackFile(tmp_path, "prod"), CLUSTER) == "platform"
+    assert register.find_shared_namespace(StackFile(tmp_path, "prod"), CLUSTER) == "platform"

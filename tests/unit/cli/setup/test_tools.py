@@ -45,7 +45,7 @@ def answers(monkeypatch: pytest.MonkeyPatch) -> list[str | Exception]:
 
 
 def test_nothing_is_downloaded_without_a_yes(environment) -> None:
-    (line,) = tools.provide(environment, lambda _: "", agreed=False)
+    (line,) = tools.install_missing(environment, lambda _: "", agreed=False)
 
     assert "pic init --install-pulumi" in line
     assert not Path(environment["PULUMI_HOME"]).exists()
@@ -54,10 +54,10 @@ def test_nothing_is_downloaded_without_a_yes(environment) -> None:
 def test_what_a_yes_installs_is_found_without_path(environment, answers) -> None:
     answers.append(INSTALLER)
 
-    list(tools.provide(environment, lambda _: "y", agreed=False))
+    list(tools.install_missing(environment, lambda _: "y", agreed=False))
 
     assert Command(environment).command.startswith(f"{environment['PULUMI_HOME']}/versions/")
-    assert list(tools.provide(environment, pytest.fail, agreed=False)) == []
+    assert list(tools.install_missing(environment, pytest.fail, agreed=False)) == []
 
 
 @pytest.mark.parametrize(
@@ -67,7 +67,7 @@ def test_a_failed_installer_has_a_reason_and_a_remedy(environment, answers, answ
     answers.append(answer)
 
     with pytest.raises(EngineError) as raised:
-        list(tools.provide(environment, pytest.fail, agreed=True))
+        list(tools.install_missing(environment, pytest.fail, agreed=True))
 
     assert says(raised.value, "no route", "PATH", varying=VARYING)
 
@@ -76,7 +76,7 @@ def test_a_failed_plugin_has_a_reason_and_a_remedy(environment) -> None:
     script(Path(environment["PATH"]) / "pulumi", "echo 'error: no route' >&2; exit 1")
 
     with pytest.raises(EngineError) as raised:
-        list(tools.provide(environment, pytest.fail, agreed=True))
+        list(tools.install_missing(environment, pytest.fail, agreed=True))
 
     assert says(raised.value, "no route", "--file", varying=VARYING)
 
@@ -95,6 +95,6 @@ def test_the_reason_is_not_the_apology_of_the_installer(environment, answers, st
     answers.append(f"#!/bin/sh\ncat <<END\n+ Downloading\n{step}\n{apology}\nEND\nexit 1")
 
     with pytest.raises(EngineError) as raised:
-        list(tools.provide(environment, pytest.fail, agreed=True))
+        list(tools.install_missing(environment, pytest.fail, agreed=True))
 
     assert says(raised.value, f": {reason}.")

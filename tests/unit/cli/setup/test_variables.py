@@ -26,7 +26,7 @@ VARYING = {**OS_ERRORS, r"\b[0-9a-f]{16}\b": "<stack id>"}
 
 @pytest.fixture(autouse=True)
 def api(tmp_path, monkeypatch):
-    with project(tmp_path, monkeypatch) as server, wording.using(wording.Renderer()):
+    with project(tmp_path, monkeypatch) as server, wording.use_renderer(wording.Renderer()):
         StackFile(tmp_path, "prod").path.unlink()
         server.refuse(PANGOLIN, 404, "no operator")
         server.set_answers(REVIEWS_PATH, Answer({"status": {"allowed": True}}))
@@ -36,33 +36,37 @@ def api(tmp_path, monkeypatch):
 
 def init(environment, overrides=None):
     result = bind.bind_stack(Path.cwd(), "prod", overrides or {}, ENVIRONMENT | environment)
-    return result, StackFile(Path.cwd(), "prod").settings()
+    return result, StackFile(Path.cwd(), "prod").read_settings()
 
 
 def test_the_watcher_gets_a_stack_in_a_folder_of_its_own(tmp_path):
     config = str(tmp_path / ENVIRONMENT["KUBECONFIG"])
 
-    with variables.project(tmp_path, "dns", (), {**THREE, "KUBECONFIG": config}) as environment:
+    with variables.enter_temporary_project(
+        tmp_path, "dns", (), {**THREE, "KUBECONFIG": config}
+    ) as environment:
         folder = Path.cwd()
-        settings = StackFile(folder, "pihole").settings()
+        settings = StackFile(folder, "pihole").read_settings()
         assert (folder / "Pulumi.yaml").is_file()
 
     assert settings == {
         "targets": ["pihole"],
         "registerNamespace": "dns",
         "clusterId": CLUSTER,
-        "stackId": stack_config.derived_id(CLUSTER, "dns", "pihole"),
+        "stackId": stack_config.derive_stack_id(CLUSTER, "dns", "pihole"),
     }
     assert environment["PULUMI_BACKEND_URL"] == folder.as_uri()
     assert (Path.cwd(), folder.exists()) == (tmp_path, False)
 
 
 def test_a_stack_file_or_a_pangolin_keeps_the_variables_from_being_the_stack(tmp_path):
-    assert variables.are_the_stack(tmp_path, THREE | {"PANGOLIN_SERVICE_HOST": "10.0.0.1"})
-    assert not variables.are_the_stack(tmp_path, {})
-    assert not variables.are_the_stack(tmp_path, THREE | {"PANGOLIN_API_KEY_FILE": "key"})
-    StackFile(tmp_path, "prod").merge({"clusterId": CLUSTER})
-    assert not variables.are_the_stack(tmp_path, THREE)
+    assert variables.is_stack_from_variables(
+        tmp_path, THREE | {"PANGOLIN_SERVICE_HOST": "10.0.0.1"}
+    )
+    assert not variables.is_stack_from_variables(tmp_path, {})
+    assert not variables.is_stack_from_variables(tmp_path, THREE | {"PANGOLIN_API_KEY_FILE": "key"})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": CLUSTER})
+    assert not variables.is_stack_from_variables(tmp_path, THREE)
 
 
 @pytest.mark.slow

@@ -7,7 +7,7 @@ from pic.forge import offer
 from tests.support.forge import READING, WRITING, Refusal, serving
 from tests.support.wording import says
 
-REPORT = f"{offer.marker('prod')}### No changes\n"
+REPORT = f"{offer.format_marker('prod')}### No changes\n"
 
 
 @pytest.fixture
@@ -27,7 +27,7 @@ def post(forge, report, token=WRITING, **variables):
 
 
 @pytest.mark.parametrize("forge", ["github", "gitea"], indirect=True)
-@pytest.mark.parametrize(("report", "code"), [(None, 0), ("", 0), (offer.marker("lab"), 2)])
+@pytest.mark.parametrize(("report", "code"), [(None, 0), ("", 0), (offer.format_marker("lab"), 2)])
 def test_a_failed_review_replaces_the_earlier_comment(forge, report, code):
     assert post(forge, REPORT) == 0
     assert "No changes" in forge.comments[0]["body"]

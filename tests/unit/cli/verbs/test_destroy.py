@@ -47,7 +47,7 @@ def engine(root: Path, api: Api, engines: UseEngine) -> FakeEngine:
 def pihole(root: Path, api: Api, engine: FakeEngine) -> Iterator[PiHole]:
     """A Pi-hole with one record of the stack, and one of someone else."""
     del engine  # It fills the cluster, which must happen before the register is replaced.
-    host = next_register.entry_of_live(pangolin.live_resource(live_object(HOST)))
+    host = next_register.make_entry_from_live(pangolin.parse_live_resource(live_object(HOST)))
     record = RecordEntry(f"{RECORD}/A", TARGET, "prod", "Ingress/web")
     register = memories.register([host], [record], stack_id=STACK_ID, cluster_id=CLUSTER)
     api.set_objects(REGISTER, *config_maps_of(register))
@@ -55,7 +55,7 @@ def pihole(root: Path, api: Api, engine: FakeEngine) -> Iterator[PiHole]:
     records = [f"{TARGET} {RECORD} # {marker}", f"192.0.2.9 {FOREIGN}"]
     with PiHole(password=PASSWORD, records=records) as server:
         settings = {"targets": "pangolin,pihole", "piholeUrl": server.url, "piholeTargetIp": TARGET}
-        StackFile(root, "prod").merge(settings)
+        StackFile(root, "prod").write_settings(settings)
         yield server
 
 

@@ -40,7 +40,7 @@ def doctor(capsys: Capture, checkout: FakeCheckout, *words: str) -> tuple[int, s
 def test_every_check_has_its_line_although_the_first_ones_fail(
     checkout: FakeCheckout, capsys: Capture
 ) -> None:
-    StackFile(checkout.root, "prod").merge({"clusterId": "cluster-1"})
+    StackFile(checkout.root, "prod").write_settings({"clusterId": "cluster-1"})
 
     code, out, err = doctor(capsys, checkout)
 

@@ -31,7 +31,7 @@ def pihole(root: Path, engines: UseEngine) -> PiHole:
 
 
 def drift(capsys: Capture, root: Path, url: str, *words: str) -> tuple[int, str, str]:
-    StackFile(root, "prod").merge(
+    StackFile(root, "prod").write_settings(
         {"targets": "pihole", "piholeUrl": url, "piholeTargetIp": "192.0.2.1"}
     )
     return run_pic(capsys, "drift", *words, PIHOLE_PASSWORD=PASSWORD)

@@ -39,7 +39,7 @@ def files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def api(tmp_path: Path) -> Iterator[Api]:
-    StackFile(tmp_path, "prod").merge({"clusterId": CLUSTER, **REMEMBERING})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": CLUSTER, **REMEMBERING})
     with serving() as server:
         server.kubeconfig(tmp_path / ENVIRONMENT["KUBECONFIG"])
         yield server

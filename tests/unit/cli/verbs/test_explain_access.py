@@ -24,7 +24,7 @@ def publisher(tmp_path, monkeypatch):
         target = {"targets": "pangolin-api", "pangolinUrl": publisher.server.url}
         others = {"pangolinOrg": "home", "defaultTunnel": SITE, "clusterId": CLUSTER}
         ports = {"portPolicy": json.dumps(POLICY)}
-        StackFile(tmp_path, "prod").merge({**REMEMBERING, **target, **others, **ports})
+        StackFile(tmp_path, "prod").write_settings({**REMEMBERING, **target, **others, **ports})
         publisher.ingresses(ingress("web", HOST, OTHER, sso="true"))
         web = service()
         web["metadata"]["annotations"] = {"pangolin.ingress.k8s.io/tcp-ports": "15432:80"}

@@ -20,7 +20,7 @@ Capture = pytest.CaptureFixture[str]
 @pytest.fixture
 def api(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Api]:
     monkeypatch.chdir(tmp_path)
-    StackFile(tmp_path, "prod").merge({"clusterId": CLUSTER, **REMEMBERING})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": CLUSTER, **REMEMBERING})
     histories.write(tmp_path, 1, wanted(A), counts={"create": 3})
     histories.write(tmp_path, 2, wanted(A), wanted(B), message="pic\n\nActor: alice")
     with serving() as server:

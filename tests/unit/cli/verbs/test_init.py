@@ -66,7 +66,7 @@ def test_init_writes_the_stack_file_and_prints_the_next_steps(
         "pic:tenants",
         CLUSTER,
     )
-    stack_id = str(StackFile(root, "prod").settings()["stackId"])
+    stack_id = str(StackFile(root, "prod").read_settings()["stackId"])
     assert says(out, *written, stack_id, "pic up --stack prod", varying={stack_id: "<stack id>"})
 
 
@@ -151,7 +151,7 @@ def test_init_asks_a_user_at_a_terminal(
 
     assert code == 0
     assert says(text, "many", "one", "1.22.0", "Use the Integration API?")
-    settings = StackFile(root, "prod").settings()
+    settings = StackFile(root, "prod").read_settings()
     assert (settings["tenants"], settings["registerNamespace"]) == ("one", "pic")
     # What the file says is not asked again.
     assert asks_nothing(init_at_terminal(monkeypatch, Keyboard()), 0)
@@ -180,8 +180,8 @@ def test_only_a_new_stack_for_which_init_asks_holds_foreign_protections(
     for keyboard, words in ((stdin(), flags.split()), (Keyboard(), [])):
         init_at_terminal(monkeypatch, keyboard, *words)
 
-        assert StackFile(Path.cwd(), "prod").settings().get("foreignProtection") == written
-        assert StackFile(Path.cwd(), "prod").settings().get("autoApprove") == (
+        assert StackFile(Path.cwd(), "prod").read_settings().get("foreignProtection") == written
+        assert StackFile(Path.cwd(), "prod").read_settings().get("autoApprove") == (
             written and "explicit"
         )
 
@@ -198,7 +198,7 @@ def test_a_user_decides_whether_deliberate_edits_need_approval(
 
     _, text = init_at_terminal(monkeypatch, Keyboard(f"many\n{typed}\n"), *words)
 
-    assert StackFile(Path.cwd(), "prod").settings()["autoApprove"] == written
+    assert StackFile(Path.cwd(), "prod").read_settings()["autoApprove"] == written
     assert ("autoApprove" in text) == (not flags)
 
 
@@ -222,7 +222,7 @@ def test_one_team_gets_a_limit_for_lost_logins_or_a_warning(request, api, typed,
     for keyboard, words in ((Keyboard(typed), flags.split()), (Keyboard(), [])):
         code, _ = init_at_terminal(monkeypatch, keyboard, *words)
 
-        stored = StackFile(Path.cwd(), "prod").settings()
+        stored = StackFile(Path.cwd(), "prod").read_settings()
         assert (code, stored["tenants"], str(stored.get("maxWeakened"))) == (0, "one", str(limit))
         assert ("--config maxWeakened=0" in capsys.readouterr().out) == (limit is None)
 
@@ -247,7 +247,7 @@ def test_init_does_not_ask_what_a_flag_says(
     # The terminal wraps the question.
     assert (first_line + rest).split() == API_QUESTION.split()
     assert asks_nothing((code, before), 0)
-    assert StackFile(root, "prod").settings()["tenants"] == "many"
+    assert StackFile(root, "prod").read_settings()["tenants"] == "many"
 
 
 def test_init_takes_an_empty_answer_as_the_default(
@@ -257,7 +257,7 @@ def test_init_takes_an_empty_answer_as_the_default(
 
     code, _ = init_at_terminal(monkeypatch, Keyboard("\n"))
 
-    settings = StackFile(root, "prod").settings()
+    settings = StackFile(root, "prod").read_settings()
     assert (code, settings.pop("registerNamespace")) == (0, "pic")
     assert settings.keys() == {
         "tunnelNamespaces",
@@ -295,7 +295,7 @@ def test_with_the_url_in_a_variable_nothing_is_said_of_an_operator(root, monkeyp
     _, out, _ = run_pic(capsys, "init", "--site", "lab", **variables)
 
     assert "operator" not in terminal.getvalue() + out
-    assert StackFile(root, "prod").settings()["targets"] == ["pangolin-api"]
+    assert StackFile(root, "prod").read_settings()["targets"] == ["pangolin-api"]
 
 
 def test_init_names_the_value_that_a_flag_replaces(root, capsys, api):
@@ -345,7 +345,7 @@ def test_a_bad_answer_is_asked_again_and_loses_no_other(
 
     assert code == 0
     assert says(lines_with(text, "pic:tenants"), "me", "many", "one")
-    settings = StackFile(root, "prod").settings()
+    settings = StackFile(root, "prod").read_settings()
     keys = ("tenants", "pangolinUrl", "pangolinOrg", "defaultTunnel", "registerNamespace")
     assert [settings[key] for key in keys] == ["one", url, "home", "Lab", "pic"]
 
@@ -390,7 +390,7 @@ def test_a_bare_init_makes_the_stack_prod_with_a_state_in_the_folder(
     assert (code, "\n  pic diff\n  pic up\n" in out) == (0, True)
     assert out.endswith("\n  pulumi up --stack prod\n")
     assert says(lines_with(out, "file://state"), "Pulumi.yaml")
-    assert StackFile(root, "prod").settings()["clusterId"] == CLUSTER
+    assert StackFile(root, "prod").read_settings()["clusterId"] == CLUSTER
 
 
 def test_without_an_operator_init_names_the_flags_and_takes_them(
@@ -405,7 +405,7 @@ def test_without_an_operator_init_names_the_flags_and_takes_them(
     code, out, _ = run_pic(capsys, "init", *flags, "--register-namespace", "pic", HOME=str(root))
 
     assert (code, "export PANGOLIN_API_KEY" in out) == (0, True)
-    assert StackFile(root, "prod").settings()["targets"] == ["pangolin-api"]
+    assert StackFile(root, "prod").read_settings()["targets"] == ["pangolin-api"]
 
 
 def test_without_an_operator_a_user_is_asked_for_pangolin(
@@ -416,7 +416,7 @@ def test_without_an_operator_a_user_is_asked_for_pangolin(
 
     code, _ = init_at_terminal(monkeypatch, Keyboard("\nhttps://api.example.com\nhome\nlab\npic\n"))
 
-    settings = StackFile(root, "prod").settings()
+    settings = StackFile(root, "prod").read_settings()
     asked = [settings[it] for it in ("pangolinOrg", "defaultTunnel", "registerNamespace")]
     assert (code, settings["targets"], asked) == (0, ["pangolin-api"], ["home", "lab", "pic"])
 

@@ -50,7 +50,7 @@ def init(api: Api, pangolin: Pangolin, tmp_path: Path, capsys: pytest.CaptureFix
 def test_url_organisation_and_key_suffice(init: Init, pangolin: Pangolin, tmp_path: Path) -> None:
     code, out = init()
 
-    settings = StackFile(tmp_path, "prod").settings()
+    settings = StackFile(tmp_path, "prod").read_settings()
     assert (code, settings["defaultTunnel"]) == (0, "home")
     assert settings["registerNamespace"] == "kube-system"
     assert says(lines_with(out, "ConfigMap"), "kube-system")
@@ -106,7 +106,10 @@ def test_the_question_lists_the_sites(pangolin: Pangolin, tmp_path: Path) -> Non
         lambda it: "lab" if "lab" in it and "Lab" in it else "",
     )
 
-    assert (result.exit_code, StackFile(tmp_path, "prod").settings()["defaultTunnel"]) == (0, "lab")
+    assert (result.exit_code, StackFile(tmp_path, "prod").read_settings()["defaultTunnel"]) == (
+        0,
+        "lab",
+    )
 
 
 def test_without_a_key_init_says_what_it_has_not_checked(init: Init) -> None:
@@ -120,7 +123,7 @@ def test_without_a_key_init_says_what_it_has_not_checked(init: Init) -> None:
 def test_a_missing_namespace_is_named_and_each_remedy_has_the_stack(
     init: Init, api: Api, tmp_path: Path
 ) -> None:
-    StackFile(tmp_path, "test").merge({"tenants": "one"})
+    StackFile(tmp_path, "test").write_settings({"tenants": "one"})
     api.refuse("/api/v1/namespaces/pic", 404, "not found")
 
     code, out = init("--register-namespace", "pic")
@@ -142,7 +145,7 @@ def test_a_wrong_organisation_is_asked_again_and_the_url_stays(
         tmp_path, "prod", {}, environment, lambda _: next(answers, ""), is_asked=True
     )
 
-    settings = StackFile(tmp_path, "prod").settings()
+    settings = StackFile(tmp_path, "prod").read_settings()
     assert (result.exit_code, settings["pangolinOrg"]) == (0, ORG)
     assert (settings["pangolinUrl"], settings["defaultTunnel"]) == (pangolin.url, "home")
 
@@ -179,7 +182,7 @@ def test_the_variables_are_the_defaults_unless_an_operator_is_named(
 
     run_pic(capsys, "init", *flags, PANGOLIN_URL=pangolin.url, PANGOLIN_ORG=ORG, **variables)
 
-    settings = StackFile(tmp_path, "prod").settings()
+    settings = StackFile(tmp_path, "prod").read_settings()
     found = [settings.get(it) for it in ("targets", "pangolinUrl", "pangolinOrg")]
     assert found == ([None] * 3 if flags else [["pangolin-api"], pangolin.url, ORG])
 
@@ -220,7 +223,7 @@ def test_a_script_learns_once_that_its_stack_is_less_strict(init, tmp_path):
 
     assert "--config foreignProtection=hold" in first
     assert "foreignProtection" not in second
-    assert "foreignProtection" not in StackFile(tmp_path, "prod").settings()
+    assert "foreignProtection" not in StackFile(tmp_path, "prod").read_settings()
 
 
 def test_a_boolean_from_a_flag_is_written_as_a_boolean(init, tmp_path):

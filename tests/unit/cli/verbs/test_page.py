@@ -42,7 +42,7 @@ def files(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def api(tmp_path: Path) -> Iterator[Api]:
-    StackFile(tmp_path, "prod").merge({"clusterId": CLUSTER, **REMEMBERING})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": CLUSTER, **REMEMBERING})
     histories.write(tmp_path, 1, wanted(HOST), counts={"create": 3}, message="pic\n\nActor: alice")
     with serving() as server:
         fill_cluster(

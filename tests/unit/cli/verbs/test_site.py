@@ -49,7 +49,7 @@ def test_the_verb_needs_no_project_and_prints_no_secret(site, server):
 @pytest.mark.parametrize(("cluster", "code"), [(CLUSTER, 0), ("9" + CLUSTER[1:], 3)])
 def test_a_stack_gives_the_server_and_keeps_to_its_cluster(site, server, tmp_path, cluster, code):
     settings = {"pangolinUrl": server.url, "pangolinOrg": "home", "defaultTunnel": "edge"}
-    StackFile(tmp_path, "prod").merge({"clusterId": cluster, **settings})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": cluster, **settings})
 
     assert site("edge")[0] == code
     assert len(server.writes) == len(site.stored.objects) == (code == 0)

@@ -22,7 +22,7 @@ Capture = pytest.CaptureFixture[str]
 def root(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """Work in a project with one stack, but without a kubeconfig."""
     monkeypatch.chdir(tmp_path)
-    StackFile(tmp_path, "prod").merge({"clusterId": CLUSTER, "tunnelNamespaces": "."})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": CLUSTER, "tunnelNamespaces": "."})
     return tmp_path
 
 
@@ -103,7 +103,7 @@ def test_a_snapshot_for_other_settings_is_refused(capsys: Capture) -> None:
 
 
 def test_with_several_stacks_the_user_has_to_name_one(root: Path, capsys: Capture) -> None:
-    StackFile(root, "dev").merge({"clusterId": CLUSTER, "tunnelNamespaces": "."})
+    StackFile(root, "dev").write_settings({"clusterId": CLUSTER, "tunnelNamespaces": "."})
 
     for words in (["snapshot"], ["plan", "--snapshot", "snap.json"]):
         assert complains(run_pic(capsys, *words), 2, "--stack", "dev", "prod")

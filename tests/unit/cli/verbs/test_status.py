@@ -36,7 +36,7 @@ def object_in(phase: str) -> dict[str, Any]:
 @pytest.fixture
 def api(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Api]:
     monkeypatch.chdir(tmp_path)
-    StackFile(tmp_path, "prod").merge({"clusterId": CLUSTER})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": CLUSTER})
     with serving() as server:
         server.kubeconfig(tmp_path / ENVIRONMENT["KUBECONFIG"])
         yield server
@@ -87,7 +87,7 @@ def test_a_stack_without_objects_is_ready_at_once(api: Api, capsys: Capture) -> 
 @pytest.fixture
 def weakening(api: Api, tmp_path: Path) -> None:
     """Let an Ingress ask for a host without the login that the host has."""
-    StackFile(tmp_path, "prod").merge(REMEMBERING)
+    StackFile(tmp_path, "prod").write_settings(REMEMBERING)
     live = {**live_object(HOST), "status": {"status": "Ready"}}
     live["spec"]["httpConfig"]["sso"] = True
     live["spec"]["tunnelRef"] = {"name": "default"}
@@ -105,7 +105,7 @@ def test_what_is_held_is_shown_with_the_command_that_lets_it_through(capsys: Cap
 def test_a_host_without_its_service_is_kept_in_text_and_held_in_json(
     api: Api, capsys: Capture, tmp_path: Path
 ) -> None:
-    StackFile(tmp_path, "prod").merge(REMEMBERING)
+    StackFile(tmp_path, "prod").write_settings(REMEMBERING)
     fill_cluster(api, [ingress("web", HOST)], {**live_object(HOST), "status": {"status": "Ready"}})
     api.set_objects("/api/v1/services")
 
@@ -174,7 +174,7 @@ def test_objects_that_are_not_ready_in_time_are_exit_code_6(api: Api, capsys: Ca
 
 
 def test_the_stack_of_another_cluster_is_refused(api: Api, tmp_path: Path, capsys: Capture) -> None:
-    StackFile(tmp_path, "prod").merge({"clusterId": "elsewhere"})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": "elsewhere"})
     set_phases(api, "Ready")
 
     assert complains(

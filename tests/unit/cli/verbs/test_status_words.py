@@ -11,7 +11,7 @@ from pic.planning.decision_log import FullDecisionLog
 from pic.report.plans import accounts
 from pic.report.plans.text import USUAL, View
 from pic.run.readers import Reading
-from pic.run.run_context import gather
+from pic.run.run_context import gather_context
 from tests.support.api import ingress
 from tests.support.publishing import HOST, publishing
 from tests.support.rebuilding import WAYS, new_lab
@@ -21,7 +21,7 @@ LONG = f"{'why ' * 60}run kubectl label"
 
 
 def said(shown):
-    return shown.as_text("", USUAL)
+    return shown.format_text("", USUAL)
 
 
 def test_remedies_are_whole() -> None:
@@ -38,10 +38,10 @@ def test_a_hold_is_shown_once(tmp_path) -> None:
         publisher.deploy()
         publisher.ingresses(ingress("web", HOST))
         now = publisher.situation()
-        now = gather(
+        now = gather_context(
             now.config, Reading(now.snapshot, now.transport, now.detail_reader), FullDecisionLog
         )
-    asked = list(accounts.unexposed(now.plan, now.changes))
+    asked = list(accounts.serialise_unexposed_hosts(now.plan, now.changes))
 
     text = said(Shown(StatusReport(), now.plan.held, now.plan.sources, asked))
 
@@ -65,7 +65,7 @@ def test_a_narrow_screen_splits_no_url() -> None:
         for host, url in urls.items()
     )
 
-    text = Shown(StatusReport(rows)).as_text("", View(width=80))
+    text = Shown(StatusReport(rows)).format_text("", View(width=80))
 
     assert [it for it in text.split() if "://" in it] == ["http://b.example.com"]
     assert urls.keys() <= set(text.split())
@@ -87,11 +87,11 @@ def test_a_kept_host_is_kept_in_both_tables(tmp_path) -> None:
         publisher.deploy()
         publisher.ingresses(ingress("web", HOST, backend_scheme="ftp"))
         now = publisher.situation()
-        now = gather(
+        now = gather_context(
             now.config, Reading(now.snapshot, now.transport, now.detail_reader), FullDecisionLog
         )
     report = StatusReport((StatusRow(HOST, "prod", "web", ReadyState.READY),))
-    asked = list(accounts.unexposed(now.plan, now.changes))
+    asked = list(accounts.serialise_unexposed_hosts(now.plan, now.changes))
 
     lines = said(Shown(report, (), now.plan.sources, asked)).splitlines()
 

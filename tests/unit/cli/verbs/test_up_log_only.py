@@ -45,11 +45,11 @@ def test_a_warning_a_hold_and_a_new_host_are_one_record_each(capsys):
 
 @pytest.mark.usefixtures("eventful")
 def test_the_run_of_a_watcher_leaves_notices_and_holds_to_it(root, capsys, monkeypatch):
-    monkeypatch.setattr("sys.stdin", io.StringIO(watched_run.encode()))
+    monkeypatch.setattr("sys.stdin", io.StringIO(watched_run.format_start_line()))
 
     code, (created, _) = up(capsys, **{watched_run.VARIABLE: "1"})
 
-    report = run_report.read((root / "report.json").read_text(), code)
+    report = run_report.parse((root / "report.json").read_text(), code)
     assert created["host"] == OTHER
     assert [it.fields["reason"] for it in report.lines] == ["InvalidHost", "Held"]
 
@@ -64,7 +64,7 @@ def test_only_the_report_repeats_the_hosts_that_failed(root, capsys, engines):
 
     assert (failed["host"], last["exit_code"]) == (HOST, 6)
     assert HOST not in last["msg"]
-    assert HOST in run_report.read((root / "report.json").read_text(), code).raw["error"]
+    assert HOST in run_report.parse((root / "report.json").read_text(), code).raw["error"]
 
 
 def test_a_refusal_is_one_record_of_one_line(root, capsys, engines, api):

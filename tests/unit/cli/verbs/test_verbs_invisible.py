@@ -24,7 +24,9 @@ def publisher(tmp_path, monkeypatch):
     with publishing(tmp_path, read_secrets=True) as publisher:
         target = {"targets": "pangolin-api", "pangolinUrl": publisher.server.url}
         values = {"pangolinOrg": "home", "defaultTunnel": "home", "readSecrets": True}
-        StackFile(tmp_path, "prod").merge({"clusterId": CLUSTER, **REMEMBERING, **target, **values})
+        StackFile(tmp_path, "prod").write_settings(
+            {"clusterId": CLUSTER, **REMEMBERING, **target, **values}
+        )
         publisher.ingresses(ingress("web", HOST, password_secret_ref="door"))  # noqa: S106 - a name
         put(publisher.api, secret(password=VALUE))
         yield publisher

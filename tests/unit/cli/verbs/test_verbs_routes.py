@@ -37,7 +37,7 @@ def _project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def save(world: World, *objects: Object) -> None:
-    StackFile(Path(), "prod").merge(world.values)
+    StackFile(Path(), "prod").write_settings(world.values)
     Path("prod.json").write_text(snapshot_file.render(world.raw(*objects), world.config.settings))
 
 

@@ -81,7 +81,7 @@ def test_an_unread_target_is_never_an_empty_one(target, url, tmp_path, monkeypat
         "pangolin-api": {"pangolinUrl": url, "pangolinOrg": "home"},
         "pihole": {"piholeUrl": url, "piholeTargetIp": "192.0.2.1"},
     }[target]
-    StackFile(tmp_path, "prod").merge(
+    StackFile(tmp_path, "prod").write_settings(
         {"targets": target, "clusterId": CLUSTER, **REMEMBERING, **values}
     )
     with publishing(tmp_path) as publisher:
@@ -122,7 +122,7 @@ def test_only_a_report_at_the_terminal_replaces_the_reason(url, tmp_path, monkey
         monkeypatch.setattr(f"sys.{stream}.isatty", lambda: True)
     (tmp_path / "Pulumi.yaml").write_text("name: pic\n")
     values = {"targets": "pangolin-api", "pangolinUrl": url, "pangolinOrg": "home"}
-    StackFile(tmp_path, "prod").merge({"clusterId": CLUSTER, **REMEMBERING, **values})
+    StackFile(tmp_path, "prod").write_settings({"clusterId": CLUSTER, **REMEMBERING, **values})
     with publishing(tmp_path) as publisher:
         publisher.ingresses(ingress("web", HOST))
 

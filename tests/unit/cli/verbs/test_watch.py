@@ -135,7 +135,7 @@ def test_changed_settings_restart_the_watcher_and_invalid_ones_are_logged(
 
     def has_restarted(text: str) -> bool:
         if steps and steps[0][0](text):
-            file.merge({"maxRemovals": steps.pop(0)[1]})
+            file.write_settings({"maxRemovals": steps.pop(0)[1]})
         lines = logged(text)
         return not steps and lines[0] in lines[1:]
 
@@ -152,7 +152,7 @@ def test_a_watcher_without_the_lease_starts_no_run(
 ) -> None:
     api.refuse(LEASE, 403, "you may not")
     runs: list[float] = []
-    monkeypatch.setattr(watch.Health, "run_started", lambda _, now: runs.append(now))
+    monkeypatch.setattr(watch.Health, "record_run_start", lambda _, now: runs.append(now))
 
     words = ["watch", "--leader-elect", "--lease-namespace", "ops", "--listen", ""]
     with Terminal(tmp_path, lambda text: "leases" in text) as terminal:
@@ -188,11 +188,11 @@ def test_a_lease_needs_a_namespace(tmp_path: Path) -> None:
     options = argparse.Namespace(lease_namespace=None)
 
     with pytest.raises(SettingsError) as caught:
-        watch._namespace(options, file)  # noqa: SLF001
+        watch._find_lease_namespace(options, file)  # noqa: SLF001
     file.write_text("ops\n")
 
     assert says(caught.value, "--lease-namespace")
-    assert watch._namespace(options, file) == "ops"  # noqa: SLF001
+    assert watch._find_lease_namespace(options, file) == "ops"  # noqa: SLF001
 
 
 @pytest.mark.usefixtures("api")
@@ -212,7 +212,7 @@ def test_invalid_settings_end_the_watcher_with_their_exit_code(
     ],
 )
 def test_the_address_is_a_host_and_a_port(value: str, address: tuple[str, int] | None) -> None:
-    assert watch._address(value) == address  # noqa: SLF001
+    assert watch._parse_address(value) == address  # noqa: SLF001
 
 
 @pytest.mark.parametrize("value", ["8080x", "host:", "host:99999", "host"])
@@ -225,9 +225,9 @@ def test_an_invalid_address_is_an_error(value: str, capsys: pytest.CaptureFixtur
 
 def test_a_run_gets_the_arguments_of_the_watcher() -> None:
     words = ["watch", "--config", "a=1", "--config", "b=2", "--log-format", "json", "--quiet"]
-    options = main.parser(words).parse_args(words)
+    options = main.build_parser(words).parse_args(words)
 
-    assert watch._arguments(options, "prod", {}) == [  # noqa: SLF001
+    assert watch._build_run_arguments(options, "prod", {}) == [  # noqa: SLF001
         *(
             "up",
             "--stack",
@@ -255,10 +255,12 @@ def test_a_run_gets_the_arguments_of_the_watcher() -> None:
 )
 def test_a_watcher_in_a_pod_publishes_beside_its_register(flags, in_pod, register, publishes):
     words = ["watch", "--config", "a=1", *flags]
-    options = main.parser(words).parse_args(words)
-    config = stack_config.of("prod", Settings(register_namespace=register))
+    options = main.build_parser(words).parse_args(words)
+    config = stack_config.build("prod", Settings(register_namespace=register))
 
-    command = watch._publish_command(options, "prod", config, {"KUBERNETES_SERVICE_HOST": in_pod})  # noqa: SLF001
+    command = watch._build_publish_command(
+        options, "prod", config, {"KUBERNETES_SERVICE_HOST": in_pod}
+    )  # noqa: SLF001
 
     expected = ["status", "--stack", "prod", "--publish", "--quiet", "--config", "a=1"]
     expected += ["--log-format", "text"]
@@ -267,9 +269,9 @@ def test_a_watcher_in_a_pod_publishes_beside_its_register(flags, in_pod, registe
 
 def test_the_page_gets_the_settings_of_the_watcher(tmp_path: Path) -> None:
     words = ["watch", "--config", "a=1", "--log-format", "json", "--page"]
-    options = main.parser(words).parse_args(words)
+    options = main.build_parser(words).parse_args(words)
 
-    assert watch._page_command(options, "prod", tmp_path / "new")[1:] == [  # noqa: SLF001
+    assert watch._build_page_command(options, "prod", tmp_path / "new")[1:] == [  # noqa: SLF001
         *("-m", "pic", "page", "--stack", "prod", "--last", "10", "--out", str(tmp_path / "new")),
         *("--quiet", "--quick", "--config", "a=1", "--log-format", "json"),
     ]
@@ -307,9 +309,9 @@ def test_the_watcher_serves_the_page_if_asked(tmp_path: Path) -> None:
 def test_runs_steal_locks_only_if_the_watcher_is_elected(
     words: list[str], environment: dict[str, str], *, steals: bool
 ) -> None:
-    options = main.parser(["watch", *words]).parse_args(["watch", *words])
+    options = main.build_parser(["watch", *words]).parse_args(["watch", *words])
 
-    arguments = watch._arguments(options, "prod", environment)  # noqa: SLF001
+    arguments = watch._build_run_arguments(options, "prod", environment)  # noqa: SLF001
 
     steal = ["--steal-locks"] if steals else []
     flags = ["--allow-held", "--log-only", "--log-format", "text", *steal]
@@ -318,14 +320,16 @@ def test_runs_steal_locks_only_if_the_watcher_is_elected(
 
 @pytest.mark.usefixtures("api")
 def test_a_deleted_stack_file_changes_nothing(tmp_path: Path) -> None:
-    options = main.parser(["watch", "--stack", "prod"]).parse_args(["watch", "--stack", "prod"])
-    current = common.deployable(options, {})
+    options = main.build_parser(["watch", "--stack", "prod"]).parse_args(
+        ["watch", "--stack", "prod"]
+    )
+    current = common.load_deployable_stack(options, {})
     changed = watch._SettingsCheck(options, {}, current)  # noqa: SLF001
     file = StackFile(tmp_path, "prod")
     untouched = changed()
-    file.merge({"events": True})
+    file.write_settings({"events": True})
     same_settings = changed()
-    file.merge({"events": False})
+    file.write_settings({"events": False})
     other_settings = changed()
     file.path.unlink()
 

@@ -12,7 +12,7 @@ from pic.cluster.status import StatusReport, StatusRow
 from pic.core.remedies import Deploy
 from pic.model.knowledge import Knowledge
 from pic.model.notices import Stop
-from pic.model.problems import ReadyState, not_in_force
+from pic.model.problems import ReadyState, make_not_in_force
 from pic.report.plans.text import View
 from pic.run.status_checks.records import RecordRow
 
@@ -24,7 +24,7 @@ def test_problems_ages_and_records_are_published(age):
     row = StatusRow(
         "a.org", "red", "a", ReadyState.READY, knowledge={"paths": Knowledge(at=NOW)}, age=age
     )
-    row = row.having(not_in_force("it lacks the login").cured_by(Deploy()))
+    row = row.with_problems(make_not_in_force("it lacks the login").with_remedy(Deploy()))
     record = RecordRow("a.org", "A", ("red",), ("192.0.2.1",), "192.0.2.1")
     shown = Shown(StatusReport((row,)), records=(record,))
 
@@ -51,7 +51,7 @@ def test_the_general_caveat_of_an_earlier_release_marks_each_row(is_quick):
     [read] = document.load(content).shown.report.rows
 
     assert read.is_remembered == is_quick
-    assert read.having(not_in_force("open")).message == "off; open"
+    assert read.with_problems(make_not_in_force("open")).message == "off; open"
 
 
 @pytest.mark.parametrize("is_direct", [True, False])
@@ -61,14 +61,14 @@ def test_a_published_status_says_that_an_operators_access_was_not_checked(is_dir
 
     read = document.load(document.dump(document.Status("prod", NOW, NOW, shown))).shown
 
-    assert ("not checked" in read.as_text("", View())) != is_direct
+    assert ("not checked" in read.format_text("", View())) != is_direct
 
 
 def test_the_notice_that_a_problem_repeats_is_not_published():
-    problem = not_in_force("it lacks the login")
+    problem = make_not_in_force("it lacks the login")
 
     def stored(problem):
-        row = StatusRow("a.org", "red", "a", ReadyState.READY).having(problem)
+        row = StatusRow("a.org", "red", "a", ReadyState.READY).with_problems(problem)
         return document.dump(document.Status("prod", NOW, NOW, Shown(StatusReport((row,)))))
 
     assert stored(replace(problem, repeats=Stop("Held", "it waits"))) == stored(problem)

@@ -45,7 +45,7 @@ class Cluster:
         url = self.publisher.server.url
         api = {"targets": "pangolin-api", "pangolinUrl": url, "pangolinOrg": "home"}
         settings = {"clusterId": CLUSTER, "defaultTunnel": "home", **REMEMBERING, **api}
-        StackFile(self.publisher.folder, name).merge(settings)
+        StackFile(self.publisher.folder, name).write_settings(settings)
 
     def hold(self):
         self.publisher.ingresses(ingress("web", HOST), ingress("shop", SHOP, namespace="team"))
@@ -61,7 +61,7 @@ class Cluster:
         return self.in_project("status", "--publish", *flags, **variables)
 
     def presence(self, stack="prod"):
-        config = stack_config.of(stack, Settings(register_namespace="pic"))
+        config = stack_config.build(stack, Settings(register_namespace="pic"))
         return Presence(self._transport, config, lambda *_: None)
 
     def wait(self, seconds):
@@ -85,10 +85,10 @@ class Cluster:
 
     @property
     def content(self):
-        return mailbox.published(self._transport, "pic")["prod"]
+        return mailbox.read_published_statuses(self._transport, "pic")["prod"]
 
     def rewrite(self, change):
-        mailbox.Mailbox(self._transport, "pic", "prod").publish(change(self.content))
+        mailbox.Mailbox(self._transport, "pic", "prod").publish_status(change(self.content))
 
     @property
     def _transport(self):

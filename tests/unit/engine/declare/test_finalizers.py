@@ -11,7 +11,7 @@ from pic.engine.declare import finalizers
 from pic.engine.declare.hooks import Hooks
 from pic.model.names import STACK_LABEL
 from pic.planning.ownership.memory import Ownership
-from pic.snapshot.pangolin import live_resource
+from pic.snapshot.pangolin import parse_live_resource
 from pic.targets.base.hooks import HookContext
 from tests.support import engine
 from tests.support.hooks import OBJECT_PATH, STACK, hook_args, inputs
@@ -27,7 +27,7 @@ def body(stack=STACK, uid="old", **metadata):
 
 
 GOING = body(deletionTimestamp="2026-01-01T00:00:00Z", finalizers=[FINALIZER])
-OLD = live_resource(body())
+OLD = parse_live_resource(body())
 
 
 class Cluster:
@@ -54,7 +54,7 @@ def create_successor(cluster, replaced=OLD):
 
     async def program():
         hooks, moves = Hooks(), {("team", "pic-web"): replaced} if replaced else {}
-        hooks.bind(HookContext(cluster, Ownership(STACK), events=False, replaced=moves))
+        hooks.set_context(HookContext(cluster, Ownership(STACK), events=False, replaced=moves))
         await hooks.callbacks["pic:before-create"](hook_args(new_inputs=inputs(namespace="team")))
 
     return str(engine.run(program).error or "")
@@ -101,7 +101,7 @@ def test_the_wait_for_a_finalizer_ends_and_names_it(monkeypatch):
 
 def looks(cluster, count):
     queue = deque([OLD])
-    return [finalizers.look(cluster, queue) for _ in range(count)], len(queue)
+    return [finalizers.poll_deletions(cluster, queue) for _ in range(count)], len(queue)
 
 
 def test_an_object_is_named_once_at_the_second_look_that_finds_it_going():
@@ -122,7 +122,7 @@ def test_the_looks_go_on_by_themselves(monkeypatch):
 
     async def told():
         lines = asyncio.Queue()
-        finalizers.report(Cluster(body(), GOING), [OLD], lines.put_nowait)
+        finalizers.start_polling_deletions(Cluster(body(), GOING), [OLD], lines.put_nowait)
         return await asyncio.wait_for(lines.get(), 60)
 
     assert FINALIZER in asyncio.run(told())

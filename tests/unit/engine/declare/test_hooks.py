@@ -102,7 +102,7 @@ def bound_hooks(*, adopting: bool, events: bool) -> dict[str, bool]:
     live: dict[str, bool] = {}
 
     def program() -> None:
-        bindings = Hooks().binding(TOKEN, events=events)
+        bindings = Hooks().build_bindings(TOKEN, events=events)
         binding = bindings.adopting if adopting else bindings.usual
         for callbacks in (
             *(binding.after_create, binding.before_update, binding.after_update),
@@ -287,7 +287,7 @@ def test_26_a_namespace_that_is_being_deleted_gets_no_event() -> None:
 
     async def program() -> None:
         hooks = Hooks()
-        hooks.bind(HookContext(transport, Ownership(STACK), events=True, quiet=going))
+        hooks.set_context(HookContext(transport, Ownership(STACK), events=True, quiet=going))
         await delete(hooks)
 
     assert engine.run(program).error is None

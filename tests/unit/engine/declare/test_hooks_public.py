@@ -24,7 +24,7 @@ def call(hook: str, context: HookContext | None) -> str:
     async def program() -> None:
         hooks = Hooks()
         if context:
-            hooks.bind(context)
+            hooks.set_context(context)
         try:
             await hooks.callbacks[hook](hook_args(old_inputs=values, new_inputs=values))
         except RuntimeError as caught:

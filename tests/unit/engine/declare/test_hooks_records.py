@@ -21,7 +21,7 @@ def call_record_hook(hook: str, context: HookContext | None) -> Exception | None
     async def program() -> None:
         hooks = Hooks()
         if context:
-            hooks.bind(context)
+            hooks.set_context(context)
         try:
             await hooks.callbacks[hook](hook_args(old_inputs=values, new_inputs=values))
         except RuntimeError as caught:

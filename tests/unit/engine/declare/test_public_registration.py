@@ -27,7 +27,7 @@ def run(way, faults=NO_FAULTS, *, below=False):
         protected = pulumi.ResourceOptions(protect=True)
         parent = pulumi.ComponentResource("a:b:C", "c", None, protected) if below else None
         place = ResourcePlace(parent, "c/", version="1") if below else STACK
-        (batch,) = stack_resources.batched([DECLARED], Hooks(), place, events=True)
+        (batch,) = stack_resources.declare_providers([DECLARED], Hooks(), place, events=True)
         failed.update(await way.register(batch))
 
     return engine.run(program, faults=faults), failed

@@ -14,7 +14,7 @@ def registered(provider: Provider) -> dict[str, object]:
 
 
 def _declare(provider: Provider) -> None:
-    registration.provider_resource(provider)
+    registration.declare_provider(provider)
 
 
 def test_a_kubernetes_provider_gets_its_nested_settings_as_json() -> None:

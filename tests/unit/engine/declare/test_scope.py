@@ -8,7 +8,7 @@ import pytest
 
 from pic.backend import state as states
 from pic.engine.declare import scope, stack_outputs
-from pic.engine.outcome.events import Outcome, host_of
+from pic.engine.outcome.events import Outcome, parse_resource_name
 from pic.model.plan import Resource
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
@@ -32,7 +32,7 @@ def planning(*resources: Resource, **settings: Any) -> RunContext:
 def deployment(**outputs: object) -> dict[str, Any]:
     """Return what the engine has stored about BEFORE: the stack, its provider, and the hosts."""
     situation = planning(*BEFORE)
-    [declared] = scope.declarations(situation)
+    [declared] = scope.build_declarations(situation)
     stack = {"urn": f"{URN}{states.STACK_TYPE}::pic-prod", "type": states.STACK_TYPE}
     hosts = [
         {
@@ -44,7 +44,7 @@ def deployment(**outputs: object) -> dict[str, Any]:
         for it, plan in zip(declared.resources, situation.plan.resources, strict=True)
     ]
     resources = [
-        {**stack, "outputs": stack_outputs.of(situation) | outputs},
+        {**stack, "outputs": stack_outputs.build_outputs(situation) | outputs},
         provider("kubernetes", "cluster", clusterIdentifier=CLUSTER),
         *hosts,
     ]
@@ -52,13 +52,13 @@ def deployment(**outputs: object) -> dict[str, Any]:
 
 
 def engine_of(root: Path, stored: dict[str, Any], *outcomes: Outcome) -> FakeEngine:
-    state = states.read({"deployment": stored})
+    state = states.parse({"deployment": stored})
     return FakeEngine(root, state.outputs, state, *outcomes)
 
 
 def targets(situation: RunContext, stored: dict[str, Any], *refreshed: str) -> list[str] | None:
-    differing = scope.of(situation, states.read({"deployment": stored}), refreshed)
-    return None if differing is None else sorted(map(host_of, differing.urns))
+    differing = scope.compute_scope(situation, states.parse({"deployment": stored}), refreshed)
+    return None if differing is None else sorted(map(parse_resource_name, differing.urns))
 
 
 def test_the_engine_gets_what_is_created_changed_and_removed(tmp_path: Path) -> None:

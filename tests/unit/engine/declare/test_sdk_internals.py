@@ -18,14 +18,16 @@ def not_awaited(hooks, name_prefix): ...
 
 @pytest.fixture(autouse=True)
 def _undecided():
-    registration.chosen.cache_clear()
+    registration.choose_register_function.cache_clear()
     yield
-    registration.chosen.cache_clear()
+    registration.choose_register_function.cache_clear()
 
 
 def choices(switch):
     chosen = []
-    run = engine.run(lambda: chosen.extend(registration.chosen(switch) for _ in range(2)))
+    run = engine.run(
+        lambda: chosen.extend(registration.choose_register_function(switch) for _ in range(2))
+    )
     return set(chosen), run
 
 
@@ -39,20 +41,20 @@ def test_the_pinned_sdk_gets_the_fast_registration():
 def test_a_changed_function_is_named(monkeypatch, changed):
     monkeypatch.setattr(sdk, NAME, changed)
 
-    assert sdk_internals.differing() == [f"pulumi.runtime.resource.{NAME}"]
+    assert sdk_internals.find_changed_internals() == [f"pulumi.runtime.resource.{NAME}"]
 
 
 def test_a_further_option_is_no_difference(monkeypatch):
     monkeypatch.setattr(sdk, NAME, with_an_option)
 
-    assert sdk_internals.differing() == []
+    assert sdk_internals.find_changed_internals() == []
 
 
 @pytest.mark.parametrize("name", ["resource_pb2:RegisterResourceResponse", "gone:Request"])
 def test_a_missing_field_or_message_is_named(monkeypatch, name):
     monkeypatch.setitem(sdk_internals.MESSAGES, f"proto.{name}", ("gone",))
 
-    assert len(sdk_internals.differing()) == 1
+    assert len(sdk_internals.find_changed_internals()) == 1
 
 
 def test_a_run_says_once_that_it_is_slower(monkeypatch):

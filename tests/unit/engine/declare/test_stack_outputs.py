@@ -23,6 +23,6 @@ def test_a_change_counts_once_it_is_made(target, failed, expected):
     settings = Settings(cluster_id=CLUSTER, targets=(TargetName(target),))
     situation = make_situation(live, (wanted(A, sso=True), wanted(B), wanted(NEW)), settings)
 
-    hosts = stack_outputs.hosts(situation, failed)["hosts"]
+    hosts = stack_outputs.build_hosts_output(situation, failed)["hosts"]
 
     assert {host: it["access"] for host, it in hosts.items()} == expected

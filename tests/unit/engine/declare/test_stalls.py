@@ -33,7 +33,7 @@ def register():
     server.start()
     with grpc.insecure_channel(address, [("grpc.enable_http_proxy", 0)]) as channel:
         rpc = resource_pb2_grpc.ResourceMonitorStub(channel).RegisterResource
-        yield lambda name, patience: stalls.call(
+        yield lambda name, patience: stalls.send_registration(
             rpc, resource_pb2.RegisterResourceRequest(name=name), patience
         )
     monitor.ended.set()
@@ -57,7 +57,7 @@ def test_a_stall_of_the_sdk_is_reported_while_the_run_waits_on(monkeypatch):
     async def stalled():
         answer, warnings = asyncio.Future(), []
         monkeypatch.setattr(pulumi.log, "warn", lambda it: answer.set_result(warnings.append(it)))
-        await stalls.watch(answer, "forgotten", 0)
+        await stalls.wait_for_registration(answer, "forgotten", 0)
         return warnings
 
     assert says(asyncio.run(stalled()), "forgotten", "interrupt")

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from pic.core.errors import EngineError
-from pic.engine.drive.passes import declaring
-from pic.engine.drive.preview import preview
+from pic.engine.drive.passes import make_deployment_program
+from pic.engine.drive.preview import run_preview
 from tests.support import driving
 from tests.support.deployed import A, B, make_live, make_situation, make_state, urn, wanted
 from tests.support.fakes import FakeEngine
@@ -32,7 +32,7 @@ def test_pic_up_removes_the_taint_and_deploys(tmp_path):
 def test_a_preview_leaves_the_taint_and_skips_the_host(tmp_path):
     engine = FakeEngine(tmp_path, {}, STATE)
 
-    assert preview(engine, driving.whole_pass(SITUATION, STATE)).skipped == {A}
+    assert run_preview(engine, driving.whole_pass(SITUATION, STATE)).skipped == {A}
     assert engine.log == [("preview", {B: ""})]
 
 
@@ -40,7 +40,7 @@ def test_a_program_declares_nothing_and_names_the_remedy(tmp_path):
     engine = FakeEngine(tmp_path, {}, STATE)
 
     with pytest.raises(EngineError) as raised:
-        declaring(driving.whole_pass(SITUATION, STATE)).run(engine.up)
+        make_deployment_program(driving.whole_pass(SITUATION, STATE)).run(engine.up)
 
     assert says(raised.value, A, "pulumi state untaint")
     assert engine.log == [("up", {})]

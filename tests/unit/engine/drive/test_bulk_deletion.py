@@ -53,13 +53,13 @@ class Deleting(IdentityTransport):
 
 
 class Forgetting(FakeEngine):
-    def forget(self, urns: Collection[str]) -> None:
+    def forget_resources(self, urns: Collection[str]) -> None:
         resources = self.stored_state.resources.items()
         self.stored_state = StackState({host: it for host, it in resources if it.urn not in urns})
 
 
 class Locked(FakeEngine):
-    def forget(self, urns: Collection[str]) -> None:
+    def forget_resources(self, urns: Collection[str]) -> None:
         raise EngineError(f"cannot forget {len(urns)}")
 
 

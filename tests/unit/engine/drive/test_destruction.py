@@ -11,7 +11,7 @@ from pic.core.errors import PiholeError, RefusedError, SettingsError, TargetErro
 from pic.engine.drive import driver
 from pic.engine.outcome.events import Outcome
 from pic.model.plan import RECORD_TYPE, UnresponsiveTarget
-from pic.model.register import RecordEntry, bucket_of
+from pic.model.register import RecordEntry, choose_bucket
 from pic.run.run_context import RunContext
 from pic.settings.parse import TargetName
 from tests.support import engine as mocks
@@ -25,7 +25,7 @@ from tests.support.wording import says
 RECORD = StateRecord(f"urn::{RECORD_TYPE}::{A}/A", A, "10.0.0.1")
 HOSTS = make_state(wanted(A))
 BOTH = replace(HOSTS, records={f"{A}/A": RECORD})
-BUCKET = f"register-{bucket_of(A)}"
+BUCKET = f"register-{choose_bucket(A)}"
 WAY_OUT = "pic destroy --give-up pihole"
 
 
@@ -37,7 +37,7 @@ class Recording(FakeEngine):
         self.log.append((operation, *(it["name"] for it in declared)))
         return self.next_outcome()
 
-    def forget(self, urns: Collection[str]) -> None:
+    def forget_resources(self, urns: Collection[str]) -> None:
         self.log.append(("forget", *urns))
         self.stored_state = replace(self.stored_state, records={})
 
@@ -134,7 +134,9 @@ def test_nothing_is_forgotten_before_the_rest_is_acknowledged(tmp_path: Path) ->
 
     kind, message = error_of(lambda: driver.destroy(engine, situation, ignore, given_up=["pihole"]))
 
-    command = f"pic destroy --give-up pihole --acknowledge {driver.full_removal(situation).digest}"
+    command = (
+        f"pic destroy --give-up pihole --acknowledge {driver.plan_full_removal(situation).digest}"
+    )
     assert (kind, command in message, engine.log) == (RefusedError, True, [])
 
 

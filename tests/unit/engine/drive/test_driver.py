@@ -11,8 +11,8 @@ import pytest
 from pic.cluster.events import EVENTS_A_RUN
 from pic.cluster.pinned import Pinned
 from pic.engine.drive import driver
-from pic.engine.drive.engine import engine_for
-from pic.engine.drive.preview import preview
+from pic.engine.drive.engine import make_engine
+from pic.engine.drive.preview import run_preview
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.engine.prepare import repair
 from pic.model.names import BUCKET_TYPE
@@ -57,7 +57,8 @@ def test_the_conditions_do_not_depend_on_the_order_of_a_setting() -> None:
     two = Settings(namespaces=("a", "b"), ingress_classes=("x", "y"))
 
     conditions = [
-        fingerprint.conditions(unchanged_situation(A, settings=settings)) for settings in (one, two)
+        fingerprint.collect_conditions(unchanged_situation(A, settings=settings))
+        for settings in (one, two)
     ]
 
     assert conditions[0] == conditions[1]
@@ -213,7 +214,7 @@ def test_a_run_in_which_the_engine_would_do_more_than_the_plan_is_refused(tmp_pa
     engine = FakeEngine(
         tmp_path, outputs_of(situation, plugin="4.0"), make_state(wanted(A)), replacing(A)
     )
-    now = fingerprint.conditions(situation)["plugin"]
+    now = fingerprint.collect_conditions(situation)["plugin"]
     messages: list[str] = []
 
     error = refusal(lambda: driving.up(engine, situation, messages.append))
@@ -283,14 +284,14 @@ def test_a_preview_refuses_nothing_and_warns(tmp_path: Path) -> None:
     situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),), STRICT)
     engine = FakeEngine(tmp_path, {})
 
-    assert preview(engine, driving.whole_pass(situation)).outcome == DONE
+    assert run_preview(engine, driving.whole_pass(situation)).outcome == DONE
     assert engine.log == [("preview", {A: ""})]
 
 
 def test_a_removal_of_a_planned_object_is_unplanned() -> None:
     situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),))
 
-    assert repair.unplanned_removals(
+    assert repair.find_unplanned_removals(
         situation.snapshot, situation.plan, Outcome({"delete": [urn(A), urn(B)]})
     ) == (make_live(wanted(A)),)
 
@@ -320,7 +321,7 @@ def fake_cli(tmp_path: Path) -> dict[str, str]:
 def test_an_engine_works_in_the_current_folder_with_the_pinned_context(tmp_path: Path) -> None:
     environment = {**fake_cli(tmp_path), "KUBECONFIG": "/theirs", "HOME": "/home"}
 
-    engine = engine_for("prod", environment, PINNED)
+    engine = make_engine("prod", environment, PINNED)
 
     assert (engine.root, engine.stack) == (Path.cwd(), "prod")
     assert engine.command.command == str(tmp_path / "pulumi")
@@ -331,6 +332,6 @@ def test_an_engine_works_in_the_current_folder_with_the_pinned_context(tmp_path:
 def test_an_engine_steals_old_locks_of_other_hosts(tmp_path: Path) -> None:
     age = timedelta(minutes=7)
 
-    engine = engine_for("prod", fake_cli(tmp_path), PINNED, steal_after=age)
+    engine = make_engine("prod", fake_cli(tmp_path), PINNED, steal_after=age)
 
     assert engine.steal_after == age

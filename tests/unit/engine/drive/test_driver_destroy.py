@@ -18,7 +18,7 @@ def test_a_destroy_is_refused_until_it_is_acknowledged(tmp_path: Path) -> None:
 
     error = refusal(lambda: driver.destroy(engine, situation, ignore))
 
-    digest = driver.full_removal(situation).digest
+    digest = driver.plan_full_removal(situation).digest
     assert (error.digest, engine.log) == (digest, [])
     assert says(error, A, f"pic destroy --acknowledge {digest}")
 
@@ -28,7 +28,7 @@ def test_a_destroy_registers_only_the_hooks(tmp_path: Path) -> None:
     engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)))
 
     assert driver.destroy(engine, situation, messages.append) == DeployResult(
-        driver.full_removal(situation), DONE
+        driver.plan_full_removal(situation), DONE
     )
     assert engine.log == ["exclusive", "outputs", "state", ("up", {}), ("destroy", {}), "done"]
     assert messages == ["deleting"]
@@ -68,7 +68,7 @@ def test_a_destroy_whose_import_fails_deletes_nothing(tmp_path: Path) -> None:
     engine = FakeEngine(tmp_path, {}, StackState(), FAILED_OUTCOME)
 
     assert driver.destroy(engine, situation, ignore) == DeployResult(
-        driver.full_removal(situation), FAILED_OUTCOME
+        driver.plan_full_removal(situation), FAILED_OUTCOME
     )
     assert engine.log[3:] == [("up", {A: "prod/pic-a"}), "done"]
 
@@ -79,7 +79,7 @@ def test_a_destroy_on_another_cluster_deletes_nothing(tmp_path: Path) -> None:
     other = replace(situation, config=replace(situation.config, settings=settings))
     engine = FakeEngine(tmp_path, {})
 
-    error = refusal(lambda: passes.releasing(other).run(engine.destroy))
+    error = refusal(lambda: passes.make_deletion_program(other).run(engine.destroy))
 
     assert says(error, "cluster-1", "cluster-2", "pic:clusterId", "pic:context", "KUBECONFIG")
 

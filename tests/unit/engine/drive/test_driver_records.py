@@ -16,7 +16,7 @@ from pic.model.notices import Verdict
 from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Snapshot, UnresponsiveTarget
 from pic.planning import changes as comparing
 from pic.planning.dns.requests import MANAGED_HOSTS
-from pic.planning.ownership.memory import recall
+from pic.planning.ownership.memory import assemble_memory
 from pic.run import fingerprint
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
@@ -81,7 +81,9 @@ def make_situation(
             snapshot, unread={"pihole": UnresponsiveTarget("http://pi.hole", NO_ANSWER)}
         )
     plan = Plan(records=tuple(Record(host, IP, (WEB,)) for host in wanted))
-    changes = comparing.between(snapshot, plan, STACK, recall(snapshot, OURS, settings))
+    changes = comparing.compute_changes(
+        snapshot, plan, STACK, assemble_memory(snapshot, OURS, settings)
+    )
     return RunContext(
         StackConfig(settings, STACK, OURS, ()), AnnotatedCluster(), snapshot, plan, changes
     )
@@ -128,7 +130,9 @@ def unmarked(
     snapshot = Snapshot(CLUSTER, (Ingress("prod", "web", "uid-1", annotations=annotations),))
     snapshot = replace(snapshot, records=records)
     plan = build_plan(snapshot, settings, STACK, OURS)
-    changes = comparing.between(snapshot, plan, STACK, recall(snapshot, OURS, settings))
+    changes = comparing.compute_changes(
+        snapshot, plan, STACK, assemble_memory(snapshot, OURS, settings)
+    )
     return RunContext(
         StackConfig(settings, STACK, OURS, ()), AnnotatedCluster(), snapshot, plan, changes
     )
@@ -224,10 +228,10 @@ def test_24_the_guard_holds_the_records_of_an_earlier_version_in_the_state(
 def test_24_a_destroy_lists_the_records_of_an_earlier_version_and_imports_none() -> None:
     situation = unmarked(A, B, wanted=A, legacy=True)
 
-    removal = driver.full_removal(situation)
+    removal = driver.plan_full_removal(situation)
 
     assert [live.host for live in removal.records.removed] == [A, B]
-    assert repair.Untracked.of(removal, StackState(), SETTINGS).records == ()
+    assert repair.Untracked.from_changes(removal, StackState(), SETTINGS).records == ()
 
 
 def test_a_record_that_others_deleted_is_refreshed(tmp_path: Path) -> None:
@@ -242,7 +246,7 @@ def test_a_record_that_others_deleted_is_refreshed(tmp_path: Path) -> None:
 def moved_pihole(root: Path, *outcomes: Outcome) -> tuple[FakeEngine, RunContext]:
     """Return an engine whose last deployment declared the records in another Pi-hole."""
     situation = make_situation((), A)
-    former = {**fingerprint.conditions(situation), "piholeUrl": "http://former.hole"}
+    former = {**fingerprint.collect_conditions(situation), "piholeUrl": "http://former.hole"}
     outputs = {**outputs_of(situation), "deployed": former}
     return FakeEngine(root, outputs, make_state(A), Outcome(), *outcomes), situation
 
@@ -342,7 +346,7 @@ def test_a_destroy_that_failed_keeps_the_annotations(tmp_path: Path) -> None:
 
 
 def acknowledged(situation: RunContext) -> RunContext:
-    digest = driver.full_removal(situation).digest
+    digest = driver.plan_full_removal(situation).digest
     settings = replace(situation.settings, acknowledge=digest)
     return replace(situation, config=replace(situation.config, settings=settings))
 
@@ -356,5 +360,5 @@ def test_a_run_with_records_takes_many_steps_at_once(
 ) -> None:
     situation = make_situation(records, *wanted)
 
-    assert inline.declaring(driving.whole_pass(situation)).parallel == parallel
-    assert inline.releasing(situation).parallel == parallel
+    assert inline.make_deployment_program(driving.whole_pass(situation)).parallel == parallel
+    assert inline.make_deletion_program(situation).parallel == parallel

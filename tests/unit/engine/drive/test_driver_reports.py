@@ -4,7 +4,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.cluster.events import EVENTS_A_RUN
-from pic.engine.declare.hooks import EventShares, Hooks, event_shares
+from pic.engine.declare.hooks import EventShares, Hooks, compute_event_shares
 from pic.engine.drive import driver
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.model.ingress import Owner
@@ -88,7 +88,7 @@ def outcome_of(operation: str, host: str, warning: str) -> Outcome:
 def test_25_what_two_passes_say_counts_once() -> None:
     first, second = outcome_of("update", A, "take care"), outcome_of("update", A, "take care")
 
-    assert second.including(first) == Outcome(
+    assert second.merge_earlier(first) == Outcome(
         {"update": [urn(A)]}, frozenset({A}), ["take care"], [urn(C)], {urn(C): ["update failed"]}
     )
 
@@ -96,7 +96,7 @@ def test_25_what_two_passes_say_counts_once() -> None:
 def test_25_the_failures_of_two_passes_are_in_the_result_and_neither_pass_changes() -> None:
     first, second = outcome_of("create", A, "one"), outcome_of("update", A, "two")
 
-    assert second.including(first) == Outcome(
+    assert second.merge_earlier(first) == Outcome(
         {"create": [urn(A)], "update": [urn(A)]},
         frozenset({A}),
         ["one", "two"],
@@ -121,15 +121,15 @@ MANY = tuple(wanted(f"h{number}.example.com", "noisy") for number in range(EVENT
 def test_21_changes_that_fit_are_events_in_every_namespace() -> None:
     update = Update(wanted(B), make_live(wanted(B)), ())
 
-    assert event_shares(changes_of(created=MANY[2:], updated=(update,)), {}, frozenset({A})) == (
-        EventShares()
-    )
+    assert compute_event_shares(
+        changes_of(created=MANY[2:], updated=(update,)), {}, frozenset({A})
+    ) == (EventShares())
 
 
 def test_21_a_namespace_with_more_changes_than_its_share_leaves_others_their_events() -> None:
     changes = changes_of(created=MANY, removed=(make_live(wanted(A)),))
 
-    shared = event_shares(changes, {}, frozenset())
+    shared = compute_event_shares(changes, {}, frozenset())
 
     names = frozenset(resource.host for resource in MANY)
     assert shared == EventShares(frozenset({"noisy"}), names, EVENTS_A_RUN)
@@ -139,7 +139,7 @@ def test_21_a_namespace_with_more_changes_than_its_share_leaves_others_their_eve
 def test_21_a_host_that_moves_counts_in_both_of_its_namespaces() -> None:
     changes = changes_of(created=MANY[1:], moved=(moved(A),))
 
-    assert event_shares(changes, {}, frozenset()).quiet == {"noisy"}
+    assert compute_event_shares(changes, {}, frozenset()).quiet == {"noisy"}
 
 
 def test_21_records_count_in_the_namespaces_of_their_ingresses() -> None:
@@ -152,7 +152,7 @@ def test_21_records_count_in_the_namespaces_of_their_ingresses() -> None:
     changes = changes_of()
     changes = replace(changes, records=RecordChanges(0, 0, records, (update,), removed))
 
-    shared = event_shares(changes, owners, frozenset())
+    shared = compute_event_shares(changes, owners, frozenset())
 
     assert (set(shared.quiet), shared.count) == ({"noisy"}, EVENTS_A_RUN + 2)
     assert f"{A}/A" not in shared.silent
@@ -162,7 +162,9 @@ def test_21_records_count_in_the_namespaces_of_their_ingresses() -> None:
 def test_21_a_large_import_binds_no_hooks_for_what_does_not_change() -> None:
     hosts = frozenset(f"live{number}.example.com" for number in range(EVENTS_A_RUN + 1))
 
-    assert event_shares(changes_of(created=MANY[:1]), {}, hosts) == EventShares(silent=hosts)
+    assert compute_event_shares(changes_of(created=MANY[:1]), {}, hosts) == EventShares(
+        silent=hosts
+    )
 
 
 def test_21_a_message_names_the_first_of_many_namespaces() -> None:
@@ -177,7 +179,7 @@ def test_21_a_quiet_namespace_posts_no_events() -> None:
 
     async def program() -> None:
         hooks = Hooks()
-        hooks.bind(context)
+        hooks.set_context(context)
         await hooks.callbacks["pic:after-delete"](hook_args(old_inputs=inputs(namespace="noisy")))
         await hooks.callbacks["pic:after-delete"](hook_args(old_inputs=inputs()))
 

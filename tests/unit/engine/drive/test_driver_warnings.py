@@ -52,7 +52,7 @@ def warned(
 def test_a_new_warning_alone_is_posted_and_stored_in_the_outputs(tmp_path: Path) -> None:
     api = EventRecorder()
     before, after = warned(api, "one"), warned(api, "one", "two")
-    outputs = {**outputs_of(before), "told": event_texts.digests(before.warnings)}
+    outputs = {**outputs_of(before), "told": event_texts.list_digests(before.warnings)}
     engine = FakeEngine(tmp_path, outputs, make_state(wanted(A)))
 
     driving.up(engine, after, ignore)
@@ -64,7 +64,7 @@ def test_a_new_warning_alone_is_posted_and_stored_in_the_outputs(tmp_path: Path)
 def test_reported_warnings_need_no_engine(tmp_path: Path) -> None:
     situation = warned(EventRecorder(), "one", "two")
     engine = FakeEngine(
-        tmp_path, {**outputs_of(situation), "told": event_texts.digests(situation.warnings)}
+        tmp_path, {**outputs_of(situation), "told": event_texts.list_digests(situation.warnings)}
     )
 
     driving.up(engine, situation, ignore)
@@ -86,6 +86,6 @@ def test_hooks_without_a_context_post_nothing() -> None:
     unposted: list[int] = []
 
     async def program() -> None:
-        unposted.append(await Hooks().warn(warned(EventRecorder(), "one").warnings, ""))
+        unposted.append(await Hooks().post_warnings(warned(EventRecorder(), "one").warnings, ""))
 
     assert (mocks.run(program).error, unposted) == (None, [1])

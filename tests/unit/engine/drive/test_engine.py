@@ -56,17 +56,17 @@ def exporting(digest: str) -> CliAnswer:
 def test_the_outputs_of_a_stack_are_read_in_the_folder_of_the_project() -> None:
     cli = FakeCli(exporting("abc"), CliAnswer(""))
 
-    assert make_engine(cli).outputs() == {"digest": "abc"}
+    assert make_engine(cli).read_outputs() == {"digest": "abc"}
     assert cli.command_lines == ["stack export --stack prod"]
     assert (cli.folder, cli.environment) == ("/project", ENVIRONMENT)
-    assert make_engine(cli).outputs() == {}
+    assert make_engine(cli).read_outputs() == {}
 
 
 def test_what_is_forgotten_leaves_the_state_and_no_file() -> None:
     export = {"deployment": {"resources": [{"urn": "a"}, {"urn": "b"}]}}
     cli = FakeCli(CliAnswer(json.dumps(export)), CliAnswer())
 
-    make_engine(cli).forget(["a"])
+    make_engine(cli).forget_resources(["a"])
 
     exported, importing = cli.command_lines
     words = importing.split()
@@ -81,14 +81,14 @@ def test_prefetched_outputs_are_used_once() -> None:
 
     engine.prefetch_outputs()
 
-    assert (engine.outputs(), engine.outputs()) == ({"digest": "abc"}, {"digest": "def"})
+    assert (engine.read_outputs(), engine.read_outputs()) == ({"digest": "abc"}, {"digest": "def"})
 
 
 def test_a_missing_stack_has_no_outputs_and_an_empty_state() -> None:
     cli = FakeCli(CliAnswer(err=NO_STACK, code=6), CliAnswer(err=NO_STACK, code=6))
 
-    assert make_engine(cli).outputs() is None
-    assert make_engine(cli).state() == StackState()
+    assert make_engine(cli).read_outputs() is None
+    assert make_engine(cli).read_state() == StackState()
     assert cli.command_lines[1] == "stack export --stack prod"
 
 
@@ -103,9 +103,9 @@ def test_a_missing_stack_has_no_outputs_and_an_empty_state() -> None:
     ids=["stderr", "stdout", "no JSON", "no map"],
 )
 def test_a_backend_that_cannot_be_read_is_an_error(answer: CliAnswer, facts: list[str]) -> None:
-    kind, message = error_of(make_engine(FakeCli(answer)).outputs)
+    kind, message = error_of(make_engine(FakeCli(answer)).read_outputs)
 
-    assert error_of(make_engine(FakeCli(answer)).state) == (kind, message)
+    assert error_of(make_engine(FakeCli(answer)).read_state) == (kind, message)
     assert kind is EngineError
     assert says(message, *facts, varying={r"Expecting .*\(char 1\)": "<json>"})
 
@@ -115,13 +115,13 @@ def test_the_state_is_read_from_the_export_of_the_stack() -> None:
     resource = {"urn": state_entry.urn, "type": TYPE, "id": "prod/pic-a"}
     export = {"deployment": {"resources": [{**resource, "inputs": state_entry.inputs}]}}
 
-    assert make_engine(FakeCli(CliAnswer(json.dumps(export)))).state() == StackState(
+    assert make_engine(FakeCli(CliAnswer(json.dumps(export)))).read_state() == StackState(
         {A: state_entry}
     )
 
 
 def test_a_state_of_another_shape_is_an_error() -> None:
-    kind, message = error_of(make_engine(FakeCli(CliAnswer('{"deployment": 7}'))).state)
+    kind, message = error_of(make_engine(FakeCli(CliAnswer('{"deployment": 7}'))).read_state)
 
     assert kind is EngineError
     assert says(message, "prod", "deployment")
@@ -205,11 +205,11 @@ def test_12_an_operation_gets_a_kubeconfig_with_the_pinned_context_alone() -> No
     engine = make_engine(cli, {"KUBECONFIG": "/config"})
     engine.kubeconfig = pinned
 
-    engine.state()
+    engine.read_state()
     engine.up(empty_program)
     engine.refresh([urn(A)])
 
-    assert [text for _, text in cli.kubeconfigs] == [pinned.as_text({"former"})] * 2
+    assert [text for _, text in cli.kubeconfigs] == [pinned.format_kubeconfig({"former"})] * 2
     assert not any(path.parent.exists() for path, _ in cli.kubeconfigs)
 
 

@@ -62,7 +62,7 @@ def runtime(tmp_path: Path) -> Path:
 
 def record_ended(tmp_path: Path, url: str, day: str) -> Path:
     """Write a record of a process that has ended: it may have made a lock on a day."""
-    machine = processes.this_machine()
+    machine = processes.identify_machine()
     assert machine is not None
     moment = datetime.fromisoformat(f"{day}T00:00:00Z").timestamp()
     fields = {
@@ -76,7 +76,9 @@ def record_ended(tmp_path: Path, url: str, day: str) -> Path:
     }
     folder = private_folder.prepare(tmp_path / "pic")
     (folder / "runs").mkdir(exist_ok=True)
-    (folder / "runs" / f"{stores.stack_key(url, 'prod')}-a.json").write_text(json.dumps(fields))
+    (folder / "runs" / f"{stores.make_stack_key(url, 'prod')}-a.json").write_text(
+        json.dumps(fields)
+    )
     return folder
 
 
@@ -103,7 +105,7 @@ def test_a_lock_of_a_live_or_unknown_run_is_an_error(runtime: Path) -> None:
 def test_only_a_lock_whose_run_pic_sees_is_called_live(tmp_path: Path) -> None:
     runtime = record_ended(tmp_path, ELSEWHERE, "2100-01-01")
     (path,) = (runtime / "runs").iterdir()
-    alive = {"pid": os.getpid(), "start": processes.start_of(os.getpid())}
+    alive = {"pid": os.getpid(), "start": processes.read_start_ticks(os.getpid())}
     path.write_text(json.dumps(json.loads(path.read_text()) | alive))
     cli = FakeCli(locked((HERE, os.getpid())))
 
@@ -207,7 +209,10 @@ def test_an_interrupted_run_is_reported_as_interrupted_however_the_engine_ended(
 
     errors = [
         error_of(action)
-        for action in (lambda: make_engine(cli).up(empty_program), *[make_engine(cli).outputs] * 2)
+        for action in (
+            lambda: make_engine(cli).up(empty_program),
+            *[make_engine(cli).read_outputs] * 2,
+        )
     ]
 
     [(kind, message)] = set(errors)
@@ -231,13 +236,13 @@ def locking_engine(folder: Path, environment: Mapping[str, str] | None = None) -
 
 def test_only_one_of_two_runs_on_one_host_gets_the_stack(tmp_path: Path) -> None:
     ours = locking_engine(tmp_path)
-    with ours.exclusive():
+    with ours.hold_local_lock():
         [file] = (tmp_path / "pic").iterdir()
         assert file.read_text() == f"{os.getpid()}\n"
         assert file.stat().st_mode & 0o777 == 0o600
     assert says(refused_by_another(ours, file, "4711"), 4711, "prod")
     assert says(refused_by_another(ours, file, ""), "prod")
-    with ours.exclusive():
+    with ours.hold_local_lock():
         assert file.read_text() == f"{os.getpid()}\n"
 
 
@@ -247,7 +252,7 @@ def refused_by_another(ours: Engine, file: Path, pid: str) -> str:
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
         assert process.stdout
         process.stdout.readline()
-        kind, message = error_of(ours.exclusive().__enter__)
+        kind, message = error_of(ours.hold_local_lock().__enter__)
         process.communicate()
     assert kind is LockedError
     return message
@@ -260,8 +265,8 @@ def test_11_two_checkouts_of_one_stack_have_one_lock(tmp_path: Path) -> None:
     one = locking_engine(tmp_path, {"PULUMI_BACKEND_URL": url})
     other = replace(locking_engine(tmp_path), root=tmp_path, stack="organization/pic/prod")
 
-    with one.exclusive():
-        assert error_of(other.exclusive().__enter__)[0] is LockedError
+    with one.hold_local_lock():
+        assert error_of(other.hold_local_lock().__enter__)[0] is LockedError
 
 
 def test_other_stacks_and_backends_can_be_deployed_at_the_same_time(tmp_path: Path) -> None:
@@ -270,5 +275,9 @@ def test_other_stacks_and_backends_can_be_deployed_at_the_same_time(tmp_path: Pa
         locking_engine(tmp_path, {"PULUMI_BACKEND_URL": "file:///elsewhere"}),
     ]
 
-    with locking_engine(tmp_path).exclusive(), others[0].exclusive(), others[1].exclusive():
+    with (
+        locking_engine(tmp_path).hold_local_lock(),
+        others[0].hold_local_lock(),
+        others[1].hold_local_lock(),
+    ):
         assert len(list((tmp_path / "pic").iterdir())) == 3

@@ -51,7 +51,7 @@ NOT_NEEDED = {
 def test_up_starts_without_what_only_some_runs_need() -> None:
     code = (
         "import sys, pic.cli.main, pic.engine.drive.driver;"
-        " pic.cli.main.parser(['up']); print(*sys.modules)"
+        " pic.cli.main.build_parser(['up']); print(*sys.modules)"
     )
 
     loaded = set(subprocess.check_output([sys.executable, "-c", code], text=True).split())

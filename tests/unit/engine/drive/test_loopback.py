@@ -19,4 +19,6 @@ PROXY = "http://proxy.example:3128"
     ],
 )
 def test_only_grpc_gets_an_exemption_and_only_if_it_needs_one(environment, exempt) -> None:
-    assert loopback.exemption(environment) == ({"no_grpc_proxy": exempt} if exempt else {})
+    assert loopback.build_proxy_exemption(environment) == (
+        {"no_grpc_proxy": exempt} if exempt else {}
+    )

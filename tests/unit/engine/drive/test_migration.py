@@ -31,7 +31,7 @@ class Forgetful(FakeEngine):
         super().__init__(root, {})
         self.forgotten: list[str] = []
 
-    def forget(self, urns: Any) -> None:
+    def forget_resources(self, urns: Any) -> None:
         self.forgotten += urns
 
 
@@ -52,7 +52,7 @@ def test_the_engine_forgets_the_objects_of_an_operator_that_does_not_run(
 ) -> None:
     engine, told = Forgetful(tmp_path), list[str]()
 
-    left = migration.released(engine, situation(answer), STATE, told.append)
+    left = migration.forget_operator_resources(engine, situation(answer), STATE, told.append)
 
     assert sorted(engine.forgotten) == sorted(it.urn for it in STATE.resources.values())
     assert left is engine.stored_state
@@ -75,7 +75,7 @@ def test_nothing_is_forgotten_while_the_operator_may_run(
     engine = Forgetful(tmp_path)
 
     with pytest.raises(RefusedError) as caught:
-        migration.released(engine, situation(answer), STATE, print)
+        migration.forget_operator_resources(engine, situation(answer), STATE, print)
 
     assert says(caught.value, fact)
     assert engine.forgotten == []
@@ -83,7 +83,9 @@ def test_nothing_is_forgotten_while_the_operator_may_run(
 
 def test_an_api_server_that_does_not_answer_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(ClusterError) as caught:
-        migration.released(Forgetful(tmp_path), situation(StatusError(500, "no")), STATE, print)
+        migration.forget_operator_resources(
+            Forgetful(tmp_path), situation(StatusError(500, "no")), STATE, print
+        )
 
     assert says(caught.value, "Deployments")
 
@@ -94,7 +96,7 @@ def test_nothing_is_forgotten_if_pangolin_does_not_answer(tmp_path: Path) -> Non
     made = replace(made, snapshot=replace(made.snapshot, unread={"pangolin-api": silent}))
 
     with pytest.raises(PangolinError, match="no answer"):
-        migration.released(engine, made, STATE, print)
+        migration.forget_operator_resources(engine, made, STATE, print)
 
     assert engine.forgotten == []
 
@@ -103,8 +105,10 @@ def test_without_objects_or_a_migration_the_state_stays(tmp_path: Path) -> None:
     engine, empty = Forgetful(tmp_path), make_state()
     alone = situation(AssertionError(), replace(BOTH, targets=(TargetName.PANGOLIN_API,)))
 
-    assert migration.released(engine, alone, STATE, print) is STATE
-    assert migration.released(engine, situation({"items": []}), empty, print) is empty
+    assert migration.forget_operator_resources(engine, alone, STATE, print) is STATE
+    assert (
+        migration.forget_operator_resources(engine, situation({"items": []}), empty, print) is empty
+    )
     migration.refuse(alone.settings)
     with pytest.raises(RefusedError) as caught:
         migration.refuse(BOTH)
@@ -115,7 +119,7 @@ def test_an_export_loses_only_what_is_named() -> None:
     resources = [{"urn": "a", "type": "t"}, {"urn": "b", "type": "t"}]
     exported = {"version": 3, "deployment": {"manifest": {}, "resources": resources}}
 
-    assert state.without(exported, ["a"]) == {
+    assert state.without_resources(exported, ["a"]) == {
         "version": 3,
         "deployment": {"manifest": {}, "resources": resources[1:]},
     }

@@ -3,7 +3,7 @@
 import pytest
 
 from pic.core.errors import EngineError
-from pic.engine.drive.preview import ATTEMPTS_WITH_NEW_HOSTS, preview
+from pic.engine.drive.preview import ATTEMPTS_WITH_NEW_HOSTS, run_preview
 from pic.engine.outcome.events import Outcome
 from tests.support.deployed import URN, A, B, C, make_situation, make_state, urn, wanted
 from tests.support.driving import whole_pass
@@ -26,10 +26,10 @@ def test_a_removal_behind_a_failure_is_found_and_the_failed_host_is_not_removed(
     rest = Outcome({"delete": [urn(A)], "replace": [urn(B)]})
     engine = FakeEngine(tmp_path, {}, None, rejecting("update", urn(A)), rest)
 
-    outcome = preview(engine, deployed(A, B)).outcome
+    outcome = run_preview(engine, deployed(A, B)).outcome
 
     assert declared(engine) == [[A, B], [B]]
-    assert outcome.hosts("delete", "replace") == (B,)
+    assert outcome.list_hosts("delete", "replace") == (B,)
     assert [(it.host, it.message) for it in outcome.failures] == [(A, "denied")]
 
 
@@ -37,7 +37,7 @@ def test_a_removal_behind_a_failure_is_found_and_the_failed_host_is_not_removed(
 def test_a_removal_that_fails_is_still_a_removal(tmp_path, operation):
     engine = FakeEngine(tmp_path, {}, None, rejecting(operation, urn(A)), Outcome())
 
-    assert preview(engine, deployed(A, B)).outcome.hosts(operation) == (A,)
+    assert run_preview(engine, deployed(A, B)).outcome.list_hosts(operation) == (A,)
 
 
 def test_a_failure_that_cannot_be_left_out_gives_no_answer(tmp_path):
@@ -45,7 +45,7 @@ def test_a_failure_that_cannot_be_left_out_gives_no_answer(tmp_path):
     engine = FakeEngine(tmp_path, {}, None, failure, failure)
 
     with pytest.raises(EngineError, match="denied"):
-        preview(engine, deployed(A), [urn(A)])
+        run_preview(engine, deployed(A), [urn(A)])
 
 
 def test_many_rejected_new_hosts_take_few_attempts(tmp_path):
@@ -54,7 +54,7 @@ def test_many_rejected_new_hosts_take_few_attempts(tmp_path):
     failures = [rejecting("create", urn(host)) for host in new[:ATTEMPTS_WITH_NEW_HOSTS]]
     engine = FakeEngine(tmp_path, {}, None, *failures)
 
-    answer = preview(engine, whole_pass(situation, make_state(wanted(A))))
+    answer = run_preview(engine, whole_pass(situation, make_state(wanted(A))))
 
     assert declared(engine)[ATTEMPTS_WITH_NEW_HOSTS:] == [[A]]
     assert answer.skipped == set(new)
@@ -68,7 +68,7 @@ def test_only_stale_hosts_are_refreshed_and_one_of_them_fails_alone(tmp_path):
     )
     engine = FakeEngine(tmp_path, {}, None, *answers)
 
-    outcome = preview(engine, deployed(A, B, C), [urn(A), urn(B)]).outcome
+    outcome = run_preview(engine, deployed(A, B, C), [urn(A), urn(B)]).outcome
 
     assert [it[1:] for it in engine.log if it[0] == "refreshed targets"] == [(A, B), (B,)]
     assert declared(engine) == [[A, B], [B], [C]]

@@ -15,7 +15,7 @@ HOLDER = """
 import sys, time
 from pathlib import Path
 from pic.engine.drive import private_kubeconfig
-with private_kubeconfig.written("text", Path(sys.argv[1])) as path:
+with private_kubeconfig.write_temporary_file("text", Path(sys.argv[1])) as path:
     print(path, flush=True)
     time.sleep(60)
 """
@@ -26,7 +26,7 @@ def mode(path: Path) -> int:
 
 
 def test_only_its_owner_may_read_it(tmp_path: Path) -> None:
-    with private_kubeconfig.written("text", tmp_path) as path:
+    with private_kubeconfig.write_temporary_file("text", tmp_path) as path:
         assert (path.read_text(), mode(path), mode(path.parent)) == ("text", 0o600, 0o700)
         assert path.parent.parent == tmp_path
 
@@ -34,7 +34,10 @@ def test_only_its_owner_may_read_it(tmp_path: Path) -> None:
 
 
 def test_it_goes_with_a_run_that_fails(tmp_path: Path) -> None:
-    with pytest.raises(KeyboardInterrupt), private_kubeconfig.written("text", tmp_path):
+    with (
+        pytest.raises(KeyboardInterrupt),
+        private_kubeconfig.write_temporary_file("text", tmp_path),
+    ):
         raise KeyboardInterrupt
 
     assert list(tmp_path.iterdir()) == []
@@ -85,5 +88,5 @@ def test_a_folder_that_another_run_took_for_abandoned_is_made_again(
 
     monkeypatch.setattr(private_kubeconfig, "try_lock", lock_late)
 
-    with private_kubeconfig.written("text", tmp_path) as path:
+    with private_kubeconfig.write_temporary_file("text", tmp_path) as path:
         assert path.parent not in folders

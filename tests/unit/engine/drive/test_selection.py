@@ -31,7 +31,7 @@ def test_flags_variables_and_a_hidden_command_line_may_skip(words, environment, 
 @pytest.mark.parametrize("name", ["EXCLUDE", "TARGET", "TARGET_REPLACE", "PREVIEW_ONLY"])
 def test_a_variable_that_skips_steps_is_refused_by_name(name: str) -> None:
     with pytest.raises(SettingsError, match=rf"PULUMI_OPTION_{name}\b"):
-        selection.refuse({f"PULUMI_OPTION_{name}": "true"})
+        selection.refuse_skipping_variables({f"PULUMI_OPTION_{name}": "true"})
 
 
 @pytest.mark.parametrize(("failed", "outputs"), [((), {}), (("a.example.com",), {"digest": ""})])
@@ -42,7 +42,7 @@ def test_any_failure_withdraws_the_digest(failed, outputs) -> None:
         return frozenset(failed)
 
     loop = asyncio.new_event_loop()
-    loop.run_until_complete(stack_outputs.vouching(registering(), exported.update))
+    loop.run_until_complete(stack_outputs.clear_digest_on_failure(registering(), exported.update))
     loop.close()
 
     assert exported == outputs
@@ -59,7 +59,7 @@ def test_any_failure_withdraws_the_digest(failed, outputs) -> None:
     ],
 )
 def test_the_operation_is_the_first_word_that_is_no_value(words, operation):
-    assert selection.operation(words) == operation
+    assert selection.parse_operation(words) == operation
 
 
 @pytest.mark.parametrize(
@@ -81,4 +81,4 @@ def test_a_run_may_refresh_unless_its_command_line_shows_otherwise(words, enviro
 def test_a_project_can_ask_for_a_refresh(tmp_path, text, refreshes):
     (tmp_path / "Pulumi.yaml").write_text(f"name: infra\n{text}\n")
 
-    assert project_file.refreshes(tmp_path) is refreshes
+    assert project_file.asks_for_refresh(tmp_path) is refreshes

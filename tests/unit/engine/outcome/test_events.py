@@ -6,7 +6,7 @@ import pytest
 
 from pic.core import envelope
 from pic.core.errors import FailureClass, PicError, PiholeError, SettingsError
-from pic.engine.outcome.events import Failure, Outcome, counts_as_text
+from pic.engine.outcome.events import Failure, Outcome, describe_counts
 from pic.model.plan import RECORD_TYPE
 from tests.support.deployed import URN, urn
 from tests.support.events import event_line, failure_event, message_event, step_event, taken_events
@@ -44,8 +44,8 @@ def test_steps_are_grouped_by_operation_in_the_order_in_which_they_begin() -> No
         failed_urns=[urn(B)],
         running={urn(C): "create-replacement"},
     )
-    assert outcome.hosts("create", "create-replacement", "delete") == (A, B, C)
-    assert outcome.hosts("same") == ()
+    assert outcome.list_hosts("create", "create-replacement", "delete") == (A, B, C)
+    assert outcome.list_hosts("same") == ()
 
 
 @pytest.mark.parametrize(
@@ -85,7 +85,7 @@ def test_a_failed_resource_has_the_message_of_the_engine_without_colours() -> No
     silent, explained = outcome.failures
     assert (silent.host, explained) == (A, Failure(B, "it is wrong\nin two ways"))
     assert says(silent.message)
-    assert list(outcome.other_errors()) == ["elsewhere", "update failed"]
+    assert list(outcome.list_other_errors()) == ["elsewhere", "update failed"]
     assert outcome.warnings == ["take care"]
     assert outcome.changed == {"update": 1}
 
@@ -127,7 +127,7 @@ def test_a_failure_names_its_finalizer_and_not_the_hook() -> None:
         message_event("error", "timed out waiting for the condition", urn(A)),
         message_event("error", "timed out waiting for the condition", urn(B)),
         message_event("error", 'before hook "pic:before-create" failed: denied', urn(C)),
-    ).including(Outcome())
+    ).merge_earlier(Outcome())
 
     first, second, third = (it.message for it in outcome.failures)
     assert (f"x/y of {A} (finalizer keep)" in first, "keep" in second) == (True, False)
@@ -135,7 +135,11 @@ def test_a_failure_names_its_finalizer_and_not_the_hook() -> None:
 
 
 def test_an_outcome_without_events_has_no_failures() -> None:
-    assert (outcome_of().failures, list(outcome_of().other_errors()), outcome_of().changed) == (
+    assert (
+        outcome_of().failures,
+        list(outcome_of().list_other_errors()),
+        outcome_of().changed,
+    ) == (
         (),
         [],
         {},
@@ -166,16 +170,16 @@ def test_the_class_of_a_failure_is_read_from_its_message(
 
 
 def test_counts_of_operations_are_shown_as_text() -> None:
-    assert counts_as_text({}) == ""
+    assert describe_counts({}) == ""
     counts = {"update": 2, "create": 3, "delete": 1, "import": 4, "import-replacement": 1}
 
-    assert says(counts_as_text(counts), 5, 3, 1, 2)
+    assert says(describe_counts(counts), 5, 3, 1, 2)
 
 
 def test_a_replacement_is_one_change_in_the_text() -> None:
     counts = {"replace": 5, "create-replacement": 5, "delete-replaced": 5, "discard": 1}
 
-    assert says(counts_as_text(counts), "discard", 1, 5)
+    assert says(describe_counts(counts), "discard", 1, 5)
 
 
 RECORD = f"{URN}{RECORD_TYPE}::{A}/A"
@@ -227,9 +231,9 @@ def test_records_count_as_changed_and_their_failures_keep_their_class() -> None:
 def test_the_class_of_an_error_survives_its_way_through_the_engine(
     error: PicError, message: str, kind: FailureClass, after: int | None
 ) -> None:
-    failure = Failure.from_engine(A, [envelope.of_error(error)])
+    failure = Failure.from_engine(A, [envelope.pack_error(error)])
 
-    assert envelope.of_error(error) == message
+    assert envelope.pack_error(error) == message
     assert (failure.message, failure.kind, failure.retry_after) == (str(error), kind, after)
 
 

@@ -21,10 +21,10 @@ from pic.planning.explain.past import (
     Deployment,
     Happening,
     What,
-    never_made,
-    tell,
+    build_history,
+    describe_uncreated_host,
 )
-from pic.report.explain.history import horizon, row
+from pic.report.explain.history import build_row, describe_horizon
 from pic.snapshot import register as stored
 from pic.targets.pangolin_api.provider.access_inputs import ROLES
 from tests.support import histories
@@ -195,7 +195,7 @@ def amend(root: Path, number: int, *hosts: HostEntry, **fields: str) -> None:
     resources = document["checkpoint"]["latest"]["resources"]
     for resource in resources:
         resource.update(fields)
-    for digit, data in stored.data(register(hosts)).items():
+    for digit, data in stored.serialise_buckets(register(hosts)).items():
         labels = {names.STACK_LABEL: "pic.prod", names.BUCKET_LABEL: digit}
         inputs = {"metadata": {"labels": labels}, "data": data}
         urn = f"urn:pulumi:prod::pic::{CONFIG_MAP}::register-{digit}"
@@ -211,12 +211,14 @@ def test_a_collected_host_has_its_reason_and_one_that_never_existed_no_row(tmp_p
     amend(tmp_path, 2, *gone)
 
     reading = read(tmp_path)
-    told = tell(reading.deployments, reading.happenings, register(gone), (), reading.unmade)
+    told = build_history(
+        reading.deployments, reading.happenings, register(gone), (), reading.unmade
+    )
 
     assert [(it.host, it.what) for it in told.happenings] == [(A, What.REMOVED), (A, What.EXPOSED)]
     assert told.happenings[0].remark == REASONS[GoneBy.KUBERNETES]
-    assert says(row(told.happenings[0]).values(), A, "alice")
-    assert told.remarks == (never_made(B),)
+    assert says(build_row(told.happenings[0]).values(), A, "alice")
+    assert told.remarks == (describe_uncreated_host(B),)
 
 
 def test_a_host_that_was_taken_back_is_not_said_to_be_deleted(tmp_path: Path) -> None:
@@ -228,7 +230,7 @@ def test_a_host_that_was_taken_back_is_not_said_to_be_deleted(tmp_path: Path) ->
     last = read(tmp_path).happenings[-1]
 
     assert (last.what, last.remark, last.gone_by) == (What.REMOVED, LEFT, None)
-    assert says(row(last).values(), A, "alice")
+    assert says(build_row(last).values(), A, "alice")
 
 
 def test_who_adopts_a_host_has_not_exposed_it(tmp_path: Path) -> None:
@@ -263,9 +265,9 @@ def test_deployments_in_zstd_are_counted_as_unread(tmp_path: Path, unread: tuple
 
     reading = read(tmp_path)
 
-    told = tell(reading.deployments, reading.happenings, register(()), (), reading.unmade)
+    told = build_history(reading.deployments, reading.happenings, register(()), (), reading.unmade)
     assert reading.older == (0 if unread == (3,) else len(unread))
-    assert says(horizon(replace(told, older=reading.older)))
+    assert says(describe_horizon(replace(told, older=reading.older)))
     assert says(reading.remarks[0], "zstd")
 
 
@@ -305,7 +307,7 @@ def test_a_row_names_each_change_and_roles_by_their_names(tmp_path: Path) -> Non
 
     changed = read(tmp_path).happenings[1:]
 
-    assert [row(it)["DETAILS"].partition("; ")[2] for it in changed] == [
+    assert [build_row(it)["DETAILS"].partition("; ")[2] for it in changed] == [
         "roles: (absent) → Member",
         "roles: Member → (absent)",
         "roles: (absent) → id 3",

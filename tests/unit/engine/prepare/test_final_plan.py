@@ -5,7 +5,7 @@ from dataclasses import FrozenInstanceError, fields, replace
 import pytest
 
 from pic.engine.declare.engine_pass import EnginePass
-from pic.engine.drive.passes import declaring
+from pic.engine.drive.passes import make_deployment_program
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
 from tests.support.deployed import A, B, make_live, make_situation, make_state, wanted
 from tests.support.driving import final, refusal
@@ -46,11 +46,11 @@ def test_no_field_can_be_exchanged(name):
 
 @pytest.mark.parametrize(
     "engine_pass",
-    [EnginePass(REMOVES_ALL, STATE), EnginePass.previewing(final(REMOVES_ALL, STATE))],
+    [EnginePass(REMOVES_ALL, STATE), EnginePass.for_preview(final(REMOVES_ALL, STATE))],
 )
 def test_a_pass_without_a_final_plan_cannot_deploy_what_the_guard_refuses(tmp_path, engine_pass):
     engine = FakeEngine(tmp_path, {}, STATE)
 
-    error = refusal(lambda: declaring(engine_pass).run(engine.up))
+    error = refusal(lambda: make_deployment_program(engine_pass).run(engine.up))
 
     assert error.digest == REMOVES_ALL.changes.digest

@@ -34,7 +34,7 @@ def test_23_a_host_whose_object_is_going_stays_declared_as_it_was(tmp_path: Path
     situation = make_situation((going(wanted(A)), make_live(wanted(B))), (recreated, wanted(B)))
     state = make_state(wanted(A), wanted(B))
 
-    without = kept_resources.withhold(situation, state)
+    without = kept_resources.with_kept_resources(situation, state)
 
     assert without == replace(
         situation,
@@ -58,7 +58,7 @@ def test_20_an_object_that_nothing_asks_for_stays_declared_and_fails_nothing(
     state = make_state(wanted(A), wanted(B))
     engine = FakeEngine(tmp_path, None, state)
 
-    assert kept_resources.withhold(situation, state) == replace(
+    assert kept_resources.with_kept_resources(situation, state) == replace(
         situation, kept={"pangolin": [kept(wanted(A))]}
     )
     assert driving.up(engine, situation, ignore).failures == ()
@@ -67,16 +67,16 @@ def test_20_an_object_that_nothing_asks_for_stays_declared_and_fails_nothing(
 def test_20_an_object_that_the_state_does_not_have_is_not_declared() -> None:
     situation = make_situation((going(wanted(A)),), ())
 
-    assert kept_resources.withhold(situation, make_state()) == situation
+    assert kept_resources.with_kept_resources(situation, make_state()) == situation
 
 
 def test_23_a_host_waits_without_a_state_as_well() -> None:
     situation = make_situation((going(wanted(A)),), (wanted(A),))
 
-    without = kept_resources.withhold(situation, make_state())
+    without = kept_resources.with_kept_resources(situation, make_state())
 
     assert (without.plan.resources, without.kept) == ((), {})
-    [failure] = kept_resources.failures(without.deferred)
+    [failure] = kept_resources.make_deferral_failures(without.deferred)
     assert failure.host == A
     assert says(failure.message, *WAITS)
 
@@ -86,14 +86,14 @@ def test_23_a_name_in_the_state_that_is_going_is_not_declared_for_another_object
     renamed = replace(wanted(A), name="pic-new")
     situation = make_situation((going(wanted(A)), make_live(renamed)), (renamed, wanted(C)))
 
-    without = kept_resources.withhold(situation, make_state(wanted(A)))
+    without = kept_resources.with_kept_resources(situation, make_state(wanted(A)))
 
     assert without.plan.resources == (wanted(C),)
     assert without.kept == {"pangolin": [kept(wanted(A))]}
 
 
 def test_20_a_destroy_does_not_count_what_is_going() -> None:
-    removal = driver.full_removal(make_situation((going(wanted(A)),), ()))
+    removal = driver.plan_full_removal(make_situation((going(wanted(A)),), ()))
 
     assert (removal.removed, removal.going) == ((), (going(wanted(A)),))
 
@@ -102,7 +102,7 @@ def test_09_an_object_with_other_labels_stays_declared_and_fails_no_run(tmp_path
     taken = replace(make_live(wanted(A)), labels={})
     situation = make_situation((taken, make_live(wanted(B)), going(wanted(C))), (wanted(B),))
     state = make_state(wanted(A), wanted(B), wanted(C))
-    withheld = kept_resources.withhold(situation, state)
+    withheld = kept_resources.with_kept_resources(situation, state)
 
     [notice] = withheld.config.remarks
     about = Ref("PangolinResource", "prod", "pic-a")
@@ -119,14 +119,14 @@ def test_09_an_object_with_other_labels_stays_declared_and_fails_no_run(tmp_path
 def test_09_an_object_with_other_labels_is_not_kept_for_a_host_that_is_planned() -> None:
     situation = make_situation((replace(make_live(wanted(A)), labels={}),), (wanted(A),))
 
-    assert kept_resources.withhold(situation, make_state(wanted(A))) == situation
+    assert kept_resources.with_kept_resources(situation, make_state(wanted(A))) == situation
 
 
 def test_after_a_refresh_an_object_stays_declared_only_if_that_writes_no_labels_back() -> None:
     earlier = replace(wanted(A), labels={**wanted(A).labels, STACK_LABEL: "pic.earlier"})
     situation = make_situation((make_live(earlier),), ())
 
-    renamed = kept_resources.withhold(situation, make_state(earlier), refreshes=True)
-    taken = kept_resources.withhold(situation, make_state(wanted(A)), refreshes=True)
+    renamed = kept_resources.with_kept_resources(situation, make_state(earlier), refreshes=True)
+    taken = kept_resources.with_kept_resources(situation, make_state(wanted(A)), refreshes=True)
 
     assert (renamed.kept, taken.kept) == ({"pangolin": [kept(earlier)]}, {})

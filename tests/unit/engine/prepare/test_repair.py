@@ -24,7 +24,9 @@ def stale(
     owner_references: bool = True,
 ) -> tuple[str, ...]:
     snapshot = Snapshot("cluster-1", live=live)
-    return repair.stale(snapshot, Plan((resource,)), state, owner_references=owner_references)
+    return repair.find_stale_urns(
+        snapshot, Plan((resource,)), state, owner_references=owner_references
+    )
 
 
 def changed(host: str) -> LiveResource:
@@ -77,7 +79,7 @@ def test_only_a_bucket_of_the_register_that_someone_deleted_is_refreshed() -> No
     def refreshed(stored: Register | None, plan: Plan) -> tuple[str, ...]:
         registers = None if stored is None else {"pic.prod": stored, "pic.other": planned}
         snapshot = Snapshot("cluster-1", registers=registers)
-        return repair.stale(snapshot, plan, state, owner_references=True)
+        return repair.find_stale_urns(snapshot, plan, state, owner_references=True)
 
     plan = Plan(register=planned)
     assert refreshed(planned, plan) == ()
@@ -86,7 +88,10 @@ def test_only_a_bucket_of_the_register_that_someone_deleted_is_refreshed() -> No
     assert refreshed(Register(buckets={two: Bucket()}), plan) == ("urn-1",)
     assert refreshed(None, plan) == ()
     only_others = Snapshot("cluster-1", registers={"pic.other": planned})
-    assert repair.stale(only_others, plan, state, owner_references=True) == ("urn-1", "urn-2")
+    assert repair.find_stale_urns(only_others, plan, state, owner_references=True) == (
+        "urn-1",
+        "urn-2",
+    )
     assert refreshed(Register(), Plan()) == ()
 
 
@@ -95,8 +100,8 @@ def test_strays_must_be_deleted_and_are_not_in_the_state() -> None:
     move = Move(wanted(C, "team"), c)
     changes = Changes("pic.prod", "cluster-1", removed=(a, b), moved=(move,))
 
-    assert repair.untracked_hosts(changes, make_state(wanted(A))) == (b,)
-    assert repair.untracked_hosts(changes, make_state(wanted(A), wanted(B))) == ()
+    assert repair.find_untracked_hosts(changes, make_state(wanted(A))) == (b,)
+    assert repair.find_untracked_hosts(changes, make_state(wanted(A), wanted(B))) == ()
 
 
 def adopted(resource: Resource, name: str) -> Resource:
@@ -109,7 +114,7 @@ def test_a_stray_takes_the_name_of_its_host_if_that_is_free() -> None:
     old = replace(wanted(A, "team"), name="old")
     plan = Plan((wanted(A), wanted(B)))
 
-    assert repair.adopting(plan, [make_live(old)], StackState()) == Plan(
+    assert repair.with_imported_hosts(plan, [make_live(old)], StackState()) == Plan(
         (adopted(old, A), wanted(B))
     )
 
@@ -119,7 +124,7 @@ def test_a_stray_whose_name_is_taken_has_its_key_in_its_name() -> None:
     nameless = replace(wanted(C), spec=Spec())
     strays = [make_live(one), make_live(two), replace(make_live(nameless), host="")]
 
-    assert repair.adopting(Plan((wanted(A),)), strays, make_state(wanted(A))) == Plan(
+    assert repair.with_imported_hosts(Plan((wanted(A),)), strays, make_state(wanted(A))) == Plan(
         (
             adopted(nameless, "/prod/pic-c"),
             wanted(A),
@@ -127,7 +132,7 @@ def test_a_stray_whose_name_is_taken_has_its_key_in_its_name() -> None:
             adopted(two, f"{A}/prod/two"),
         )
     )
-    assert repair.adopting(Plan(), strays[:2], StackState()) == Plan(
+    assert repair.with_imported_hosts(Plan(), strays[:2], StackState()) == Plan(
         (adopted(one, A), adopted(two, f"{A}/prod/two"))
     )
 
@@ -136,7 +141,7 @@ def test_only_a_condition_that_the_last_deployment_had_can_change() -> None:
     before = {"pic": "1", "plugin": "4", "targets": "pangolin"}
     after = {"pic": "2", "plugin": "4", "targets": "pihole", "namespaces": "all"}
 
-    version, targets = repair.changed_conditions(before, after)
+    version, targets = repair.describe_changed_conditions(before, after)
     assert says(version, "pic", 1, 2)
     assert says(targets, "targets", "pangolin", "pihole")
-    assert list(repair.changed_conditions({}, after)) == []
+    assert list(repair.describe_changed_conditions({}, after)) == []

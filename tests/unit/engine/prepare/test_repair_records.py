@@ -28,7 +28,7 @@ def stale(snapshot: Snapshot) -> tuple[str, ...]:
         }
     )
     plan = Plan(records=tuple(Record(host, IP, ()) for host in hosts))
-    return repair.stale(snapshot, plan, state, owner_references=True)
+    return repair.find_stale_urns(snapshot, plan, state, owner_references=True)
 
 
 def test_records_that_others_changed_or_deleted_are_refreshed() -> None:
@@ -56,6 +56,6 @@ def test_records_that_must_go_and_are_not_in_the_state_are_strays() -> None:
     removed = (own_record("a"), own_record("a", OTHER), own_record("b"), own_record("known"))
     changes = Changes("pic.prod", "c1", records=RecordChanges(removed=removed))
 
-    strays = repair.Untracked.of(changes, StackState(records=entry("known")), Settings())
+    strays = repair.Untracked.from_changes(changes, StackState(records=entry("known")), Settings())
 
     assert strays.records == (Record("a", OTHER, ()), Record("b", IP, ()))

@@ -10,11 +10,18 @@ from pic.model.ingress import Owner
 from pic.model.names import BUCKET_LABEL, STACK_ID_LABEL, STACK_LABEL
 from pic.model.notices import Reason
 from pic.model.plan import HttpConfig, LiveResource, Plan, Record
-from pic.model.register import Bucket, RecordEntry, Register, RegisterStatus, StateMemory, bucket_of
-from pic.planning.ownership.next_register import entry_of_live
+from pic.model.register import (
+    Bucket,
+    RecordEntry,
+    Register,
+    RegisterStatus,
+    StateMemory,
+    choose_bucket,
+)
+from pic.planning.ownership.next_register import make_entry_from_live
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
-from pic.snapshot.register import data
+from pic.snapshot.register import serialise_buckets
 from tests.support.deployed import (
     CLUSTER,
     STACK,
@@ -28,7 +35,7 @@ from tests.support.deployed import (
 from tests.support.memories import NOW, OURS, STACK_ID, entry, register
 
 SETTINGS = Settings(cluster_id=CLUSTER, stack_id=STACK_ID, register_namespace="pic")
-DIGIT = bucket_of(A)
+DIGIT = choose_bucket(A)
 KNOWN = register([replace(entry(A), name=wanted(A).name)])
 ABSENT: dict[str, Register] = {}
 
@@ -63,11 +70,11 @@ def ours(host: str, *, managed: bool = True) -> LiveResource:
 def test_the_state_is_read_where_the_register_is_not_the_one_that_was_written_last(
     registers: dict[str, Register] | None, outputs: dict[str, int], *, needed: bool
 ) -> None:
-    assert last_run.register_is_incomplete(situation(registers), {"register": outputs}) is needed
+    assert last_run.is_register_incomplete(situation(registers), {"register": outputs}) is needed
 
 
 def test_without_a_register_the_state_is_not_read_for_nothing() -> None:
-    assert not last_run.register_is_incomplete(situation(None, settings=Settings()), {})
+    assert not last_run.is_register_incomplete(situation(None, settings=Settings()), {})
 
 
 @pytest.mark.parametrize(
@@ -84,13 +91,13 @@ def test_without_a_register_the_state_is_not_read_for_nothing() -> None:
 def test_the_state_is_read_for_an_object_that_pic_wrote_and_does_not_remember(
     live: LiveResource, *, needed: bool
 ) -> None:
-    assert last_run.register_is_incomplete(situation({STACK: KNOWN}, live), {}) is needed
+    assert last_run.is_register_incomplete(situation({STACK: KNOWN}, live), {}) is needed
 
 
 def test_the_outputs_have_the_serial_of_each_bucket() -> None:
-    assert last_run.serials({}) == {}
-    assert last_run.serials({"register": None}) == {}
-    assert last_run.serials({"register": {"3": 7.0, "f": 2, "0": "x"}}) == {
+    assert last_run.parse_serials({}) == {}
+    assert last_run.parse_serials({"register": None}) == {}
+    assert last_run.parse_serials({"register": {"3": 7.0, "f": 2, "0": "x"}}) == {
         "3": 7,
         "f": 2,
         "0": 0,
@@ -106,9 +113,9 @@ def test_a_plan_with_the_state_knows_its_hosts_records_and_serials() -> None:
     owned = Record(A, "192.0.2.1", (Owner("lab", "nas", "uid"),))
     before = replace(situation(ABSENT), plan=Plan(records=(owned, Record("c", "192.0.2.3", ()))))
 
-    after = state_memory.with_state(before, state, {"register": {DIGIT: 4}})
+    after = state_memory.replan_with_state(before, state, {"register": {DIGIT: 4}})
 
-    remembered = entry_of_live(make_live(wanted(A, sso=True)))
+    remembered = make_entry_from_live(make_live(wanted(A, sso=True)))
     assert after.snapshot.state == StateMemory(
         (remembered,),
         (
@@ -119,16 +126,16 @@ def test_a_plan_with_the_state_knows_its_hosts_records_and_serials() -> None:
     )
     assert after.plan.register is not None
     assert after.plan.register.hosts[A].sso
-    assert after.changes.register == tuple(sorted({bucket_of(A), bucket_of(B)}))
+    assert after.changes.register == tuple(sorted({choose_bucket(A), choose_bucket(B)}))
 
 
 def test_an_object_that_the_state_knows_is_ours_although_the_register_does_not_have_it() -> None:
     before = situation({STACK: Register(RegisterStatus.READ, buckets={DIGIT: Bucket()})}, ours(B))
     state = make_state(wanted(B))
 
-    after = state_memory.with_state(before, state, {})
+    after = state_memory.replan_with_state(before, state, {})
 
-    assert last_run.register_is_incomplete(before, {})
+    assert last_run.is_register_incomplete(before, {})
     assert [live.host for live in after.changes.removed] == [B]
 
 
@@ -137,7 +144,9 @@ def test_04_an_object_that_a_tenant_left_without_a_host_keeps_the_one_of_its_nam
     broken = replace(wanted(A), spec=replace(wanted(A).spec, http=HttpConfig()))
     resources = {A: replace(state.resources[A], inputs=make_state(broken).resources[A].inputs)}
 
-    after = state_memory.with_state(situation(ABSENT), replace(state, resources=resources), {})
+    after = state_memory.replan_with_state(
+        situation(ABSENT), replace(state, resources=resources), {}
+    )
 
     assert after.snapshot.state is not None
     assert [(it.host, it.key) for it in after.snapshot.state.hosts] == [(A, wanted(A).key)]
@@ -152,13 +161,13 @@ def test_a_bucket_that_a_run_has_planned_but_skipped_is_not_stale(
     copy = replace(KNOWN, buckets={DIGIT: replace(KNOWN.buckets[DIGIT], serial=in_state)})
     config_map = {
         "metadata": {"namespace": "pic", "labels": {STACK_LABEL: STACK, BUCKET_LABEL: DIGIT}},
-        "data": data(copy)[DIGIT],
+        "data": serialise_buckets(copy)[DIGIT],
     }
     state = replace(make_state(), buckets={DIGIT: "urn"}, inputs={"urn": config_map})
     outputs = {"register": {DIGIT: 2}, "digest": digest}
     before = situation({STACK: KNOWN})
     before = replace(before, snapshot=replace(before.snapshot, now=NOW))
 
-    after = state_memory.with_state(before, state, outputs)
+    after = state_memory.replan_with_state(before, state, outputs)
 
     assert (Reason.REGISTER_STALE in {it.reason for it in after.plan.notices}) is is_stale

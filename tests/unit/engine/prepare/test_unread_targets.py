@@ -9,7 +9,7 @@ from tests.support.wording import says
 
 @pytest.mark.parametrize("kept", TargetName)
 def test_a_target_that_the_settings_lack_counts_as_unread(kept: TargetName) -> None:
-    reasons = unread.reasons(Settings(targets=(kept,)), {})
+    reasons = unread.describe_reasons(Settings(targets=(kept,)), {})
 
     assert reasons.keys() == {str(name) for name in TargetName if name is not kept}
     for name, why in sorted(reasons.items()):

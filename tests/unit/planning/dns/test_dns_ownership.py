@@ -75,7 +75,7 @@ def test_24_an_annotation_makes_no_record_ours(
     ip: str, register: Register, state: StateMemory | None
 ) -> None:
     snapshot = decided(attacker(ip), register=register, state=state)
-    plan = plan_steps.plan_for(CONFIG, snapshot)
+    plan = plan_steps.build_plan(CONFIG, snapshot)
 
     assert (snapshot.records, plan.records) == ((LIVE,), ())
     conflict = Reason.RECORD_EXISTS if ip == IP else Reason.RECORD_CONFLICT
@@ -114,12 +114,12 @@ def test_24_without_annotations_a_requested_record_counts_as_annotated() -> None
 
 def test_24_an_unclear_record_is_neither_changed_nor_removed() -> None:
     snapshot = decided(attacker(IP), register=UNREAD)
-    plan = plan_steps.plan_for(CONFIG, snapshot)
+    plan = plan_steps.build_plan(CONFIG, snapshot)
 
-    changes = plan_steps.changes_for(CONFIG, snapshot, plan).records
+    changes = plan_steps.compute_changes(CONFIG, snapshot, plan).records
     assert [record.ip for record in plan.records] == [IP]
     assert not changes
-    assert not plan_steps.changes_for(CONFIG, snapshot, replace(plan, records=())).records
+    assert not plan_steps.compute_changes(CONFIG, snapshot, replace(plan, records=())).records
 
 
 def test_24_what_pihole_has_not_answered_does_not_enter_the_register() -> None:
@@ -127,7 +127,7 @@ def test_24_what_pihole_has_not_answered_does_not_enter_the_register() -> None:
     why = {"pihole": UnresponsiveTarget("http://pi.hole", PiholeError("no answer"))}
     unread = replace(unread, registers={"pic.prod": Register(RegisterStatus.READ)}, unread=why)
 
-    plan = plan_steps.plan_for(CONFIG, unread)
+    plan = plan_steps.build_plan(CONFIG, unread)
 
     assert [(record.host, record.ip) for record in plan.records] == [("nas.lan", EVIL)]
     assert plan.register is not None
@@ -138,7 +138,7 @@ def test_24_what_the_register_has_stays_in_it_while_pihole_does_not_answer() -> 
     web = replace(attacker(IP), namespace="prod")
     unread = replace(decided(web, register=remembering(IP)), records=None)
 
-    plan = plan_steps.plan_for(CONFIG, unread)
+    plan = plan_steps.build_plan(CONFIG, unread)
 
     assert [(record.host, record.ip) for record in plan.records] == [("nas.lan", IP)]
     assert plan.register is not None

@@ -30,7 +30,7 @@ def test_records_are_sorted_by_host_with_ipv4_first() -> None:
     )
     notices = DecisionLog()
 
-    records = dns_records.plan(snapshot, SETTINGS, notices).records
+    records = dns_records.plan_records(snapshot, SETTINGS, notices).records
 
     web = Owner("lab", "web", "uid-web")
     assert records == (
@@ -39,7 +39,7 @@ def test_records_are_sorted_by_host_with_ipv4_first() -> None:
         Record("nas", "192.0.2.7", (nas,)),
         Record("nas", "2001:db8::7", (nas,)),
     )
-    assert notices.sorted() == ()
+    assert notices.list_notices() == ()
 
 
 def test_the_requests_for_annotated_hosts_have_their_addresses() -> None:
@@ -49,14 +49,14 @@ def test_the_requests_for_annotated_hosts_have_their_addresses() -> None:
     listed = managed("listed", "web.lan,wrong.lan,unsure.lan,off.lan")
     snapshot = Snapshot(ingresses=(ingress("web", "web.lan", "tv.lan"), wrong, unsure, off, listed))
 
-    annotated = dns_requests.annotated_requests(snapshot, SETTINGS)
-    all_of_them = dns_requests.annotated_requests(
+    annotated = dns_requests.find_annotated_requests(snapshot, SETTINGS)
+    all_of_them = dns_requests.find_annotated_requests(
         snapshot, replace(SETTINGS, pihole_annotate=False)
     )
 
     expected = {"web.lan": [("192.0.2.1",)], "wrong.lan": [None], "unsure.lan": [None]}
     assert annotated.addresses == expected
-    assert dns_requests.requested_hosts(snapshot, SETTINGS) == {*expected, "tv.lan"}
+    assert dns_requests.list_requested_hosts(snapshot, SETTINGS) == {*expected, "tv.lan"}
     assert all_of_them.addresses == {**expected, "tv.lan": [("192.0.2.1",)]}
 
 
@@ -65,7 +65,7 @@ def managed(name: str, hosts: str | None) -> Ingress:
 
 
 def test_managed_hosts_are_read_from_the_annotations() -> None:
-    hosts = dns_requests.managed_hosts(
+    hosts = dns_requests.parse_managed_hosts(
         (
             managed("web", "web.lan, TV.lan,,*.lan"),
             managed("nas", "nas,web.lan"),

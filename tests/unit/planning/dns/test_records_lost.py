@@ -8,13 +8,13 @@ import pytest
 from pic.model.plan import Record
 from pic.model.register import RecordEntry
 from pic.planning.decision_log import DecisionLog
-from pic.planning.dns.records import report_lost
+from pic.planning.dns.records import report_lost_records
 from pic.planning.ownership.memory import Ownership
 from pic.targets.pihole.client import hosts_lines
 from tests.support.memories import register
 from tests.support.tenants import PIHOLE, cluster, plan, settled
 
-RULES = hosts_lines.rules_for("c1", "s1")
+RULES = hosts_lines.make_rules("c1", "s1")
 
 
 @pytest.mark.parametrize(
@@ -27,7 +27,7 @@ RULES = hosts_lines.rules_for("c1", "s1")
     ],
 )
 def test_a_line_with_an_added_name_is_reported(line, is_edited):
-    records = hosts_lines.records([f"192.0.2.1 {line}"], RULES)
+    records = hosts_lines.parse_records([f"192.0.2.1 {line}"], RULES)
     stored = register(records=[RecordEntry("a.lan/A", "192.0.2.1", "prod")])
 
     planned = plan(cluster((), (), stored, records=records), settled(targets=PIHOLE))
@@ -43,6 +43,6 @@ def test_a_record_that_was_rejected_is_not_lost(failed, is_lost):
     request = SimpleNamespace(memory=memory, snapshot=snapshot, settings=settled(targets=PIHOLE))
     notices = DecisionLog()
 
-    report_lost(request, [Record("a.lan", "192.0.2.1", ())], notices)
+    report_lost_records(request, [Record("a.lan", "192.0.2.1", ())], notices)
 
-    assert [it.reason for it in notices.sorted()] == ["RecordsLost"] * is_lost
+    assert [it.reason for it in notices.list_notices()] == ["RecordsLost"] * is_lost

@@ -5,7 +5,12 @@ import pytest
 from pic.model.ingress import Ingress
 from pic.planning.decision_log import DecisionLog
 from pic.planning.dns import requests as dns_requests
-from pic.planning.dns.requests import NAMES, label_meant, meant, report_look_alikes
+from pic.planning.dns.requests import (
+    NAMES,
+    guess_annotation_from_label,
+    guess_annotation_name,
+    report_look_alikes,
+)
 
 
 @pytest.mark.parametrize(
@@ -32,12 +37,12 @@ from pic.planning.dns.requests import NAMES, label_meant, meant, report_look_ali
     ],
 )
 def test_a_key_stands_for_the_annotation_that_it_reads_like(key: str, name: str | None) -> None:
-    assert meant(key) == name
+    assert guess_annotation_name(key) == name
 
 
 def test_a_label_stands_for_the_annotation_with_its_name() -> None:
-    assert label_meant("pihole.io/register") == "register"
-    assert label_meant("app") is None
+    assert guess_annotation_from_label("pihole.io/register") == "register"
+    assert guess_annotation_from_label("app") is None
 
 
 @pytest.mark.parametrize(
@@ -52,7 +57,7 @@ def test_only_a_registered_ingress_has_something_to_hide(
     assert report_look_alikes(
         Ingress("a", "b", "", annotations=annotations), notices, registered=registered
     ) == (hidden)
-    assert len(notices.sorted()) == 3
+    assert len(notices.list_notices()) == 3
 
 
 def test_the_names_are_those_of_the_documentation() -> None:

@@ -4,7 +4,7 @@ from ipaddress import ip_address
 
 import pytest
 
-from pic.planning.dns.requests import address_problem, host_problem
+from pic.planning.dns.requests import describe_address_problem, describe_host_problem
 from pic.settings.parse import Settings
 
 SETTINGS = Settings(pihole_url="https://dns.lan:8443", pihole_server_name="ns.lan")
@@ -25,8 +25,8 @@ SETTINGS = Settings(pihole_url="https://dns.lan:8443", pihole_server_name="ns.la
     ],
 )
 def test_names_of_every_machine_and_of_pihole_are_refused(host: str, refused: bool) -> None:  # noqa: FBT001
-    assert bool(host_problem(host, SETTINGS)) is refused
-    assert host_problem("web.lan", Settings()) == ""
+    assert bool(describe_host_problem(host, SETTINGS)) is refused
+    assert describe_host_problem("web.lan", Settings()) == ""
 
 
 @pytest.mark.parametrize(
@@ -40,10 +40,10 @@ def test_names_of_every_machine_and_of_pihole_are_refused(host: str, refused: bo
 def test_addresses_that_lead_nowhere_are_refused(text: str) -> None:
     allowing = Settings(pihole_allow_addresses=(text,))
 
-    assert address_problem(ip_address(text), SETTINGS)
-    assert address_problem(ip_address(text), allowing) == ""
+    assert describe_address_problem(ip_address(text), SETTINGS)
+    assert describe_address_problem(ip_address(text), allowing) == ""
 
 
 @pytest.mark.parametrize("text", ["192.168.1.1", "100.64.0.1", "8.8.8.8", "fd00::1", "2001:db8::1"])
 def test_other_addresses_are_fine(text: str) -> None:
-    assert address_problem(ip_address(text), SETTINGS) == ""
+    assert describe_address_problem(ip_address(text), SETTINGS) == ""

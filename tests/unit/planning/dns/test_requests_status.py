@@ -4,7 +4,7 @@ import pytest
 
 from pic.model.ingress import Ingress, Rule
 from pic.model.plan import Snapshot
-from pic.planning.dns.requests import REGISTER, TARGET_IP, requests_of_all
+from pic.planning.dns.requests import REGISTER, TARGET_IP, collect_requests
 from pic.planning.notice_log import NoticeLog
 from pic.settings.parse import parse
 from tests.support.controllers import HOST, TRAEFIK
@@ -16,7 +16,7 @@ def addresses(*status, class_name="traefik", annotation=None, **values):
     ingress = Ingress(
         "red", "web", "1", "", class_name, {}, annotations, (Rule(HOST),), addresses=status
     )
-    (request,) = requests_of_all(Snapshot(ingresses=(ingress,)), settings, NoticeLog()).requests
+    (request,) = collect_requests(Snapshot(ingresses=(ingress,)), settings, NoticeLog()).requests
     return request.addresses
 
 

@@ -287,7 +287,7 @@ def test_one_offline_site_of_two(stack):
 def test_a_rejected_write_is_the_cause():
     host = Explanation(HOST, Ending.EXPOSED, Stop(), failure="400 not today")
 
-    [step] = Chains(Snapshot(), Settings(), NOT_LISTED).of(host, None)
+    [step] = Chains(Snapshot(), Settings(), NOT_LISTED).trace_host(host, None)
 
     assert (step.state, step.message, step.reason) == ("broken", host.failure, "HostFailed")
 

@@ -12,7 +12,7 @@ from pic.planning import changes as comparing
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.dns.requests import REGISTER, TARGET_IP
 from pic.planning.explain.explanation import Explainer, Explanation
-from pic.planning.ownership.memory import recall
+from pic.planning.ownership.memory import assemble_memory
 from pic.planning.sources.annotations import LEGACY_CLASS, PREFIX
 from pic.report.explain import explanation as report
 from pic.settings.parse import Settings
@@ -26,9 +26,9 @@ LIVE = [live(A, sso=True)]
 
 def explainer(snapshot: Snapshot, settings: Settings | None = None) -> Explainer:
     settings, log = settings or settled(), FullDecisionLog()
-    memory = recall(snapshot, OURS, settings)
+    memory = assemble_memory(snapshot, OURS, settings)
     planned = plan(snapshot, settings, log=log)
-    changes = comparing.between(snapshot, planned, STACK, memory)
+    changes = comparing.compute_changes(snapshot, planned, STACK, memory)
     return Explainer(snapshot, settings, planned, changes, log, memory.register.hosts)
 
 
@@ -133,12 +133,12 @@ def test_an_object_as_planned_and_a_host_that_is_gone_are_said() -> None:
 def test_an_ignored_ingress_says_what_stopped_it() -> None:
     other = replace(ingress(A), class_name="nginx")
     every = explainer(cluster([other]))
-    source = every.source(other.key)
+    source = every.get_source_account(other.key)
 
     assert source
-    assert every.hosts_of(source) == [A]
+    assert every.list_source_hosts(source) == [A]
     assert says(report.render_source(source), "prod/web", "ObjectIgnored", "nginx")
-    assert every.source(("prod", "none")) is None
+    assert every.get_source_account(("prod", "none")) is None
 
 
 def test_a_dns_record_says_what_a_deployment_does_to_it() -> None:
@@ -162,7 +162,9 @@ def test_a_dns_record_says_what_a_deployment_does_to_it() -> None:
         assert record.keys() == {"type", "ip", "held", "error", "change"}
         assert (record["type"], record["ip"]) == ("A", "192.0.2.1")
         assert record["held"] is (host == "waits.lan")
-        [line] = (it for _, it in report.entries(every.explain(host)) if it.startswith("A 192."))
+        [line] = (
+            it for _, it in report.list_entries(every.explain(host)) if it.startswith("A 192.")
+        )
         assert says([host, line], *["192.0.2.9"] * (host == "b.lan"))
     assert says(records["a.lan"][0]["change"])
 

@@ -59,7 +59,7 @@ def lacking(
         row.key
         for row in words
         if not any(
-            f"{key(row)}{place} ({row.purpose})" in it and (advice or row.here_in_text) in it
+            f"{key(row)}{place} ({row.purpose})" in it and (advice or row.plain_advice) in it
             for it in entries
         )
     ]
@@ -80,7 +80,7 @@ def test_each_row_of_a_controller(printed: Printed, controller: Controller, outp
 @pytest.mark.parametrize("controller", _AT_BACKENDS, ids=lambda it: it.name)
 def test_each_loss_at_the_backend_of_an_ingress(printed: Printed, controller: Controller) -> None:
     losing = (it for it in controller.rows if it.effect is not AnnotationEffect.NONE)
-    words = [it for it in losing if foreign_annotations.kept_at_backend(key(it), "true")]
+    words = [it for it in losing if foreign_annotations.make_stored_backend_value(key(it), "true")]
     annotations = {name: value for it in words for name, value in written(it).items()}
 
     text = printed(controller.name, [ingress(), service(annotations)])

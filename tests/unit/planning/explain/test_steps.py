@@ -2,7 +2,7 @@
 
 from pic.model.notices import Reason, Stop
 from pic.model.problems import HostProblem, Link, ReadyState, State
-from pic.planning.explain.steps import Step, is_shown, suspect
+from pic.planning.explain.steps import Step, is_shown, make_suspect_step
 
 STOP = Stop(Reason.BACKEND_NOT_FOUND, "the Service is missing")
 
@@ -15,4 +15,4 @@ def test_a_link_shows_the_stop_that_it_repeats_in_whatever_words():
 
 
 def test_equal_words_alone_do_not_show_a_stop():
-    assert not is_shown(STOP, [suspect(Link.SERVICE, STOP.message)])
+    assert not is_shown(STOP, [make_suspect_step(Link.SERVICE, STOP.message)])

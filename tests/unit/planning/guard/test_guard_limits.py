@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from pic.model.notices import Reason, Verdict
 from pic.model.plan import LiveRecord
-from pic.model.register import GoneBy, RecordEntry, bucket_of
+from pic.model.register import GoneBy, RecordEntry, choose_bucket
 from pic.settings.parse import Settings, Tenants
 from tests.support.memories import entry, register
 from tests.support.tenants import (
@@ -131,7 +131,7 @@ def test_18_a_used_digest_never_works_again() -> None:
     assert [it.digest for it in third.held] != [settings.acknowledge]
     assert [(it.verdict, it.host) for it in third.held] == [(Verdict.WEAKENED, A)]
     assert Reason.ACKNOWLEDGEMENT_UNUSED in {notice.reason for notice in third.notices}
-    assert bucket_of(A) in third.register.buckets if third.register else False
+    assert choose_bucket(A) in third.register.buckets if third.register else False
 
 
 def test_19_no_login_goes_without_an_acknowledgement_unless_the_cluster_has_one_tenant() -> None:

@@ -3,11 +3,11 @@
 from dataclasses import replace
 from datetime import timedelta
 
-from pic.model.notices import Notice, Reason, Ref, Verdict, digest_of_all
+from pic.model.notices import Notice, Reason, Ref, Verdict, combine_digests
 from pic.model.plan import Plan, Snapshot
 from pic.model.register import GoneBy
-from pic.planning.changes import between
-from pic.planning.ownership.memory import recall
+from pic.planning.changes import compute_changes
+from pic.planning.ownership.memory import assemble_memory
 from pic.settings.parse import Settings
 from tests.support.memories import OURS, entry
 from tests.support.tenants import RECENTLY, STACK, cluster, ingress, live, places, plan, settled
@@ -46,7 +46,7 @@ def test_an_acknowledgement_lets_exactly_its_change_through() -> None:
 
 
 def test_one_digest_acknowledges_all_that_waits_and_nothing_more() -> None:
-    everything = digest_of_all([SECOND, FIRST])
+    everything = combine_digests([SECOND, FIRST])
     more = cluster([ingress(A, B, C)], [*WORLD.live, live(C, sso=True)], map(entry, (A, B, C)))
 
     assert waiting(everything) == []
@@ -69,8 +69,8 @@ def test_a_digest_of_the_first_release_approves_the_changes_that_it_names() -> N
         [ingress(hosts[6])], [live(host, sso=True) for host in hosts], map(entry, hosts)
     )
     before = plan(replace(world, registers=None), Settings(max_removals=9, max_weakened=9))
-    memory = recall(replace(world, registers=None), OURS, Settings())
-    digest = between(world, before, STACK, memory).earlier_digest
+    memory = assemble_memory(replace(world, registers=None), OURS, Settings())
+    digest = compute_changes(world, before, STACK, memory).earlier_digest
 
     assert len(digest) == 12
     assert len(plan(world, settled()).held) == 7

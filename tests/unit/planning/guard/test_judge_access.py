@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.access import Access, rule
+from pic.model.access import Access, parse_rule
 from pic.model.ingress import Ingress
 from pic.model.notices import Verdict
 from pic.model.operators import Schema
@@ -13,7 +13,7 @@ from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, live, plan, settled
 
 HOST = "a.example.com"
-RULED = Access(rules=(rule("deny ip 10.0.0.1"),))
+RULED = Access(rules=(parse_rule("deny ip 10.0.0.1"),))
 STAYS = entry(HOST, access=RULED)
 
 

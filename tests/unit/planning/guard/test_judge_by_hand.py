@@ -59,10 +59,10 @@ def test_another_login_in_its_place_waits_too(publisher):
 
 def test_a_resource_that_was_deleted_in_the_dashboard_is_not_made_again_without_it(publisher):
     lock(publisher)
-    serial = publisher.situation().memory.entry(HOST).serial
+    serial = publisher.situation().memory.find_entry(HOST).serial
     noted = publisher.deploy()
     assert (noted.changes.updated, noted.plan.register.hosts[HOST].serial) == ((), serial)
-    publisher.client.delete(publisher.id_of())
+    publisher.client.delete_resource(publisher.id_of())
 
     assert len(publisher.deploy().plan.held) == 1
     assert publisher.server.reach(HOST) == "nothing"

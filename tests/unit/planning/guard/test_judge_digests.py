@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from pic.model.notices import acknowledging
+from pic.model.notices import format_approval_digests
 from pic.model.plan import LiveRecord, TunnelRef
 from pic.model.register import RecordEntry
 from pic.planning.dns.requests import REGISTER
@@ -69,5 +69,5 @@ def test_each_form_of_a_digest_approves_its_change_and_no_other() -> None:
 
 
 def test_all_of_them_keep_their_common_digest() -> None:
-    assert acknowledging(plan(WORLD, SETTINGS).held) == "6641a8589da77e38"
+    assert format_approval_digests(plan(WORLD, SETTINGS).held) == "6641a8589da77e38"
     assert held("6641a8589da77e38") == held("6a1229d0587d0cda") == {}

@@ -85,15 +85,17 @@ class World:
             self.delete(number)
             number = 0
         if wanted.private:
-            private_writing.create(client.reader, wanted)
+            private_writing.create_resource(client.reader, wanted)
         elif number:
-            client.update(client.reader.live(number, wanted), wanted)
+            client.update_resource(client.reader.fetch_live(number, wanted), wanted)
         else:
-            client.create(wanted)
+            client.create_resource(wanted)
 
     def delete(self, number):
         client = self.publisher.client
-        private_writing.delete(client.reader, number) if number.private else client.delete(number)
+        private_writing.delete_resource(
+            client.reader, number
+        ) if number.private else client.delete_resource(number)
 
     def acknowledge(self, situation, **settings):
         return self.deploy(acknowledge=",".join(digests(situation)), **settings)
@@ -199,7 +201,7 @@ def test_a_new_version_and_another_secret_pass(world):
 def test_a_rotation_that_has_failed_is_tried_again(world, noted):
     world.ask(LOCK)
     world.rotate("2")
-    world.publisher.earlier = [failures.config_map("failed", LABEL, {noted: "no answer"})]
+    world.publisher.earlier = [failures.build_config_map("failed", LABEL, {noted: "no answer"})]
     world.publisher.remember(world.publisher.situation().plan.register)
 
     assert world.publisher.situation().changes.names == {HOST}
@@ -483,7 +485,7 @@ def test_a_held_host_that_is_not_published_is_not_said_to_keep_anything(world):
 
     plan = world.ask({}).plan
 
-    [block] = notice_blocks.of_held(plan.held, "")
+    [block] = notice_blocks.build_held_blocks(plan.held, "")
     [notice] = (it for it in plan.notices if it.reason is Reason.HELD)
     for text in (" ".join(block.details), notice.message):
         assert "not published" in text

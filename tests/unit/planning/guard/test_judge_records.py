@@ -76,7 +76,9 @@ def test_more_removals_than_the_limit_are_held_as_they_are() -> None:
 
 def told(snapshot: Snapshot, **fields: object) -> set[str]:
     """Return the Ingresses that get an Event for a held change."""
-    events = event_texts.warnings(plan(snapshot, settings(**fields)).notices, snapshot.ingresses)
+    events = event_texts.build_warning_texts(
+        plan(snapshot, settings(**fields)).notices, snapshot.ingresses
+    )
     return {str(it.ingress.about) for it in events if it.reason == Reason.HELD}
 
 
@@ -95,7 +97,7 @@ def test_a_held_address_is_an_event_at_each_ingress_that_asks_for_the_record() -
     (notice,) = plan(snapshot, settings(max_retargeted=0)).notices
 
     assert told(snapshot, max_retargeted=0) == {"lab/nas", "lab/twin"}
-    fields = plan_log.notice_line(notice, {}).fields
+    fields = plan_log.build_notice_line(notice, {}).fields
     assert (fields["object"], fields["ingress"]) == (f"{A}/A", "lab/nas,lab/twin")
 
 
@@ -300,5 +302,6 @@ def test_without_a_register_any_record_may_belong_to_a_misspelt_ingress() -> Non
     snapshot = Snapshot(ingresses=(typo,), records=(LiveRecord(A, IP, ours=True),))
 
     assert [
-        (it.host, it.held) for it in dns_records.plan(snapshot, settings(), NoticeLog()).records
+        (it.host, it.held)
+        for it in dns_records.plan_records(snapshot, settings(), NoticeLog()).records
     ] == [(A, True)]

@@ -41,7 +41,7 @@ def losing(count: int) -> Changes:
 
 def refusal(changes: Changes, settings: Settings = DEFAULT) -> str:
     with pytest.raises(RefusedError) as error:
-        guard.check(changes, settings)
+        guard.check_run(changes, settings)
     return str(error.value)
 
 
@@ -50,24 +50,24 @@ def remedy(changes: Changes) -> str:
 
 
 def test_a_first_run_may_create_any_number_of_hosts() -> None:
-    guard.check(replace(UNCHANGED, planned_count=1000), DEFAULT)
+    guard.check_run(replace(UNCHANGED, planned_count=1000), DEFAULT)
 
 
 def test_an_empty_plan_for_an_empty_stack_is_allowed() -> None:
-    guard.check(UNCHANGED, DEFAULT)
+    guard.check_run(UNCHANGED, DEFAULT)
 
 
 def test_removals_moves_and_weakenings_alone_are_not_refused() -> None:
     weakened = tuple(Weakening(move(number).resource, "sso") for number in range(50))
     moved = tuple(move(number) for number in range(50, 99))
 
-    guard.check(replace(removing(50, 100), moved=moved, weakened=weakened), DEFAULT)
+    guard.check_run(replace(removing(50, 100), moved=moved, weakened=weakened), DEFAULT)
 
 
 def test_a_run_that_holds_something_is_not_refused() -> None:
     held = Held("h0.example.com", Verdict.WEAKENED, "prod", "login", "public", "why", "0" * 16)
 
-    guard.check(replace(UNCHANGED, held=(held,)), DEFAULT)
+    guard.check_run(replace(UNCHANGED, held=(held,)), DEFAULT)
 
 
 def test_a_plan_in_which_no_host_survives_is_refused_with_its_hosts_and_the_next_step() -> None:
@@ -95,7 +95,7 @@ def test_the_next_step_uses_the_command_of_the_caller() -> None:
     changes = losing(6)
 
     with pytest.raises(RefusedError) as error:
-        guard.check(changes, DEFAULT)
+        guard.check_run(changes, DEFAULT)
 
     assert says(error.value, f"pic up --acknowledge {changes.digest}")
 
@@ -104,7 +104,7 @@ def test_a_refusal_carries_its_digest_and_exit_code() -> None:
     changes = losing(6)
 
     with pytest.raises(RefusedError) as error:
-        guard.check(changes, DEFAULT)
+        guard.check_run(changes, DEFAULT)
 
     assert (error.value.digest, error.value.exit_code) == (changes.digest, 3)
 
@@ -121,7 +121,7 @@ def test_another_cluster_is_refused_and_cannot_be_acknowledged() -> None:
     settings = Settings(cluster_id="cluster-2", acknowledge=changes.digest)
 
     with pytest.raises(RefusedError) as error:
-        guard.check(changes, settings)
+        guard.check_run(changes, settings)
 
     assert error.value.digest == ""
     assert says(error.value, "cluster-1", "cluster-2", "pic:clusterId", "pic:context", "KUBECONFIG")
@@ -136,7 +136,7 @@ def test_a_cluster_without_an_id_counts_as_another_cluster() -> None:
 
 
 def test_the_cluster_of_the_stack_is_allowed() -> None:
-    guard.check(UNCHANGED, Settings(cluster_id="cluster-1"))
+    guard.check_run(UNCHANGED, Settings(cluster_id="cluster-1"))
     guard.check_cluster("cluster-1", Settings(cluster_id="cluster-1"))
 
 
@@ -152,7 +152,7 @@ def test_a_refusal_that_cannot_be_acknowledged_offers_no_digest() -> None:
     changes = replace(losing(1), other_stack_id="0b0b0b0b")
 
     with pytest.raises(RefusedError) as error:
-        guard.check(changes, DEFAULT)
+        guard.check_run(changes, DEFAULT)
 
     assert error.value.digest == ""
     assert changes.digest not in str(error.value)
@@ -163,9 +163,9 @@ def test_an_acknowledgement_covers_only_its_own_changes() -> None:
     changes, others = losing(6), losing(7)
     settings = Settings(acknowledge=f"0123456789abcdef,{changes.digest}")
 
-    guard.check(changes, settings)
+    guard.check_run(changes, settings)
     with pytest.raises(RefusedError):
-        guard.check(others, settings)
+        guard.check_run(others, settings)
 
 
 def test_a_refusal_mentions_an_acknowledgement_of_other_changes() -> None:
@@ -180,7 +180,7 @@ def unplanned(count: int, total: int, settings: Settings) -> str:
     """Return how the guard refuses what the engine would remove beyond the plan; empty if not."""
     changes = replace(UNCHANGED, live_count=total, removed=lives(count))
     try:
-        guard.check_unplanned(changes, lives(count), settings)
+        guard.check_unplanned_removals(changes, lives(count), settings)
     except RefusedError as error:
         return str(error)
     return ""

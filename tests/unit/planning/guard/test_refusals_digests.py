@@ -7,9 +7,9 @@ import pytest
 from pic.model.notices import Reason, Verdict
 from pic.model.plan import LiveRecord
 from pic.model.register import GoneBy, RecordEntry
-from pic.planning.changes import between
-from pic.planning.guard.refusals import refusals_of
-from pic.planning.ownership.memory import recall
+from pic.planning.changes import compute_changes
+from pic.planning.guard.refusals import list_refusals
+from pic.planning.ownership.memory import assemble_memory
 from pic.settings.parse import TargetName
 from tests.support.memories import OURS, entry, register
 from tests.support.tenants import RECENTLY, SINCE, STACK, cluster, ingress, live, plan, settled
@@ -28,8 +28,8 @@ def run(world, *digests):
     targets = (TargetName.PANGOLIN, TargetName.PIHOLE)
     settings = settled(targets=targets, pihole_target_ip=IP, acknowledge=",".join(digests))
     planned = plan(world, settings)
-    changes = between(world, planned, STACK, recall(world, OURS, settings))
-    return planned, changes, bool(refusals_of(changes, settings))
+    changes = compute_changes(world, planned, STACK, assemble_memory(world, OURS, settings))
+    return planned, changes, bool(list_refusals(changes, settings))
 
 
 @pytest.mark.parametrize("form", ["digest", "earlier_digest"])

@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from pic.planning.changes import between
+from pic.planning.changes import compute_changes
 from pic.planning.dns.requests import REGISTER
 from pic.planning.guard.refusals import may_add_protection
-from pic.planning.ownership.memory import recall
+from pic.planning.ownership.memory import assemble_memory
 from pic.settings.parse import TargetName
 from pic.targets.registry import build_plan
 from tests.support.memories import OURS
@@ -24,7 +24,7 @@ LIVE = deployed(START, plan(START, SETTINGS))
 
 def run(world, *, protects_only):
     planned = build_plan(world, SETTINGS, STACK, OURS, protects_only=protects_only)
-    return planned, between(world, planned, STACK, recall(world, OURS, SETTINGS))
+    return planned, compute_changes(world, planned, STACK, assemble_memory(world, OURS, SETTINGS))
 
 
 @pytest.mark.parametrize(("asked", "field"), [("block_access", "blockAccess"), ("sso", "sso")])

@@ -13,11 +13,11 @@ from pic.model import bucket_data, names
 from pic.model.access import Access, AccessRule
 from pic.model.ingress import Owner
 from pic.model.plan import HttpConfig, Plan, Record, Resource, Snapshot, Spec
-from pic.model.register import bucket_of
+from pic.model.register import choose_bucket
 from pic.planning import plan as planning
 from pic.planning.desired import Desired
 from pic.planning.guard import register_capacity
-from pic.planning.ownership.memory import PlanRequest, recall
+from pic.planning.ownership.memory import PlanRequest, assemble_memory
 from pic.settings.parse import Settings
 from pic.snapshot import register as stored_form
 from pic.snapshot.operator_object import OperatorObject
@@ -33,7 +33,7 @@ SETTINGS = Settings(stack_id=STACK_ID, register_namespace="pic")
 def hosts(count, word="app"):
     """Return hosts of one bucket."""
     every = (f"{word}-{number}.example.com" for number in itertools.count())
-    return list(itertools.islice((it for it in every if bucket_of(it) == "0"), count))
+    return list(itertools.islice((it for it in every if choose_bucket(it) == "0"), count))
 
 
 def addresses(seed):
@@ -50,7 +50,7 @@ def noise(seed):
 
 
 def resource(host, namespace, access):
-    name = names.object_name(namespace, "web", host)
+    name = names.make_object_name(namespace, "web", host)
     return Resource(
         host, namespace, name, (Owner(namespace, "web", "uid"),), {}, Spec(access=access)
     )
@@ -63,7 +63,7 @@ class Asking:
     def plan(self, *_):
         return self._desired
 
-    def finish(self, _request, _desired, plan, _notices):
+    def finish_plan(self, _request, _desired, plan, _notices):
         return plan
 
 
@@ -82,7 +82,7 @@ def planned(resources, before=None, records=()):
     )
     stored = {OURS.stack: reread(before.register)} if before else {}
     snapshot = Snapshot(CLUSTER, registers=stored, now=NOW, live=live, records=())
-    request = PlanRequest(snapshot, SETTINGS, OURS.stack, recall(snapshot, OURS, SETTINGS))
+    request = PlanRequest(snapshot, SETTINGS, OURS.stack, assemble_memory(snapshot, OURS, SETTINGS))
     return planning.build(request, [Asking(resources, records)])
 
 
@@ -92,8 +92,8 @@ def body(data):
 
 
 def reread(written):
-    data = stored_form.data(written)["0"]
-    assert bucket_data.size(data) <= bucket_data.MOST_BYTES
+    data = stored_form.serialise_buckets(written)["0"]
+    assert bucket_data.count_bytes(data) <= bucket_data.MOST_BYTES
     return stored_form.read([body(data)])[OURS.stack]
 
 
@@ -151,7 +151,7 @@ def test_records_that_do_not_fit_wait_and_those_that_do_have_room_to_go() -> Non
 def test_a_small_bucket_stays_readable() -> None:
     (host,) = hosts(1)
 
-    data = stored_form.data(register([entry(host, access=addresses(0))]))["0"]
+    data = stored_form.serialise_buckets(register([entry(host, access=addresses(0))]))["0"]
 
     assert len(json.loads(data[host])["access"]["rules"]) == 100
 
@@ -167,7 +167,7 @@ def test_what_cannot_wait_is_refused_before_a_write() -> None:
     plan = Plan(register=register(entry(it, access=noise(it)) for it in hosts(20)))
 
     with pytest.raises(RefusedError) as caught:
-        declaring.declarations(plan, Snapshot(CLUSTER), SETTINGS, "pic.prod")
+        declaring.build_declarations(plan, Snapshot(CLUSTER), SETTINGS, "pic.prod")
 
     assert says(caught.value, "1 MiB", "pic/pic-prod-0")
 

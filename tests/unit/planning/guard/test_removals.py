@@ -4,7 +4,12 @@ from datetime import timedelta
 from typing import Any
 
 from pic.model.register import GoneBy, HostEntry, RecordEntry
-from pic.planning.guard.removals import Excess, Removal, beyond_limits, counted
+from pic.planning.guard.removals import (
+    Excess,
+    Removal,
+    find_excess_removals,
+    select_counted_removals,
+)
 from pic.settings.parse import Settings
 from tests.support.memories import entry, register, remembering
 
@@ -33,7 +38,7 @@ def held(
     **live: int,
 ) -> list[Removal]:
     memory = remembering(register(entries), settings=settings)
-    return list(beyond_limits(removals, entries, memory, live))
+    return list(find_excess_removals(removals, entries, memory, live))
 
 
 def test_removals_up_to_the_limit_of_their_namespace_pass() -> None:
@@ -64,7 +69,7 @@ def test_only_what_pic_removed_within_the_window_counts() -> None:
     entries = [*old, *(it for group in others for it in group), *preview, *hosts("a", 1, 9)]
     memory = remembering(register(entries), settings=Settings(ephemeral=("pr-*",)))
 
-    assert counted(entries, memory) == others[list(GoneBy).index(GoneBy.PIC)]
+    assert select_counted_removals(entries, memory) == others[list(GoneBy).index(GoneBy.PIC)]
 
 
 def test_a_host_that_is_removed_again_counts_once() -> None:
@@ -121,16 +126,18 @@ def test_records_are_counted_by_their_id() -> None:
     memory = remembering(register((), records))
     removals = [Removal(record.record, record.namespace) for record in records[:6]]
 
-    assert beyond_limits(removals, records, memory, {}) == dict.fromkeys(
+    assert find_excess_removals(removals, records, memory, {}) == dict.fromkeys(
         removals, Excess(len(removals), 5, removals[0].namespace)
     )
-    assert beyond_limits(removals[:5], records, memory, {}) == {}
+    assert find_excess_removals(removals[:5], records, memory, {}) == {}
 
 
 def test_each_held_removal_has_the_count_and_the_limit_that_hold_it() -> None:
     entries = [*hosts("a", 4), *hosts("b", 3)]
     memory = remembering(register([*entries, *gone("a", 3, first=4)]))
 
-    found = beyond_limits(removing(*entries), list(memory.register.hosts.values()), memory, {})
+    found = find_excess_removals(
+        removing(*entries), list(memory.register.hosts.values()), memory, {}
+    )
 
     assert list(found.values()) == [Excess(7, 5, "a")] * 4 + [Excess(6, 5)] * 3

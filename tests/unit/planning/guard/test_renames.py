@@ -3,7 +3,7 @@
 import pytest
 
 from dev.gateway_api.objects import gateway, named, route
-from pic.model.notices import Verdict, acknowledging
+from pic.model.notices import Verdict, format_approval_digests
 from pic.settings.parse import Tenants
 from tests.support.api import CORE, ingress, service
 from tests.support.controllers import MIDDLEWARES, stack_with_traefik
@@ -50,7 +50,7 @@ def test_the_new_name_stays_held_until_it_is_approved(publisher, limit):
     assert (held.host, held.verdict, held.opens) == (NEW, Verdict.WEAKENED, True)
     assert says(held.reason)
     assert [(NEW in it.hosts, it.held) for it in later] == [(False, first.held)] * 2
-    both = acknowledging(first.held)
+    both = format_approval_digests(first.held)
     assert deploy(publisher, ingress("web", NEW), acknowledge=both, **limit).held == ()
     assert (publisher.server.reach(NEW), publisher.deploy(**limit).plan.held) == ("open", ())
 
@@ -60,7 +60,7 @@ def test_the_digest_of_a_preview_approves_the_rename_in_one_run(publisher):
     publisher.ingresses(STAYS, ingress("web", NEW))
     held = publisher.situation().plan.held
 
-    plan = publisher.deploy(acknowledge=acknowledging(held)).plan
+    plan = publisher.deploy(acknowledge=format_approval_digests(held)).plan
 
     assert (plan.held, publisher.server.reach(NEW)) == ((), "open")
 

@@ -7,7 +7,7 @@ import pytest
 from pic.model.notices import Reason, Verdict
 from pic.model.plan import LiveRecord
 from pic.model.register import GoneBy, RecordEntry
-from pic.model.servers import Server, key_of
+from pic.model.servers import Server, make_key
 from pic.planning.dns.requests import REGISTER
 from pic.report.plans.text import render_held
 from tests.support.memories import entry, register
@@ -16,7 +16,7 @@ from tests.support.wording import says
 
 API, DNS, CLUSTER, STATE, WEB = (f"{it}.example.com" for it in ("api", "dns", "k8s", "s3", "web"))
 IP = "192.0.2.1"
-SERVERS = {key_of(CLUSTER): Server.KUBERNETES, key_of(STATE): Server.BACKEND}
+SERVERS = {make_key(CLUSTER): Server.KUBERNETES, make_key(STATE): Server.BACKEND}
 URLS = {"pangolin_url": f"https://{API}", "pihole_url": "https://DNS.example.com.:8443"}
 
 

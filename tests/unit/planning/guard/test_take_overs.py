@@ -4,7 +4,7 @@ import pytest
 
 from pic.model.notices import Reason, Verdict
 from pic.planning.sources.annotations import PREFIX
-from pic.report.plans.notice_blocks import would
+from pic.report.plans.notice_blocks import describe_effect
 from pic.settings.parse import Tenants
 from tests.support.api import CORE, ingress, service
 from tests.support.controllers import HOST as BEHIND_PROXY
@@ -84,7 +84,7 @@ def test_a_dropped_path_is_held_behind_a_login_too(publisher):
     [held] = publisher.deploy().plan.held
 
     assert (held.verdict, made.row()) == (Verdict.WEAKENED, before)
-    assert says(f"{would(held)}: {held.reason}", "^/(login|logout)")
+    assert says(f"{describe_effect(held)}: {held.reason}", "^/(login|logout)")
     assert publisher.deploy(acknowledge=held.digest).plan.held == ()
     assert publisher.id_of() == made.id
 
@@ -143,9 +143,9 @@ def test_targets_that_pic_may_not_read_are_not_taken_for_the_planned_ones(publis
 def test_a_port_is_held_if_it_gets_another_backend(publisher, target, held):
     port, reader = "tcp:15432", publisher.client.reader
     body = {"name": "Mail", "mode": "tcp", "proxyPort": 15432}
-    row = reader.request("PUT", f"{reader.org_path}/resource", "", body)
+    row = reader.send_request("PUT", f"{reader.org_path}/resource", "", body)
     HandMade(reader, row["resourceId"], "").send(
-        "PUT", "/target", siteId=reader.sites()[0].id, **target
+        "PUT", "/target", siteId=reader.fetch_sites()[0].id, **target
     )
     source = service()
     source["metadata"]["annotations"] = {f"{PREFIX}tcp-ports": "15432:80"}

@@ -29,7 +29,7 @@ from tests.support.wording import says
 API = "api.example.com"
 URL = f"https://{API}"
 PORT = {r":\d{5}\b": ":<port>"}
-CAUSE = api_host._published(API)  # noqa: SLF001 - pic recognises its own explanation by this text
+CAUSE = api_host._describe_key_leak(API)  # noqa: SLF001 - pic recognises its own explanation by this text
 
 
 @pytest.fixture
@@ -216,7 +216,7 @@ def test_the_provider_does_not_create_it_from_an_old_declaration(publisher, url)
     client = connect(ApiServer(url, "home"), publisher.environment)
 
     with pytest.raises(PangolinError) as raised:
-        client.create(inputs.decode(declared.inputs))
+        client.create_resource(inputs.decode(declared.inputs))
 
     assert says(raised.value, API)
     assert publisher.server.writes == []
@@ -226,7 +226,7 @@ def test_the_watcher_does_not_plan_it(publisher, url):
     publisher.ingresses(ingress("web", API, HOST))
     config = publisher.config(pangolin_url=url)
     transport = listing.connect(config.settings, publisher.environment)
-    store = ObjectStore(listing.listings(config.settings), lambda: 1.0, lambda: None)
+    store = ObjectStore(listing.build_listings(config.settings), lambda: 1.0, lambda: None)
     evaluator = Evaluator(config, transport, store, publisher.environment)
     refill(evaluator)
 

@@ -7,7 +7,7 @@ from pic.model.operators import Tunnel
 from pic.model.plan import Snapshot, Spec, TunnelRef, Unreadable
 from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
-from pic.planning.hosts.precedence import settle
+from pic.planning.hosts.precedence import settle_hosts
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Ownership
@@ -36,34 +36,34 @@ def test_hosts_are_sorted_by_host_with_the_oldest_claim_first() -> None:
     other = claim("a.example", "prod", "other")
     notices = DecisionLog()
 
-    claimed_hosts = list(settle([young, other, old], EMPTY, MEMORY, notices))
+    claimed_hosts = list(settle_hosts([young, other, old], EMPTY, MEMORY, notices))
 
     assert claimed_hosts == [
         ClaimedHost("a.example", (other,), None),
         ClaimedHost("b.example", (old, young), None),
     ]
-    assert notices.sorted() == ()
+    assert notices.list_notices() == ()
 
 
 def test_the_loser_of_a_contest_gets_a_warning() -> None:
     lost, won = claim("a.example", "prod", "web", "2025"), claim("a.example", "test", "web", "2024")
     notices = DecisionLog()
 
-    claimed_hosts = list(settle([lost, won], EMPTY, MEMORY, notices))
+    claimed_hosts = list(settle_hosts([lost, won], EMPTY, MEMORY, notices))
 
     assert [it.claims for it in claimed_hosts] == [(won,)]
     assert [it.ingress for it in claimed_hosts[0].refused] == [lost.ingress]
-    assert unworded(notices.sorted()) == (
+    assert unworded(notices.list_notices()) == (
         Notice(Reason.HOST_CONFLICT, Ref("Ingress", "prod", "web"), "", "a.example"),
     )
-    assert says(sentences(notices.sorted()), "a.example", "test/web")
+    assert says(sentences(notices.list_notices()), "a.example", "test/web")
 
 
 def test_an_incumbent_counts_only_while_its_namespace_claims_the_host() -> None:
     live = OperatorObject("test", "x", "u", "a.example", {STACK_LABEL: "pic.prod"})
     web = claim("a.example", "prod", "web")
 
-    claimed_hosts = list(settle([web], Inventory([live], MEMORY), MEMORY, NoticeLog()))
+    claimed_hosts = list(settle_hosts([web], Inventory([live], MEMORY), MEMORY, NoticeLog()))
 
     assert claimed_hosts == [ClaimedHost("a.example", (web,), None)]
 
@@ -72,7 +72,7 @@ def test_only_an_ingress_has_claims() -> None:
     notices = DecisionLog()
     claims = ClaimReader(OperatorRules(Snapshot(), Settings()), EMPTY, Settings(), notices)
 
-    assert list(claims.of_unreadable(Unreadable("Service", "prod", "web", "wrong"))) == []
+    assert list(claims.claim_unreadable_hosts(Unreadable("Service", "prod", "web", "wrong"))) == []
 
 
 def test_a_host_that_annotations_make_too_long_keeps_no_tunnel() -> None:
@@ -85,5 +85,5 @@ def test_a_host_that_annotations_make_too_long_keeps_no_tunnel() -> None:
     ingress = Ingress("prod", "web", "uid-web", rules=(Rule("a.example.com"),))
     options = IngressOptions(subdomain=".".join(["l" * 60] * 4))
 
-    assert list(claims.of(Selected(ingress, options, "edge"))) == []
-    assert [notice.reason for notice in notices.sorted()] == [Reason.INVALID_HOST]
+    assert list(claims.claim_hosts(Selected(ingress, options, "edge"))) == []
+    assert [notice.reason for notice in notices.list_notices()] == [Reason.INVALID_HOST]

@@ -8,7 +8,7 @@ from pic.model.plan import Snapshot
 from pic.model.ports import Port
 from pic.model.published import PublicBackend, PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
-from pic.planning.hosts.cluster_addresses import endpoint_of, resolving_sites
+from pic.planning.hosts.cluster_addresses import find_backend_service, find_resolving_sites
 
 NODE = "192.168.1.5"
 SERVICES = (
@@ -23,14 +23,14 @@ SITES = (Site(1, "home", "Home"), Site(2, "office", "Twin"), Site(3, "attic", "T
 
 
 def found(address, port, public_port=None):
-    endpoint = endpoint_of(Backend(address, port), SERVICES, public_port)
+    endpoint = find_backend_service(Backend(address, port), SERVICES, public_port)
     return endpoint and (endpoint.service.name, endpoint.port)
 
 
 def sites(*targets, named=()):
     row = PublicResource(ResourceId(1), "a", "a", "a.example.com", targets=targets)
     published = Published(sites=SITES, resources=(row,))
-    return resolving_sites(Snapshot(services=SERVICES, published=published), named)
+    return find_resolving_sites(Snapshot(services=SERVICES, published=published), named)
 
 
 @pytest.mark.parametrize(

@@ -3,7 +3,7 @@
 import pytest
 
 from dev.pangolin_api import V1_22
-from pic.model.access import Access, rule
+from pic.model.access import Access, parse_rule
 from pic.model.policy import AccessPolicy
 from pic.model.register import HostEntry
 from pic.planning.hosts import effective_access
@@ -51,16 +51,19 @@ def test_a_live_denial_counts_even_if_the_register_calls_it_pics_own(tmp_path, i
         publisher.deploy()
         edit_last_rule(publisher.server.store, value="CN,RU")
         live = publisher.situation(everything=True).snapshot.live
-    rules = (rule("deny country CN,RU"),)
+    rules = (parse_rule("deny country CN,RU"),)
     entry = HostEntry(HOST, "shop", "web", access=Access(rules=rules))
 
-    assert effective_access.approved(entry, live, is_confirmed=is_confirmed).rules == rules
+    assert (
+        effective_access.compute_approved_policy(entry, live, is_confirmed=is_confirmed).rules
+        == rules
+    )
 
 
 def test_a_removed_host_is_remembered_with_such_a_denial_from_the_dashboard():
-    rules = (rule("deny country CN,RU"),)
+    rules = (parse_rule("deny country CN,RU"),)
     entry = HostEntry(
         HOST, "shop", "web", access=Access(rules=rules), unmanaged=AccessPolicy(rules=rules)
     )
 
-    assert effective_access.approved(entry, []).rules == rules
+    assert effective_access.compute_approved_policy(entry, []).rules == rules

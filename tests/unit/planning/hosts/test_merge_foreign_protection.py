@@ -6,7 +6,7 @@ from dev.gateway_api.objects import HOST, gateway, named, route
 from pic.model.ingress import UNLISTED
 from pic.model.notices import Reason, Verdict
 from pic.planning.sources.annotations import PREFIX
-from pic.settings.chart_values import settings_of
+from pic.settings.chart_values import derive_settings
 from pic.settings.parse import ForeignProtection, parse
 from tests.histories import dashboard
 from tests.support import api, controllers, hand_made
@@ -187,6 +187,6 @@ def test_the_chart_sets_a_value_only_if_its_user_does():
     values = {"pangolin": {"url": "https://pangolin.example.com"}}
     warning = values | {"settings": {"foreignProtection": "warn"}}
 
-    found = [parse(settings_of(it), {})[0].foreign_protection for it in (values, warning)]
+    found = [parse(derive_settings(it), {})[0].foreign_protection for it in (values, warning)]
 
     assert found == [None, ForeignProtection.WARN]

@@ -31,14 +31,14 @@ def asked(path="/", service="web", kind=PathType.PREFIX, rewrite=None):
     match = paths.translate(path, kind, regex=True)
     address = service if "." in service else f"{service}.shop.svc.cluster.local"
     backend = Backend(address, 80, "http", match.path, match.match, match.priority)
-    return paths.rewritten(backend, match, rewrite)
+    return paths.with_rewrite(backend, match, rewrite)
 
 
 def compared(before, after):
-    spec = Spec(tunnel=TunnelRef("home"), targets=tuple(paths.served(after)))
+    spec = Spec(tunnel=TunnelRef("home"), targets=tuple(paths.with_servable_paths(after)))
     planned = Resource("shop.example.com", "shop", "web", (), {}, spec)
     detail = Detail(enabled=True, sso=False, domain_id="", targets=tuple(before))
-    return reached.compare(detail, planned, SNAPSHOT, None, [HOME])
+    return reached.compare_routes(detail, planned, SNAPSHOT, None, [HOME])
 
 
 def gained(before, after):

@@ -3,7 +3,7 @@
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.serialise import order
+from pic.model.serialise import rank_backend
 from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.routes import Resolver, Route, Routes
@@ -31,25 +31,25 @@ def empty() -> Routes:
 def test_targets_keep_their_order_and_sort_by_priority_then_path() -> None:
     routes = empty()
 
-    routes.add(claim("/", "/b", "/a", "/long"))
+    routes.add_paths(claim("/", "/b", "/a", "/long"))
 
     targets = [route.backend for route in routes.routes]
     assert [target.path for target in targets] == [None, "^/b(/|$)", "^/a(/|$)", "^/long(/|$)"]
-    assert [target.path for target in sorted(targets, key=order)] == [
+    assert [target.path for target in sorted(targets, key=rank_backend)] == [
         "^/long(/|$)",
         "^/a(/|$)",
         "^/b(/|$)",
         None,
     ]
-    assert routes.notices.sorted() == ()
+    assert routes.notices.list_notices() == ()
 
 
 def test_a_default_backend_takes_a_free_root() -> None:
     routes = empty()
     alone = claim(default=WEB)
 
-    routes.add(alone)
-    routes.add_default(alone)
+    routes.add_paths(alone)
+    routes.add_default_backend(alone)
 
     [route] = routes.routes
     assert route == Route(
@@ -57,7 +57,7 @@ def test_a_default_backend_takes_a_free_root() -> None:
         scheme_origin="pic:backendScheme",
     )
     assert says(route.written)
-    assert (routes.flaws, routes.notices.sorted()) == (set(), ())
+    assert (routes.flaws, routes.notices.list_notices()) == (set(), ())
 
 
 def test_a_root_with_a_broken_backend_is_not_free() -> None:
@@ -68,8 +68,8 @@ def test_a_root_with_a_broken_backend_is_not_free() -> None:
         paths=(IngressPath("/", PathType.PREFIX, None),),
     )
 
-    routes.add(broken)
-    routes.add_default(broken)
+    routes.add_paths(broken)
+    routes.add_default_backend(broken)
 
     assert (routes.routes, routes.flaws) == ([], {Reason.BACKEND_INVALID})
 
@@ -77,10 +77,10 @@ def test_a_root_with_a_broken_backend_is_not_free() -> None:
 def test_the_first_of_equal_paths_wins() -> None:
     routes = empty()
 
-    routes.add(claim("/a", "/a/"))
+    routes.add_paths(claim("/a", "/a/"))
 
     assert [route.match for route in routes.routes] == [PangolinMatch("^/a(/|$)", "regex", 106, 2)]
-    assert unworded(routes.notices.sorted()) == (
+    assert unworded(routes.notices.list_notices()) == (
         Notice(Reason.DUPLICATE_PATH, Ref("Ingress", "prod", "web"), "", HOST),
     )
-    assert says(sentences(routes.notices.sorted()), "/a/", "Prefix")
+    assert says(sentences(routes.notices.list_notices()), "/a/", "Prefix")

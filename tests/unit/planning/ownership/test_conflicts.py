@@ -9,7 +9,7 @@ from pic.model.access import Access
 from pic.model.ingress import Deletion
 from pic.model.notices import Reason, Verdict
 from pic.model.plan import LiveRecord, Maker, Snapshot
-from pic.model.register import Register, moment, timestamp
+from pic.model.register import Register, format_time, parse_time
 from pic.planning.dns.requests import REGISTER, TARGET_IP
 from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings, Tenants
@@ -66,7 +66,7 @@ class Stacks:
         return self.apply(name, self.plan(name, *ingresses, **more))
 
     def wait(self, **time):
-        self.now = timestamp(moment(self.now) + timedelta(**time))
+        self.now = format_time(parse_time(self.now) + timedelta(**time))
 
     def race(self, asked, first, second, seconds, **more):
         """Let both plan before either has written."""

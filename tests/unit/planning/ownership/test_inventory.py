@@ -10,7 +10,7 @@ from pic.model.names import (
     STACK_ID_LABEL,
     STACK_LABEL,
     UID_LABEL,
-    label_value,
+    make_label_value,
 )
 from pic.model.plan import LiveResource
 from pic.planning.ownership.inventory import Inventory
@@ -46,10 +46,10 @@ def test_objects_are_found_by_host_sorted_by_name() -> None:
     inventory = Inventory([second, foreign, old, first], remembering)
 
     assert inventory.ours == (first, second)
-    assert inventory.ours_for(HOST) == [first, second]
-    assert inventory.predecessors_for(HOST) == [old]
-    assert inventory.ours_for("b.example.com") == []
-    assert inventory.predecessors_for("b.example.com") == []
+    assert inventory.get_own_objects(HOST) == [first, second]
+    assert inventory.get_predecessor_objects(HOST) == [old]
+    assert inventory.get_own_objects("b.example.com") == []
+    assert inventory.get_predecessor_objects("b.example.com") == []
     assert inventory.owner_kinds == {
         ("prod", "a"): OwnerKind.STRIPPED,
         ("prod", "b"): OwnerKind.OURS,
@@ -63,14 +63,14 @@ def test_objects_are_found_by_owner_reference_and_by_label() -> None:
     referring = OperatorObject(
         "prod", "a", "u", HOST, {STACK_LABEL: "pic.prod"}, (Owner("prod", "web", "1"),)
     )
-    labelled = live("b", {**STACK, NAME_LABEL: label_value(long)})
+    labelled = live("b", {**STACK, NAME_LABEL: make_label_value(long)})
     hostless = live("c", {**STACK, NAME_LABEL: "web"}, host="")
 
     inventory = Inventory([referring, labelled, hostless], OURS)
 
-    assert inventory.owned_by(("prod", "web")) == [referring]
-    assert inventory.owned_by(("prod", long)) == [labelled]
-    assert inventory.owned_by(("test", "web")) == []
+    assert inventory.get_source_objects(("prod", "web")) == [referring]
+    assert inventory.get_source_objects(("prod", long)) == [labelled]
+    assert inventory.get_source_objects(("test", "web")) == []
 
 
 def test_an_object_of_the_predecessor_is_adoptable_by_its_owner_with_adopt_only() -> None:
@@ -80,7 +80,7 @@ def test_an_object_of_the_predecessor_is_adoptable_by_its_owner_with_adopt_only(
 
     def adoptable(claimant: Ingress, *, adopt: bool) -> list[LiveResource]:
         memory = forgetful(Ownership("pic.prod", adopt=adopt))
-        return Inventory([old, other], memory).adoptable(HOST, [claimant])
+        return Inventory([old, other], memory).list_adoptable_objects(HOST, [claimant])
 
     assert adoptable(web, adopt=True) == [old]
     assert adoptable(web, adopt=False) == []
@@ -92,40 +92,40 @@ def test_an_object_of_the_earlier_stack_is_adoptable_in_the_namespace_of_a_claim
     inventory = Inventory([b, a], AFTER)
 
     def adoptable(namespace: str) -> list[LiveResource]:
-        return inventory.adoptable(HOST, [Ingress(namespace, "web", "uid-1")])
+        return inventory.list_adoptable_objects(HOST, [Ingress(namespace, "web", "uid-1")])
 
     assert (adoptable("prod"), adoptable("test")) == ([a, b], [])
     assert (inventory.earlier, inventory.ours) == ((a, b), ())
-    assert inventory.ours_for(HOST) == []
+    assert inventory.get_own_objects(HOST) == []
 
 
 def test_an_object_of_the_earlier_stack_is_found_by_its_owner() -> None:
     old = live("a", {**EARLIER, NAME_LABEL: "web"})
 
-    assert Inventory([old], AFTER).owned_by(("prod", "web")) == [old]
+    assert Inventory([old], AFTER).get_source_objects(("prod", "web")) == [old]
 
 
 def test_an_unadopted_object_of_a_host_is_found() -> None:
     earlier, second, old = live("a", EARLIER), live("b", EARLIER), live("c", SEED)
     adopting, after = Inventory([earlier, old], ADOPTING), Inventory([earlier, old], AFTER)
 
-    assert adopting.unadopted_for(HOST, None) == earlier
-    assert adopting.unadopted_for(HOST, earlier) == old
-    assert after.unadopted_for(HOST, earlier) is None
-    assert Inventory([earlier, second], AFTER).unadopted_for(HOST, earlier) == second
+    assert adopting.find_unadopted_object(HOST, None) == earlier
+    assert adopting.find_unadopted_object(HOST, earlier) == old
+    assert after.find_unadopted_object(HOST, earlier) is None
+    assert Inventory([earlier, second], AFTER).find_unadopted_object(HOST, earlier) == second
 
 
 def test_what_pic_may_not_change_blocks_its_host() -> None:
     foreign, other = live("b"), live("a", {STACK_LABEL: "pic.dev"})
     old, earlier = live("c", SEED), live("d", EARLIER)
 
-    assert Inventory([foreign, other], OURS).blocking(HOST, None) == other
-    assert Inventory([foreign, old], OURS).blocking(HOST, None) == foreign
-    assert Inventory([old], OURS).blocking(HOST, None) == old
-    assert Inventory([old, earlier], ADOPTING).blocking(HOST, old) == earlier
-    assert Inventory([old], ADOPTING).blocking(HOST, old) is None
-    assert Inventory([foreign], OURS).blocking("b.example.com", None) is None
-    assert Inventory([live("a", STACK)], OURS).blocking(HOST, None) is None
+    assert Inventory([foreign, other], OURS).find_blocking_object(HOST, None) == other
+    assert Inventory([foreign, old], OURS).find_blocking_object(HOST, None) == foreign
+    assert Inventory([old], OURS).find_blocking_object(HOST, None) == old
+    assert Inventory([old, earlier], ADOPTING).find_blocking_object(HOST, old) == earlier
+    assert Inventory([old], ADOPTING).find_blocking_object(HOST, old) is None
+    assert Inventory([foreign], OURS).find_blocking_object("b.example.com", None) is None
+    assert Inventory([live("a", STACK)], OURS).find_blocking_object(HOST, None) is None
 
 
 def test_what_is_going_blocks_only_if_it_is_not_ours() -> None:
@@ -135,9 +135,9 @@ def test_what_is_going_blocks_only_if_it_is_not_ours() -> None:
 
     inventory = Inventory([ours, foreign], OURS)
 
-    assert (inventory.going, inventory.going_for(HOST)) == ((ours,), [ours])
+    assert (inventory.going, inventory.get_terminating_objects(HOST)) == ((ours,), [ours])
     assert inventory.ours == ()
-    assert inventory.blocking(HOST, None) == foreign
+    assert inventory.find_blocking_object(HOST, None) == foreign
     assert inventory.owner_kinds == {("prod", "b"): OwnerKind.FOREIGN}
 
 
@@ -147,8 +147,8 @@ def test_an_edited_host_gives_the_namespace_of_the_object_no_other_host() -> Non
 
     inventory = Inventory([made], memory)
 
-    assert inventory.ours_for(HOST) == []
-    assert inventory.ours_for(other) == [replace(made, host=other)]
+    assert inventory.get_own_objects(HOST) == []
+    assert inventory.get_own_objects(other) == [replace(made, host=other)]
 
 
 def test_a_message_names_the_stack_of_an_object_as_far_as_its_labels_tell() -> None:
@@ -158,7 +158,7 @@ def test_a_message_names_the_stack_of_an_object_as_far_as_its_labels_tell() -> N
     inventory = Inventory([*(live(*it) for it in made.items()), live("d", other)], ours)
 
     named, empty, unlabelled, namesake, absent = (
-        inventory.stack_of(("prod", it)) for it in "abcde"
+        inventory.describe_owning_stack(("prod", it)) for it in "abcde"
     )
     assert says(named, "pic.dev")
     assert says(namesake, "pic.prod", "0b0b0b0b")

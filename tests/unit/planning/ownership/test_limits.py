@@ -34,7 +34,7 @@ def test_how_long_a_host_that_is_gone_stays_reserved(settings: Settings, age: ti
     ],
 )
 def test_how_many_hosts_may_move(settings: Settings, moves: float) -> None:
-    assert Limits(settings).moves == moves
+    assert Limits(settings).max_moves == moves
 
 
 @pytest.mark.parametrize(
@@ -49,7 +49,7 @@ def test_how_many_hosts_may_move(settings: Settings, moves: float) -> None:
     ],
 )
 def test_the_larger_limit_of_removals_counts(settings: Settings, count: int, allowed: int) -> None:
-    assert Limits(settings).removals(count) == allowed
+    assert Limits(settings).compute_max_removals(count) == allowed
 
 
 @pytest.mark.parametrize(
@@ -62,13 +62,13 @@ def test_the_larger_limit_of_removals_counts(settings: Settings, count: int, all
     ],
 )
 def test_19_without_a_setting_no_host_may_lose_protection(settings: Settings, allowed: int) -> None:
-    assert Limits(settings).weakened(100) == allowed
+    assert Limits(settings).compute_max_weakened(100) == allowed
 
 
 @pytest.mark.parametrize(("count", "allowed"), [(0, 10), (33, 10), (40, 12), (10_000, 3000)])
 def test_how_many_hosts_one_run_may_lead_elsewhere(count: int, allowed: int) -> None:
-    assert Limits(MANY).retargeted(count) == allowed
-    assert Limits(Settings(max_retargeted=5000)).retargeted(count) == 5000
+    assert Limits(MANY).compute_max_retargeted(count) == allowed
+    assert Limits(Settings(max_retargeted=5000)).compute_max_retargeted(count) == 5000
 
 
 def test_a_preview_environment_is_a_namespace_that_a_pattern_matches() -> None:

@@ -42,13 +42,13 @@ def is_removed(
         registers={name: it for name, it in registers.items() if it},
         now=NOW,
     )
-    config = stack_config.of("prod", replace(SETTINGS, adopt_from=adopt_from))
+    config = stack_config.build("prod", replace(SETTINGS, adopt_from=adopt_from))
     # A run decides once without the state, and again if it has read it.
     snapshot = plan_steps.with_ownership(
         config, replace(plan_steps.with_ownership(config, snapshot), state=state)
     )
-    plan = plan_steps.plan_for(config, snapshot)
-    return bool(plan_steps.changes_for(config, snapshot, plan).records.removed)
+    plan = plan_steps.build_plan(config, snapshot)
+    return bool(plan_steps.compute_changes(config, snapshot, plan).records.removed)
 
 
 @pytest.mark.parametrize(
@@ -95,7 +95,7 @@ def test_the_stack_that_is_taken_over_keeps_what_this_one_does_not_ask_for() -> 
 def test_a_record_that_a_run_without_state_has_left_goes_with_the_next() -> None:
     stored, records = register(LIVE), (LiveRecord("a.lan", IP, ours=True),)
     snapshot = Snapshot(CLUSTER, records=records, registers={"pic.prod": stored}, now=NOW)
-    plan = plan_steps.plan_for(stack_config.of("prod", SETTINGS), snapshot)
+    plan = plan_steps.build_plan(stack_config.build("prod", SETTINGS), snapshot)
 
     left = next_register.with_records_left(plan, stored, [Record("a.lan", IP, ())])
 
@@ -105,7 +105,7 @@ def test_a_record_that_a_run_without_state_has_left_goes_with_the_next() -> None
 
 def test_what_stays_has_one_notice() -> None:
     records = tuple(LiveRecord(f"{word}.lan", IP, ours=True) for word in "abcde")
-    config = stack_config.of("prod", SETTINGS)
+    config = stack_config.build("prod", SETTINGS)
     twin = memories.register(records=[replace(LIVE, record=f"{it.host}/A") for it in records])
     entries = twin.records.values()
     registers = {"pic.copy": twin, "pic.prod": memories.register(records=entries)}
@@ -113,7 +113,7 @@ def test_what_stays_has_one_notice() -> None:
         config, Snapshot(CLUSTER, records=records, registers=registers)
     )
 
-    [notice] = plan_steps.plan_for(config, snapshot).notices
+    [notice] = plan_steps.build_plan(config, snapshot).notices
 
     assert notice.reason == "RecordLeft"
     assert says(notice.message, "a.lan/A", "b.lan/A", "c.lan/A", 2)
@@ -127,8 +127,8 @@ def test_a_stack_is_refused_if_a_twin_has_its_marker_in_pangolin(other: str) -> 
     theirs = Register(RegisterStatus.READ, known=Known("https://api", "o", STACK_ID, "", ""))
     snapshot = Snapshot(CLUSTER, registers={f"pic.{other}": theirs}, schema=SCHEMA_API)
 
-    changes = plan_steps.changes_for(stack_config.of("prod.eu", settings), snapshot, Plan())
+    changes = plan_steps.compute_changes(stack_config.build("prod.eu", settings), snapshot, Plan())
 
-    is_same = naming.prefix(other, STACK_ID) == naming.prefix("prod.eu", STACK_ID)
-    refusals = guard.refusals_of(changes, settings)
+    is_same = naming.format_prefix(other, STACK_ID) == naming.format_prefix("prod.eu", STACK_ID)
+    refusals = guard.list_refusals(changes, settings)
     assert [it.acknowledgeable for it in refusals] == [False] * is_same

@@ -7,7 +7,7 @@ import pytest
 
 from pic.model.access import Access
 from pic.model.ingress import Owner
-from pic.model.names import STACK_LABEL, labels, object_name
+from pic.model.names import STACK_LABEL, make_labels, make_object_name
 from pic.model.plan import LiveResource, Snapshot
 from pic.model.register import (
     Bucket,
@@ -18,7 +18,7 @@ from pic.model.register import (
     RegisterStatus,
     StateMemory,
 )
-from pic.planning.ownership.memory import Memory, OwnerKind, Ownership, recall
+from pic.planning.ownership.memory import Memory, OwnerKind, Ownership, assemble_memory
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, entry, register, remembering
@@ -37,11 +37,11 @@ def live(
     stack: str = "pic.prod",
 ) -> LiveResource:
     owners = (Owner(namespace, "web", "uid-1"),)
-    all_labels = labels(stack, namespace, "web", "uid-1", stack_id)
+    all_labels = make_labels(stack, namespace, "web", "uid-1", stack_id)
     return OperatorObject(namespace, name, "uid-9", A, all_labels, owners)
 
 
-USUAL = object_name("prod", "web", A)
+USUAL = make_object_name("prod", "web", A)
 STRIPPED = replace(live(), labels={}, managed=True)
 
 
@@ -59,7 +59,7 @@ STRIPPED = replace(live(), labels={}, managed=True)
 def test_what_is_known_of_the_register(
     registers: dict[str, Register] | None, settings: Settings, status: RegisterStatus
 ) -> None:
-    memory = recall(Snapshot(registers=registers), OURS, settings)
+    memory = assemble_memory(Snapshot(registers=registers), OURS, settings)
 
     assert memory.stored.status is status
     assert memory.strict is (status is RegisterStatus.READ)
@@ -76,17 +76,17 @@ def test_what_is_known_of_the_register(
 def test_a_host_that_is_gone_is_remembered_for_a_while(now: str, *, is_remembered: bool) -> None:
     memory = remembering(register([GONE], [RECORD]), now=now)
 
-    assert memory.entry(A) == (GONE if is_remembered else None)
-    assert memory.record(f"{A}/A") == (RECORD if is_remembered else None)
+    assert memory.find_entry(A) == (GONE if is_remembered else None)
+    assert memory.find_record_entry(f"{A}/A") == (RECORD if is_remembered else None)
 
 
 def test_a_host_that_is_not_gone_is_always_remembered_and_an_unknown_one_never() -> None:
     settings = Settings(move_after=timedelta())
     memory = remembering(register([entry(A)]), settings=settings, now="2036-01-01T00:00:00Z")
 
-    assert memory.entry(A) == entry(A)
-    assert memory.entry(B) is None
-    assert memory.record(f"{A}/A") is None
+    assert memory.find_entry(A) == entry(A)
+    assert memory.find_entry(B) is None
+    assert memory.find_record_entry(f"{A}/A") is None
 
 
 def test_where_state_and_register_know_a_host_the_protecting_value_counts() -> None:
@@ -95,7 +95,7 @@ def test_where_state_and_register_know_a_host_the_protecting_value_counts() -> N
     stored = register([entry(A, block_access=True)], [RecordEntry("a/A", "192.0.2.9", "prod")])
     snapshot = Snapshot(registers={"pic.prod": stored}, state=StateMemory(known, records), now=NOW)
 
-    memory = recall(snapshot, OURS, NONE)
+    memory = assemble_memory(snapshot, OURS, NONE)
 
     assert memory.register.hosts == {
         A: entry(A, sso=True, block_access=True),
@@ -110,7 +110,7 @@ def test_where_state_and_register_know_a_host_the_protecting_value_counts() -> N
 def test_the_state_alone_is_remembered_without_a_register() -> None:
     snapshot = Snapshot(state=StateMemory((entry(A),)))
 
-    memory = recall(snapshot, OURS, NONE)
+    memory = assemble_memory(snapshot, OURS, NONE)
 
     assert (memory.register.hosts, memory.hosts) == ({A: entry(A)}, {entry(A).key: A})
     assert not memory.strict
@@ -124,19 +124,19 @@ def test_the_register_of_the_earlier_stack_protects_and_names_its_objects() -> N
     stored = register([entry(B)])
     snapshot = Snapshot(registers={"pic.prod": stored, "pic.test": earlier})
 
-    memory = recall(snapshot, AFTER, NONE)
+    memory = assemble_memory(snapshot, AFTER, NONE)
 
     assert memory.register.hosts == {A: entry(A, sso=True), B: entry(B)}
     assert memory.register.records == {RECORD.record: RECORD}
     assert memory.hosts.keys() == {entry(B).key}
-    assert memory.kind_of(live(USUAL, stack="pic.test")) is OwnerKind.EARLIER
-    assert memory.kind_of(live(stack="pic.test")) is OwnerKind.STRANGER
+    assert memory.classify_owner(live(USUAL, stack="pic.test")) is OwnerKind.EARLIER
+    assert memory.classify_owner(live(stack="pic.test")) is OwnerKind.STRANGER
 
 
 def test_without_a_register_of_the_earlier_stack_its_label_decides() -> None:
     memory = remembering(register(), AFTER)
 
-    assert memory.kind_of(live(stack="pic.test")) is OwnerKind.EARLIER
+    assert memory.classify_owner(live(stack="pic.test")) is OwnerKind.EARLIER
 
 
 def test_the_id_of_another_stack_in_a_bucket_is_named() -> None:
@@ -153,7 +153,7 @@ REGISTERED = remembering(register([entry(A)]))
 ELSEWHERE = remembering(register([entry(A, "team")]))
 UNKNOWN = remembering(register([entry(B)]))
 EXPIRED = remembering(register([replace(GONE, namespace="team")]), now="2026-02-01T00:00:00Z")
-BEGINNING = recall(Snapshot(registers={}), OURS, CONFIGURED)
+BEGINNING = assemble_memory(Snapshot(registers={}), OURS, CONFIGURED)
 
 
 @pytest.mark.parametrize(
@@ -182,12 +182,12 @@ BEGINNING = recall(Snapshot(registers={}), OURS, CONFIGURED)
 def test_03_only_what_is_remembered_is_ours_once_a_register_has_begun(
     memory: Memory, resource: LiveResource, kind: OwnerKind
 ) -> None:
-    assert memory.kind_of(resource) is kind
+    assert memory.classify_owner(resource) is kind
 
 
 def test_an_object_with_our_id_shows_that_a_register_had_begun() -> None:
     def strict(*objects: LiveResource, ownership: Ownership = OURS) -> bool:
-        return recall(Snapshot(live=objects, registers={}), ownership, CONFIGURED).strict
+        return assemble_memory(Snapshot(live=objects, registers={}), ownership, CONFIGURED).strict
 
     assert strict(live())
     assert not strict(live(stack_id=""))
@@ -198,11 +198,11 @@ def test_an_object_with_our_id_shows_that_a_register_had_begun() -> None:
 
 
 def test_a_plan_of_files_alone_remembers_nothing() -> None:
-    memory = recall(Snapshot(live=(live(),)), Ownership(""), NONE)
+    memory = assemble_memory(Snapshot(live=(live(),)), Ownership(""), NONE)
 
-    assert memory.kind_of(live()) is OwnerKind.OURS
-    assert memory.kind_of(replace(live(), labels={STACK_LABEL: "x"})) is OwnerKind.OURS
-    assert (memory.entry(A), memory.other_stack_id, memory.strict) == (None, "", False)
+    assert memory.classify_owner(live()) is OwnerKind.OURS
+    assert memory.classify_owner(replace(live(), labels={STACK_LABEL: "x"})) is OwnerKind.OURS
+    assert (memory.find_entry(A), memory.other_stack_id, memory.strict) == (None, "", False)
 
 
 def test_an_entry_names_the_object_of_its_host() -> None:
@@ -214,7 +214,7 @@ def test_the_state_adds_a_lock_that_a_stale_register_lacks() -> None:
     locked = replace(entry(A), access=Access(password="prod/door uid-1 1"))  # noqa: S106 - a stamp
     snapshot = Snapshot(registers={"pic.prod": register([entry(A)])}, state=StateMemory((locked,)))
 
-    assert recall(snapshot, OURS, CONFIGURED).entry(A).access == locked.access
+    assert assemble_memory(snapshot, OURS, CONFIGURED).find_entry(A).access == locked.access
 
 
 @pytest.mark.parametrize("order", [1, -1])
@@ -226,6 +226,8 @@ def test_of_two_stacks_that_lost_a_host_in_one_second_the_protecting_one_counts(
     entries = [GONE, protected][::order]
     registers = {f"pic.other-{at}": register([it]) for at, it in enumerate(entries)}
 
-    memory = recall(Snapshot(CLUSTER, registers=registers, now=GONE.gone), OURS, CONFIGURED)
+    memory = assemble_memory(
+        Snapshot(CLUSTER, registers=registers, now=GONE.gone), OURS, CONFIGURED
+    )
 
-    assert memory.inherited(A).entry == protected
+    assert memory.find_inherited_entry(A).entry == protected

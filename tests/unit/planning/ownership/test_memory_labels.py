@@ -12,9 +12,9 @@ from pic.model.names import (
     STACK_ID_LABEL,
     STACK_LABEL,
     UID_LABEL,
-    label_value,
-    labels,
-    object_name,
+    make_label_value,
+    make_labels,
+    make_object_name,
 )
 from pic.model.plan import LiveResource
 from pic.planning.ownership.memory import OwnerKind, Ownership
@@ -53,7 +53,7 @@ def live(labels: Mapping[str, str] | None = None, *, managed: bool = False) -> L
 def test_labels_and_field_managers_decide_the_owner(
     ownership: Ownership, resource: LiveResource, kind: OwnerKind
 ) -> None:
-    assert ownership.of(resource) is kind
+    assert ownership.classify_by_labels(resource) is kind
 
 
 @pytest.mark.parametrize(
@@ -70,17 +70,17 @@ def test_06_stacks_of_one_name_are_told_apart_by_their_id(
 ) -> None:
     resource = live({**STACK, STACK_ID_LABEL: stack_id} if stack_id else STACK, managed=True)
 
-    assert ownership.of(resource) is kind
+    assert ownership.classify_by_labels(resource) is kind
 
 
 def written(owner: str = "web", uid: str = "uid-1", stack_id: str = "0a0a0a0a") -> LiveResource:
     """Return an object as pic writes it for an Ingress."""
     return OperatorObject(
         "prod",
-        object_name("prod", owner, HOST),
+        make_object_name("prod", owner, HOST),
         "uid-9",
         HOST,
-        labels("pic.prod", "prod", owner, uid, stack_id),
+        make_labels("pic.prod", "prod", owner, uid, stack_id),
         (Owner("prod", owner, uid),),
     )
 
@@ -112,5 +112,5 @@ WRITTEN = written()
 def test_03_only_an_object_with_id_uid_owner_and_name_is_one_that_pic_could_have_made(
     resource: LiveResource, *, could: bool
 ) -> None:
-    assert label_value(LONG) != LONG
+    assert make_label_value(LONG) != LONG
     assert WITH_ID.could_have_made(resource) is could

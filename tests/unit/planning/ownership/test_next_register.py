@@ -16,11 +16,11 @@ from pic.model.register import (
     Register,
     RegisterStatus,
     StateMemory,
-    bucket_of,
+    choose_bucket,
 )
 from pic.planning.ownership import next_register
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import Memory, Ownership, recall
+from pic.planning.ownership.memory import Memory, Ownership, assemble_memory
 from pic.planning.ownership.next_register import RegisterBuilder
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject
@@ -60,7 +60,7 @@ def after(  # noqa: PLR0913 - one argument for each thing that the register depe
     live: Iterable[LiveResource] = (),
 ) -> Register:
     builder = RegisterBuilder(memory, Inventory(live, memory), settings, CLUSTER, serials)
-    written = builder.register(
+    written = builder.build(
         {it.host: it for it in resources},
         {f"{it.host}/A": it for it in records},
         reasons,
@@ -70,11 +70,11 @@ def after(  # noqa: PLR0913 - one argument for each thing that the register depe
 
 
 def begun() -> Memory:
-    return recall(Snapshot(CLUSTER, registers={}, now=NOW), OURS, SETTINGS)
+    return assemble_memory(Snapshot(CLUSTER, registers={}, now=NOW), OURS, SETTINGS)
 
 
 def buckets(*hosts: str, serial: int = 1) -> dict[str, Bucket]:
-    return {bucket_of(host): Bucket(STACK_ID, CLUSTER, serial) for host in hosts}
+    return {choose_bucket(host): Bucket(STACK_ID, CLUSTER, serial) for host in hosts}
 
 
 @pytest.mark.parametrize(
@@ -88,10 +88,10 @@ def buckets(*hosts: str, serial: int = 1) -> dict[str, Bucket]:
 def test_without_a_namespace_a_reading_or_a_stack_no_register_is_written(
     snapshot: Snapshot, ownership: Ownership, settings: Settings
 ) -> None:
-    memory = recall(snapshot, ownership, settings)
+    memory = assemble_memory(snapshot, ownership, settings)
     builder = RegisterBuilder(memory, Inventory((), memory), settings, CLUSTER, {})
 
-    assert builder.register({A: resource(entry(A))}, {}, {}) is None
+    assert builder.build({A: resource(entry(A))}, {}, {}) is None
 
 
 def test_the_first_register_has_every_host_and_record_since_now() -> None:
@@ -122,7 +122,7 @@ def test_a_run_that_changes_nothing_keeps_every_serial() -> None:
     written = after(remembering(stored), [resource(entry(A))], [wanted])
 
     assert written == stored
-    assert next_register.changed_buckets(written, stored) == ()
+    assert next_register.list_changed_buckets(written, stored) == ()
 
 
 @pytest.mark.parametrize(
@@ -145,7 +145,7 @@ def test_the_serial_of_an_entry_rises_with_each_change_and_its_bucket_with_it(
 
     assert written.hosts == {A: replace(changed, serial=4), B: entry(B)}
     assert written.buckets == {**buckets(B), **buckets(A, serial=2)}
-    assert next_register.changed_buckets(written, stored) == (bucket_of(A),)
+    assert next_register.list_changed_buckets(written, stored) == (choose_bucket(A),)
 
 
 def test_a_host_that_moves_begins_anew_with_the_next_serial() -> None:
@@ -193,7 +193,7 @@ def same_bucket(host: str) -> str:
     return next(
         other
         for other in (f"h{at}.example.com" for at in range(1000))
-        if bucket_of(other) == bucket_of(host)
+        if choose_bucket(other) == choose_bucket(host)
     )
 
 
@@ -217,12 +217,12 @@ def test_a_tombstone_is_kept_as_long_as_the_window_or_the_reservation_lasts() ->
 
 def test_a_bucket_in_which_everything_has_expired_goes_when_something_changes_there() -> None:
     gone = entry(A, gone=LONG_AGO, gone_by=GoneBy.PIC)
-    stored = replace(register([gone]), buckets={bucket_of(A): Bucket("", CLUSTER, 1)})
+    stored = replace(register([gone]), buckets={choose_bucket(A): Bucket("", CLUSTER, 1)})
 
     written = after(remembering(stored))
 
     assert (written.hosts, written.buckets) == ({}, {})
-    assert next_register.changed_buckets(written, stored) == (bucket_of(A),)
+    assert next_register.list_changed_buckets(written, stored) == (choose_bucket(A),)
 
 
 @pytest.mark.parametrize(
@@ -230,15 +230,15 @@ def test_a_bucket_in_which_everything_has_expired_goes_when_something_changes_th
     [
         (Bucket("", CLUSTER, 1), {}, 2),
         (Bucket(STACK_ID, "cluster-0", 1), {}, 2),
-        (Bucket(STACK_ID, CLUSTER, 1), {bucket_of(A): 7}, 8),
-        (Bucket(STACK_ID, CLUSTER, 7), {bucket_of(A): 7}, 7),
-        (Bucket(STACK_ID, CLUSTER, 7), {bucket_of(B): 9}, 7),
+        (Bucket(STACK_ID, CLUSTER, 1), {choose_bucket(A): 7}, 8),
+        (Bucket(STACK_ID, CLUSTER, 7), {choose_bucket(A): 7}, 7),
+        (Bucket(STACK_ID, CLUSTER, 7), {choose_bucket(B): 9}, 7),
     ],
 )
 def test_a_bucket_of_another_id_or_below_the_serial_of_the_outputs_is_written_again(
     bucket: Bucket, serials: Mapping[str, int], serial: int
 ) -> None:
-    stored = replace(register([entry(A)]), buckets={bucket_of(A): bucket})
+    stored = replace(register([entry(A)]), buckets={choose_bucket(A): bucket})
 
     written = after(remembering(stored), [resource(entry(A))], serials=serials)
 
@@ -254,7 +254,7 @@ def test_without_a_stack_id_a_bucket_keeps_the_one_it_has() -> None:
 def test_what_only_the_state_knows_is_written_into_the_register() -> None:
     snapshot = Snapshot(CLUSTER, registers={}, state=StateMemory((entry(A, sso=True),)), now=NOW)
 
-    written = after(recall(snapshot, OURS, SETTINGS), [resource(entry(A, sso=True))])
+    written = after(assemble_memory(snapshot, OURS, SETTINGS), [resource(entry(A, sso=True))])
 
     assert (written.hosts, written.buckets) == ({A: entry(A, sso=True)}, buckets(A))
 
@@ -302,10 +302,10 @@ def test_a_live_object_is_remembered_like_a_resource() -> None:
     bare = OperatorObject("prod", wanted.name, "u", A, {})
     own = replace(live, spec=Spec(tunnel=TunnelRef("default")))
 
-    assert next_register.entry_of_live(live) == wanted
-    assert next_register.entry_of_live(bare) == HostEntry(A, "prod", wanted.name)
-    assert next_register.entry_of_live(own).tunnel == "prod/default"
+    assert next_register.make_entry_from_live(live) == wanted
+    assert next_register.make_entry_from_live(bare) == HostEntry(A, "prod", wanted.name)
+    assert next_register.make_entry_from_live(own).tunnel == "prod/default"
 
 
 def test_a_plan_without_a_register_changes_no_bucket() -> None:
-    assert next_register.changed_buckets(None, register([entry(A)])) == ()
+    assert next_register.list_changed_buckets(None, register([entry(A)])) == ()

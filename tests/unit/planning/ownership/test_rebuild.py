@@ -290,8 +290,8 @@ def test_a_private_host_is_found_when_the_old_id_comes_back(lab):
 
 
 def test_a_watcher_from_variables_gets_flags_that_work_as_printed():
-    with wording.using(pod_wording.FromVariables()):
-        text = rebuild.advice(
+    with wording.use_renderer(pod_wording.FromVariables()):
+        text = rebuild.format_advice(
             Settings(targets=(TargetName.PIHOLE,)), [Set("stackId", '"0a0a0a0a"')]
         )
 

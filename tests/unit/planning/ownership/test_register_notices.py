@@ -7,7 +7,7 @@ import pytest
 
 from pic.model.notices import Level, Notice, Reason, Ref
 from pic.model.plan import Snapshot
-from pic.model.register import Register, StateMemory, bucket_of
+from pic.model.register import Register, StateMemory, choose_bucket
 from pic.planning.ownership.memory import Ownership
 from pic.settings.parse import Settings
 from tests.support.memories import OURS, entry, register
@@ -15,7 +15,7 @@ from tests.support.tenants import cluster, ingress, live, plan, settled
 from tests.support.wording import says
 
 A = "a.example.com"
-DIGIT = bucket_of(A)
+DIGIT = choose_bucket(A)
 REGISTER = Ref("Register", "", "register")
 CURRENT = cluster([ingress(A)], [live(A)], [entry(A)])
 

@@ -10,11 +10,11 @@ from pic.planning.sources import access_values as values
 from pic.planning.sources.access_values import UnusableError
 from tests.support.wording import says
 
-host_name = partial(values.typed, value_type=HOST_NAME)
+host_name = partial(values.parse_typed_value, value_type=HOST_NAME)
 
 
 def lines(text: str) -> list[str]:
-    return [str(rule) for rule in values.rules(text)]
+    return [str(rule) for rule in values.parse_rules(text)]
 
 
 def test_rules_are_lines_or_lists_in_their_order_and_each_of_them_once() -> None:
@@ -68,20 +68,20 @@ UNUSABLE_RULES = {
 @pytest.mark.parametrize(("text", "facts"), UNUSABLE_RULES.values(), ids=UNUSABLE_RULES)
 def test_an_unusable_rule_is_named_with_its_place(text: str, facts: list[object]) -> None:
     with pytest.raises(UnusableError) as raised:
-        values.rules(text)
+        values.parse_rules(text)
 
     assert says(raised.value, *facts)
 
 
 def test_names_are_separated_by_commas_or_lines_and_sorted() -> None:
-    assert values.names("Ops,Dev Team\nOps") == ("Dev Team", "Ops")
+    assert values.parse_names("Ops,Dev Team\nOps") == ("Dev Team", "Ops")
 
 
 def test_emails_are_in_small_letters_and_at_most_fifty() -> None:
-    assert values.emails("B@example.com,*@Example.org") == ("*@example.org", "b@example.com")
+    assert values.parse_emails("B@example.com,*@Example.org") == ("*@example.org", "b@example.com")
     many = ",".join(f"u{number}@example.com" for number in range(51))
     with pytest.raises(UnusableError) as raised:
-        values.emails(many)
+        values.parse_emails(many)
 
     assert says(raised.value, 50, 51)
 
@@ -89,13 +89,13 @@ def test_emails_are_in_small_letters_and_at_most_fifty() -> None:
 @pytest.mark.parametrize(
     ("parse", "text"),
     [
-        (values.emails, "a b@example.com"),
+        (values.parse_emails, "a b@example.com"),
         (host_name, "a..b"),
         (host_name, "a" * 254),
-        (values.path, "/a b"),
-        (values.replacement, ""),
-        (values.interval, "1m"),
-        (values.port, "\uff11"),
+        (values.parse_path, "/a b"),
+        (values.parse_replacement, ""),
+        (values.parse_interval, "1m"),
+        (values.parse_port, "\uff11"),
     ],
 )
 def test_what_pangolin_would_misread_is_unusable(parse: Callable[[str], object], text: str) -> None:
@@ -106,15 +106,15 @@ def test_what_pangolin_would_misread_is_unusable(parse: Callable[[str], object],
 @pytest.mark.parametrize(
     ("parse", "text"),
     [
-        (values.rules, "- deny country XX"),
-        (values.rules, "- deny country UK"),
-        (values.rules, "- deny path /a//b"),
-        (values.rules, "- deny path /a?b"),
-        (values.rules, "- deny path /100%"),
-        (values.rules, "- deny ip fe80::1%eth0"),
-        (values.emails, "a..b@example.com"),
-        (values.emails, "a=b@example.com"),
-        (values.emails, "ann@under_score.example.com"),
+        (values.parse_rules, "- deny country XX"),
+        (values.parse_rules, "- deny country UK"),
+        (values.parse_rules, "- deny path /a//b"),
+        (values.parse_rules, "- deny path /a?b"),
+        (values.parse_rules, "- deny path /100%"),
+        (values.parse_rules, "- deny ip fe80::1%eth0"),
+        (values.parse_emails, "a..b@example.com"),
+        (values.parse_emails, "a=b@example.com"),
+        (values.parse_emails, "ann@under_score.example.com"),
         (host_name, "under_score.example.com"),
         (host_name, "-a.example.com"),
     ],

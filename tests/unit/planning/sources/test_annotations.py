@@ -14,8 +14,8 @@ from pic.planning.sources.annotations import (
     WHO_PASSES,
     IngressOptions,
     Switch,
+    parse_switch,
     read,
-    switch,
 )
 from tests.support.pass_through import passing
 from tests.support.unworded import sentences, unworded
@@ -32,15 +32,15 @@ from tests.support.wording import says
     ],
 )
 def test_a_switch_is_read_in_any_usual_spelling(value: str | None, expected: Switch) -> None:
-    assert switch({"key": value}, "key") is expected
+    assert parse_switch({"key": value}, "key") is expected
 
 
 def test_a_missing_switch_is_absent() -> None:
-    assert switch({}, "key", null=Switch.UNREADABLE) is Switch.ABSENT
+    assert parse_switch({}, "key", null=Switch.UNREADABLE) is Switch.ABSENT
 
 
 def test_the_caller_decides_what_a_null_counts_as() -> None:
-    assert switch({"key": None}, "key", null=Switch.UNREADABLE) is Switch.UNREADABLE
+    assert parse_switch({"key": None}, "key", null=Switch.UNREADABLE) is Switch.UNREADABLE
 
 
 def test_annotations_with_other_prefixes_have_no_effect() -> None:

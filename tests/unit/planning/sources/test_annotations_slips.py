@@ -58,7 +58,7 @@ def test_an_unknown_name_that_asks_for_no_protection_holds_nothing(name, value):
 def parsed(part, fields):
     body = api.ingress("web", NEW)
     (body[part] if part else body).update(fields)
-    [source] = assemble.snapshot(RawSnapshot({"Ingress": [body]})).ingresses
+    [source] = assemble.build_snapshot(RawSnapshot({"Ingress": [body]})).ingresses
     return replace(ingress(OLD, NEW, sso="false"), mistakes=source.mistakes)
 
 
@@ -88,7 +88,9 @@ def test_a_stray_key_that_asks_for_no_protection_holds_nothing():
 def test_a_slip_on_a_route_or_its_gateway_gives_no_host(fields):
     def hosts(*objects):
         world = World()
-        return places(plan_steps.plan_for(world.config, assemble.snapshot(world.raw(*objects))))
+        return places(
+            plan_steps.build_plan(world.config, assemble.build_snapshot(world.raw(*objects)))
+        )
 
     assert hosts(gateway(), route())
     assert not hosts(gateway(), with_metadata(route(), **fields))
@@ -102,7 +104,7 @@ def test_enabled_on_a_namespace_holds_unless_it_is_true(value, held):
     namespace = projection.PROJECTIONS["Namespace"]({"metadata": metadata})
     raw = RawSnapshot({"Ingress": [body], "Namespace": [namespace]})
 
-    assert bool(assemble.snapshot(raw).ingresses[0].misplaced) is held
+    assert bool(assemble.build_snapshot(raw).ingresses[0].misplaced) is held
 
 
 @pytest.mark.slow

@@ -29,11 +29,11 @@ def test_a_run_gets_only_the_secrets_of_its_own_sources_in_their_namespaces():
     ]
     snapshot = replace(cluster(sources), schema=SCHEMA_API)
 
-    assert credentials.needed_secrets(snapshot, settled(read_secrets=True)) == (
+    assert credentials.list_needed_secrets(snapshot, settled(read_secrets=True)) == (
         ("prod", "door"),
         ("prod", "pin"),
     )
-    assert credentials.needed_secrets(snapshot, settled()) == ()
+    assert credentials.list_needed_secrets(snapshot, settled()) == ()
 
 
 @pytest.mark.parametrize(
@@ -45,7 +45,9 @@ def test_a_run_gets_only_the_secrets_of_its_own_sources_in_their_namespaces():
     ],
 )
 def test_a_secret_that_was_not_read_counts_as_unchanged(name, secrets, stamp):
-    assert credentials.stamp("pincode", name, secrets, Access(pincode="prod/door u 1")) == stamp
+    assert (
+        credentials.make_stamp("pincode", name, secrets, Access(pincode="prod/door u 1")) == stamp
+    )
 
 
 @pytest.mark.parametrize(
@@ -98,11 +100,13 @@ def test_the_secret_of_a_gateway_is_in_its_namespace_and_no_route_adds_a_way_in(
 ):
     world = World(targets="pangolin-api", readSecrets=True, gateways=[entry])
     objects = annotated(gateway(), **of_gateway), annotated(route(), **of_route)
-    snapshot = assemble.snapshot(world.raw(*objects))
+    snapshot = assemble.build_snapshot(world.raw(*objects))
 
-    planned = plan_steps.plan_for(world.config, snapshot)
+    planned = plan_steps.build_plan(world.config, snapshot)
 
     specs = [it.spec for it in planned.resources if it.host == HOST]
     assert [(it.http.sso, it.access.password) for it in specs] == logins
-    named = {"/".join(it) for it in credentials.needed_secrets(snapshot, world.config.settings)}
+    named = {
+        "/".join(it) for it in credentials.list_needed_secrets(snapshot, world.config.settings)
+    }
     assert named >= {secret for _, secret in logins if secret}

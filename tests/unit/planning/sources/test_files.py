@@ -1,12 +1,12 @@
 """Tests the notices about the files of a plan; a scenario shows all of them."""
 
 from pic.model.files import FilesRead
-from pic.planning.sources.files import notices
+from pic.planning.sources.files import make_notices
 from tests.support.wording import says
 
 
 def messages(files: FilesRead | None) -> list[str]:
-    return [notice.message for notice in notices(files)]
+    return [notice.message for notice in make_notices(files)]
 
 
 def test_without_files_and_without_anything_to_say_there_are_no_notices() -> None:

@@ -10,7 +10,7 @@ PARTIAL = FilesRead(partial=True)
 def test_a_cluster_and_complete_files_lack_nothing_that_exists() -> None:
     for absences in (Absences(), Absences(FilesRead())):
         assert not absences.tolerates("Service", "prod", "web")
-        assert list(absences.notices()) == []
+        assert list(absences.make_notices()) == []
 
 
 def test_one_notice_for_each_kind_counts_the_objects_and_names_some() -> None:
@@ -19,7 +19,7 @@ def test_one_notice_for_each_kind_counts_the_objects_and_names_some() -> None:
         assert absences.tolerates("Service", "prod", name)
     absences.tolerates("PangolinTunnel", "net", "edge")
 
-    tunnel, service = absences.notices()
+    tunnel, service = absences.make_notices()
 
     assert str(service.about) == "prod/a"
     assert says(service.message, 5, "prod/a", "prod/b", "prod/c", 2, "--complete")

@@ -3,7 +3,7 @@
 import pytest
 
 from pic.planning.sources.annotations import LOOK_ALIKES, PREFIX
-from pic.planning.sources.look_alikes import LookAlike, is_one_edit, simplified
+from pic.planning.sources.look_alikes import LookAlike, is_one_edit, simplify_name
 
 
 @pytest.mark.parametrize(
@@ -36,14 +36,14 @@ from pic.planning.sources.look_alikes import LookAlike, is_one_edit, simplified
     ],
 )
 def test_a_key_stands_for_the_annotation_that_it_looks_like(key: str, name: str | None) -> None:
-    assert LOOK_ALIKES.meant(key) == name
+    assert LOOK_ALIKES.resolve_typo(key) == name
 
 
 def test_annotations_and_labels_are_found_with_their_values() -> None:
     annotations = {"pangolin.io/sso": None, f"{PREFIX}sso": "true", "a": "b"}
     labels = {f"{PREFIX}sso": "true", "app": "web"}
 
-    assert list(LOOK_ALIKES.of(annotations, labels)) == [
+    assert list(LOOK_ALIKES.find_all(annotations, labels)) == [
         LookAlike("pangolin.io/sso", "sso", None),
         LookAlike(f"{PREFIX}sso", "sso", "true", is_label=True),
     ]
@@ -70,4 +70,4 @@ def test_one_edit_adds_drops_replaces_or_swaps(text: str, other: str, *, expecte
 
 
 def test_a_simplified_word_has_no_case_and_no_separators() -> None:
-    assert simplified("Block_Access-x. y") == "blockaccessxy"
+    assert simplify_name("Block_Access-x. y") == "blockaccessxy"

@@ -11,8 +11,8 @@ from pic.planning.sources.paths import (
     PangolinMatch,
     PathSyntax,
     UnusablePathError,
+    describe_path,
     quote,
-    shown,
     translate,
 )
 from tests.support.wording import says
@@ -185,6 +185,6 @@ def test_a_star_at_the_end_is_a_prefix_without_it(path: str, same: str | None) -
 def test_a_path_is_shown_as_written_with_its_place() -> None:
     place = "spec.rules[0].http.paths[1]"
 
-    assert says(shown(IngressPath("/a(b)", EXACT, None, place)), "/a(b)", place)
-    assert says(shown(IngressPath("", EXACT, None)), "/")
-    assert says(shown(IngressPath("/" + "a" * 200, EXACT, None)), f"/{'a' * 99}…")
+    assert says(describe_path(IngressPath("/a(b)", EXACT, None, place)), "/a(b)", place)
+    assert says(describe_path(IngressPath("", EXACT, None)), "/")
+    assert says(describe_path(IngressPath("/" + "a" * 200, EXACT, None)), f"/{'a' * 99}…")

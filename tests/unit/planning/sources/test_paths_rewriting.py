@@ -8,7 +8,7 @@ from pic.model.access import Rewrite
 from pic.model.backends import Backend
 from pic.model.ingress import PathType
 from pic.planning.sources import paths
-from pic.planning.sources.paths import rewritten
+from pic.planning.sources.paths import with_rewrite
 
 EXACT, PREFIX, SPECIFIC = PathType.EXACT, PathType.PREFIX, PathType.IMPLEMENTATION_SPECIFIC
 
@@ -17,7 +17,7 @@ def sent(written: str, kind: PathType, rewrite: Rewrite, request: str) -> str | 
     """Return the path that a backend sees; None if the path does not match."""
     match = paths.translate(written, kind, regex=True)
     plain = Backend("web", 80, "http", match.path, match.match, match.priority)
-    target = rewritten(plain, match, rewrite)
+    target = with_rewrite(plain, match, rewrite)
     path = target.path or "/"
     pattern = {"regex": path, "exact": f"^{re.escape(path)}$", "prefix": f"^{re.escape(path)}(.*)"}
     regex = pattern[target.match or "prefix"]

@@ -6,7 +6,7 @@ import re2
 from pic.model.backends import Backend
 from pic.model.ingress import PathType
 from pic.planning.sources import paths
-from pic.planning.sources.paths import served_path
+from pic.planning.sources.paths import choose_served_path
 
 LONG = "/" + "k" * 44
 
@@ -24,24 +24,24 @@ def matches(it: Backend, *requests: str) -> list[bool]:
 def test_ordinary_paths_stay_as_they_are() -> None:
     targets = [target("/"), target("/docs"), target("/up", PathType.EXACT), target(LONG)]
 
-    assert paths.served(targets) == targets
+    assert paths.with_servable_paths(targets) == targets
 
 
 @pytest.mark.parametrize("kind", [PathType.PREFIX, PathType.EXACT])
 def test_long_paths_that_begin_alike_get_routers_of_their_own(kind: PathType) -> None:
     asked = [target(f"{LONG}1", kind), target(f"{LONG}2", kind)]
 
-    one, two = paths.served(asked)
+    one, two = paths.with_servable_paths(asked)
 
-    assert paths.router_key(asked[0]) == paths.router_key(asked[1])
-    assert paths.router_key(one) != paths.router_key(two)
+    assert paths.compute_router_key(asked[0]) == paths.compute_router_key(asked[1])
+    assert paths.compute_router_key(one) != paths.compute_router_key(two)
     assert matches(one, f"{LONG}1", f"{LONG}2", f"{LONG}11") == [True, False, False]
     assert matches(two, f"{LONG}2/x") == [kind is PathType.PREFIX]
     assert (one.priority, two.priority) == (asked[0].priority, asked[1].priority)
 
 
 def test_an_encoded_path_matches_as_a_router_and_as_a_rewrite_sees_it() -> None:
-    space, accent, reserved = paths.served(
+    space, accent, reserved = paths.with_servable_paths(
         [target("/my%20files"), target("/caf%c3%a9", PathType.EXACT), target("/a%3bb")]
     )
 
@@ -51,26 +51,29 @@ def test_an_encoded_path_matches_as_a_router_and_as_a_rewrite_sees_it() -> None:
 
 
 def test_an_escape_that_is_no_text_stays() -> None:
-    assert paths.served([target("/%ff")]) == [target("/%ff")]
+    assert paths.with_servable_paths([target("/%ff")]) == [target("/%ff")]
 
 
 def test_a_named_group_is_rewritten_in_the_spelling_that_javascript_knows() -> None:
     asked = target(r"/u/(?P<n>[a-z]+)\(?P<", PathType.IMPLEMENTATION_SPECIFIC, "/user/$1")
 
-    assert [it.path for it in paths.served([asked])] == [r"^/u/(?<n>[a-z]+)\(?P<"]
+    assert [it.path for it in paths.with_servable_paths([asked])] == [r"^/u/(?<n>[a-z]+)\(?P<"]
 
 
 @pytest.mark.parametrize(("path", "is_dropped"), [("/(?i)a", True), (r"/\(?i\)(?:a)", False)])
 def test_an_expression_with_flags_cannot_be_rewritten(path: str, *, is_dropped: bool) -> None:
     match = paths.translate(path, PathType.IMPLEMENTATION_SPECIFIC, regex=True)
 
-    assert bool(paths.unrewritable(match)) is is_dropped
+    assert bool(paths.describe_rewrite_obstacle(match)) is is_dropped
 
 
 @pytest.mark.parametrize("kind", [PathType.PREFIX, PathType.EXACT])
 @pytest.mark.parametrize("asked", [("/caf%C3%A9",), (f"{LONG}1", f"{LONG}2")])
 def test_a_probe_finds_the_path_again(asked: tuple[str, ...], kind: PathType) -> None:
-    assert served_path(paths.served([target(it, kind) for it in asked])) == asked[0]
+    assert (
+        choose_served_path(paths.with_servable_paths([target(it, kind) for it in asked]))
+        == asked[0]
+    )
 
 
 def test_a_free_expression_reaches_pangolin_without_an_anchor() -> None:
@@ -80,7 +83,7 @@ def test_a_free_expression_reaches_pangolin_without_an_anchor() -> None:
 def test_a_free_expression_stays_unanchored_when_its_router_is_made_unique() -> None:
     asked = [target(f"/^|{LONG}{it}", PathType.IMPLEMENTATION_SPECIFIC) for it in "12"]
 
-    first, second = paths.served(asked)
+    first, second = paths.with_servable_paths(asked)
 
-    assert paths.router_key(first) != paths.router_key(second)
+    assert paths.compute_router_key(first) != paths.compute_router_key(second)
     assert matches(first, f"/any{LONG}1", f"/any{LONG}2") == [True, False]

@@ -1,7 +1,7 @@
 import pytest
 
 from pic.model.backends import Backend
-from pic.planning.sources.paths import served_path
+from pic.planning.sources.paths import choose_served_path
 
 
 @pytest.mark.parametrize(
@@ -19,4 +19,4 @@ from pic.planning.sources.paths import served_path
     ],
 )
 def test_a_path_that_is_served_is_found(targets: list[Backend], path: str) -> None:
-    assert served_path(targets) == path
+    assert choose_served_path(targets) == path

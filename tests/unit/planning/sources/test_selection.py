@@ -8,7 +8,13 @@ from pic.model.ingress import Ingress, IngressPath, PathType, Rule, ServiceBacke
 from pic.model.notices import Notice, Reason, Ref
 from pic.planning.decision_log import DecisionLog
 from pic.planning.notice_log import NoticeLog
-from pic.planning.sources.selection import CHALLENGE, SOLVER_LABEL, class_of, ignored, select
+from pic.planning.sources.selection import (
+    CHALLENGE,
+    SOLVER_LABEL,
+    find_reason_to_ignore,
+    get_class_name,
+    select_ingresses,
+)
 from pic.settings.parse import Settings
 
 LEGACY = "kubernetes.io/ingress.class"
@@ -38,7 +44,7 @@ def test_the_field_decides_the_class_before_the_annotation(
 ) -> None:
     annotated = replace(ingress(class_name=field), annotations={LEGACY: annotation})
 
-    assert class_of(annotated) == expected
+    assert get_class_name(annotated) == expected
 
 
 @pytest.mark.parametrize(
@@ -62,7 +68,7 @@ def test_the_class_decides_the_selection_and_the_tunnel(name: str, tunnel: str |
         tunnel_class_mapping={"eu": "europe"},
     )
 
-    selected, _ = select([ingress(class_name=name)], (), settings, NoticeLog())
+    selected, _ = select_ingresses([ingress(class_name=name)], (), settings, NoticeLog())
 
     assert [ingress.tunnel for ingress in selected] == ([tunnel] if tunnel else [])
 
@@ -88,7 +94,7 @@ CHALLENGED = path(f"{CHALLENGE}token", "any")
 def test_a_solver_is_recognised_by_its_label_or_by_all_of_its_paths(
     solver: Ingress, reason: Reason | None
 ) -> None:
-    assert ignored(solver) is reason
+    assert find_reason_to_ignore(solver) is reason
 
 
 def test_the_log_drops_duplicates_and_sorts() -> None:
@@ -99,4 +105,4 @@ def test_the_log_drops_duplicates_and_sorts() -> None:
     for notice in (later, sooner, later):
         notices.put(notice)
 
-    assert notices.sorted() == (sooner, later)
+    assert notices.list_notices() == (sooner, later)

@@ -4,7 +4,7 @@ import pytest
 
 from pic.model.ingress import IngressClass
 from pic.model.notices import Ignored
-from pic.planning.sources.selection import intended_class, why_other_class
+from pic.planning.sources.selection import explain_ignored_class, guess_intended_class
 from pic.settings.parse import Settings
 from tests.support.wording import says
 
@@ -24,24 +24,24 @@ from tests.support.wording import says
     ],
 )
 def test_a_class_that_is_almost_ours_is_named(name: str, meant: str) -> None:
-    assert intended_class(name, (), Settings()) == meant
+    assert guess_intended_class(name, (), Settings()) == meant
 
 
 def test_a_class_that_the_cluster_has_is_not_misspelt() -> None:
     classes = (IngressClass("pangolim", default=False),)
 
-    assert intended_class("pangolim", classes, Settings()) == ""
+    assert guess_intended_class("pangolim", classes, Settings()) == ""
 
 
 def test_a_pattern_that_begins_with_few_characters_means_no_class() -> None:
     settings = Settings(ingress_classes=("ng*", "*"))
 
-    assert intended_class("nh-x", None, settings) == ""
+    assert guess_intended_class("nh-x", None, settings) == ""
 
 
 def test_the_reason_names_our_classes() -> None:
     other, none, misspelt = (
-        why_other_class(it, (), Settings()) for it in ("nginx", "", "pangolim")
+        explain_ignored_class(it, (), Settings()) for it in ("nginx", "", "pangolim")
     )
 
     assert [other.reason, none.reason, misspelt.reason] == [

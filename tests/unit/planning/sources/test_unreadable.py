@@ -42,7 +42,8 @@ def test_routes_and_gateways_ask_nothing_of_a_stack_of_ingresses(world):
     assert [it.name for it in snapshot.unchosen] == ["web"]
     assert {it.kind for it in snapshot.all_unreadable} == {"HTTPRoute", "Gateway"}
     assert (
-        needs.of(needs.relevant_objects(world.raw(*asking), world.config.settings)) == needs.NOTHING
+        needs.find_needs(needs.select_relevant_objects(world.raw(*asking), world.config.settings))
+        == needs.NOTHING
     )
 
 
@@ -66,32 +67,39 @@ def test_files_have_the_other_kinds_only_for_a_stack_with_proxies(world, tmp_pat
     plain = World(sources="ingress", gateways=[])
 
     for config, counts in ((world.config, [1, 1, 2, 1]), (plain.config, [0, 0, 0, 0])):
-        it = plan_steps.with_ownership(config, branch.offline_snapshot(paths, config.settings))
+        it = plan_steps.with_ownership(config, branch.read_offline_snapshot(paths, config.settings))
 
         assert [*map(len, (it.unchosen, it.gateways, it.ingress_routes, it.middlewares))] == counts
         assert "IngressRoute" in {
-            told.about.kind for told in plan_steps.plan_for(config, it).notices
+            told.about.kind for told in plan_steps.build_plan(config, it).notices
         }
 
 
 def test_a_branch_replaces_only_the_twin_of_its_api_group(world, tmp_path):
     paths = written(tmp_path / "new.yaml", ingress_route(middlewares=[{"name": "lan"}]))
 
-    after = branch.propose(world.raw(*TWINS), branch.Branch(paths), world.config.settings).after
+    after = branch.read_proposal(
+        world.raw(*TWINS), branch.Branch(paths), world.config.settings
+    ).after
 
-    assert [len(it.rules[0].extensions) for it in assemble.snapshot(after).ingress_routes] == [1, 0]
+    assert [
+        len(it.rules[0].extensions) for it in assemble.build_snapshot(after).ingress_routes
+    ] == [1, 0]
 
 
 def test_one_warning_names_what_is_forbidden_and_what_a_snapshot_file_lacks(world):
-    settings, raw = world.config.settings, world.raw({**assemble.unlisted(), "kind": "HTTPRoute"})
+    settings, raw = (
+        world.config.settings,
+        world.raw({**assemble.make_unlisted_placeholder(), "kind": "HTTPRoute"}),
+    )
     content = json.loads(snapshot_file.render(raw, settings))
     del content["objects"]["IngressRoute"], content["objects"]["IngressClass"]
 
     file = io.BytesIO(json.dumps(content).encode())
-    snapshot = assemble.snapshot(snapshot_file.read("-", settings, file))
+    snapshot = assemble.build_snapshot(snapshot_file.read("-", settings, file))
 
     (notice,) = (
-        it for it in plan_steps.plan_for(world.config, snapshot).notices if it.about.name == "*"
+        it for it in plan_steps.build_plan(world.config, snapshot).notices if it.about.name == "*"
     )
     assert (notice.reason, notice.level, snapshot.classes) == ("PoliciesUnread", "Warning", None)
     assert says(

@@ -10,10 +10,10 @@ from pic.report.advice import pages
 def test_each_reason_has_one_line_with_its_page() -> None:
     reasons = [Reason.HOST_CONFLICT, Verdict.MOVED, Ignored.DISABLED, Reason.HOST_CONFLICT]
 
-    assert pages.lines(map(str, reasons)) == [
+    assert pages.list_reason_pages(map(str, reasons)) == [
         "HostConflict: pic help HostConflict",
-        f"moved: {pages.address('held-changes#what-pic-holds')}",
-        f"{Ignored.DISABLED}: {pages.address('troubleshooting#nothing-is-exposed-at-all')}",
+        f"moved: {pages.format_address('held-changes#what-pic-holds')}",
+        f"{Ignored.DISABLED}: {pages.format_address('troubleshooting#nothing-is-exposed-at-all')}",
     ]
 
 
@@ -29,4 +29,4 @@ def test_a_page_is_in_the_repository_or_else_in_the_help(
 ) -> None:
     monkeypatch.setattr(origin, "REPOSITORY", repository)
 
-    assert pages.address("state#locks") == address
+    assert pages.format_address("state#locks") == address

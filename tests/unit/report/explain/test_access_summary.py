@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.access import Access, rule
+from pic.model.access import Access, parse_rule
 from pic.model.backends import Backend
 from pic.model.endpoints import NOT_LISTED
 from pic.model.knowledge import Basis, Knowledge
@@ -30,7 +30,7 @@ STAMP = "apps/door 1 1"
 
 
 def rules(*lines):
-    return tuple(map(rule, lines))
+    return tuple(map(parse_rule, lines))
 
 
 def explained(policy, live=LIVE, **own):
@@ -147,7 +147,7 @@ def test_the_headline_and_the_page_agree_with_the_sentence(everything) -> None:
         AccessPolicy(sso=True, rules=rules(f"allow path {everything}")), live, sso=True
     )
 
-    row = exposure.row(opened)
+    row = exposure.build_row(opened)
 
     assert says(explanation.render(opened).splitlines()[:2], HOST, "public", row.who)
     assert row.access == "public"
@@ -157,7 +157,7 @@ def test_an_object_of_an_operator_has_no_sentence() -> None:
     operated = replace(explained(OPEN), live=OperatorObject("apps", "web", "7", HOST, spec=SPEC))
 
     assert "whoGetsIn" not in explanation.as_json(operated)
-    assert exposure.row(operated).who == ""
+    assert exposure.build_row(operated).who == ""
 
 
 def test_unread_rules_make_the_access_unknown_and_a_cause_is_given_once() -> None:
@@ -180,7 +180,7 @@ def test_nobody_is_left_after_rules_that_deny_every_address() -> None:
 
 
 def text_of(host):
-    return explanation.render(host, Chains(Snapshot(), Settings(), NOT_LISTED).of(host, ()))
+    return explanation.render(host, Chains(Snapshot(), Settings(), NOT_LISTED).trace_host(host, ()))
 
 
 def test_an_old_reading_has_its_age() -> None:

@@ -18,7 +18,7 @@ from pic.report.explain import exposure
 from pic.report.explain.exposure import Concern, ExposureReport, HostRow, HostState
 from pic.run import explanation_inputs
 from pic.run.readers import Reading
-from pic.run.run_context import gather
+from pic.run.run_context import gather_context
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from tests.support.facts import numbers
@@ -35,10 +35,10 @@ def shown(
     snapshot: Snapshot, settings: Settings | None = None, *, everything: bool = False
 ) -> dict[str, HostRow]:
     config = StackConfig(settings or settled(), STACK, OURS, ())
-    explainer = explanation_inputs.explainer(
-        gather(config, Reading(snapshot, observed=True), FullDecisionLog)
+    explainer = explanation_inputs.build_explainer(
+        gather_context(config, Reading(snapshot, observed=True), FullDecisionLog)
     )
-    return {it.host: it for it in exposure.rows(explainer, everything=everything)}
+    return {it.host: it for it in exposure.build_rows(explainer, everything=everything)}
 
 
 def states(
@@ -139,11 +139,11 @@ def test_a_record_is_unknown_where_nothing_read_pihole() -> None:
 def test_what_the_operator_says_is_the_state() -> None:
     config = StackConfig(settled(), STACK, OURS, ())
     read = Reading(cluster([ingress(A)], [live(A)], [entry(A)]))
-    explainer = explanation_inputs.explainer(gather(config, read, FullDecisionLog))
+    explainer = explanation_inputs.build_explainer(gather_context(config, read, FullDecisionLog))
 
     steps = [Step(Link.RESOURCE, State.BROKEN, "no certificate")]
 
-    (row,) = exposure.rows(explainer, lambda _: ("error", steps))
+    (row,) = exposure.build_rows(explainer, lambda _: ("error", steps))
 
     assert row.state is HostState.ERROR
     assert says(story(row, "no certificate"), "no certificate")
@@ -195,7 +195,7 @@ def test_a_review_begins_with_what_changes() -> None:
     }
     rows = [HostRow(host, HostState.LIVE, change=change) for host, change in changes.items()]
 
-    assert "".join(it.host for it in exposure.changed_first(rows)) == "cefdbag"
+    assert "".join(it.host for it in exposure.sort_by_change(rows)) == "cefdbag"
 
 
 def test_the_notices_that_no_row_shows_remain() -> None:
@@ -207,7 +207,7 @@ def test_the_notices_that_no_row_shows_remain() -> None:
         Notice(Reason.NO_RULES, web, "four"),
     ]
 
-    rest = exposure.unplaced(about, [HostRow(A, HostState.HELD)])
+    rest = exposure.select_unplaced_notices(about, [HostRow(A, HostState.HELD)])
 
     assert [notice.message for notice in rest] == ["three", "four"]
 
@@ -223,8 +223,8 @@ OLD = "2025-12-25T00:00:00Z"
 
 
 def test_the_summary_counts_hosts_and_what_needs_a_look() -> None:
-    assert says(exposure.counts(ExposureReport("x", ROWS)), 3, 1)
-    assert says(exposure.counts(ExposureReport("x", ROWS[:1])), 1)
+    assert says(exposure.format_counts(ExposureReport("x", ROWS)), 3, 1)
+    assert says(exposure.format_counts(ExposureReport("x", ROWS[:1])), 1)
 
 
 @pytest.mark.parametrize(
@@ -257,8 +257,8 @@ def test_the_summary_counts_what_changed_this_week(
 ) -> None:
     known = ExposureReport("x", ROWS[:1], past=past, now=NOW, cut=cut)
 
-    plain = exposure.counts(ExposureReport("x", ROWS[:1]))
-    added = exposure.counts(known).replace(plain, "")
+    plain = exposure.format_counts(ExposureReport("x", ROWS[:1]))
+    added = exposure.format_counts(known).replace(plain, "")
     assert added == "" if count is None else says(added, count)
 
 
@@ -269,7 +269,7 @@ def test_removed_hosts_are_not_counted_among_the_listed_ones() -> None:
     )
     known = ExposureReport("x", ROWS[:1], past=HostHistory(happenings, 1, OLD), now=NOW)
 
-    _, _, lately = exposure.counts(known).partition(". ")
+    _, _, lately = exposure.format_counts(known).partition(". ")
 
     assert numbers(lately) == [1, 2]
 
@@ -285,7 +285,7 @@ def test_held_hosts_need_attention_first_and_then_those_that_become_public() -> 
         HostRow("waits", HostState.LEAVING, concerns=waits),
     )
 
-    assert [(it.host, it.label) for it in exposure.attention(rows)] == [
+    assert [(it.host, it.label) for it in exposure.list_hosts_needing_attention(rows)] == [
         *(("waits", "held"), ("opens", "public"), ("broken", "error"), ("warned", "warning"))
     ]
 

@@ -6,7 +6,14 @@ from dataclasses import replace
 
 from pic.model.plan import FieldChange
 from pic.model.register import Register
-from pic.planning.explain.past import REGISTER, Deployment, Happening, HostHistory, What, tell
+from pic.planning.explain.past import (
+    REGISTER,
+    Deployment,
+    Happening,
+    HostHistory,
+    What,
+    build_history,
+)
 from pic.report.explain import history
 from tests.support.wording import says
 
@@ -39,15 +46,15 @@ def test_the_text_has_one_line_for_each_happening_and_says_how_far_back_it_goes(
 
 def test_a_failed_run_is_no_deployment() -> None:
     runs = [Deployment(1, TIME, "succeeded"), Deployment(2, TIME, "failed")]
-    told = tell(runs, [], Register())
+    told = build_history(runs, [], Register())
 
-    assert says(history.horizon(told), 1, TIME)
+    assert says(history.describe_horizon(told), 1, TIME)
     assert [history.as_json(told)[key] for key in ("deployments", "failed")] == [1, 1]
 
 
 def test_nothing_is_said_plainly() -> None:
     assert says(history.render(HostHistory()))
-    assert says(history.horizon(HostHistory((), 1)), 1)
+    assert says(history.describe_horizon(HostHistory((), 1)), 1)
 
 
 def test_the_json_has_the_same_content() -> None:
@@ -80,7 +87,7 @@ def test_no_cell_of_the_csv_is_a_formula() -> None:
 def test_an_inferred_actor_is_marked() -> None:
     guessed = Happening(TIME, "a", What.EXPOSED, deployment=Deployment(1, actor="c", inferred=True))
 
-    assert says(history.row(guessed)["BY"], "c")
+    assert says(history.build_row(guessed)["BY"], "c")
     assert (
         next(csv.DictReader(io.StringIO(history.as_csv(HostHistory((guessed,))))))["inferred"]
         == "true"
@@ -88,16 +95,16 @@ def test_an_inferred_actor_is_marked() -> None:
 
 
 def test_the_footer_counts_the_deployments_that_were_not_read() -> None:
-    assert says(history.horizon(HostHistory((), 1, older=3)), 3)
+    assert says(history.describe_horizon(HostHistory((), 1, older=3)), 3)
 
 
 def test_a_digest_is_shown_once_for_its_run_and_at_no_host() -> None:
-    rows = list(history.rows([CHANGED, replace(CHANGED, host="b.example.com"), OLD]))
+    rows = list(history.build_rows([CHANGED, replace(CHANGED, host="b.example.com"), OLD]))
 
     assert [it["HOST"] for it in rows if "3f1c" in str(it)] == [history.ABSENT]
 
 
 def test_a_remark_is_a_detail_and_no_actor() -> None:
-    cells = history.row(OLD)
+    cells = history.build_row(OLD)
 
     assert (cells["BY"], REGISTER in cells["DETAILS"]) == (history.ABSENT, True)

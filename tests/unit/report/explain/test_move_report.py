@@ -27,7 +27,9 @@ def ingress(
 
 
 def moves(*ingresses: Ingress, name: str = "nginx") -> Moves:
-    return moving.moves(Snapshot(ingresses=ingresses), moving.controller_named(name), Settings())
+    return moving.plan_migrations(
+        Snapshot(ingresses=ingresses), moving.find_controller(name), Settings()
+    )
 
 
 WORLD = (
@@ -136,7 +138,9 @@ def test_path_regex_makes_a_pattern_right() -> None:
 )
 def test_the_advised_class_is_one_that_the_stack_exposes(classes, advised) -> None:
     settings = Settings(ingress_classes=classes)
-    found = moving.moves(Snapshot(ingresses=WORLD), moving.controller_named("nginx"), settings)
+    found = moving.plan_migrations(
+        Snapshot(ingresses=WORLD), moving.find_controller("nginx"), settings
+    )
 
     assert f"spec.ingressClassName to {advised}." in move_report.render_text(found)
 
@@ -145,6 +149,8 @@ def test_the_advised_class_is_one_that_the_stack_exposes(classes, advised) -> No
 def test_only_an_operator_may_refuse_a_host_without_a_subdomain(target, doubts) -> None:
     apex = replace(WORLD[1], rules=(Rule("example.com", ()),))
     settings = Settings(targets=(TargetName(target),))
-    found = moving.moves(Snapshot(ingresses=(apex,)), moving.controller_named("nginx"), settings)
+    found = moving.plan_migrations(
+        Snapshot(ingresses=(apex,)), moving.find_controller("nginx"), settings
+    )
 
     assert len(found.moves[0].doubts) == doubts

@@ -5,7 +5,7 @@ from dataclasses import replace
 from pic.model.backends import Backend
 from pic.model.host_kinds import IN_PANGOLIN, OF_OPERATOR
 from pic.model.ingress import Owner
-from pic.model.notices import Held, Notice, Reason, Verdict, acknowledging
+from pic.model.notices import Held, Notice, Reason, Verdict, format_approval_digests
 from pic.model.plan import FieldChange, HttpConfig, LiveResource, Plan, Resource, Spec
 from pic.planning.changes import Changes, Update
 from pic.report.plans import text
@@ -100,4 +100,6 @@ def test_many_held_changes_have_one_line_each_with_their_digest() -> None:
     lines = text.render_held(held).splitlines()
 
     assert [line.split()[-1] for line in lines[2:302]] == [it.digest for it in held]
-    assert says(lines[302:], 300, "Too many", f"pic up --acknowledge {acknowledging(held)}")
+    assert says(
+        lines[302:], 300, "Too many", f"pic up --acknowledge {format_approval_digests(held)}"
+    )

@@ -2,12 +2,12 @@
 
 from pic.model.files import Change, Unrendered
 from pic.model.notices import Notice, Reason, Ref
-from pic.planning.sources.files import of_unreviewed
+from pic.planning.sources.files import make_unreviewed_warning
 from pic.report.layout import groups
 
 
 def sizes(notices):
-    return [len(it.notices) for it in groups.by_cause(notices)]
+    return [len(it.notices) for it in groups.group_by_cause(notices)]
 
 
 def about(number):
@@ -31,7 +31,7 @@ def test_each_cause_of_one_reason_has_a_group_of_its_own():
     found.append(Unrendered(about(3), Change.CHANGED, why="the branch moves it to another file"))
     found.append(Unrendered(about(4), Change.CHANGED, cause="it belongs to pic"))
 
-    assert sizes(list(map(of_unreviewed, found))) == [3, 1, 1]
+    assert sizes(list(map(make_unreviewed_warning, found))) == [3, 1, 1]
 
 
 def test_the_same_words_about_two_annotations_are_two_causes():

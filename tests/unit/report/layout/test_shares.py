@@ -3,7 +3,7 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pic.report.layout.shares import in_turns, shared_out
+from pic.report.layout.shares import interleave_namespaces, select_fair_share
 
 items = st.lists(st.sampled_from(["a1", "a2", "a3", "b1", "b2", "c1"]), unique=True)
 
@@ -13,7 +13,7 @@ def namespace(item: str) -> str:
 
 
 def test_namespaces_take_turns_by_name() -> None:
-    assert list(in_turns(["b1", "a1", "a2", "a3", "c1", "b2"], namespace)) == [
+    assert list(interleave_namespaces(["b1", "a1", "a2", "a3", "c1", "b2"], namespace)) == [
         *("a1", "b1", "c1"),
         *("a2", "b2"),
         "a3",
@@ -21,7 +21,7 @@ def test_namespaces_take_turns_by_name() -> None:
 
 
 def test_what_is_shared_out_keeps_its_order() -> None:
-    assert shared_out(["b1", "a1", "a2", "a3", "c1", "b2"], 4, namespace) == [
+    assert select_fair_share(["b1", "a1", "a2", "a3", "c1", "b2"], 4, namespace) == [
         "b1",
         "a1",
         "a2",
@@ -30,14 +30,14 @@ def test_what_is_shared_out_keeps_its_order() -> None:
 
 
 def test_of_more_namespaces_than_items_the_first_by_name_get_one() -> None:
-    assert shared_out(["c1", "b1", "a1", "a2"], 2, namespace) == ["b1", "a1"]
+    assert select_fair_share(["c1", "b1", "a1", "a2"], 2, namespace) == ["b1", "a1"]
 
 
 @given(items, st.integers(0, 6))
 def test_a_namespace_with_more_items_than_another_gets_at_least_as_many(
     names: list[str], limit: int
 ) -> None:
-    chosen = shared_out(names, limit, namespace)
+    chosen = select_fair_share(names, limit, namespace)
 
     assert len(chosen) == min(limit, len(names))
     assert chosen == [name for name in names if name in chosen]

@@ -28,7 +28,7 @@ def test_21_a_namespace_with_100_warnings_leaves_others_their_events() -> None:
     warnings = (*notices(NOISY, WARNINGS_A_RUN), *notices(QUIET, 3))
     ingresses = [Ingress(warning.about.namespace, warning.about.name, "u") for warning in warnings]
 
-    texts = event_texts.warnings(reversed(warnings), ingresses)
+    texts = event_texts.build_warning_texts(reversed(warnings), ingresses)
 
     expected = [(NOISY, f"web-{number:04}") for number in range(WARNINGS_A_RUN - 3)]
     expected += [(QUIET, f"web-{number:04}") for number in range(3)]

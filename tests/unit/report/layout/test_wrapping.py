@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.report.layout.wrapping import wrapped
+from pic.report.layout.wrapping import wrap_line
 
 WORDS = (
     "Ingress apps/a-long-name relies on nginx.ingress.kubernetes.io/auth-url, which has no effect"
@@ -11,7 +11,7 @@ WORDS = (
 
 @pytest.mark.parametrize("width", range(20, 100, 7))
 def test_no_word_is_broken_and_each_row_keeps_the_indentation(width: int) -> None:
-    rows = wrapped(f"      {WORDS}", width)
+    rows = wrap_line(f"      {WORDS}", width)
 
     assert " ".join(rows).split() == WORDS.split()
     assert all(row.startswith("      ") for row in rows)
@@ -28,14 +28,14 @@ def test_no_word_is_broken_and_each_row_keeps_the_indentation(width: int) -> Non
     ],
 )
 def test_a_command_stays_on_one_row(command: str) -> None:
-    assert wrapped(f"  To do that, run {command}", 24) == ["  To do that, run", f"  {command}"]
+    assert wrap_line(f"  To do that, run {command}", 24) == ["  To do that, run", f"  {command}"]
 
 
 def test_a_sign_stays_with_its_host_and_the_rest_moves_below() -> None:
-    rows = wrapped("  + a-long-name.example.com   PUBLIC   Ingress a/b", 20)
+    rows = wrap_line("  + a-long-name.example.com   PUBLIC   Ingress a/b", 20)
 
     assert rows == ["  + a-long-name.example.com", "      PUBLIC", "      Ingress a/b"]
 
 
 def test_without_a_screen_a_line_stays_whole() -> None:
-    assert wrapped(WORDS, 0) == [WORDS]
+    assert wrap_line(WORDS, 0) == [WORDS]

@@ -26,7 +26,7 @@ PLAN = Plan(
 )
 def test_a_dns_record_is_as_pihole_has_it(records, failed, states, is_empty):
     changes = Changes("pic.prod", "cluster-1", records=records, failed=failed)
-    absent = accounts.absent_hosts(PLAN, changes)
+    absent = accounts.find_absent_hosts(PLAN, changes)
 
-    assert [it["state"] for it in accounts.unexposed(PLAN, changes)] == states
-    assert bool(accounts.none_exposed(PLAN.sources, absent)) is is_empty
+    assert [it["state"] for it in accounts.serialise_unexposed_hosts(PLAN, changes)] == states
+    assert bool(accounts.describe_none_exposed(PLAN.sources, absent)) is is_empty

@@ -63,11 +63,11 @@ CASES = {
 def test_the_verdict(case):
     review, fact = CASES[case]
 
-    assert says(change_rows.verdict(review), fact)
+    assert says(change_rows.format_headline(review), fact)
 
 
 def test_a_host_that_changes_while_it_is_held_has_one_row():
-    [row] = change_rows.rows(reviewed(held=(MOVE,), updated=(Update(CLOSED, OPEN, ()),)))
+    [row] = change_rows.build_rows(reviewed(held=(MOVE,), updated=(Update(CLOSED, OPEN, ()),)))
 
     assert says([*row.why, *row.details], "changed", "public → login")
 

@@ -52,7 +52,9 @@ def test_the_table_has_both_lists(capsys, key, noun, old, new):
     ids=["lists", "earlier release", "long list", "forged"],
 )
 def test_a_row_is_approved_only_if_it_shows_the_new_member(shown, held, is_accepted):
-    row = markup.row([*markdown.facts(change_rows.of_held(shown)), "Why."])
-    comment = offer.comment("prod", "abc", f"### Review\n\n{markdown.HEADER}\n{row}\n")
+    row = markup.format_row(
+        [*markdown.format_fact_cells(change_rows.build_held_row(shown)), "Why."]
+    )
+    comment = offer.format_comment("prod", "abc", f"### Review\n\n{markdown.HEADER}\n{row}\n")
 
-    assert offer.shows(comment, "prod", "abc", held) is is_accepted
+    assert offer.shows_change(comment, "prod", "abc", held) is is_accepted

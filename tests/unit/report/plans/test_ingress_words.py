@@ -32,7 +32,7 @@ def host(*backends: Backend, sso: bool = False) -> Resource:
 
 def changed(old: Resource, new: Resource) -> list[str]:
     live = OperatorObject("apps", "pic-wiki", "uid", "wiki.org", owners=old.owners, spec=old.spec)
-    return ingress_words.differences(Update(new, live, tuple(live.differences(new))))
+    return ingress_words.describe_differences(Update(new, live, tuple(live.find_differences(new))))
 
 
 @pytest.mark.parametrize(
@@ -49,7 +49,7 @@ def changed(old: Resource, new: Resource) -> list[str]:
     ],
 )
 def test_a_route_has_the_path_and_the_service_of_its_ingress(target: Backend, line: str) -> None:
-    assert ingress_words.routes(host(target)) == [line]
+    assert ingress_words.format_routes(host(target)) == [line]
 
 
 @pytest.mark.parametrize(
@@ -150,7 +150,7 @@ def test_sso_is_named_beside_another_method() -> None:
 def test_a_new_host_names_its_methods_and_its_roles() -> None:
     access = Access(roles=("Devs", "Ops"), password=STAMP)
 
-    assert list(ingress_words.ways_in(having(access, sso=True))) == [
+    assert list(ingress_words.describe_ways_in(having(access, sso=True))) == [
         "login with: sso or password",
         "roles: Devs, Ops",
     ]
@@ -168,7 +168,7 @@ def test_a_new_host_names_its_methods_and_its_roles() -> None:
     ],
 )
 def test_a_field_has_the_name_that_its_ingress_has_for_it(path: str, name: str) -> None:
-    assert ingress_words.name_of(path) == name
+    assert ingress_words.format_field_name(path) == name
 
 
 def test_another_ingress_is_a_new_source_and_shows_no_uid() -> None:
@@ -188,7 +188,7 @@ def test_of_a_listed_resource_only_the_addresses_are_compared() -> None:
     )
     update = Update(host(backend("/a")), live, (FieldChange("spec.targets[0].ip", "old", "new"),))
 
-    assert ingress_words.differences(update) == ["backend: old:80 → wiki:80"]
+    assert ingress_words.describe_differences(update) == ["backend: old:80 → wiki:80"]
 
 
 def test_a_service_that_replaces_another_address_has_its_full_name() -> None:

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
-from pic.core.text import visible
+from pic.core.text import make_visible
 from pic.forge import inert, offer
 from pic.model.backends import Backend
 from pic.model.notices import Ending, Notice, Reason, Ref, SourceAccount
@@ -57,11 +57,11 @@ def reviewed(*messages: str, refusals: Sequence[Refusal] = ()) -> Review:
 
 @given(hostile.filter(bool))
 def test_any_text_is_one_cell_of_code(text: str) -> None:
-    tokens = parsed(f"| a | b |\n|---|---|\n| {markdown.code(text, 10**6)} | end |\n")
+    tokens = parsed(f"| a | b |\n|---|---|\n| {markdown.format_code(text, 10**6)} | end |\n")
 
     cells = [token.children for token in tokens if token.type == "inline"][2:]
     assert len(cells) == 2
-    assert code_in(cells[0] or []) == visible(text)
+    assert code_in(cells[0] or []) == make_visible(text)
     assert [token.content for token in cells[1] or []] == ["end"]
 
 
@@ -82,16 +82,16 @@ def test_notices_and_refusals_cannot_change_the_outline(messages: list[str], rea
 
 
 def test_names_and_mentions_are_in_code() -> None:
-    assert markdown.code("app.example.com") == "`app.example.com`"
-    assert markdown.code("@team <b>") == "`@team <b>`"
-    assert markdown.code("a`@b") == "<code>a&#96;<span>&#64;</span>b</code>"
-    assert markdown.code(" a|b") == "<code> a&#124;b</code>"
-    assert markdown.code("") == markdown.ABSENT
+    assert markdown.format_code("app.example.com") == "`app.example.com`"
+    assert markdown.format_code("@team <b>") == "`@team <b>`"
+    assert markdown.format_code("a`@b") == "<code>a&#96;<span>&#64;</span>b</code>"
+    assert markdown.format_code(" a|b") == "<code> a&#124;b</code>"
+    assert markdown.format_code("") == markdown.ABSENT
 
 
 def test_a_long_text_is_cut_and_followed_by_its_length() -> None:
-    assert says(markdown.code("x" * 401), "x" * 400, 401, varying={"x{400}": "<400 x>"})
-    assert markdown.code("x" * 400) == f"`{'x' * 400}`"
+    assert says(markdown.format_code("x" * 401), "x" * 400, 401, varying={"x{400}": "<400 x>"})
+    assert markdown.format_code("x" * 400) == f"`{'x' * 400}`"
 
 
 def test_a_review_without_changes_names_its_stack_and_cluster() -> None:
@@ -231,7 +231,7 @@ def test_a_thousand_new_hosts_are_all_named_and_the_public_one_is_first() -> Non
     created = tuple(wanted(f"h{at}.example.com", sso=at != 999) for at in range(1000))
 
     report = markdown.render_review(build(PROD, Plan(), replace(NONE, created=created)))
-    text = offer.comment("prod", "abc", report)
+    text = offer.format_comment("prod", "abc", report)
 
     assert len(text.encode()) < offer.LONGEST
     assert all(f"`{it.host}`" in text for it in created)
@@ -251,10 +251,12 @@ def test_only_a_host_that_becomes_public_is_bold() -> None:
 def test_a_pipeline_keeps_the_markup_and_offers_the_held_change() -> None:
     review = of_everything()
     text = markdown.render_review(review)
-    report = text.removeprefix(offer.marker("prod"))
+    report = text.removeprefix(offer.format_marker("prod"))
 
-    assert "\n".join(inert.pieces(report)).rstrip() == report.rstrip()
-    assert offer.shows(offer.comment("prod", "abc", text), "prod", "abc", review.changes.held[0])
+    assert "\n".join(inert.split_and_escape(report)).rstrip() == report.rstrip()
+    assert offer.shows_change(
+        offer.format_comment("prod", "abc", text), "prod", "abc", review.changes.held[0]
+    )
 
 
 def test_many_warnings_do_not_push_out_a_public_host() -> None:
@@ -276,15 +278,15 @@ def test_a_host_with_very_many_paths_hides_no_other_host() -> None:
 
 
 def test_only_the_names_in_a_sentence_are_code() -> None:
-    text = markup.prose("Ingress apps/web asks for it (pic:hosts): run pic up --to a.org.")
+    text = markup.format_prose("Ingress apps/web asks for it (pic:hosts): run pic up --to a.org.")
 
     assert text == "Ingress `apps/web` asks for it (`pic:hosts`): run pic up `--to a.org`."
 
 
 @given(st.lists(st.sampled_from([*EVIL, *MORE, *"a (.):?,-1 ", "www", "abcdef"])).map("".join))
 def test_any_prose_does_nothing_and_is_posted_as_it_is(text: str) -> None:
-    line = f"| {markup.prose(text)} |"
+    line = f"| {markup.format_prose(text)} |"
 
     assert effects(line) == []
-    assert list(inert.pieces(line)) == [line]
+    assert list(inert.split_and_escape(line)) == [line]
     assert line.count("|") == 2

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pic.model.access import Access as Parts
-from pic.model.access import rule
+from pic.model.access import parse_rule
 from pic.model.backends import Backend
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec
@@ -55,10 +55,13 @@ def update(host: str, current: LiveResource, http: HttpConfig = PUBLIC) -> Updat
         (spec(PUBLIC, enabled=False), AccessLevel.OFF),
         (replace(spec(PUBLIC), access=Parts(emails=("a@example.com",))), AccessLevel.LOGIN),
         (
-            replace(spec(LOGIN), access=Parts(rules=(rule("allow ip 10.0.0.1"),))),
+            replace(spec(LOGIN), access=Parts(rules=(parse_rule("allow ip 10.0.0.1"),))),
             AccessLevel.LOGIN_OR_RULE,
         ),
-        (replace(spec(LOGIN), access=Parts(rules=(rule("allow path /*"),))), AccessLevel.PUBLIC),
+        (
+            replace(spec(LOGIN), access=Parts(rules=(parse_rule("allow path /*"),))),
+            AccessLevel.PUBLIC,
+        ),
     ],
 )
 def test_the_access_of_a_host_depends_on_its_spec(value: Spec, access: AccessLevel) -> None:
@@ -202,8 +205,8 @@ def test_a_host_that_only_another_controller_protects_is_public_with_that_remark
     )
 
     remark = warning.message
-    assert built.remarks_besides(()) == {"new": remark, "other": "", "was": remark}
-    assert built.remarks_besides([warning]) == {"other": "", "was": remark}
+    assert built.select_unshown_remarks(()) == {"new": remark, "other": "", "was": remark}
+    assert built.select_unshown_remarks([warning]) == {"other": "", "was": remark}
     assert review.as_json(built)["public"] == [
         {"host": "new", "before": "new", "remark": "auth-url has no effect"},
         {"host": "other", "before": "new", "remark": None},

@@ -52,18 +52,18 @@ PORT = Resource(
     ids=["password", "three methods", "private", "port"],
 )
 def test_the_access_names_each_method(planned, level) -> None:
-    assert says(tables.access_of(planned), level)
+    assert says(tables.describe_access(planned), level)
 
 
 def test_a_new_port_is_public_and_comes_before_public_hosts() -> None:
     shown = reviewed(created=(resource(), PORT, resource("b.example.com", sso=True, private=True)))
 
     items = [it for it in markdown.render_review(shown).splitlines() if it.startswith("| `")]
-    assert says(summary.totals(shown), 1, 3)
+    assert says(summary.format_totals(shown), 1, 3)
     assert [it["host"] for it in review.as_json(shown)["public"]] == ["tcp:15432", HOST]
     assert "tcp:15432" in text.render_changes(shown.changes).splitlines()[2]
     assert says(items[0], "tcp:15432", "public**")
-    assert tables.backends(PORT) == ["pg:5432"]
+    assert tables.format_backends(PORT) == ["pg:5432"]
 
 
 @pytest.mark.parametrize(
@@ -78,7 +78,9 @@ def test_a_new_port_is_public_and_comes_before_public_hosts() -> None:
 )
 def test_a_lock_is_shown_by_its_secret(name, old, new, facts) -> None:
     assert says(
-        ingress_words.field(FieldChange(f"spec.access.{name}Secret", old, new)), "apps/door", *facts
+        ingress_words.format_field_change(FieldChange(f"spec.access.{name}Secret", old, new)),
+        "apps/door",
+        *facts,
     )
 
 
@@ -107,23 +109,26 @@ def test_a_take_over_shows_every_field_and_its_notice_also_with_a_branch() -> No
     names = (field.path.removeprefix("spec.") for field in fields)
     assert says(text.render_changes(shown.changes), HOST, 7, *names)
     assert shown.notices == (notice,)
-    assert says(summary.totals(shown), 1)
+    assert says(summary.format_totals(shown), 1)
     assert review.as_json(shown)["updated"][0]["takenOver"] == 7
     assert says(markdown.render_review(shown), HOST, 7, *(field.path[5:] for field in fields))
 
 
 def test_each_site_is_named() -> None:
-    spec = Spec(tunnel=TunnelRef.of_sites(["b", "a"]))
+    spec = Spec(tunnel=TunnelRef.from_sites(["b", "a"]))
 
-    assert tables.tunnel(replace(resource(), spec=spec)) == "a, b"
+    assert tables.format_tunnel(replace(resource(), spec=spec)) == "a, b"
 
 
 def test_the_output_gives_a_private_host_a_url_without_tls() -> None:
-    assert hosts_output.of([resource(sso=True, private=True)])[HOST]["url"] == f"http://{HOST}"
+    assert (
+        hosts_output.serialise_hosts([resource(sso=True, private=True)])[HOST]["url"]
+        == f"http://{HOST}"
+    )
 
 
 def test_the_output_gives_a_port_no_url() -> None:
-    assert hosts_output.of([PORT])["tcp:15432"] == {
+    assert hosts_output.serialise_hosts([PORT])["tcp:15432"] == {
         "url": "",
         "protocol": "tcp",
         "port": 15432,

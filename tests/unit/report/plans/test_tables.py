@@ -52,7 +52,7 @@ def reviewed(changes: Changes, *notices: Notice) -> Review:
 
 
 def counts(changes: Changes, *notices: Notice) -> str:
-    return summary.totals(replace(reviewed(changes, *notices), kind=IN_PANGOLIN))
+    return summary.format_totals(replace(reviewed(changes, *notices), kind=IN_PANGOLIN))
 
 
 def test_counts_leave_out_what_is_zero() -> None:
@@ -72,7 +72,7 @@ def test_counts_are_in_the_singular_and_in_the_plural() -> None:
 
     assert says(counts(one, WARNING, REMARK), 1)
     branch = hide_notices(reviewed(more, WARNING, replace(WARNING, message="x")), ())
-    assert says(summary.totals(branch), 2, 1)
+    assert says(summary.format_totals(branch), 2, 1)
 
 
 def test_the_riskiest_change_comes_first_and_empty_lists_are_left_out() -> None:
@@ -87,7 +87,7 @@ def test_the_riskiest_change_comes_first_and_empty_lists_are_left_out() -> None:
 
     review = replace(build(PROD, Plan(notices=(WARNING,)), changes), kind=IN_PANGOLIN)
 
-    warned, changed = comment_lists.lists(review)
+    warned, changed = comment_lists.build_lists(review)
 
     assert [it.label for _, it in warned.items] == ["NoRules"]
     blocks = [it for _, it in changed.items]
@@ -100,11 +100,11 @@ def test_a_plan_has_resources_records_and_notices() -> None:
     bare = replace(wanted("b"), held=True, spec=Spec(), owners=(owner,))
     plan = Plan((bare,), (Record("a", "10.0.0.1", (owner,)),), (REMARK,))
 
-    sections = list(tables.plan_sections(plan))
+    sections = list(tables.build_plan_sections(plan))
 
-    assert says([*titles(sections), tables.access_of(bare)], "public")
+    assert says([*titles(sections), tables.describe_access(bare)], "public")
     assert [section.rows for section in sections] == [
-        (("b", "Ingress prod/web", None, tables.access_of(bare), None),),
+        (("b", "Ingress prod/web", None, tables.describe_access(bare), None),),
         (("a", "10.0.0.1"),),
         (("Normal", "BlockAccess", "Ingress prod/web", "shut"),),
     ]
@@ -114,17 +114,21 @@ def test_the_footer_counts_the_notices_that_are_not_shown() -> None:
     plan = Plan(notices=(WARNING, REMARK))
     nameless = replace(NONE, cluster_id="")
 
-    assert says(summary.footer(build(PROD, Plan(), NONE)), "cluster-1")
-    assert says(summary.footer(hide_notices(build(PROD, plan, NONE), {REMARK})), "cluster-1", 1)
-    assert says(summary.footer(hide_notices(build(PROD, plan, nameless), {WARNING, REMARK})), 2)
+    assert says(summary.format_footer(build(PROD, Plan(), NONE)), "cluster-1")
+    assert says(
+        summary.format_footer(hide_notices(build(PROD, plan, NONE), {REMARK})), "cluster-1", 1
+    )
+    assert says(
+        summary.format_footer(hide_notices(build(PROD, plan, nameless), {WARNING, REMARK})), 2
+    )
 
 
 def test_a_tunnel_has_a_namespace_if_the_spec_has_one() -> None:
     remote = replace(wanted("a"), spec=Spec(tunnel=TunnelRef("home", "net")))
 
-    assert tables.tunnel(remote) == "net/home"
-    assert tables.tunnel(wanted("a")) == "home"
-    assert tables.tunnel(replace(remote, spec=Spec())) == ""
+    assert tables.format_tunnel(remote) == "net/home"
+    assert tables.format_tunnel(wanted("a")) == "home"
+    assert tables.format_tunnel(replace(remote, spec=Spec())) == ""
 
 
 def test_the_access_of_a_host_has_the_numbers_of_what_limits_and_widens_it() -> None:
@@ -132,14 +136,16 @@ def test_the_access_of_a_host_has_the_numbers_of_what_limits_and_widens_it() -> 
     access = Access(roles=("A", "B"), emails=("a@example.com",), rules=())
     limited = replace(plain, spec=replace(plain.spec, access=access), held=True)
 
-    assert says(tables.access_of(limited), "login", 2, 1)
+    assert says(tables.describe_access(limited), "login", 2, 1)
 
 
 def test_a_lock_of_others_is_not_absent_and_unread_access_is_no_change() -> None:
     live = PangolinHost("apps", "web", "7", "web.example.com", found=AccessPolicy(password=""))
     fields = (FieldChange("spec.access.passwordSecret", None, "apps/door 1 1"), UNKNOWN_ACCESS)
 
-    lock, unread = map(ingress_words.field, tables.all_fields(Update(None, live, fields)))
+    lock, unread = map(
+        ingress_words.format_field_change, tables.list_field_changes(Update(None, live, fields))
+    )
 
     assert says(lock, tables.BY_HAND, "apps/door", 1)
     assert says(unread)

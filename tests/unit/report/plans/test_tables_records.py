@@ -34,7 +34,7 @@ def test_the_text_of_a_plan_marks_held_records() -> None:
 
 
 def test_the_tables_of_a_plan_mark_held_records() -> None:
-    [section] = tables.plan_sections(PLAN)
+    [section] = tables.build_plan_sections(PLAN)
 
     (host, marked), *others = section.rows
     assert (host, others) == ("nas.lan", [("new.lan", "192.0.2.1"), ("tv.lan", "192.0.2.3")])
@@ -53,13 +53,13 @@ def test_the_text_of_a_review_has_removals_first_and_kept_records_last() -> None
 def test_a_review_without_changes_counts_no_records() -> None:
     same = RecordChanges(2, 2, compared=True)
 
-    assert summary.totals(reviewed(same, Plan())) == summary.totals(
+    assert summary.format_totals(reviewed(same, Plan())) == summary.format_totals(
         reviewed(RecordChanges(), Plan())
     )
 
 
 def test_a_review_says_if_records_were_not_compared() -> None:
-    assert says(summary.totals(reviewed(RecordChanges(planned_count=2), Plan())), "DNS")
+    assert says(summary.format_totals(reviewed(RecordChanges(planned_count=2), Plan())), "DNS")
 
 
 def test_a_review_without_pihole_does_not_mention_records() -> None:

@@ -173,7 +173,7 @@ def test_text_markdown_and_html_agree_on_a_held_host_that_is_off() -> None:
     plan = Plan((off,))
     review = build(StackRef("pic", "prod"), plan, Changes("s", "c", created=(off,)))
 
-    access = tables.access_of(off)
+    access = tables.describe_access(off)
     assert says(access, "off")
     for text in (text_report.render_plan(plan), text_report.render_review(review)):
         assert access in text

@@ -4,7 +4,7 @@ from typing import Any
 
 from pic.planning.sources import annotations
 from pic.planning.sources.keys import PORTS
-from pic.report.policies.admission import ValidationAction, policies
+from pic.report.policies.admission import ValidationAction, build_policies
 from pic.settings.parse import Settings, TargetName
 from tests.support.wording import says
 
@@ -12,7 +12,7 @@ Object = dict[str, Any]
 
 
 def made(settings: Settings, action: ValidationAction = ValidationAction.DENY) -> list[Object]:
-    return policies(settings, "prod", action)
+    return build_policies(settings, "prod", action)
 
 
 def names(items: list[Object]) -> list[tuple[str, str]]:
@@ -37,7 +37,7 @@ def test_each_thing_that_a_stack_deploys_has_a_policy_and_a_binding() -> None:
 
 
 def test_a_stack_with_a_name_that_no_object_can_have_gets_a_short_hash() -> None:
-    name = policies(Settings(), "Prod_EU", ValidationAction.DENY)[0]["metadata"]
+    name = build_policies(Settings(), "Prod_EU", ValidationAction.DENY)[0]["metadata"]
 
     assert name == {"name": "pic-51006711-hosts"}
 

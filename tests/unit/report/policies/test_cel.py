@@ -8,13 +8,13 @@ from pic.report.policies import cel
 
 
 def test_a_text_is_quoted_as_cel_reads_it() -> None:
-    assert cel.text("it's \\d\n") == "'it\\'s \\\\d\\n'"
-    assert cel.texts(["a", "b"]) == "['a', 'b']"
+    assert cel.quote("it's \\d\n") == "'it\\'s \\\\d\\n'"
+    assert cel.format_list(["a", "b"]) == "['a', 'b']"
 
 
 def test_a_pattern_matches_the_whole_text() -> None:
-    assert cel.whole("a|b") == "'^(?:a|b)$'"
-    assert cel.matching(["*.a.com", "b?"]) == "'(?s)^(?:.*\\\\.a\\\\.com|b.)$'"
+    assert cel.format_full_match("a|b") == "'^(?:a|b)$'"
+    assert cel.format_globs(["*.a.com", "b?"]) == "'(?s)^(?:.*\\\\.a\\\\.com|b.)$'"
 
 
 @given(st.from_regex(r"[a-z0-9.-]{0,20}", fullmatch=True))

@@ -8,7 +8,7 @@ import pytest
 
 from pic.cli.views.status_view import Shown
 from pic.cluster import status
-from pic.model.register import moment, timestamp
+from pic.model.register import format_time, parse_time
 from pic.run import published_status
 from tests.support.api import ingress
 from tests.support.publishing import HOST, publishing
@@ -25,8 +25,8 @@ def publisher(tmp_path):
 
 
 def report_after(situation, seconds):
-    now = timestamp(moment(situation.snapshot.now) + timedelta(seconds=seconds))
-    return published_status.report(
+    now = format_time(parse_time(situation.snapshot.now) + timedelta(seconds=seconds))
+    return published_status.build_report(
         replace(situation, snapshot=replace(situation.snapshot, now=now))
     )
 
@@ -44,8 +44,8 @@ def test_an_earlier_reading_shows_its_age(publisher, seconds, age):
         "at": situation.snapshot.now,
         "why": None,
     }
-    assert says(status.as_text(report))
-    assert Shown(report).later(100).report.rows[0].age == (age and age + 100)
+    assert says(status.format_report(report))
+    assert Shown(report).with_added_age(100).report.rows[0].age == (age and age + 100)
 
 
 def test_a_host_that_is_only_remembered_says_so_and_does_not_fail(publisher):
@@ -53,4 +53,4 @@ def test_a_host_that_is_only_remembered_says_so_and_does_not_fail(publisher):
 
     assert report.is_ready
     assert report.rows[0].knowledge["paths"].basis == "remembered"
-    assert says(status.as_text(report), "2 hours")
+    assert says(status.format_report(report), "2 hours")

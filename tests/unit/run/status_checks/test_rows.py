@@ -92,7 +92,7 @@ def test_a_wait_for_a_site_does_not_read_its_hosts_again(stack, monkeypatch):
         stack.site.server.forbid("listTargets")
         return read()
 
-    monkeypatch.setattr("pic.cluster.wait.wait_for", poll_once)
+    monkeypatch.setattr("pic.cluster.wait.wait_until_ready", poll_once)
     stack.do(Apply("red/a"), Apply("red/b"), Up())
     for site in stack.site.server.store.sites.values():
         site["online"] = False

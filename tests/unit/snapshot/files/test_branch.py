@@ -14,7 +14,13 @@ from pic.model.plan import Snapshot, UnresponsiveTarget
 from pic.settings.parse import ResourceSchema, Settings
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.files.branch import Branch, Proposal, check_stdin, offline_snapshot, propose
+from pic.snapshot.files.branch import (
+    Branch,
+    Proposal,
+    check_stdin,
+    read_offline_snapshot,
+    read_proposal,
+)
 from tests.support.manifests import ingress_manifest, write_manifests
 from tests.support.wording import says
 
@@ -32,7 +38,7 @@ def test_files_alone_make_a_snapshot_with_the_schema_in_the_settings(
 ) -> None:
     path = write_manifests(tmp_path, ingress_manifest("web"))
 
-    snapshot = offline_snapshot([path], Settings(resource_schema=setting))
+    snapshot = read_offline_snapshot([path], Settings(resource_schema=setting))
 
     files = FilesRead(partial=True, files=1, objects=1, classes={"": 1})
     assert snapshot == Snapshot(
@@ -44,7 +50,7 @@ def test_files_of_namespaces_that_a_live_run_does_not_read_are_ignored(tmp_path:
     here, elsewhere = ingress_manifest("web"), ingress_manifest("web", namespace="dev")
     settings = Settings(namespaces=("prod",))
 
-    snapshot = offline_snapshot([write_manifests(tmp_path, here, elsewhere)], settings)
+    snapshot = read_offline_snapshot([write_manifests(tmp_path, here, elsewhere)], settings)
 
     assert [ingress.key for ingress in snapshot.ingresses] == [("prod", "web")]
 
@@ -52,14 +58,14 @@ def test_files_of_namespaces_that_a_live_run_does_not_read_are_ignored(tmp_path:
 def test_a_dash_means_standard_input() -> None:
     stdin = io.TextIOWrapper(io.BytesIO(yaml.safe_dump(ingress_manifest("web")).encode()))
 
-    snapshot = offline_snapshot(["-"], Settings(), stdin=stdin)
+    snapshot = read_offline_snapshot(["-"], Settings(), stdin=stdin)
 
     assert [ingress.key for ingress in snapshot.ingresses] == [("prod", "web")]
 
 
 def test_a_path_that_does_not_exist_is_an_error() -> None:
     with pytest.raises(ManifestError) as caught:
-        offline_snapshot(["/nowhere"], Settings())
+        read_offline_snapshot(["/nowhere"], Settings())
 
     assert says(caught.value, "/nowhere", "No such file")
 
@@ -75,17 +81,17 @@ def test_standard_input_can_be_named_only_once() -> None:
 
 def test_a_base_without_manifests_is_refused() -> None:
     with pytest.raises(SettingsError) as caught:
-        propose(RawSnapshot(), Branch(base=["x"]), Settings())
+        read_proposal(RawSnapshot(), Branch(base=["x"]), Settings())
 
     assert says(caught.value, "--base", "--manifests")
 
 
 def test_without_a_branch_a_proposal_has_nothing_to_compare_with() -> None:
-    assert propose(RawSnapshot(), Branch(), Settings()) == Proposal(RawSnapshot())
+    assert read_proposal(RawSnapshot(), Branch(), Settings()) == Proposal(RawSnapshot())
 
 
 def names(raw: RawSnapshot) -> list[str]:
-    return [ingress.name for ingress in assemble.snapshot(raw).ingresses]
+    return [ingress.name for ingress in assemble.build_snapshot(raw).ingresses]
 
 
 def files(folder: Path, *names: str) -> str:
@@ -102,7 +108,7 @@ def test_a_branch_deletes_what_is_only_in_its_base(tmp_path: Path) -> None:
     new = files(tmp_path / "new", "unchanged", "added")
     old = files(tmp_path / "old", "unchanged", "deleted")
 
-    proposal = propose(raw, Branch([new], base=[old]), Settings())
+    proposal = read_proposal(raw, Branch([new], base=[old]), Settings())
 
     assert names(proposal.after) == ["unchanged", "unrelated", "added"]
     assert [names(before) for before in proposal.before] == [names(raw), names(raw)]
@@ -111,7 +117,7 @@ def test_a_branch_deletes_what_is_only_in_its_base(tmp_path: Path) -> None:
 def test_the_comparison_includes_what_the_target_branch_adds(tmp_path: Path) -> None:
     new, old = files(tmp_path / "new", "a"), files(tmp_path / "old", "merged")
 
-    proposal = propose(live("live"), Branch([new], base=[old]), Settings())
+    proposal = read_proposal(live("live"), Branch([new], base=[old]), Settings())
 
     assert names(proposal.after) == ["live", "a"]
     assert [names(before) for before in proposal.before] == [["live"], ["live", "merged"]]
@@ -121,13 +127,13 @@ def test_a_branch_with_a_base_can_have_deleted_all_its_files(tmp_path: Path) -> 
     raw = live("deleted", "unrelated")
     old, missing = files(tmp_path / "old", "deleted"), str(tmp_path / "new")
 
-    proposal = propose(raw, Branch([missing], base=[old]), Settings())
+    proposal = read_proposal(raw, Branch([missing], base=[old]), Settings())
 
     assert names(proposal.after) == ["unrelated"]
     with pytest.raises(ManifestError, match="No such file"):
-        propose(raw, Branch([missing]), Settings())
+        read_proposal(raw, Branch([missing]), Settings())
     with pytest.raises(ManifestError, match="No such file"):
-        propose(raw, Branch([old], base=[missing]), Settings())
+        read_proposal(raw, Branch([old], base=[missing]), Settings())
 
 
 def test_a_branch_deletes_removed_files_unless_their_objects_are_in_another_file(
@@ -137,8 +143,8 @@ def test_a_branch_deletes_removed_files_unless_their_objects_are_in_another_file
     new = files(tmp_path / "new", "renamed-file")
     removed = files(tmp_path / "removed", "deleted", "renamed-file")
 
-    proposal = propose(raw, Branch([new], removed=[removed]), Settings())
-    alone = propose(raw, Branch(removed=[removed]), Settings())
+    proposal = read_proposal(raw, Branch([new], removed=[removed]), Settings())
+    alone = read_proposal(raw, Branch(removed=[removed]), Settings())
 
     assert names(proposal.after) == ["renamed-file", "unrelated"]
     assert names(alone.after) == ["unrelated"]
@@ -155,7 +161,7 @@ def test_files_outside_the_namespaces_of_the_stack_are_ignored(tmp_path: Path) -
     branch = Branch([write_manifests(tmp_path, ingress_manifest("web"), tunnel)])
 
     def counts(settings: Settings) -> tuple[int, int]:
-        after = assemble.snapshot(propose(raw, branch, settings).after)
+        after = assemble.build_snapshot(read_proposal(raw, branch, settings).after)
         return len(after.ingresses), len(after.tunnels or ())
 
     assert counts(Settings()) == (1, 1)
@@ -169,6 +175,6 @@ def test_only_the_proposal_says_that_records_were_not_compared(tmp_path: Path) -
     path.write_text("")
     why = UnresponsiveTarget("http://pi.hole", PiholeError("no answer"))
 
-    proposal = propose(RawSnapshot(unread={"pihole": why}), Branch([str(path)]), Settings())
+    proposal = read_proposal(RawSnapshot(unread={"pihole": why}), Branch([str(path)]), Settings())
 
     assert (proposal.after.unread, proposal.before) == ({"pihole": why}, (RawSnapshot(),))

@@ -17,7 +17,7 @@ from pic.settings.parse import Settings
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.files import manifests
-from pic.snapshot.files.branch import Branch, offline_snapshot, propose
+from pic.snapshot.files.branch import Branch, read_offline_snapshot, read_proposal
 from pic.snapshot.files.manifests import FileOptions
 from tests.support.manifests import ingress_manifest, write_manifests
 from tests.support.wording import says
@@ -37,7 +37,7 @@ def read(*paths: Path | str) -> tuple[manifests.Document, ...]:
 
 def names(folder: Path) -> list[object]:
     raw = assemble.from_documents((document.body for document in read(folder)), Schema())
-    return [ingress.name for ingress in assemble.snapshot(raw).ingresses]
+    return [ingress.name for ingress in assemble.build_snapshot(raw).ingresses]
 
 
 def refusal(*paths: Path | str) -> str:
@@ -123,17 +123,17 @@ def test_15_a_resource_in_files_is_an_exposure_outside_pic_and_never_ours(
     path = write_manifests(tmp_path, resource(labels=labels))
     live: dict[str, list[Raw]] = {"PangolinResource": []}
 
-    proposal = propose(RawSnapshot(live), Branch([path]), DEFAULT)
+    proposal = read_proposal(RawSnapshot(live), Branch([path]), DEFAULT)
 
     assert [exposure.host for exposure in proposal.outside] == ["raw.example.com"]
     assert proposal.after.objects == live
-    assert offline_snapshot([path], DEFAULT).live == ()
+    assert read_offline_snapshot([path], DEFAULT).live == ()
 
 
 def test_15_an_exposure_outside_the_namespaces_of_the_stack_is_listed(tmp_path: Path) -> None:
     path = write_manifests(tmp_path, resource())
 
-    proposal = propose(RawSnapshot(), Branch([path]), Settings(namespaces=("team",)))
+    proposal = read_proposal(RawSnapshot(), Branch([path]), Settings(namespaces=("team",)))
 
     assert [exposure.namespace for exposure in proposal.outside] == ["prod"]
 
@@ -153,10 +153,10 @@ def test_15_with_a_base_the_namespace_of_an_object_is_not_guessed(tmp_path: Path
 
     for guessed in (Branch(branch, base), Branch(branch, removed=base)):
         with pytest.raises(ManifestError) as caught:
-            propose(live, guessed, DEFAULT)
+            read_proposal(live, guessed, DEFAULT)
         assert says(caught.value, f"{base[0]}:1", "gone", "metadata.namespace", "--namespace")
-    after = propose(live, named, DEFAULT).after
-    assert [ingress.name for ingress in assemble.snapshot(after).ingresses] == ["web"]
+    after = read_proposal(live, named, DEFAULT).after
+    assert [ingress.name for ingress in assemble.build_snapshot(after).ingresses] == ["web"]
 
 
 def test_15_only_objects_that_pic_reads_need_a_namespace(tmp_path: Path) -> None:
@@ -181,7 +181,7 @@ def test_15_without_a_base_an_object_without_a_namespace_is_in_the_one_given(
     keys = [
         ingress.key
         for namespace in ("", "team")
-        for ingress in offline_snapshot([path], DEFAULT, FileOptions(namespace)).ingresses
+        for ingress in read_offline_snapshot([path], DEFAULT, FileOptions(namespace)).ingresses
     ]
 
     assert keys == [("default", "web"), ("team", "web")]

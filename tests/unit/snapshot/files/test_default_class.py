@@ -38,9 +38,9 @@ def written(manager, field):
 def test_the_newest_default_class_wins_and_then_the_first_by_name():
     classes = [default("c", 2025), default("b", 2025), default("a", 2024)]
 
-    assert default_class.among(classes) == "b"
-    assert default_class.among([*classes, default("of-a-file")]) == "of-a-file"
-    assert default_class.among([{"metadata": {"name": "a"}}, {"metadata": 7}]) == ""
+    assert default_class.choose_default(classes) == "b"
+    assert default_class.choose_default([*classes, default("of-a-file")]) == "of-a-file"
+    assert default_class.choose_default([{"metadata": {"name": "a"}}, {"metadata": 7}]) == ""
 
 
 @pytest.mark.parametrize(
@@ -56,7 +56,7 @@ def test_files_alone_give_their_default_class_to_new_ingresses(body, expected):
     bodies = {"Ingress": [body], "IngressClass": [default("traefik")]}
     files = RawSnapshot(bodies, origins={id(body): "web.yaml:1"})
 
-    [parsed] = assemble.snapshot(overlay.as_created(files)).ingresses
+    [parsed] = assemble.build_snapshot(overlay.with_default_class(files)).ingresses
 
     assert (parsed.class_name, parsed.origin) == (expected, "web.yaml:1")
 
@@ -75,7 +75,7 @@ def test_files_alone_give_their_default_class_to_new_ingresses(body, expected):
     ],
 )
 def test_an_update_removes_only_a_class_that_the_file_had(live, base, expected):
-    updated = default_class.on_update(ingress(), live, base, "traefik")
+    updated = default_class.simulate_update(ingress(), live, base, "traefik")
 
     assert updated["spec"]["ingressClassName"] == expected
 

@@ -8,7 +8,7 @@ import yaml
 from pic.settings.parse import Settings
 from pic.snapshot import snapshot_file
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.files.branch import Branch, propose
+from pic.snapshot.files.branch import Branch, read_proposal
 from pic.snapshot.files.manifests import FileOptions
 from pic.snapshot.files.substitution import Substitution
 from tests.support.command_line import complains, lines_with
@@ -147,7 +147,7 @@ def test_a_kind_of_another_project_is_no_mistake(capsys: Capture, head: str) -> 
 def test_variables_are_filled_in(text: str, filled: str) -> None:
     body = {"spec": {"host": text, "port": "${P}"}}
 
-    Substitution({"D": "b.org", "P": "80"}).fill(body, "")
+    Substitution({"D": "b.org", "P": "80"}).fill_object(body, "")
 
     assert body == {"spec": {"host": filled, "port": 80}}
 
@@ -156,7 +156,7 @@ def test_annotations_are_filled_in_as_yaml() -> None:
     annotations = {"${KEY}": "a", "bare": "${SSO}", "quoted": "${quote}${SSO}${quote}"}
 
     values = {"KEY": "key", "SSO": "true", "quote": '"'}
-    unquoted = Substitution(values).fill({"metadata": {"annotations": annotations}}, "")
+    unquoted = Substitution(values).fill_object({"metadata": {"annotations": annotations}}, "")
 
     assert annotations == {"key": "a", "bare": "true", "quoted": "true"}
     assert unquoted == ["bare"]
@@ -166,7 +166,7 @@ def test_an_object_can_refuse_substitution() -> None:
     labels = {"kustomize.toolkit.fluxcd.io/substitute": "disabled"}
     body = {"metadata": {"labels": labels}, "spec": "${D}"}
 
-    Substitution({"D": "x"}).fill(body, "")
+    Substitution({"D": "x"}).fill_object(body, "")
 
     assert body["spec"] == "${D}"
 
@@ -193,7 +193,7 @@ def test_a_variable_without_a_value_leaves_the_live_object(capsys: Capture) -> N
     for name in ("base.yaml", "web.yaml"):
         Path(name).write_text(OF_FLUX)
 
-    after = propose(LIVE, Branch(["web.yaml"], ["base.yaml"]), Settings()).after
+    after = read_proposal(LIVE, Branch(["web.yaml"], ["base.yaml"]), Settings()).after
 
     assert after.objects["Ingress"] == LIVE.objects["Ingress"]
     assert says(lines_with(run_pic(capsys, *DIFF)[1], "${DOMAIN}"), "${DOMAIN}")
@@ -212,7 +212,9 @@ def test_a_change_that_a_variable_hides_gets_no_review(capsys: Capture) -> None:
     options = FileOptions(variables={"DOMAIN": "example.com"})
 
     code, _, err = run_pic(capsys, *DIFF)
-    after = propose(LIVE, Branch(["web.yaml"], ["base.yaml"], options=options), Settings()).after
+    after = read_proposal(
+        LIVE, Branch(["web.yaml"], ["base.yaml"], options=options), Settings()
+    ).after
 
     assert code == 2
     assert says(err, "web.yaml:1", "${DOMAIN}")

@@ -9,7 +9,7 @@ import pytest
 
 from pic.core.errors import ManifestError
 from pic.snapshot.files.bounded_reading import MIB
-from pic.snapshot.files.manifest_files import FileFilter, SizeLimits, contents
+from pic.snapshot.files.manifest_files import FileFilter, SizeLimits, read_contents
 from tests.support.wording import says
 
 SMALL = SizeLimits(file=2 * MIB, total=3 * MIB)
@@ -23,18 +23,18 @@ def files(folder: Path, *names: str) -> None:
 
 
 def read(*paths: Path | str, limits: SizeLimits = SMALL) -> list[tuple[str, str | bytes]]:
-    return list(contents(list(map(str, paths)), io.BytesIO(b"stdin"), limits))
+    return list(read_contents(list(map(str, paths)), io.BytesIO(b"stdin"), limits))
 
 
 def refusal(*paths: Path | str, files: FileFilter | None = None) -> str:
     with pytest.raises(ManifestError) as caught:
-        list(contents(list(map(str, paths)), io.BytesIO(b"stdin"), SMALL, files))
+        list(read_contents(list(map(str, paths)), io.BytesIO(b"stdin"), SMALL, files))
     return str(caught.value)
 
 
 def kept(folder: Path, *patterns: str) -> tuple[list[str], int]:
     filter_ = FileFilter(patterns)
-    found = contents([str(folder)], io.BytesIO(), SMALL, filter_)
+    found = read_contents([str(folder)], io.BytesIO(), SMALL, filter_)
     return [Path(where).relative_to(folder).as_posix() for where, _ in found], filter_.excluded
 
 
@@ -104,7 +104,7 @@ def test_a_file_and_a_standard_input_that_are_too_large_are_refused(tmp_path: Pa
 
     assert says(refusal(file), file, "2 MiB")
     with pytest.raises(ManifestError) as caught:
-        list(contents(["-"], io.BytesIO(bytes(2 * MIB + 1)), SMALL))
+        list(read_contents(["-"], io.BytesIO(bytes(2 * MIB + 1)), SMALL))
     assert says(caught.value, "stdin", "2 MiB")
 
 
@@ -127,7 +127,7 @@ def test_patterns_that_leave_nothing_are_an_error(tmp_path: Path) -> None:
 
 def test_a_file_that_is_named_counts_whatever_the_patterns_are(tmp_path: Path) -> None:
     files(tmp_path, "a.yaml")
-    named = contents([str(tmp_path / "a.yaml")], io.BytesIO(), SMALL, FileFilter(["*"]))
+    named = read_contents([str(tmp_path / "a.yaml")], io.BytesIO(), SMALL, FileFilter(["*"]))
 
     assert list(named) == [(f"{tmp_path}/a.yaml", b"a.yaml")]
 
@@ -137,8 +137,8 @@ def test_the_folders_with_a_kustomization_are_noted(tmp_path: Path) -> None:
     filter_ = FileFilter(["c"])
     alone = FileFilter()
 
-    list(contents([str(tmp_path)], io.BytesIO(), SMALL, filter_))
-    list(contents([str(tmp_path / "a" / "kustomization.yaml")], io.BytesIO(), SMALL, alone))
+    list(read_contents([str(tmp_path)], io.BytesIO(), SMALL, filter_))
+    list(read_contents([str(tmp_path / "a" / "kustomization.yaml")], io.BytesIO(), SMALL, alone))
 
     assert sorted(filter_.kustomizations) == [f"{tmp_path}/a", f"{tmp_path}/b"]
     assert alone.kustomizations == [f"{tmp_path}/a"]
@@ -148,7 +148,7 @@ def test_the_folders_with_a_kustomization_are_noted(tmp_path: Path) -> None:
 def test_standard_input_without_any_content_is_an_error(text: str) -> None:
     for stdin in (io.StringIO(text), io.BytesIO(text.encode())):
         with pytest.raises(ManifestError) as caught:
-            list(contents(["-"], stdin, SMALL))
+            list(read_contents(["-"], stdin, SMALL))
         assert says(caught.value, "stdin")
 
 
@@ -162,7 +162,7 @@ def test_a_folder_is_rendered_and_a_file_is_not(tmp_path: Path) -> None:
     files(tmp_path, "app/a.yaml", "b.yaml")
     paths = [str(tmp_path / "app"), str(tmp_path / "b.yaml")]
 
-    rendered = contents(
+    rendered = read_contents(
         paths,
         io.BytesIO(),
         SMALL,
@@ -175,7 +175,9 @@ def test_a_folder_is_rendered_and_a_file_is_not(tmp_path: Path) -> None:
 def test_an_empty_rendering_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(ManifestError) as caught:
         list(
-            contents([str(tmp_path)], io.BytesIO(), renderer=lambda path, _: (f"tool {path}", b""))
+            read_contents(
+                [str(tmp_path)], io.BytesIO(), renderer=lambda path, _: (f"tool {path}", b"")
+            )
         )
 
     assert says(caught.value, f"tool {tmp_path}")

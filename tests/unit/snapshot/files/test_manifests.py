@@ -9,7 +9,7 @@ import pytest
 
 from pic.core.errors import ManifestError
 from pic.snapshot.files import manifests
-from pic.snapshot.files.manifests import Document, FileOptions, parse
+from pic.snapshot.files.manifests import Document, FileOptions, parse_objects
 from tests.support.wording import says
 
 NOTHING = io.StringIO()
@@ -41,7 +41,7 @@ def service(name: str) -> str:
 
 def problem(text: str | bytes) -> str:
     with pytest.raises(ManifestError) as caught:
-        list(parse(text, "app.yaml"))
+        list(parse_objects(text, "app.yaml"))
     return str(caught.value)
 
 
@@ -54,14 +54,16 @@ def refusal(paths: list[str], stdin: io.StringIO | io.BytesIO | io.TextIOWrapper
 def test_an_object_comes_with_its_file_and_line() -> None:
     body = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": "web"}}
 
-    assert list(parse(f"---\n# a comment\n{WEB}", "app.yaml")) == [Document("app.yaml:3", body)]
+    assert list(parse_objects(f"---\n# a comment\n{WEB}", "app.yaml")) == [
+        Document("app.yaml:3", body)
+    ]
 
 
 def test_documents_that_are_not_objects_are_ignored() -> None:
     others = "replicas: 3\n---\n---\n- a\n---\ntext\n---\nkind: 3\napiVersion: v1\n---\n"
     odd = "kind: ''\napiVersion: v1\n---\npython: !!python/name:os.system x\n---\n"
 
-    assert names(list(parse(others + odd + WEB, "f"))) == [("f:16", "web")]
+    assert names(list(parse_objects(others + odd + WEB, "f"))) == [("f:16", "web")]
 
 
 def test_a_list_yields_its_items_in_order_with_their_lines() -> None:
@@ -81,7 +83,7 @@ items:
     metadata: {name: c}
 """
 
-    assert names(list(parse(text, "f"))) == [("f:5", "a"), ("f:11", "b"), ("f:12", "c")]
+    assert names(list(parse_objects(text, "f"))) == [("f:5", "a"), ("f:11", "b"), ("f:12", "c")]
 
 
 def test_a_list_of_one_kind_supplies_the_kind_of_its_items() -> None:
@@ -91,7 +93,7 @@ def test_a_list_of_one_kind_supplies_the_kind_of_its_items() -> None:
         "items": [{"metadata": {"name": "a"}}, {"kind": "Ingress", "apiVersion": "other/v1"}],
     }
 
-    assert [document.body for document in parse(json.dumps(listed), "f")] == [
+    assert [document.body for document in parse_objects(json.dumps(listed), "f")] == [
         {"apiVersion": "networking.k8s.io/v1", "kind": "Ingress", "metadata": {"name": "a"}},
         {"kind": "Ingress", "apiVersion": "other/v1"},
     ]
@@ -100,21 +102,23 @@ def test_a_list_of_one_kind_supplies_the_kind_of_its_items() -> None:
 def test_a_kind_that_ends_in_list_can_be_an_object() -> None:
     head = "apiVersion: v1\nkind: AllowList\n"
 
-    assert [document.body for document in parse(f"{head}items: all\n---\n{head}", "f")] == [
+    assert [document.body for document in parse_objects(f"{head}items: all\n---\n{head}", "f")] == [
         {"apiVersion": "v1", "kind": "AllowList", "items": "all"},
         {"apiVersion": "v1", "kind": "AllowList"},
     ]
-    assert list(parse(f"{head}items:\n", "f")) == []
+    assert list(parse_objects(f"{head}items:\n", "f")) == []
 
 
 def test_empty_lists_are_no_aliases_of_each_other() -> None:
     empty = "{apiVersion: v1, kind: List, items: }"
 
-    assert list(parse(f"apiVersion: v1\nkind: List\nitems: [{empty}, {empty}]\n", "f")) == []
+    assert (
+        list(parse_objects(f"apiVersion: v1\nkind: List\nitems: [{empty}, {empty}]\n", "f")) == []
+    )
 
 
 def test_a_kind_with_other_items_and_without_a_version_is_no_object() -> None:
-    assert list(parse("kind: shop\nitems: {a: 1}\nx: !y z\n", "values.yaml")) == []
+    assert list(parse_objects("kind: shop\nitems: {a: 1}\nx: !y z\n", "values.yaml")) == []
 
 
 def test_an_alias_that_repeats_a_list_is_refused() -> None:
@@ -133,14 +137,16 @@ def test_an_item_that_is_an_alias_has_the_line_of_its_list() -> None:
     item = "{apiVersion: v1, kind: Service, metadata: {name: web}}"
     text = f"x: &x {item}\napiVersion: v1\nkind: List\nitems: [*x]\n"
 
-    assert names(list(parse(text, "f"))) == [("f:1", "web")]
+    assert names(list(parse_objects(text, "f"))) == [("f:1", "web")]
 
 
 def test_a_byte_order_mark_windows_line_ends_and_tabs_in_strings_are_accepted() -> None:
     text = f"\ufeff{WEB}data: 'a\tb'\n".replace("\n", "\r\n")
 
     assert (
-        names(list(parse(text, "f"))) == names(list(parse(text.encode(), "f"))) == [("f:1", "web")]
+        names(list(parse_objects(text, "f")))
+        == names(list(parse_objects(text.encode(), "f")))
+        == [("f:1", "web")]
     )
 
 
@@ -177,7 +183,7 @@ def test_the_error_for_a_template_of_a_chart_names_the_chart(tmp_path: Path) -> 
 
 def test_the_error_for_a_template_with_an_impossible_path_says_how_to_render_a_chart() -> None:
     with pytest.raises(ManifestError) as caught:
-        list(parse("{{- if x }}\nx: 1\n", f"{'d' * 300}/web.yaml"))
+        list(parse_objects("{{- if x }}\nx: 1\n", f"{'d' * 300}/web.yaml"))
 
     assert HINT in str(caught.value)
 
@@ -186,7 +192,7 @@ def test_files_joined_with_their_byte_order_marks_are_read() -> None:
     text = f"\ufeff{WEB}---\n\ufeff{service('b')}--- # c\n\n# c\n\ufeff\ufeff{service('c')}"
     joined = f"{text}\ufeff---\n{service('d')}"
 
-    assert names(list(parse(joined.encode(), "f"))) == [
+    assert names(list(parse_objects(joined.encode(), "f"))) == [
         ("f:1", "web"),
         ("f:5", "b"),
         ("f:11", "c"),
@@ -198,13 +204,16 @@ def test_joined_json_with_byte_order_marks_is_read() -> None:
     one = json.dumps({"apiVersion": "v1", "kind": "Service", "metadata": {"name": "a"}})
     two = one.replace('"a"', '"b"')
 
-    assert names(list(parse(f"\ufeff{one}\n\ufeff{two}", "f"))) == [("f:1", "a"), ("f:2", "b")]
+    assert names(list(parse_objects(f"\ufeff{one}\n\ufeff{two}", "f"))) == [
+        ("f:1", "a"),
+        ("f:2", "b"),
+    ]
 
 
 def test_a_mark_inside_a_value_stays() -> None:
     text = WEB.replace("name: web", 'name: web, labels: {a: "x\ufeffy"}')
 
-    assert next(iter(parse(text, "f"))).body["metadata"] == {
+    assert next(iter(parse_objects(text, "f"))).body["metadata"] == {
         "name": "web",
         "labels": {"a": "x\ufeffy"},
     }
@@ -249,6 +258,6 @@ def test_any_bytes_give_objects_or_a_manifest_error() -> None:
                 [*pieces, chance.randbytes(1)]
             )
         try:
-            assert all(document.body["kind"] for document in parse(bytes(text), "f"))
+            assert all(document.body["kind"] for document in parse_objects(bytes(text), "f"))
         except ManifestError as error:
             assert str(error).startswith("f:")  # noqa: PT017 - objects and an error are both right

@@ -7,7 +7,7 @@ from pic.model.names import STACK_LABEL
 from pic.model.plan import OutsideChange, OutsideExposure
 from pic.snapshot import pangolin
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.files.outside import OVERWRITES, PRETENDS, exposures
+from pic.snapshot.files.outside import OVERWRITES, PRETENDS, find_exposures
 from tests.support.wording import says
 
 LABELS = {STACK_LABEL: "pic.prod"}
@@ -34,14 +34,16 @@ def rows(
     old: RawSnapshot = NOTHING,
     removed: RawSnapshot = NOTHING,
 ) -> tuple[OutsideExposure, ...]:
-    return exposures(live, new=new, old=old, removed=removed)
+    return find_exposures(live, new=new, old=old, removed=removed)
 
 
 def row(
     change: OutsideChange, body: Raw, before: Raw | None = None, remark: str = ""
 ) -> OutsideExposure:
-    earlier = pangolin.live_resource(before) if before else None
-    return OutsideExposure(change, "prod", "raw", pangolin.live_resource(body), earlier, remark)
+    earlier = pangolin.parse_live_resource(before) if before else None
+    return OutsideExposure(
+        change, "prod", "raw", pangolin.parse_live_resource(body), earlier, remark
+    )
 
 
 def test_an_object_is_added_changed_or_removed() -> None:
@@ -91,7 +93,9 @@ def test_an_object_that_cannot_be_read_is_listed_with_the_reason() -> None:
     problem = added.remark
     assert added == OutsideExposure(ADDED, "prod", "raw", None, remark=problem)
     assert rows(new=holding(odd), live=holding(resource())) == (
-        OutsideExposure(CHANGED, "prod", "raw", None, pangolin.live_resource(resource()), problem),
+        OutsideExposure(
+            CHANGED, "prod", "raw", None, pangolin.parse_live_resource(resource()), problem
+        ),
     )
     assert nameless == OutsideExposure(ADDED, "", "", None, remark=nameless.remark)
     assert says(problem, "spec")

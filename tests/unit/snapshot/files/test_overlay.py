@@ -85,7 +85,7 @@ def test_a_removed_object_is_gone_unless_it_is_in_another_file() -> None:
     )
     renamed = RawSnapshot({"Ingress": [named("Ingress", "prod", "api")]})
 
-    remaining = overlay.remove(live, removed, unless=renamed)
+    remaining = overlay.subtract_objects(live, removed, unless=renamed)
 
     assert remaining == RawSnapshot(
         {**live.objects, "Ingress": [api, elsewhere, odd]}, "cluster-1", SCHEMA_TARGET
@@ -100,7 +100,7 @@ def test_objects_count_only_in_the_namespaces_that_a_live_run_reads() -> None:
         {"Ingress": [here, elsewhere, odd], "PangolinTunnel": [tunnel]}, schema=SCHEMA_TARGET
     )
 
-    restricted = overlay.restrict(files, {"Ingress": ("prod", "dev")})
+    restricted = overlay.restrict_to_namespaces(files, {"Ingress": ("prod", "dev")})
 
     assert restricted == RawSnapshot(
         {"Ingress": [here, odd], "PangolinTunnel": [tunnel]}, schema=SCHEMA_TARGET

@@ -5,12 +5,12 @@ from itertools import pairwise
 import pytest
 
 from pic.core.json_values import RepeatedKeys, Unquoted
-from pic.snapshot.files.yaml_reader import DEEPEST, TextError, documents
+from pic.snapshot.files.yaml_reader import DEEPEST, TextError, parse_documents
 from tests.support.wording import says
 
 
 def values(text: str) -> list[object]:
-    return [document.value for document in documents(text)]
+    return [document.value for document in parse_documents(text)]
 
 
 def single_value(text: str) -> object:
@@ -24,7 +24,7 @@ def problem(text: str) -> tuple[int, str]:
 
 
 def document_problem(text: str) -> tuple[int, str] | None:
-    (document,) = documents(text)
+    (document,) = parse_documents(text)
     if document.problem is None:
         return None
     return document.problem.line, str(document.problem)
@@ -75,7 +75,7 @@ key: {*name : 1}
 
 
 def test_an_anchor_is_valid_only_in_its_document() -> None:
-    first, second = documents("a: &x 1\n---\nb: *x\n")
+    first, second = parse_documents("a: &x 1\n---\nb: *x\n")
 
     assert (first.value, first.problem) == ({"a": 1}, None)
     assert says(second.problem, "*")
@@ -161,7 +161,7 @@ def test_an_alias_bomb_is_an_error() -> None:
 def test_json_is_read_as_json() -> None:
     text = '\n{"a": "\\ud83d\\ude00", "b": [1.0, 2.5, 1e999]}\n\n{\n"c": "\\/"\n}'
 
-    parsed = [(document.line, document.value) for document in documents(text)]
+    parsed = [(document.line, document.value) for document in parse_documents(text)]
 
     assert parsed == [(2, {"a": "😀", "b": [1, 2.5, "1e999"]}), (4, {"c": "/"})]
 
@@ -175,7 +175,7 @@ def test_text_that_only_looks_like_json_is_read_as_yaml() -> None:
 
 
 def test_documents_and_items_know_their_lines() -> None:
-    (first, second) = documents(
+    (first, second) = parse_documents(
         "# one\na: 1\n---\n\nitems:\n  - kind: b\n    c: {}\n  - {metadata: 1}\n  - {}\n"
     )
 

@@ -71,7 +71,7 @@ def setting(*pairs: tuple[str, str]) -> Object:
     ],
 )
 def test_a_field_that_does_not_fit_is_named(body: Object, field: str, detail: str) -> None:
-    parsed = http_route.route(route(body)).route
+    parsed = http_route.parse_route(route(body)).route
 
     assert parsed
     [unsupported] = parsed.rules[0].unsupported

@@ -23,7 +23,7 @@ def checkout(tmp_path: Path) -> FakeCheckout:
 def test_the_provider_starts_on_this_python(checkout: FakeCheckout) -> None:
     context = checkout.context(root=ROOT, seconds=60.0)
 
-    found = list(plugin_check.examine(context, *CHECK))
+    found = list(plugin_check.check_provider_starts(context, *CHECK))
 
     assert verdicts(found) == [("pihole plugin", "pass", 0)]
     assert says(words(*found), PLUGIN)
@@ -44,7 +44,7 @@ def test_a_provider_that_does_not_start_is_a_failure_and_is_killed(
     checkout.write(PLUGIN, f"#!/bin/sh\n{script}\n")
     (checkout.root / PLUGIN).chmod(0o755)
 
-    found = list(plugin_check.examine(checkout.context(seconds=seconds), *CHECK))
+    found = list(plugin_check.check_provider_starts(checkout.context(seconds=seconds), *CHECK))
 
     assert verdicts(found) == [("pihole plugin", "fail", 5)]
     assert says(words(*found), PLUGIN, "requirements.txt", *facts)
@@ -53,7 +53,7 @@ def test_a_provider_that_does_not_start_is_a_failure_and_is_killed(
 def test_a_provider_must_be_executable(checkout: FakeCheckout) -> None:
     checkout.write(PLUGIN, "")
 
-    found = list(plugin_check.examine(checkout.context(), *CHECK))
+    found = list(plugin_check.check_provider_starts(checkout.context(), *CHECK))
 
     assert verdicts(found) == [("pihole plugin", "fail", 2)]
     assert says(words(*found), f"chmod +x {PLUGIN}")

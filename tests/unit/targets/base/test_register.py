@@ -4,7 +4,7 @@ from dataclasses import replace
 from importlib.metadata import version
 
 from pic.model.plan import Plan, Snapshot
-from pic.model.register import Bucket, bucket_of
+from pic.model.register import Bucket, choose_bucket
 from pic.settings.parse import Settings
 from pic.snapshot import register as stored_form
 from pic.targets.base import kubernetes, register
@@ -16,7 +16,7 @@ A, B = "a.example.com", "b.example.com"
 SETTINGS = Settings(register_namespace="platform")
 REGISTER = memories.register([entry(A), entry(B)])
 PLAN = Plan(register=REGISTER)
-DIGITS = sorted((bucket_of(A), bucket_of(B)))
+DIGITS = sorted((choose_bucket(A), choose_bucket(B)))
 
 
 def config_map(digit: str, import_id: str = "", stack: str = "pic.prod") -> Declaration:
@@ -36,20 +36,20 @@ def config_map(digit: str, import_id: str = "", stack: str = "pic.prod") -> Decl
                 "pulumi.com/patchForce": "true",
             },
         },
-        "data": stored_form.data(REGISTER)[digit],
+        "data": stored_form.serialise_buckets(REGISTER)[digit],
     }
     return Declaration(f"register-{digit}", inputs, import_id)
 
 
 def declared(snapshot: Snapshot, plan: Plan = PLAN) -> Declarations:
-    return register.declarations(plan, snapshot, SETTINGS, "pic.prod")
+    return register.build_declarations(plan, snapshot, SETTINGS, "pic.prod")
 
 
 def test_each_bucket_with_hosts_is_a_config_map_without_hooks() -> None:
     assert declared(Snapshot("cluster-1", registers={})) == Declarations(
         "kubernetes:core/v1:ConfigMap",
         version("pulumi-kubernetes"),
-        kubernetes.provider("cluster-1", SETTINGS),
+        kubernetes.build_provider("cluster-1", SETTINGS),
         "1m",
         [config_map(digit) for digit in DIGITS],
     )

@@ -4,4 +4,4 @@ from pic.targets.base import serving
 
 
 def test_a_checkout_without_the_distribution_has_a_version_too() -> None:
-    assert serving.installed_version("no-such-distribution") == "0.0.0"
+    assert serving.read_provider_version("no-such-distribution") == "0.0.0"

@@ -8,17 +8,17 @@ PLAIN = {"text": "a", "number": 1.0, "flag": True, "list": [{"deep": None}], "ma
 
 
 def test_values_come_back_as_they_were() -> None:
-    wrapped = values.wrapped(PLAIN)
+    wrapped = values.wrap_values(PLAIN)
 
-    assert values.plain(wrapped) == PLAIN
-    assert values.wrapped({"number": 1})["number"] == PropertyValue(1.0)
+    assert values.unwrap_values(wrapped) == PLAIN
+    assert values.wrap_values({"number": 1})["number"] == PropertyValue(1.0)
 
 
 def test_an_unknown_value_is_not_checked_wherever_it_is() -> None:
     deep = PropertyValue([PropertyValue({"ip": PropertyValue(Computed())})])
     given = {"deep": deep, "flag": PropertyValue(value=True)}
 
-    response = values.checked(
+    response = values.build_check_response(
         given, {"flag": True, "deep": "dropped"}, [("deep", "wrong"), ("flag", "wrong")]
     )
 

@@ -34,7 +34,7 @@ def deployment(
 
 def findings(answer: object, settings: Settings = CURRENT) -> list[Finding]:
     transport = Canned({"/apis/apps/v1/deployments#": answer})
-    return list(operator.examine(transport, settings))
+    return list(operator.check_operator(transport, settings))
 
 
 def found(image: str, **more: Any) -> list[Finding]:
@@ -108,13 +108,13 @@ def test_an_error_of_the_api_server_is_reported() -> None:
         findings(StatusError(500, "broken"))
     assert says(raised.value, "Deployments", "broken", 500)
     with pytest.raises(ClusterError):
-        list(operator.examine(Canned({CRD: StatusError(404, "no")}), Settings()))
+        list(operator.check_operator(Canned({CRD: StatusError(404, "no")}), Settings()))
 
 
 def test_a_stack_without_pangolin_needs_no_operator() -> None:
     settings = Settings(targets=(TargetName.PIHOLE,))
 
-    results = list(operator.examine(Canned({}), settings))
+    results = list(operator.check_operator(Canned({}), settings))
 
     assert verdicts(results) == [("operator", "skipped", 0)]
     assert says(words(*results), "pic:targets")

@@ -71,7 +71,7 @@ def before_delete(cluster: OneObjectTransport, *, unpublish: bool = True) -> str
     async def program() -> None:
         hooks = Hooks()
         context = HookContext(cluster, Ownership(STACK), events=False, unpublish=unpublish)
-        hooks.bind(context)
+        hooks.set_context(context)
         await hooks.callbacks["pic:before-delete"](hook_args(old_inputs=inputs()))
 
     error = engine.run(program).error
@@ -128,7 +128,7 @@ def test_a_request_that_swallows_a_cancellation_does_not_wait_for_ever() -> None
     unpublisher = operator_hooks.Unpublisher(cluster, OBJECT_PATH, "prod/pic-web", stubborn, 0.05)
 
     with pytest.raises(RuntimeError) as caught:
-        asyncio.run(unpublisher.block(cluster.body({})))
+        asyncio.run(unpublisher.block_host(cluster.body({})))
 
     assert says(caught.value, *UNCONFIRMED)
 
@@ -175,7 +175,7 @@ def test_the_event_says_that_the_host_was_blocked() -> None:
 
     async def program() -> None:
         hooks = Hooks()
-        hooks.bind(HookContext(transport, Ownership(STACK), events=True, unpublish=True))
+        hooks.set_context(HookContext(transport, Ownership(STACK), events=True, unpublish=True))
         await hooks.callbacks["pic:after-delete"](hook_args(old_inputs=inputs()))
 
     assert engine.run(program).error is None

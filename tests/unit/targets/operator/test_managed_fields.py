@@ -6,7 +6,7 @@ import pytest
 
 from pic.core.json_values import MalformedError
 from pic.model.names import NAME_LABEL, UID_LABEL
-from pic.targets.operator.managed_fields import take_over, takeover_patch
+from pic.targets.operator.managed_fields import build_takeover_patch, compute_entries_after_takeover
 
 TIME = "2026-01-01T00:00:00Z"
 Fields = dict[str, Any]
@@ -39,7 +39,10 @@ STATUS = entry({"f:status": {"f:url": {}}}, subresource="status")
 
 
 def test_pic_takes_over_the_fields_of_the_controller() -> None:
-    assert take_over([CONTROLLER, STATUS]) == [STATUS, applied(CONTROLLER["fieldsV1"])]
+    assert compute_entries_after_takeover([CONTROLLER, STATUS]) == [
+        STATUS,
+        applied(CONTROLLER["fieldsV1"]),
+    ]
 
 
 def test_an_operator_of_the_same_name_keeps_finalizers_and_status() -> None:
@@ -49,7 +52,7 @@ def test_an_operator_of_the_same_name_keeps_finalizers_and_status() -> None:
         "f:status": {"f:url": {}},
     }
 
-    assert take_over([entry(fields)]) == [
+    assert compute_entries_after_takeover([entry(fields)]) == [
         entry({"f:metadata": {"f:finalizers": FINALIZERS}, "f:status": {"f:url": {}}}),
         applied({"f:metadata": {"f:labels": SEEDED}, "f:spec": SPEC}),
     ]
@@ -58,7 +61,7 @@ def test_an_operator_of_the_same_name_keeps_finalizers_and_status() -> None:
 def test_each_manager_that_updated_the_spec_is_an_old_owner() -> None:
     user = entry({"f:spec": {"f:protocol": {}}}, "kubectl-edit")
 
-    assert take_over([CONTROLLER, user]) == [
+    assert compute_entries_after_takeover([CONTROLLER, user]) == [
         applied({"f:metadata": {"f:labels": SEEDED}, "f:spec": {**SPEC, "f:protocol": {}}})
     ]
 
@@ -66,7 +69,7 @@ def test_each_manager_that_updated_the_spec_is_an_old_owner() -> None:
 def test_a_manager_that_set_the_labels_is_an_old_owner_even_with_a_finalizer() -> None:
     labelled = entry({"f:metadata": {"f:finalizers": FINALIZERS, "f:labels": SEEDED}})
 
-    assert take_over([labelled]) == [
+    assert compute_entries_after_takeover([labelled]) == [
         entry({"f:metadata": {"f:finalizers": FINALIZERS}}),
         applied({"f:metadata": {"f:labels": SEEDED}}),
     ]
@@ -85,14 +88,17 @@ def test_a_manager_that_set_the_labels_is_an_old_owner_even_with_a_finalizer() -
     ],
 )
 def test_other_managers_keep_their_fields(other: dict[str, Any]) -> None:
-    assert take_over([other]) is None
-    assert take_over([other, CONTROLLER]) == [other, applied(CONTROLLER["fieldsV1"])]
+    assert compute_entries_after_takeover([other]) is None
+    assert compute_entries_after_takeover([other, CONTROLLER]) == [
+        other,
+        applied(CONTROLLER["fieldsV1"]),
+    ]
 
 
 def test_the_fields_are_added_to_those_that_pic_has_applied_already() -> None:
     ours = applied({"f:spec": {"f:enabled": {}, "f:targets": {}}})
 
-    assert take_over([ours, CONTROLLER]) == [
+    assert compute_entries_after_takeover([ours, CONTROLLER]) == [
         applied({"f:spec": {**SPEC, "f:targets": {}}, "f:metadata": {"f:labels": SEEDED}})
     ]
 
@@ -103,20 +109,22 @@ def test_a_field_owned_as_a_whole_and_in_part_stays_owned_both_ways(
 ) -> None:
     entries = [entry({"f:spec": {"f:target": fields}}) for fields in (one, other)]
 
-    assert take_over(entries) == [applied({"f:spec": {"f:target": {".": {}, "f:ip": {}}}})]
+    assert compute_entries_after_takeover(entries) == [
+        applied({"f:spec": {"f:target": {".": {}, "f:ip": {}}}})
+    ]
 
 
 def test_the_patch_names_the_resource_version_of_the_object() -> None:
     metadata = {"resourceVersion": "7", "managedFields": [CONTROLLER]}
 
-    assert takeover_patch({"metadata": metadata}) == {
+    assert build_takeover_patch({"metadata": metadata}) == {
         "metadata": {"resourceVersion": "7", "managedFields": [applied(CONTROLLER["fieldsV1"])]}
     }
 
 
 @pytest.mark.parametrize("metadata", [None, {}, {"managedFields": [STATUS]}])
 def test_without_an_old_owner_no_patch_is_needed(metadata: object) -> None:
-    assert takeover_patch({"metadata": metadata}) is None
+    assert build_takeover_patch({"metadata": metadata}) is None
 
 
 @pytest.mark.parametrize(
@@ -124,4 +132,4 @@ def test_without_an_old_owner_no_patch_is_needed(metadata: object) -> None:
 )
 def test_managed_fields_of_another_shape_are_an_error(metadata: object) -> None:
     with pytest.raises(MalformedError):
-        takeover_patch({"metadata": metadata})
+        build_takeover_patch({"metadata": metadata})

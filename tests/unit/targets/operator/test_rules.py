@@ -27,49 +27,53 @@ def not_found(result: object) -> str:
 def test_a_tunnel_is_found_with_its_organisation_and_its_status() -> None:
     tunnels = OperatorRules(SNAPSHOT, Settings())
 
-    assert tunnels.find("edge", "prod") == ResolvedTunnel(TunnelRef("edge"), ACME)
-    assert tunnels.find("far", "prod") == ResolvedTunnel(TunnelRef("far", "net"), None, "none")
+    assert tunnels.find_tunnel("edge", "prod") == ResolvedTunnel(TunnelRef("edge"), ACME)
+    assert tunnels.find_tunnel("far", "prod") == ResolvedTunnel(
+        TunnelRef("far", "net"), None, "none"
+    )
 
 
 def test_a_missing_tunnel_names_the_targets_only_if_the_organisation_is_set() -> None:
     meant_api = OperatorRules(SNAPSHOT, Settings(tunnel_namespace="net", pangolin_org="home"))
     plain = OperatorRules(SNAPSHOT, Settings(tunnel_namespace="net"))
 
-    assert says(not_found(meant_api.find("gone", "prod")), "gone", "pic:targets", "pangolin-api")
-    assert "pic:targets" not in not_found(plain.find("gone", "prod"))
+    assert says(
+        not_found(meant_api.find_tunnel("gone", "prod")), "gone", "pic:targets", "pangolin-api"
+    )
+    assert "pic:targets" not in not_found(plain.find_tunnel("gone", "prod"))
 
 
 def test_answers_are_remembered() -> None:
     tunnels = OperatorRules(SNAPSHOT, Settings())
 
-    assert tunnels.find("edge", "prod") is tunnels.find("edge", "prod")
-    assert tunnels.find("gone", "prod") is tunnels.find("gone", "prod")
+    assert tunnels.find_tunnel("edge", "prod") is tunnels.find_tunnel("edge", "prod")
+    assert tunnels.find_tunnel("gone", "prod") is tunnels.find_tunnel("gone", "prod")
 
 
 def test_organisations_that_were_not_read_are_not_required() -> None:
     tunnels = OperatorRules(Snapshot(tunnels=(HERE,)), Settings())
 
-    assert tunnels.find("edge", "prod") == ResolvedTunnel(TunnelRef("edge"))
+    assert tunnels.find_tunnel("edge", "prod") == ResolvedTunnel(TunnelRef("edge"))
 
 
 def test_tunnels_that_were_not_read_count_as_existing_where_the_search_begins() -> None:
     tunnels = OperatorRules(Snapshot(), Settings(tunnel_namespace="net"))
     listed = OperatorRules(Snapshot(), Settings(tunnel_namespaces=("net", ".")))
 
-    assert OperatorRules(Snapshot(), Settings()).find("edge", "prod") == ResolvedTunnel(
+    assert OperatorRules(Snapshot(), Settings()).find_tunnel("edge", "prod") == ResolvedTunnel(
         TunnelRef("edge")
     )
-    assert listed.find("edge", "prod") == ResolvedTunnel(TunnelRef("edge", "net"))
+    assert listed.find_tunnel("edge", "prod") == ResolvedTunnel(TunnelRef("edge", "net"))
 
-    assert tunnels.find("edge", "prod") == ResolvedTunnel(TunnelRef("edge", "net"))
-    assert tunnels.find("net/edge", "prod") == ResolvedTunnel(TunnelRef("edge", "net"))
+    assert tunnels.find_tunnel("edge", "prod") == ResolvedTunnel(TunnelRef("edge", "net"))
+    assert tunnels.find_tunnel("net/edge", "prod") == ResolvedTunnel(TunnelRef("edge", "net"))
 
 
 LIVE = Snapshot("cluster-1", tunnels=(HERE, FAR), organizations=(ACME,))
 
 
 def test_on_a_cluster_no_tunnel_is_the_only_one_anywhere() -> None:
-    missing = OperatorRules(LIVE, Settings()).find("far", "prod")
+    missing = OperatorRules(LIVE, Settings()).find_tunnel("far", "prod")
 
     assert says(
         not_found(missing),
@@ -83,16 +87,20 @@ def test_on_a_cluster_no_tunnel_is_the_only_one_anywhere() -> None:
 def test_a_name_is_looked_for_in_the_listed_namespaces_only() -> None:
     tunnels = OperatorRules(LIVE, Settings(tunnel_namespace="a", tunnel_namespaces=("net", ".")))
 
-    assert tunnels.find("far", "prod") == ResolvedTunnel(TunnelRef("far", "net"), None, "none")
-    assert tunnels.find("edge", "prod") == ResolvedTunnel(TunnelRef("edge", "prod"), ACME)
-    assert says(not_found(tunnels.find("edge", "test")), "edge", "a, net, test")
+    assert tunnels.find_tunnel("far", "prod") == ResolvedTunnel(
+        TunnelRef("far", "net"), None, "none"
+    )
+    assert tunnels.find_tunnel("edge", "prod") == ResolvedTunnel(TunnelRef("edge", "prod"), ACME)
+    assert says(not_found(tunnels.find_tunnel("edge", "test")), "edge", "a, net, test")
 
 
 def test_an_ingress_may_name_its_own_namespace_where_the_settings_have_a_dot() -> None:
     tunnels = OperatorRules(LIVE, Settings(tunnel_namespaces=(".",)))
 
-    assert tunnels.find("prod/edge", "prod") == ResolvedTunnel(TunnelRef("edge"), ACME)
-    assert says(not_found(tunnels.find("prod/edge", "test")), "prod/edge", "pic:tunnelNamespaces")
+    assert tunnels.find_tunnel("prod/edge", "prod") == ResolvedTunnel(TunnelRef("edge"), ACME)
+    assert says(
+        not_found(tunnels.find_tunnel("prod/edge", "test")), "prod/edge", "pic:tunnelNamespaces"
+    )
 
 
 @pytest.mark.parametrize(
@@ -110,17 +118,22 @@ def test_live_hosts_keep_their_tunnels_while_a_cluster_has_no_namespace_of_tunne
     settings: Settings,
     keeps: bool,  # noqa: FBT001
 ) -> None:
-    assert OperatorRules(snapshot, settings).live_keep is keeps
+    assert OperatorRules(snapshot, settings).keeps_live_tunnels is keeps
 
 
 def test_a_live_host_keeps_the_reference_that_it_has() -> None:
     tunnels = OperatorRules(LIVE, Settings())
     own, gone = TunnelRef("edge", "prod"), TunnelRef("edge", "net")
 
-    assert tunnels.keep("edge", "prod", own) == ResolvedTunnel(own, ACME)
-    assert tunnels.keep("far", "prod", own) is None
-    assert tunnels.keep("prod/edge", "prod", own) is None
-    assert says(not_found(tunnels.keep("edge", "prod", gone)), "edge", "net", "pic:tunnelNamespace")
+    assert tunnels.find_kept_tunnel("edge", "prod", own) == ResolvedTunnel(own, ACME)
+    assert tunnels.find_kept_tunnel("far", "prod", own) is None
+    assert tunnels.find_kept_tunnel("prod/edge", "prod", own) is None
+    assert says(
+        not_found(tunnels.find_kept_tunnel("edge", "prod", gone)),
+        "edge",
+        "net",
+        "pic:tunnelNamespace",
+    )
 
 
 REF = TunnelRef("edge", "net")
@@ -155,7 +168,7 @@ def test_a_live_object_may_have_no_tunnel() -> None:
     ["", "/", "/edge", "a/b/edge", "Edge", "net/", "a b", pytest.param("x" * 300, id="long")],
 )
 def test_an_invalid_name_is_refused(reference: str) -> None:
-    tunnel = OperatorRules(Snapshot(), Settings(tunnel_namespaces=("a", "net"))).find(
+    tunnel = OperatorRules(Snapshot(), Settings(tunnel_namespaces=("a", "net"))).find_tunnel(
         reference, "prod"
     )
 
@@ -165,13 +178,15 @@ def test_an_invalid_name_is_refused(reference: str) -> None:
 def test_a_reference_may_name_the_one_namespace_of_all_tunnels() -> None:
     tunnels = OperatorRules(SNAPSHOT, Settings(tunnel_namespace="net"))
 
-    assert tunnels.find("net/far", "prod") == tunnels.find("far", "prod")
-    assert says(not_found(tunnels.find("prod/edge", "prod")), "prod/edge", "pic:tunnelNamespaces")
+    assert tunnels.find_tunnel("net/far", "prod") == tunnels.find_tunnel("far", "prod")
+    assert says(
+        not_found(tunnels.find_tunnel("prod/edge", "prod")), "prod/edge", "pic:tunnelNamespaces"
+    )
 
 
 def test_the_namespace_is_left_out_where_the_crd_has_no_field_for_it() -> None:
     legacy = Snapshot(tunnels=(HERE,), schema=Schema(tunnel_namespace=False))
 
-    tunnel = OperatorRules(legacy, Settings(tunnel_namespace="prod")).find("edge", "prod")
+    tunnel = OperatorRules(legacy, Settings(tunnel_namespace="prod")).find_tunnel("edge", "prod")
 
     assert tunnel == ResolvedTunnel(TunnelRef("edge"))

@@ -20,7 +20,7 @@ from pic.model.register import Register
 from pic.planning.sources import annotations
 from pic.planning.sources.keys import SECRET_REFS
 from pic.run.readers import Reading
-from pic.run.run_context import RunContext, gather
+from pic.run.run_context import RunContext, gather_context
 from tests.support.api import ingress
 from tests.support.pangolin_server import on_each_profile
 from tests.support.publishing import HOST, Publisher, publishing
@@ -268,7 +268,7 @@ def test_a_review_of_a_snapshot_file_shows_other_rules(publisher: Publisher) -> 
     published = replace(seen.snapshot.published or Published(), readings={})
     shallow = Reading(replace(seen.snapshot, published=published))
 
-    changes = gather(seen.config, shallow).changes
+    changes = gather_context(seen.config, shallow).changes
 
     [update] = changes.updated
     assert [field.path for field in update.fields] == ["spec.access.rules"]

@@ -11,7 +11,7 @@ from dev.pangolin_api.profiles import V1_19, V1_22
 from pic.model import access
 from pic.model.notices import Reason
 from pic.model.policy import AccessPolicy
-from pic.model.widening import widenings
+from pic.model.widening import find_widenings
 from pic.planning.sources import access_values
 from pic.targets.pangolin_api.client.model import PangolinRule
 from tests.support.api import ingress
@@ -43,7 +43,7 @@ def is_accepted(match, value):
 
 def parsed(line):
     try:
-        return access_values.rules(json.dumps([line]))
+        return access_values.parse_rules(json.dumps([line]))
     except access_values.UnusableError:
         return None
 
@@ -57,7 +57,7 @@ def test_each_rule_that_pangolin_accepts_can_be_written_and_is_equal(match):
 
     assert rules
     assert [parsed(str(it)) for it in rules] == [(it,) for it in rules]
-    assert [access.rule(it.written) for it in rules] == rules
+    assert [access.parse_rule(it.written) for it in rules] == rules
 
 
 @pytest.mark.parametrize("match", ["PATH", "REGION"])
@@ -74,7 +74,7 @@ def test_digests_and_the_register_keep_the_spelling_of_earlier_releases():
     stored = {"rules": ["deny country_is_not DE", "deny path share/*", "deny path /admin/"]}
     remembered = access.from_json(stored)
 
-    opened = widenings(AccessPolicy(rules=remembered.rules), AccessPolicy())
+    opened = find_widenings(AccessPolicy(rules=remembered.rules), AccessPolicy())
 
     assert access.as_stored(remembered) == stored
     assert [it.token for it in opened] == [f"{it} removed" for it in stored["rules"]]
@@ -97,7 +97,7 @@ def test_digests_and_the_register_keep_the_spelling_of_earlier_releases():
     ],
 )
 def test_the_level_knows_whom_a_rule_concerns(lines, sso, level):
-    assert AccessPolicy(rules=access_values.rules(lines), sso=sso).level == level
+    assert AccessPolicy(rules=access_values.parse_rules(lines), sso=sso).level == level
 
 
 def by_hand(publisher, *rules):

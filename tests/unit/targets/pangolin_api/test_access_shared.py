@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from dev.pangolin_api import Visitor
-from pic.model.access import Access, rule
+from pic.model.access import Access, parse_rule
 from pic.model.notices import Reason
 from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing
@@ -27,8 +27,8 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
         ((MAIL, SSO), Access(emails=()), {"sso", "whitelist-emails"}),
         ((MAIL | SSO, SSO), Access(emails=()), {"whitelist-emails"}),
         ((MAIL, ROLE), Access(roles=(), emails=()), {"sso", "sso-roles", "whitelist-emails"}),
-        ((ALLOW | SSO, SSO), Access(rules=(rule("pass ip 192.0.2.1"),)), {"rules"}),
-        ((ALLOW | SSO, {}), Access(rules=(rule("allow ip 192.0.2.1"),)), {"sso"}),
+        ((ALLOW | SSO, SSO), Access(rules=(parse_rule("pass ip 192.0.2.1"),)), {"rules"}),
+        ((ALLOW | SSO, {}), Access(rules=(parse_rule("allow ip 192.0.2.1"),)), {"sso"}),
         ((MAIL, {}), Access(emails=("a@example.com",)), set()),
         ((ROLE, SSO), Access(roles=("Member",)), set()),
     ],

@@ -6,7 +6,7 @@ import pytest
 
 import pic
 from pic.targets.pangolin_api import doctor_audit
-from pic.targets.pangolin_api.client.responses import label
+from pic.targets.pangolin_api.client.responses import format_action_label
 from tests.support.pangolin_client import pangolin, wanted
 from tests.support.pangolin_server import on_each_profile
 
@@ -14,13 +14,15 @@ ACTIONS = [*doctor_audit.OF_RESOURCE, *doctor_audit.OF_ORG]
 
 
 def examined(client):
-    return list(doctor_audit.examine(client.reader, client.reader.resources()))
+    return list(
+        doctor_audit.check_audit_permissions(client.reader, client.reader.fetch_resources())
+    )
 
 
 @on_each_profile
 def test_a_full_key_gets_no_warning(version):
     with pangolin(version) as (_, client):
-        client.create(wanted())
+        client.create_resource(wanted())
 
         assert examined(client) == []
 
@@ -28,17 +30,17 @@ def test_a_full_key_gets_no_warning(version):
 @pytest.mark.parametrize("action", ACTIONS)
 def test_a_lacking_action_is_a_warning(action):
     with pangolin() as (server, client):
-        client.create(wanted())
+        client.create_resource(wanted())
         server.forbid(action)
 
         (found,) = examined(client)
 
     assert (found.is_warning, found.exit_code) == (True, 0)
-    assert [it for it in ACTIONS if label(it) in found.message] == [action]
+    assert [it for it in ACTIONS if format_action_label(it) in found.message] == [action]
 
 
 def test_the_manual_asks_every_stack_for_these_actions():
     page = Path(pic.__file__).parent.parent / "docs" / "pangolin-api.md"
     rows = "".join(it for it in page.read_text().splitlines() if it.startswith("| every stack"))
 
-    assert [it for it in ACTIONS if label(it) not in rows] == []
+    assert [it for it in ACTIONS if format_action_label(it) not in rows] == []

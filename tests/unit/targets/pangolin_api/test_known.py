@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from pic.model.notices import Reason
-from pic.model.register import moment, timestamp
+from pic.model.register import format_time, parse_time
 from pic.run.run_context import RunContext
 from pic.targets.pangolin_api.target import PangolinApi
 from tests.support.api import ingress
@@ -86,4 +86,4 @@ def test_after_some_hours_everything_is_read_one_by_one(publisher: Publisher) ->
     assert [it.old for it in due.plan.held] == ["access block"]
     assert due.plan.register is not None
     assert due.plan.register.known is not None
-    assert due.plan.register.known.read == timestamp(moment(due.snapshot.now))
+    assert due.plan.register.known.read == format_time(parse_time(due.snapshot.now))

@@ -28,30 +28,30 @@ ORG = Published(org="home", members=KNOWN)
     ids=["known", "administrators", "no-role", "no-user", "two-users"],
 )
 def test_who_does_not_exist_is_named(access: Access, facts: list[str]) -> None:
-    found = members.problem(access, ORG, "a.example.com")
+    found = members.find_access_problem(access, ORG, "a.example.com")
 
     assert bool(found) == bool(facts)
     assert found is None or says(found.message, *facts)
     rules = ApiRules(Snapshot(published=ORG), {})
-    assert rules.known(access) == (Access() if facts else access)
+    assert rules.without_unknown_parts(access) == (Access() if facts else access)
 
 
 def test_nothing_is_wrong_where_the_members_were_not_read() -> None:
     access = Access(roles=("Ops",), users=("ann",))
 
     for published in (None, Published()):
-        assert members.problem(access, published, "a.example.com") is None
-        assert members.canonical(access, published) == access
+        assert members.find_access_problem(access, published, "a.example.com") is None
+        assert members.normalise_user_names(access, published) == access
 
 
 def test_a_user_has_the_name_that_pangolin_shows() -> None:
     access = Access(users=("ANN@example.com", "ann", "carl"))
 
-    assert members.canonical(access, ORG).users == ("ann@example.com", "carl")
+    assert members.normalise_user_names(access, ORG).users == ("ann@example.com", "carl")
 
 
 def test_what_nobody_knows_is_shown_by_its_id() -> None:
-    shown = members.role_name(None, 9), members.user_name(KNOWN, "u9")
+    shown = members.find_role_name(None, 9), members.find_user_name(KNOWN, "u9")
 
     assert shown == ("#9", "#u9")
-    assert (members.role_id(KNOWN, "#9"), members.user_id(KNOWN, "#u9")) == (9, "u9")
+    assert (members.find_role_id(KNOWN, "#9"), members.find_user_id(KNOWN, "#u9")) == (9, "u9")

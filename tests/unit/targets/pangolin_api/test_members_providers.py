@@ -166,7 +166,7 @@ def test_a_provider_that_goes_before_the_write_leaves_the_host_protected(host: H
     link = operations.SharedClient(lambda: publisher.client)
 
     with pytest.raises(PartialError) as raised:
-        operations.update(link, host.id, host.state, declared.inputs)
+        operations.update_resource(link, host.id, host.state, declared.inputs)
 
     assert host.login == (True, None)
     assert server.store.resources[host.id]["blockAccess"]
@@ -204,9 +204,9 @@ def test_an_error_names_no_provider_of_another_organisation(
 ) -> None:
     providers = {"Ours": "1", "Theirs": "2", "Twice": ""}
     published = Published(org="home", providers=providers, own_providers=own)
-    access = Access(pass_through=Access().pass_through.updated({SSO_PROVIDER: name}))
+    access = Access(pass_through=Access().pass_through.with_values({SSO_PROVIDER: name}))
 
-    problem = members.provider_problem(access, published, HOST)
+    problem = members.find_provider_problem(access, published, HOST)
 
     assert problem
     assert says(problem.message, name, *(own or ()))
@@ -229,7 +229,7 @@ def test_a_snapshot_has_the_providers(
     published = Published("https://api.example.com", "home")
     published = replace(published, providers=providers, own_providers=own, providers_unread=why)
 
-    written = published_file.content(RawSnapshot({}, published=published), frozenset())
+    written = published_file.serialise_published(RawSnapshot({}, published=published), frozenset())
 
     assert published_file.read(json.loads(json.dumps(written))) == (published, None)
 
@@ -256,7 +256,7 @@ def test_the_import_proposes_a_provider_only_by_its_name_and_with_sso(
     stored["registerNamespace"] = REGISTER_NAMESPACE
     request = importing.ImportRequest("", stored, {}, "", publisher.environment)
 
-    [entry] = importing.run(request, lambda *_: [], print).resources
+    [entry] = importing.propose_import(request, lambda *_: [], print).resources
 
     [annotations] = entry.annotations.values()
     assert (entry.differences, annotations.get(f"{PREFIX}sso-provider")) == ([], proposed)

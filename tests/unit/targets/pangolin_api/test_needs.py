@@ -5,7 +5,7 @@ import pytest
 from pic.core.json_values import Raw
 from pic.model import bucket_data, names
 from pic.model.access import NO_ACCESS, Access
-from pic.model.register import Bucket, HostEntry, bucket_of
+from pic.model.register import Bucket, HostEntry, choose_bucket
 from pic.model.writes import Writes
 from pic.planning.sources.annotations import LONGEST_LIST, PREFIX
 from pic.settings.kinds import CONFIG_MAP, GATEWAY, HTTP_ROUTE, INGRESS
@@ -23,12 +23,12 @@ def with_rules(value: object, kind: str = INGRESS) -> RawSnapshot:
 
 
 def with_bucket(data: object) -> RawSnapshot:
-    labels = {names.STACK_LABEL: STACK, names.BUCKET_LABEL: bucket_of(HOST)}
+    labels = {names.STACK_LABEL: STACK, names.BUCKET_LABEL: choose_bucket(HOST)}
     return RawSnapshot({CONFIG_MAP: [{"metadata": {"labels": labels}, "data": data}]})
 
 
 def stored(access: Access) -> Raw:
-    return bucket_data.data(Bucket(), [HostEntry(HOST, "wiki", "wiki", access=access)])
+    return bucket_data.serialise(Bucket(), [HostEntry(HOST, "wiki", "wiki", access=access)])
 
 
 @pytest.mark.parametrize("kind", [INGRESS, HTTP_ROUTE, GATEWAY])
@@ -42,12 +42,12 @@ def stored(access: Access) -> Raw:
     ],
 )
 def test_every_spelling_of_a_newer_kind_of_rule_is_looked_up(rules: str, kind: str) -> None:
-    assert needs.of(with_rules(rules, kind)) == Needs(rule_kinds=True)
+    assert needs.find_needs(with_rules(rules, kind)) == Needs(rule_kinds=True)
 
 
 @pytest.mark.parametrize("rules", ["deny path /method/*", "- deny country DE # no method", "[]"])
 def test_older_kinds_of_rule_are_not_looked_up(rules: str) -> None:
-    assert needs.of(with_rules(rules)) == NOTHING
+    assert needs.find_needs(with_rules(rules)) == NOTHING
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,7 @@ def test_older_kinds_of_rule_are_not_looked_up(rules: str) -> None:
     ["deny method POST, allow", "[", None, pytest.param("[]" + " " * LONGEST_LIST, id="too long")],
 )
 def test_rules_that_pic_cannot_parse_need_no_lookup(rules: object) -> None:
-    assert needs.of(with_rules(rules)) == NOTHING
+    assert needs.find_needs(with_rules(rules)) == NOTHING
 
 
 @pytest.mark.parametrize(
@@ -69,28 +69,30 @@ def test_rules_that_pic_cannot_parse_need_no_lookup(rules: object) -> None:
     ],
 )
 def test_the_access_in_the_register_decides_what_is_read(access: Access, expected: Needs) -> None:
-    assert needs.of(with_bucket(stored(access))) == expected
+    assert needs.find_needs(with_bucket(stored(access))) == expected
 
 
 def test_a_key_outside_the_access_of_an_entry_causes_no_request() -> None:
-    assert needs.of(with_bucket({HOST: '{"namespace":"wiki","note":{"roles":[]}}'})) == NOTHING
+    assert (
+        needs.find_needs(with_bucket({HOST: '{"namespace":"wiki","note":{"roles":[]}}'})) == NOTHING
+    )
 
 
 @pytest.mark.parametrize("data", [{HOST: '{"namespace":'}, {HOST: '{"access":[]}'}, "no map"])
 def test_a_damaged_entry_may_have_members_or_be_private(data: object) -> None:
-    assert needs.of(with_bucket(data)) == Needs(members=True, names=True)
+    assert needs.find_needs(with_bucket(data)) == Needs(members=True, names=True)
 
 
 def test_a_damaged_entry_hides_no_other() -> None:
     raw = with_bucket({"shop.example.com": "{", **stored(Access(private=True))})
 
-    assert needs.parts_in_use(raw) == {"private"}
+    assert needs.list_used_parts(raw) == {"private"}
 
 
 def test_roles_that_an_unconfirmed_write_removes_need_the_members() -> None:
-    record = failures.config_map("failed", STACK, {}, Writes({HOST: Access(roles=())}))
+    record = failures.build_config_map("failed", STACK, {}, Writes({HOST: Access(roles=())}))
 
-    assert needs.of(RawSnapshot({CONFIG_MAP: [record]})) == Needs(members=True)
+    assert needs.find_needs(RawSnapshot({CONFIG_MAP: [record]})) == Needs(members=True)
 
 
 @pytest.mark.parametrize(
@@ -100,4 +102,4 @@ def test_roles_that_an_unconfirmed_write_removes_need_the_members() -> None:
 def test_private_resources_are_listed_unless_the_visibility_is_public(value, is_listed) -> None:
     ingress = {"metadata": {"annotations": {f"{PREFIX}visibility": value}}}
 
-    assert needs.of(RawSnapshot({INGRESS: [ingress]})).private is is_listed
+    assert needs.find_needs(RawSnapshot({INGRESS: [ingress]})).private is is_listed

@@ -47,11 +47,11 @@ def deploy(publisher: Publisher, **settings):
         wanted = inputs.decode(declaration.inputs)
         wanted = replace(wanted, read_credential=lambda *_: CredentialValue("123456"))
         if wanted.private:
-            private_writing.create(client.reader, wanted)
+            private_writing.create_resource(client.reader, wanted)
         elif number := live.get(declaration.name):
-            client.update(client.reader.live(number, wanted), wanted)
+            client.update_resource(client.reader.fetch_live(number, wanted), wanted)
         else:
-            client.create(wanted)
+            client.create_resource(wanted)
     publisher.remember(situation.plan.register)
     return situation
 
@@ -67,7 +67,7 @@ def at_rest(publisher, **settings):
 
 
 def report(publisher):
-    return published_status.report(publisher.situation())
+    return published_status.build_report(publisher.situation())
 
 
 def said(situation, reason):
@@ -97,7 +97,7 @@ def ports(publisher, **lists):
 def raw(publisher, name):
     reader = publisher.client.reader
     body = {"name": name, "mode": "tcp", "proxyPort": 15432}
-    row = reader.request("PUT", f"{reader.org_path}/resource", "", body)
+    row = reader.send_request("PUT", f"{reader.org_path}/resource", "", body)
     return HandMade(reader, row["resourceId"], row["niceId"])
 
 
@@ -121,7 +121,7 @@ def test_a_lock_is_ours_for_as_long_as_pangolin_has_it(publisher):
 
 def test_the_block_of_a_killed_rotation_is_lifted_without_an_acknowledgement(publisher):
     ours = lock(publisher)
-    ours.send("POST", "", name=naming.changing(HOST), blockAccess=True)
+    ours.send("POST", "", name=naming.format_temporary_block_name(HOST), blockAccess=True)
 
     assert deploy(publisher).plan.held == ()
     assert (at_rest(publisher), ours.entrance().blocked) == (3, False)
@@ -187,14 +187,14 @@ def test_each_site_has_the_backend_and_is_repaired(publisher):
     assert (at_rest(publisher), len(store.targets)) == (3, 2)
 
     [lost] = (number for number, it in store.targets.items() if it["siteId"] == other)
-    publisher.client.reader.request(
+    publisher.client.reader.send_request(
         "POST", f"/target/{lost}", "", {"siteId": other, "ip": "x", "hcEnabled": False}
     )
 
     [update] = publisher.situation().changes.updated
     assert update.live.spec.tunnel is None
 
-    publisher.client.reader.request("DELETE", f"/target/{lost}", "")
+    publisher.client.reader.send_request("DELETE", f"/target/{lost}", "")
     assert deploy(publisher).changes
     assert (at_rest(publisher), len(store.targets)) == (3, 2)
 
@@ -218,7 +218,7 @@ def test_status_shows_each_site(publisher):
 
     assert found.rows[0].readiness.value == "pending"
     assert says(found.rows[0].message, "away")
-    assert says(status.as_text(found), "away", "home")
+    assert says(status.format_report(found), "away", "home")
     assert '"away": "offline"' in status.as_json(found)
     assert says(said(publisher.situation(), Reason.TUNNEL_NOT_READY), "home", "away")
 
@@ -232,7 +232,10 @@ def test_a_private_host_comes_to_rest(publisher):
     [row] = published_status.Poller(situation).read().rows
     assert (row.readiness.value, row.message, row.url, row.access) == ("ready", "", "", "private")
     situation = publisher.situation()
-    assert published_status.still_published(situation, situation.snapshot.live) == ([HOST], [])
+    assert published_status.fetch_remaining_hosts(situation, situation.snapshot.live) == (
+        [HOST],
+        [],
+    )
 
 
 @pytest.mark.parametrize("sources", [[PRIVATE], [{}], []], ids=["private", "public", "gone"])
@@ -261,7 +264,7 @@ def test_without_their_list_private_hosts_stay_new_ones_wait_and_others_go_on(pu
 def test_a_public_twin_of_a_private_host_goes(publisher):
     publisher.ingresses(ingress("web", HOST, **PRIVATE))
     deploy(publisher)
-    [ours] = private.resources(publisher.client.reader)
+    [ours] = private.fetch_resources(publisher.client.reader)
     twin = HandMade.of(publisher.server, niceId=ours.nice_id)
 
     assert [it.pangolin_id for it in publisher.situation().changes.removed] == [twin.id]
@@ -284,7 +287,7 @@ def test_entrances_are_read_when_a_report_asks(publisher):
     deploy(publisher)
     situation = publisher.situation()
     ids = frozenset(row.id for row in situation.snapshot.published.resources)
-    publisher.client.delete(gone.id)
+    publisher.client.delete_resource(gone.id)
 
     readings = run_context.read_in_detail(
         situation, ids, DetailLevel.WHOLE
@@ -339,7 +342,7 @@ def test_the_doctor_checks_only_the_features_in_use(publisher, tmp_path):
 def test_the_doctor_tries_to_create_a_private_resource(publisher, tmp_path):
     publisher.ingresses(ingress("web", HOST, **PRIVATE))
     assert not doctor(publisher, tmp_path)["pangolin private"].is_failure
-    assert private.resources(publisher.client.reader) == ()
+    assert private.fetch_resources(publisher.client.reader) == ()
 
     publisher.server.forbid(private.CREATE)
     assert doctor(publisher, tmp_path)["pangolin private"].is_failure

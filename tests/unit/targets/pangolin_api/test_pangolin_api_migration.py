@@ -92,9 +92,9 @@ def test_without_the_target_of_the_operator_no_host_moves(publisher: Publisher) 
 
 def test_in_a_migration_nothing_is_declared_for_the_operator(publisher: Publisher) -> None:
     settings = publisher.config(targets=BOTH).settings
-    permissions = [(it.resource, it.verb) for it in PangolinApi().permissions(settings)]
+    permissions = [(it.resource, it.verb) for it in PangolinApi().list_permissions(settings)]
 
-    assert [str(it.name) for it in targets.active(settings)] == ["pangolin-api"]
+    assert [str(it.name) for it in targets.load_active_targets(settings)] == ["pangolin-api"]
     assert ("deployments", "list") in permissions
 
 
@@ -103,7 +103,7 @@ def test_a_create_leaves_the_resource_of_an_operator_to_a_migration(
 ) -> None:
     [number] = publisher.server.store.resources
     with fails(FailureClass.INVALID, "dusty-mole", "pic diff"):
-        publisher.client.create(wanted(HOST))
+        publisher.client.create_resource(wanted(HOST))
 
     publisher.deploy(targets=BOTH)
 

@@ -37,12 +37,12 @@ class Stack:
         [declared] = self.publisher.declarations(situation)
         # The engine stores every number as a float.
         properties = json.loads(json.dumps(declared.inputs), parse_int=float)
-        assert list(resource.problems(properties)) == []
+        assert list(resource.check_inputs(properties)) == []
         link = operations.SharedClient(lambda: self.publisher.client)
         if self.state:
-            self.state = operations.update(link, self.id, self.state, properties)
+            self.state = operations.update_resource(link, self.id, self.state, properties)
         else:
-            _, self.state = operations.create(link, properties)
+            _, self.state = operations.create_resource(link, properties)
         self.publisher.remember(situation.plan.register)
 
     @property
@@ -62,10 +62,10 @@ class Stack:
 
     def refreshed(self) -> list[str]:
         """Return the properties that a refresh would change in the state."""
-        live = operations.read(self.publisher.client, self.id, inputs.decode(self.state))
+        live = operations.read_resource(self.publisher.client, self.id, inputs.decode(self.state))
         assert live is not None
-        found = resource.live_outputs(live, self.state)
-        return [name for name, _ in resource.differences(found, self.state)]
+        found = resource.build_live_outputs(live, self.state)
+        return [name for name, _ in resource.list_differences(found, self.state)]
 
     def has_nothing_to_do(self) -> bool:
         needs_run = self.publisher.situation().changes.needs_run
@@ -94,8 +94,8 @@ def test_an_option_goes_from_the_ingress_to_pangolin_and_back(stack: Stack, opti
     # The annotation reaches the plan, the admission policy, Pangolin and the register.
     stack.annotate(option, option.type.example)
     situation = stack.publisher.situation()
-    assert serialise.spec(situation.plan.resources[0].spec)["access"] == {option.key: value}
-    policies = admission.policies(situation.settings, "prod", admission.ValidationAction.DENY)
+    assert serialise.dump_spec(situation.plan.resources[0].spec)["access"] == {option.key: value}
+    policies = admission.build_policies(situation.settings, "prod", admission.ValidationAction.DENY)
     assert f"!('{PREFIX}{option.annotation}' in variables.annotations) ||" in json.dumps(policies)
     assert stack.differences() == [(path, empty, value)]
     stack.deploy()
@@ -119,5 +119,5 @@ def test_an_option_goes_from_the_ingress_to_pangolin_and_back(stack: Stack, opti
     stack.annotate(option, None)
     stack.deploy()
     assert (stack.in_pangolin(option), stack.remembered()) == (unset, {})
-    assert resource.outputs(stack.state) == resource.outputs(plain)
+    assert resource.build_outputs(stack.state) == resource.build_outputs(plain)
     assert stack.has_nothing_to_do()

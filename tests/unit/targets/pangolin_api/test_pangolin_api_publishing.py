@@ -130,7 +130,7 @@ def test_only_a_full_look_finds_a_block_of_the_dashboard(publisher: Publisher) -
 
 def test_a_resource_that_is_deleted_in_the_dashboard_is_made_again(publisher: Publisher) -> None:
     publisher.deploy()
-    publisher.client.delete(publisher.id_of())
+    publisher.client.delete_resource(publisher.id_of())
 
     assert [it.host for it in publisher.deploy().changes.created] == [HOST]
     assert publisher.server.reach(HOST) == "open"
@@ -181,7 +181,7 @@ def test_what_a_killed_create_left_is_taken_up(publisher: Publisher) -> None:
 def test_a_second_resource_of_a_host_is_deleted(publisher: Publisher) -> None:
     publisher.deploy()
     first = publisher.server.store.resources[publisher.id_of()]
-    nice = f"{naming.prefix('prod', STACK_ID)}another"
+    nice = f"{naming.format_prefix('prod', STACK_ID)}another"
     publisher.server.store.resource(
         "home", name=HOST, niceId=nice, fullDomain=HOST, domainId=first["domainId"]
     )
@@ -206,7 +206,7 @@ def test_the_host_of_someone_else_is_refused_with_the_name_of_the_resource(
 
 def test_two_stacks_do_not_touch_each_other(publisher: Publisher) -> None:
     publisher.deploy()
-    nice = naming.nice_id("staging", "11111111", OTHER)
+    nice = naming.format_nice_id("staging", "11111111", OTHER)
     publisher.server.store.resource("home", name=OTHER, niceId=nice, fullDomain=OTHER)
     publisher.ingresses(ingress("web", HOST, OTHER))
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pic.model.notices import Reason, Verdict
-from pic.planning.detail_levels import ReadOptions, what_to_read
+from pic.planning.detail_levels import ReadOptions, choose_details_to_read
 from tests.support import api
 from tests.support.publishing import HOST, publishing
 from tests.support.wording import says
@@ -110,4 +110,4 @@ def test_a_create_that_failed_since_another_stack_was_first_leaves_no_question_o
     snapshot = replace(situation.snapshot, failures=noted)
 
     assert [it.host for it in snapshot.live] == [HOST]
-    assert what_to_read(snapshot, situation.plan, situation.memory, ReadOptions()) == []
+    assert choose_details_to_read(snapshot, situation.plan, situation.memory, ReadOptions()) == []

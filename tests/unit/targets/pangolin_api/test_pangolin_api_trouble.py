@@ -10,7 +10,7 @@ from grpc.aio import AioRpcError
 from dev.pangolin_api import V1_22, Fault, Pangolin, Visitor, each_row
 from pic.cluster.status import StatusRow
 from pic.core.errors import PangolinError
-from pic.model.access import Access, rule
+from pic.model.access import Access, parse_rule
 from pic.model.notices import Reason
 from pic.run import published_status
 from pic.run.run_context import RunContext
@@ -82,7 +82,7 @@ def test_a_login_that_an_ingress_drops_is_no_mistake_of_pic(publisher: Publisher
 def test_a_rule_that_never_existed_is_corrected_without_a_hold(
     publisher: Publisher, line: str
 ) -> None:
-    as_released(publisher, deployed(publisher), access=Access(rules=(rule(line),)))
+    as_released(publisher, deployed(publisher), access=Access(rules=(parse_rule(line),)))
 
     assert deployed(publisher, rules="- deny country NL").plan.held == ()
     assert publisher.server.reach(HOST) == "denied"
@@ -307,7 +307,7 @@ def test_a_user_stays_whose_email_a_second_user_gets(tmp_path: Path) -> None:
 
 def test_a_resource_of_another_mode_is_no_unfinished_create(publisher: Publisher) -> None:
     deployed(publisher)
-    publisher.client.delete(1)
+    publisher.client.delete_resource(1)
     publisher.server.store.resource("home", name=HOST, fullDomain=HOST, mode="ssh")
 
     assert reasons(publisher.situation()) == [Reason.HOST_CONFLICT]

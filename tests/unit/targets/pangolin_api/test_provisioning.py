@@ -23,12 +23,12 @@ class World:
         self.api, self.server, self.stored = api, server, Stored(api)
         environment = {"KUBECONFIG": api.kubeconfig(folder / "config")}
         self.secret = NewtSecret(listing.connect(Settings(), environment), "pic", "newt-edge")
-        self.reader = provisioning.connect(
+        self.reader = provisioning.connect_to_pangolin(
             settings_for(server.url), {"PANGOLIN_API_KEY": server.key}
         )
 
     def provide(self):
-        return provisioning.provide(self.reader, "edge", self.secret)
+        return provisioning.ensure_site(self.reader, "edge", self.secret)
 
     @property
     def site(self):
@@ -120,7 +120,7 @@ def test_a_site_that_was_deleted_in_the_dashboard_comes_back_for_the_running_new
 
 def test_a_stranger_with_the_number_of_a_lost_site_is_not_taken_for_it(world):
     world.secret.create()
-    world.secret.bind("home/1")
+    world.secret.record_site("home/1")
 
     assert [world.provide(), world.provide()] == [True, False]
     assert world.newt_can_connect()
@@ -128,7 +128,7 @@ def test_a_stranger_with_the_number_of_a_lost_site_is_not_taken_for_it(world):
 
 def test_a_site_that_is_restored_under_an_earlier_number_is_kept(world):
     world.provide()
-    world.secret.bind("home/9")
+    world.secret.record_site("home/9")
 
     assert world.provide() is False
     assert world.secret.read().site == f"home/{world.site['siteId']}"
@@ -162,7 +162,7 @@ def test_the_credentials_of_another_site_create_nothing(world, change):
         del world.server.store.sites[world.site["siteId"]]
         world.server.store.site("home", "edge")
     else:
-        world.secret.bind("acme/2")
+        world.secret.record_site("acme/2")
 
     with pytest.raises(SettingsError) as raised:
         world.provide()
@@ -243,7 +243,7 @@ def test_a_pangolin_before_1_18_is_too_old_to_create_a_site_but_its_sites_can_be
         world = World(api, server, tmp_path)
         with pytest.raises(PangolinError) as raised:
             world.provide()
-        provisioning.require(world.reader, "home")
+        provisioning.require_sites(world.reader, "home")
 
     assert says(raised.value, "1.18")
     assert len(server.store.sites) == 1
@@ -259,10 +259,10 @@ def test_a_site_that_is_accepted_but_not_listed_is_an_error(world):
 def test_existing_sites_are_required_by_id_or_by_name(world):
     world.server.store.site("home", "Office, second floor")
     for reference in ("home", "Home", "Office, second floor"):
-        provisioning.require(world.reader, reference)
+        provisioning.require_sites(world.reader, reference)
 
     with pytest.raises(SettingsError) as raised:
-        provisioning.require(world.reader, "home, edge")
+        provisioning.require_sites(world.reader, "home, edge")
 
     assert says(raised.value, "edge", "home")
 

@@ -88,7 +88,7 @@ def test_doctor_and_init_refuse_a_wireguard_site_as_the_default(publisher, tmp_p
     settings = publisher.config(default_tunnel="router").settings
     file = StackFile(tmp_path, "prod")
 
-    review = PangolinApi().review(file, settings, publisher.environment, input, has_site=True)
+    review = PangolinApi().review_setup(file, settings, publisher.environment, input, has_site=True)
 
     [problem] = review.problems
     assert "WireGuard" in problem
@@ -129,7 +129,7 @@ def test_init_asks_again_for_a_site_that_does_not_exist(publisher, tmp_path):
     settings, answers = publisher.config(default_tunnel="default").settings, ["hom", "home"]
     file, environment = StackFile(tmp_path, "prod"), publisher.environment
 
-    review = PangolinApi().review(
+    review = PangolinApi().review_setup(
         file, settings, environment, lambda _: answers.pop(0), has_site=False
     )
 

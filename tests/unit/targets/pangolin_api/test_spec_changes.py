@@ -13,6 +13,6 @@ def test_a_priority_that_changes_the_order_changes_no_path() -> None:
     live = Spec(targets=(target("/a", 200), target("/bb", 108)))
     planned = Spec(targets=(target("/bb", 108), target("/a", 106)))
 
-    assert list(spec_changes.between(planned, live, listed_only=False)) == [
+    assert list(spec_changes.compare_specs(planned, live, listed_only=False)) == [
         FieldChange("spec.targets[1].priority", 200, 106)
     ]

@@ -21,7 +21,7 @@ from pic.model.published import Published
 from pic.model.register import HostEntry, Register
 from pic.model.resource_id import ResourceId
 from pic.run import fingerprint
-from pic.run.run_context import RunContext, read_settings
+from pic.run.run_context import RunContext, read_host_settings
 from pic.snapshot.operator_object import OperatorObject
 from pic.targets.pangolin_api import state as public_state
 from pic.targets.pangolin_api.host import PangolinHost
@@ -34,7 +34,7 @@ from tests.support.publishing import HOST, Publisher, publishing
 from tests.support.wording import says
 
 OTHER = "shop.example.com"
-NO_DRIFT = drift.as_text(drift.Drift())
+NO_DRIFT = drift.format_text(drift.Drift())
 
 
 @pytest.fixture
@@ -59,7 +59,7 @@ def state_of(publisher: Publisher, situation: RunContext) -> StackState:
         }
         for it in publisher.declarations(situation)
     ]
-    return states.read({"deployment": {"resources": entries}})
+    return states.parse({"deployment": {"resources": entries}})
 
 
 def test_the_state_knows_a_resource_by_its_id_and_whose_it_is(publisher: Publisher) -> None:
@@ -70,12 +70,14 @@ def test_the_state_knows_a_resource_by_its_id_and_whose_it_is(publisher: Publish
     resource = state.resources[HOST]
     assert (resource.key, resource.pangolin_id) == (planned.key, publisher.id_of())
     assert state.identities == {publisher.id_of()}
-    assert PangolinApi().remember(HOST, resource, Published()) == HostEntry(HOST, *planned.key)
+    assert PangolinApi().build_host_entry(HOST, resource, Published()) == HostEntry(
+        HOST, *planned.key
+    )
 
 
 def test_a_creation_that_failed_has_no_id_in_the_state() -> None:
     entry = {"urn": urn(HOST), "type": PUBLIC_TYPE, "id": "", "inputs": {"object": "prod/x"}}
-    state = states.read({"deployment": {"resources": [entry]}})
+    state = states.parse({"deployment": {"resources": [entry]}})
 
     assert state.identities == {("prod", "x")}
 
@@ -90,8 +92,8 @@ def test_a_lost_register_is_completed_from_the_state(publisher: Publisher) -> No
     publisher.ingresses(ingress("late", HOST, namespace="team"), older)
     situation = publisher.situation()
 
-    assert last_run.register_is_incomplete(situation, {})
-    complete = state_memory.with_state(situation, state, {})
+    assert last_run.is_register_incomplete(situation, {})
+    complete = state_memory.replan_with_state(situation, state, {})
 
     assert [it.namespace for it in situation.plan.resources] == ["team"]
     assert [it.namespace for it in complete.plan.resources] == ["team"]
@@ -99,12 +101,12 @@ def test_a_lost_register_is_completed_from_the_state(publisher: Publisher) -> No
 
 
 def stale(situation: RunContext, state: StackState) -> tuple[str, ...]:
-    return repair.stale(
+    return repair.find_stale_urns(
         situation.snapshot,
         situation.plan,
         state,
         owner_references=True,
-        declared=repair.declared_in_pangolin(situation),
+        declared=repair.build_pangolin_inputs(situation),
     )
 
 
@@ -114,7 +116,7 @@ def test_what_the_dashboard_changed_or_deleted_is_refreshed(publisher: Publisher
     assert stale(publisher.situation(), state) == ()
 
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"name": "Renamed"})
-    publisher.client.delete(publisher.id_of(OTHER))
+    publisher.client.delete_resource(publisher.id_of(OTHER))
 
     assert stale(publisher.situation(), state) == (urn(OTHER), urn(HOST))
 
@@ -133,10 +135,10 @@ def test_what_the_state_does_not_have_is_imported_before_it_is_deleted(
     publisher.deploy()
     publisher.ingresses(ingress("web", HOST))
     listed = publisher.situation()
-    situation = read_settings(listed, listed.changes.removed)
+    situation = read_host_settings(listed, listed.changes.removed)
 
-    [stray] = repair.untracked_hosts(situation.changes, StackState())
-    plan = repair.adopting(situation.plan, [stray], StackState())
+    [stray] = repair.find_untracked_hosts(situation.changes, StackState())
+    plan = repair.with_imported_hosts(situation.plan, [stray], StackState())
 
     assert [it.host for it in plan.resources] == [OTHER, HOST]
     declared = publisher.declarations(replace(situation, plan=plan))
@@ -152,11 +154,11 @@ def test_a_host_that_moves_keeps_its_resource(publisher: Publisher) -> None:
     situation = publisher.situation(max_moves=1)
 
     assert [it.live.namespace for it in situation.changes.moved] == ["prod"]
-    assert repair.untracked_hosts(situation.changes, StackState()) == ()
+    assert repair.find_untracked_hosts(situation.changes, StackState()) == ()
 
 
 def found(publisher: Publisher, state: StackState) -> str:
-    return drift.as_text(drift.find(state, publisher.situation(everything=True)))
+    return drift.format_text(drift.find(state, publisher.situation(everything=True)))
 
 
 def test_drift_finds_what_the_dashboard_changed(publisher: Publisher) -> None:
@@ -168,7 +170,7 @@ def test_drift_finds_what_the_dashboard_changed(publisher: Publisher) -> None:
     assert found(publisher, state) == NO_DRIFT
 
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"blockAccess": True})
-    publisher.client.delete(publisher.id_of(OTHER))
+    publisher.client.delete_resource(publisher.id_of(OTHER))
 
     assert says(found(publisher, state), OTHER, keys[OTHER], HOST, keys[HOST], "block-access")
     assert found(publisher, StackState()).startswith(f"? {HOST}")
@@ -198,7 +200,7 @@ def test_a_resource_without_targets_is_declared_without_a_site(publisher: Publis
     published = publisher.situation().snapshot.published
     assert published
 
-    assert public_state.decode(HOST, bare, published).spec.tunnel is None
+    assert public_state.decode_resource(HOST, bare, published).spec.tunnel is None
 
 
 def test_hosts_are_kept_as_the_state_has_them_while_pangolin_does_not_answer(
@@ -206,7 +208,7 @@ def test_hosts_are_kept_as_the_state_has_them_while_pangolin_does_not_answer(
 ) -> None:
     situation = publisher.deploy()
     state = state_of(publisher, situation)
-    outputs = fingerprint.deployment(publisher.situation())
+    outputs = fingerprint.build_outputs(publisher.situation())
     publisher.server.die("a test")
     silent = publisher.situation()
 
@@ -217,19 +219,19 @@ def test_hosts_are_kept_as_the_state_has_them_while_pangolin_does_not_answer(
     }
     last = {"hosts": {HOST: {"access": "login"}}}
     for stored in (last, {}):
-        withheld = kept_resources.withhold(silent, replace(state, outputs=stored))
-        assert stack_outputs.hosts(withheld, ()) == stored
-    assert last_run.unchanged(silent, outputs)
-    assert not last_run.unchanged(silent, {**outputs, "deployed": {}})
+        withheld = kept_resources.with_kept_resources(silent, replace(state, outputs=stored))
+        assert stack_outputs.build_hosts_output(withheld, ()) == stored
+    assert last_run.is_unchanged(silent, outputs)
+    assert not last_run.is_unchanged(silent, {**outputs, "deployed": {}})
 
 
 def test_a_deep_read_counts_only_once_its_run_has_ended(publisher: Publisher) -> None:
     publisher.deploy()
     situation = publisher.situation()
-    outputs = stack_outputs.of(situation)
+    outputs = stack_outputs.build_outputs(situation)
 
-    assert last_run.unchanged(situation, outputs)
-    assert not last_run.unchanged(situation, outputs | {"deepRead": "2020-01-01T00:00:00Z"})
+    assert last_run.is_unchanged(situation, outputs)
+    assert not last_run.is_unchanged(situation, outputs | {"deepRead": "2020-01-01T00:00:00Z"})
 
 
 def test_a_resource_that_has_lost_its_marker_only_leaves_the_state(publisher: Publisher) -> None:
@@ -238,10 +240,10 @@ def test_a_resource_that_has_lost_its_marker_only_leaves_the_state(publisher: Pu
     number = publisher.id_of()
     publisher.server.ask("POST", f"/resource/{number}", {"niceId": "mine-now"})
 
-    situation = kept_resources.withhold(publisher.situation(), state)
+    situation = kept_resources.with_kept_resources(publisher.situation(), state)
 
     assert (situation.kept, situation.plan.hosts) == ({}, {OTHER})
-    assert kept_resources.untaken(situation, state) == [state.resources[HOST].urn]
+    assert kept_resources.find_unmanaged_urns(situation, state) == [state.resources[HOST].urn]
     # A restored Pangolin looks the same, so the user has to hear of it.
     assert [(it.reason, it.host) for it in situation.plan.notices] == [(Reason.HOST_CONFLICT, HOST)]
 
@@ -251,16 +253,16 @@ def test_a_destruction_imports_what_the_state_lacks(publisher: Publisher) -> Non
     situation = publisher.deploy()
     state = state_of(publisher, situation)
     lacking = replace(state, resources={HOST: state.resources[HOST]})
-    removal = driver.full_removal(publisher.situation())
+    removal = driver.plan_full_removal(publisher.situation())
 
-    assert [it.host for it in repair.untracked_hosts(removal, lacking)] == [OTHER]
+    assert [it.host for it in repair.find_untracked_hosts(removal, lacking)] == [OTHER]
     assert removal.no_host_survives
 
 
 def test_changes_of_hosts_in_pangolin_are_counted() -> None:
     outcome = Outcome({"create": [urn(HOST)]})
 
-    assert (outcome.changed, outcome.hosts("create")) == ({"create": 1}, (HOST,))
+    assert (outcome.changed, outcome.list_hosts("create")) == ({"create": 1}, (HOST,))
 
 
 def test_a_live_resource_is_known_by_its_id_or_by_its_name() -> None:
@@ -282,7 +284,9 @@ def test_a_run_reads_a_stray_whole_before_it_imports_it(publisher: Publisher) ->
 
 def test_a_destruction_that_cannot_read_a_stray_starts_no_pass(publisher: Publisher) -> None:
     publisher.deploy()
-    situation = publisher.situation(acknowledge=driver.full_removal(publisher.situation()).digest)
+    situation = publisher.situation(
+        acknowledge=driver.plan_full_removal(publisher.situation()).digest
+    )
     engine = FakeEngine(publisher.folder, None)
     publisher.server.forbid("getResource")
 
@@ -293,7 +297,7 @@ def test_a_destruction_that_cannot_read_a_stray_starts_no_pass(publisher: Publis
 
 
 def test_a_run_in_which_a_host_fails_leaves_no_digest(publisher: Publisher) -> None:
-    program = inline.declaring(driving.whole_pass(publisher.situation()))
+    program = inline.make_deployment_program(driving.whole_pass(publisher.situation()))
 
     assert mocks.run(program).outputs["digest"]
     assert mocks.run(program, faults=mocks.Faults(fails=HOST)).outputs["digest"] == ""
@@ -304,8 +308,10 @@ def test_nobody_is_told_to_delete_what_another_stack_has_taken(publisher: Publis
     theirs = {"niceId": "pic-shop-0b0b0b0b-0123456789ab"}
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}", theirs)
 
-    [notice] = kept_resources.withhold(publisher.situation(), state).config.remarks
+    [notice] = kept_resources.with_kept_resources(publisher.situation(), state).config.remarks
 
     assert says(notice.message)
     # A destroy forgets it, and so does not report it as gone.
-    assert kept_resources.adopted(publisher.situation(), state) == [state.resources[HOST].urn]
+    assert kept_resources.find_urns_taken_by_others(publisher.situation(), state) == [
+        state.resources[HOST].urn
+    ]

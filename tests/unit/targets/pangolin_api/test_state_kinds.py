@@ -15,7 +15,7 @@ from pic.engine.prepare import kept_resources, repair, unread
 from pic.model.plan import PUBLIC_TYPE
 from pic.pangolin_api import plugin
 from pic.planning.changes import Update
-from pic.run.run_context import read_settings
+from pic.run.run_context import read_host_settings
 from pic.targets.pangolin_api import declaration
 from pic.targets.pangolin_api.client import private
 from pic.targets.pangolin_api.provider import operations, resource
@@ -26,7 +26,7 @@ from tests.support.publishing import HOST, publishing, settings_for
 from tests.support.wording import says
 
 OTHER = "shop.example.com"
-NO_DRIFT = drift.as_text(drift.Drift())
+NO_DRIFT = drift.format_text(drift.Drift())
 PRIVATE = {"visibility": "private", "sso_roles": "Member"}
 DOOR, LOCKED = {"password": "open-sesame"}, {"password_secret_ref": "door"}
 URN = f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::"
@@ -44,29 +44,33 @@ def deploy(publisher, *ingresses, kubeconfig=""):
     secrets.put(publisher.api, secrets.secret(**DOOR))
     situation, entries = publisher.situation(), []
     link = operations.SharedClient(lambda: publisher.client)
-    link.read_secret = plugin.opener({} if kubeconfig else publisher.environment)(kubeconfig, "")
+    link.read_secret = plugin.make_secrets_opener({} if kubeconfig else publisher.environment)(
+        kubeconfig, ""
+    )
     for it in publisher.declarations(situation):
-        number, outputs = operations.create(link, it.inputs)
+        number, outputs = operations.create_resource(link, it.inputs)
         entry = {"urn": URN + it.name, "type": PUBLIC_TYPE, "id": str(number)}
         entries.append({**entry, "inputs": it.inputs, "outputs": outputs})
     publisher.remember(situation.plan.register)
-    return states.read({"deployment": {"resources": entries}})
+    return states.parse({"deployment": {"resources": entries}})
 
 
 def drifted(publisher, state):
-    return drift.as_text(drift.find(state, publisher.situation(everything=True)))
+    return drift.format_text(drift.find(state, publisher.situation(everything=True)))
 
 
 def stale(situation, state):
-    declared = repair.declared_in_pangolin(situation)
+    declared = repair.build_pangolin_inputs(situation)
     snapshot, plan = situation.snapshot, situation.plan
-    return repair.stale(snapshot, plan, state, owner_references=True, declared=declared)
+    return repair.find_stale_urns(snapshot, plan, state, owner_references=True, declared=declared)
 
 
 def test_only_a_provider_that_reads_secrets_knows_the_cluster():
     settings = settings_for("https://api.example.com", context="prod")
-    assert [*declaration.provider(settings).inputs] == ["url", "org"]
-    assert declaration.provider(replace(settings, read_secrets=True)).inputs["context"] == "prod"
+    assert [*declaration.build_provider(settings).inputs] == ["url", "org"]
+    assert (
+        declaration.build_provider(replace(settings, read_secrets=True)).inputs["context"] == "prod"
+    )
 
 
 def test_a_password_that_was_changed_by_hand_is_drift_and_is_refreshed(publisher):
@@ -86,8 +90,10 @@ def test_a_stray_is_imported_without_its_lock(publisher):
     deploy(publisher, ingress("web", HOST, **LOCKED), ingress("shop", OTHER))
     publisher.ingresses(ingress("shop", OTHER))
     listed = publisher.situation()
-    situation = read_settings(listed, listed.changes.removed)
-    plan = repair.adopting(situation.plan, situation.changes.removed, states.StackState())
+    situation = read_host_settings(listed, listed.changes.removed)
+    plan = repair.with_imported_hosts(
+        situation.plan, situation.changes.removed, states.StackState()
+    )
     declared = publisher.declarations(replace(situation, plan=plan))
     assert {it.name: "locks" in it.inputs for it in declared} == {HOST: False, OTHER: False}
 
@@ -102,7 +108,7 @@ def test_another_visibility_is_a_planned_replacement_without_an_import(publisher
 
     assert (declared.import_id, declared.inputs["wasPrivate"]) == ("", True)
     replaced = Outcome(steps={"replace": [URN + HOST]})
-    assert repair.unplanned_removals(situation.snapshot, situation.plan, replaced) == ()
+    assert repair.find_unplanned_removals(situation.snapshot, situation.plan, replaced) == ()
 
 
 @pytest.mark.slow
@@ -116,14 +122,16 @@ def test_private_hosts_stay_as_the_state_has_them_while_their_list_is_forbidden(
 
     complete = driving.final(situation, state).context
 
-    (hosts,) = (it.resources for it in scope.declarations(complete) if it.token == PUBLIC_TYPE)
+    (hosts,) = (
+        it.resources for it in scope.build_declarations(complete) if it.token == PUBLIC_TYPE
+    )
     assert [(it.name, it.inputs) for it in hosts] == [
         (name, state.resources[name].inputs) for name in (OTHER, HOST)
     ]
     assert stale(complete, state) == ()
     assert says(drifted(publisher, state))
     with pytest.raises(TargetError, match=private.LIST):
-        unread.refuse_private(situation)
+        unread.check_private_hosts_read(situation)
 
 
 def test_what_a_take_over_has_only_imported_is_forgotten_without_a_word(publisher):
@@ -135,12 +143,12 @@ def test_what_a_take_over_has_only_imported_is_forgotten_without_a_word(publishe
     complete = driving.final(publisher.situation(), state).context
 
     assert (dict(complete.kept), complete.config.remarks) == ({}, ())
-    assert kept_resources.untaken(complete, state) == [URN + HOST]
+    assert kept_resources.find_unmanaged_urns(complete, state) == [URN + HOST]
 
 
 def test_the_provider_refuses_a_secret_that_changed_after_the_plan(publisher):
     secrets.put(publisher.api, secrets.secret(version="2", **DOOR))
-    read = plugin.opener(publisher.environment)("", "")
+    read = plugin.make_secrets_opener(publisher.environment)("", "")
     assert read("password", "prod/door uid-door 2").value == DOOR["password"]
     with raising(PangolinError, "prod/door"):
         read("password", "prod/door uid-door 1")
@@ -166,11 +174,11 @@ def test_a_withheld_list_is_an_error_if_it_leaves_a_host_open(
     deploy(publisher, ingress("web", HOST, **before), ingress("shop", OTHER))
     asked = [] if after is None else [ingress("web", HOST, **after)]
     publisher.ingresses(*asked, ingress("shop", OTHER))
-    assert revocations.undone(publisher.situation()) == ""
+    assert revocations.describe_hosts_left_open(publisher.situation()) == ""
 
     publisher.server.forbid(action)
 
-    error = revocations.undone(publisher.situation())
+    error = revocations.describe_hosts_left_open(publisher.situation())
     assert says(error, *facts) if facts else not error
 
 
@@ -183,7 +191,7 @@ def test_a_component_does_not_replace_a_private_host_that_it_cannot_list(publish
     publisher.server.forbid(private.LIST)
     situation = driving.final(publisher.situation(), state).context
 
-    declared = repairing.counted(scope.declarations(situation), situation, past)
+    declared = repairing.with_repair_counts(scope.build_declarations(situation), situation, past)
 
     assert [it.trigger for it in declared[-1].resources] == ["0"]
 
@@ -196,10 +204,10 @@ def test_a_repair_moves_a_resource_back_to_its_host_without_a_refresh(publisher)
     moved = {"subdomain": "store", "domainId": publisher.server.domain_id}
     publisher.server.ask("POST", f"/resource/{last.pangolin_id}", moved)
 
-    (declared,) = scope.declarations(driving.final(situation, state).context)[-1].resources
+    (declared,) = scope.build_declarations(driving.final(situation, state).context)[-1].resources
 
-    assert [*resource.differences(last.inputs, declared.inputs)] == [("repairs", False)]
+    assert [*resource.list_differences(last.inputs, declared.inputs)] == [("repairs", False)]
     link = operations.SharedClient(lambda: publisher.client)
-    outputs = operations.update(link, last.pangolin_id, last.inputs, declared.inputs)
+    outputs = operations.update_resource(link, last.pangolin_id, last.inputs, declared.inputs)
     assert [*map(publisher.server.reach, (HOST, "store.example.com"))] == ["open", "nothing"]
-    assert [*resource.differences(outputs, last.inputs)] == []
+    assert [*resource.list_differences(outputs, last.inputs)] == []

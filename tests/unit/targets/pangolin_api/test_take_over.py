@@ -248,7 +248,7 @@ def test_each_setting_that_changes_requests_is_said_to_stay_or_to_go(publisher):
     situation = publisher.carry_out(approved(publisher))
 
     [planned], published = situation.plan.resources, situation.snapshot.published
-    keeps, loses = map(str, forwarding.fates(published, made.id, planned))
+    keeps, loses = map(str, forwarding.list_kept_and_lost_settings(published, made.id, planned))
     staying = ("tls.example", "X-Team", "web.prod")
     going = ("192.0.2.8", "192.0.2.9")
     assert [it for it in (*staying, *going, "top secret") if it in keeps] == [*staying]
@@ -256,7 +256,7 @@ def test_each_setting_that_changes_requests_is_said_to_stay_or_to_go(publisher):
     message = said(situation, Reason.RESOURCE_TAKEN_OVER)
     assert says(message, *staying)
     assert "top secret" not in message
-    live = made.reader.live(made.id)
+    live = made.reader.fetch_live(made.id)
     fields = ("stickySession", "ssl", "tlsServerName", "headers", "setHostHeader")
     assert [live.fields[it] for it in fields] == [
         True,
@@ -274,7 +274,7 @@ def test_each_setting_that_changes_requests_is_said_to_stay_or_to_go(publisher):
 def test_take_over_and_explain_tell_of_the_proxy_protocol(publisher, protocol, is_sent):
     port, reader = f"{protocol}:15432", publisher.client.reader
     body = {"name": "Mail", "mode": protocol, "proxyPort": 15432}
-    row = reader.request("PUT", f"{reader.org_path}/resource", "", body)
+    row = reader.send_request("PUT", f"{reader.org_path}/resource", "", body)
     HandMade(reader, row["resourceId"], "").send(
         "POST", "", proxyProtocol=True, proxyProtocolVersion=2
     )
@@ -286,9 +286,11 @@ def test_take_over_and_explain_tell_of_the_proxy_protocol(publisher, protocol, i
 
     taken = said(publisher.carry_out(approved(publisher, **settings)), Reason.RESOURCE_TAKEN_OVER)
 
-    world = explanation_inputs.read(publisher.config(**settings), Sources(publisher.environment))
-    explained = explanation_inputs.explainer(world.context).explain(port)
-    told = explanation_inputs.with_all_access(world, [explained]).row(explained).message
+    world = explanation_inputs.read_status(
+        publisher.config(**settings), Sources(publisher.environment)
+    )
+    explained = explanation_inputs.build_explainer(world.context).explain(port)
+    told = explanation_inputs.read_all_access(world, [explained]).get_row(explained).message
     assert [("PROXY" in it) for it in (taken, told)] == [is_sent, is_sent]
     assert says([taken, told], *([2] if is_sent else []))
 

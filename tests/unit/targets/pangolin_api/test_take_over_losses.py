@@ -71,7 +71,7 @@ def test_a_check_that_the_annotations_keep_is_no_loss(stack):
 
     assert losses(stack) == []
     assert stack.up() == 0
-    assert [it.fields["hcTimeout"] for it in made.reader.live(made.id).targets] == [9]
+    assert [it.fields["hcTimeout"] for it in made.reader.fetch_live(made.id).targets] == [9]
 
 
 def test_a_check_of_another_spelling_of_the_backend_loses_its_settings(stack):
@@ -83,7 +83,7 @@ def test_a_check_of_another_spelling_of_the_backend_loses_its_settings(stack):
 
     assert says(lost, "web.red.svc:80", "timeout")
     assert stack.up() == 0
-    assert 9 not in [it.fields["hcTimeout"] for it in made.reader.live(made.id).targets]
+    assert 9 not in [it.fields["hcTimeout"] for it in made.reader.fetch_live(made.id).targets]
 
 
 @pytest.mark.parametrize(

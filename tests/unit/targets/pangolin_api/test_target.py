@@ -16,7 +16,7 @@ from pic.model.resource_id import ResourceId
 from pic.planning.ownership.memory import Ownership
 from pic.run import plan_steps
 from pic.run.readers import DetailReader, Reading
-from pic.run.run_context import gather
+from pic.run.run_context import gather_context
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.base.interface import DetailRequest, ReadTimeouts
@@ -40,16 +40,16 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
 
 
 def test_every_missing_setting_is_named() -> None:
-    problems = TARGET.problems(Settings(targets=(TargetName.PANGOLIN_API,)), {})
+    problems = TARGET.check_settings(Settings(targets=(TargetName.PANGOLIN_API,)), {})
 
     missing = "pic:pangolinUrl", "pic:pangolinOrg", "pic:stackId", "pic:registerNamespace", KEY
     assert all(name in problem for name, problem in zip(missing, problems, strict=True))
     assert says(problems, "pic:targets", "pangolin-api")
-    assert TARGET.problems(settings_for("http://127.0.0.1:9"), {KEY: "id.secret"}) == []
+    assert TARGET.check_settings(settings_for("http://127.0.0.1:9"), {KEY: "id.secret"}) == []
 
 
 def test_a_key_without_a_dot_is_named_before_pangolin_would_answer_with_a_fault() -> None:
-    [problem] = TARGET.problems(settings_for("http://127.0.0.1:9"), {KEY: "nodot"})
+    [problem] = TARGET.check_settings(settings_for("http://127.0.0.1:9"), {KEY: "nodot"})
 
     assert says(problem, "<id>.<secret>")
     assert "nodot" not in problem
@@ -63,7 +63,7 @@ def test_without_a_url_nothing_is_read() -> None:
 
 
 def test_the_conditions_name_server_and_organisation() -> None:
-    assert TARGET.conditions(settings_for("http://127.0.0.1:9")) == {
+    assert TARGET.get_connection_settings(settings_for("http://127.0.0.1:9")) == {
         "pangolinUrl": "http://127.0.0.1:9",
         "pangolinOrg": "home",
     }
@@ -93,13 +93,13 @@ def test_an_organisation_without_anything_does_not_exist(publisher: Publisher) -
 def test_what_is_gone_when_pic_looks_closer_is_left_out(publisher: Publisher) -> None:
     publisher.deploy()
     settings = settings_for(publisher.server.url)
-    published = reading.read(settings, publisher.environment)
+    published = reading.fetch_published(settings, publisher.environment)
     gone = PublicResource(ResourceId(999), "pic-x", "x", "x.example.com")
     reader = host_reading.ApiHostReader(publisher.client.reader, None)
 
     more = replace(published, resources=(*published.resources, gone))
     questions = [Question(row, DetailLevel.SETTINGS) for row in more.resources]
-    detailed = host_reading.answered(more, questions, {}, reader, "")
+    detailed = host_reading.fetch_readings(more, questions, {}, reader, "")
 
     assert detailed.resources == published.resources
     assert list(detailed.readings) == [publisher.id_of()]
@@ -114,7 +114,7 @@ def test_a_pangolin_that_stops_to_answer_in_between_changes_nothing(publisher: P
     published = replace(situation.snapshot.published or Published(), readings={})
     shallow = plan_steps.with_ownership(config, replace(situation.snapshot, published=published))
 
-    after = gather(config, Reading(shallow, detail_reader=detail_reader))
+    after = gather_context(config, Reading(shallow, detail_reader=detail_reader))
     snapshot, plan = after.snapshot, after.plan
 
     assert (snapshot.published, plan.resources) == (None, ())
@@ -133,7 +133,7 @@ def resource(**fields: Any) -> Resource:
 
 def declare(publisher: Publisher, planned: Resource, **published: Any) -> object:
     settings = settings_for(publisher.server.url)
-    read = replace(reading.read(settings, publisher.environment), **published)
+    read = replace(reading.fetch_published(settings, publisher.environment), **published)
     snapshot = plan_steps.with_ownership(publisher.config(), Snapshot(published=read))
     return TARGET.declare(Plan((planned,)), snapshot, settings).resources[0].inputs
 

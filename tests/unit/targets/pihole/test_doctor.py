@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from dev.pihole import Fault, PiHole
-from pic.report.findings import Finding, failed
+from pic.report.findings import Finding, make_failure
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.targets.pihole import doctor
 from pic.targets.pihole.client import responses
@@ -59,7 +59,7 @@ def findings(
     """Return the findings on Pi-hole, without the finding on its provider."""
     environment = {} if password is None else {"PIHOLE_PASSWORD": password}
     context = checkout.context(environment, seconds=seconds)
-    first, *others = doctor.examine(context, selected, no_sleep)
+    first, *others = doctor.check_pihole(context, selected, no_sleep)
     assert verdicts([first]) == [MISSING]
     return others
 
@@ -160,8 +160,8 @@ def test_a_certificate_is_accepted_or_rejected_or_ignored(checkout: FakeCheckout
 @pytest.mark.parametrize(
     ("server", "password", "problem"),
     [
-        (PiHole, "wrong", responses.wrong_password()),
-        (lambda: PiHole(totp="123456"), None, responses.second_factor()),
+        (PiHole, "wrong", responses.describe_wrong_password()),
+        (lambda: PiHole(totp="123456"), None, responses.describe_second_factor()),
     ],
     ids=["wrong", "second factor"],
 )
@@ -171,7 +171,7 @@ def test_a_rejected_password_is_a_failure(
     with server() as pihole:
         login, *others = findings_after_login(checkout, pihole, password)
 
-        assert login == failed(LOGIN, problem, exit_code=2)
+        assert login == make_failure(LOGIN, problem, exit_code=2)
         assert verdicts(others) == WITHOUT_LOGIN
 
 
@@ -186,9 +186,9 @@ def test_a_missing_password_is_a_failure(checkout: FakeCheckout) -> None:
 @pytest.mark.parametrize(
     ("server", "password", "problem"),
     [
-        (lambda: PiHole(app_password=APP), APP, responses.app_session_reads_only()),
+        (lambda: PiHole(app_password=APP), APP, responses.describe_read_only_app_password()),
         (lambda: PiHole(app_password=APP, app_sudo=True), APP, ""),
-        (lambda: PiHole(cli_password=CLI), CLI, responses.cli_session_reads_only()),
+        (lambda: PiHole(cli_password=CLI), CLI, responses.describe_read_only_cli_password()),
         (lambda: PiHole(read_only=True), None, responses.READ_ONLY),
         (
             lambda: PiHole(read_only=True, environment=["misc.readOnly"]),
@@ -198,7 +198,7 @@ def test_a_missing_password_is_a_failure(checkout: FakeCheckout) -> None:
         (
             lambda: PiHole(app_password=APP, environment=["webserver.api.app_sudo"]),
             APP,
-            responses.app_sudo_by_variable(),
+            responses.describe_app_sudo_variable(),
         ),
         (lambda: PiHole(env_hosts=True), None, responses.ENVIRONMENT),
     ],
@@ -219,7 +219,7 @@ def test_the_rights_of_a_password_are_known_before_a_write(
         assert verdicts([login]) == passing(LOGIN)
         assert says(words(login))
         if problem:
-            assert rights == failed(RIGHTS, problem, exit_code=2)
+            assert rights == make_failure(RIGHTS, problem, exit_code=2)
         else:
             assert verdicts([rights]) == passing(RIGHTS)
 
@@ -242,7 +242,7 @@ def test_the_last_free_session_is_advice_and_none_is_a_failure(checkout: FakeChe
         assert verdicts(last) == HEALTHY
         assert says(words(last[2]), 1, 2)
         assert last[2].remedy
-        assert none[0] == failed(LOGIN, responses.SEATS)
+        assert none[0] == make_failure(LOGIN, responses.SEATS)
         assert verdicts(none[1:]) == WITHOUT_LOGIN
 
 

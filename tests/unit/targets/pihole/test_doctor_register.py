@@ -6,7 +6,7 @@ from pathlib import Path
 from dev.pihole import PiHole
 from pic.cluster.listing import Timeouts
 from pic.model import names
-from pic.model.register import Bucket, RecordEntry, Register, RegisterStatus, bucket_of
+from pic.model.register import Bucket, RecordEntry, Register, RegisterStatus, choose_bucket
 from pic.settings.parse import Settings
 from pic.snapshot import register
 from pic.targets.pihole import doctor
@@ -27,7 +27,7 @@ def serve_register(api: Api, stack_id: str = STACK_ID) -> None:
         RecordEntry("tv.lan/A", "192.0.2.1", "prod"),
         RecordEntry("old.lan/A", "192.0.2.1", "prod", gone="2026-01-01T00:00:00Z"),
     ]
-    buckets = {bucket_of(entry.host): Bucket(stack_id, "", 1) for entry in entries}
+    buckets = {choose_bucket(entry.host): Bucket(stack_id, "", 1) for entry in entries}
     stored = Register(RegisterStatus.READ, {}, {it.record: it for it in entries}, buckets)
     bodies = [
         {
@@ -38,7 +38,7 @@ def serve_register(api: Api, stack_id: str = STACK_ID) -> None:
             },
             "data": data,
         }
-        for digit, data in register.data(stored).items()
+        for digit, data in register.serialise_buckets(stored).items()
     ]
     fill_cluster(api, [])
     api.set_objects(REGISTER, *bodies)
@@ -46,7 +46,7 @@ def serve_register(api: Api, stack_id: str = STACK_ID) -> None:
 
 def made(tmp_path: Path, settings: Settings) -> frozenset[str]:
     environment = {"KUBECONFIG": str(tmp_path / "config")}
-    return doctor.remembered_records(settings, environment, FAST)
+    return doctor.read_registered_record_ids(settings, environment, FAST)
 
 
 def test_only_the_register_of_the_stack_counts(tmp_path: Path) -> None:
@@ -68,7 +68,7 @@ def test_the_doctor_says_what_is_missing_and_what_the_cause_may_be(tmp_path: Pat
         environment = {"KUBECONFIG": str(tmp_path / "config"), "PIHOLE_PASSWORD": PASSWORD}
         context = FakeCheckout(tmp_path).context(environment, seconds=10.0)
 
-        *_, last = doctor.examine(context, pihole_settings(server.url), no_sleep)
+        *_, last = doctor.check_pihole(context, pihole_settings(server.url), no_sleep)
 
     assert verdicts([last]) == [("pihole records", "pass", 0)]
     assert says(words(last), 0, 2, "tv.lan/A", "pic up", "/etc/pihole")
@@ -86,7 +86,7 @@ def test_lines_of_an_earlier_version_belong_to_the_stack_that_remembers_them(
         environment = {"KUBECONFIG": str(tmp_path / "config"), "PIHOLE_PASSWORD": PASSWORD}
         context = FakeCheckout(tmp_path).context(environment, seconds=10.0)
 
-        *_, last = doctor.examine(context, settings, no_sleep)
+        *_, last = doctor.check_pihole(context, settings, no_sleep)
 
     assert verdicts([last]) == [("pihole records", "pass", 0)]
     assert says(words(last), 2, 0, 1)

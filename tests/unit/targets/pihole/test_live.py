@@ -4,10 +4,10 @@ import pytest
 
 from pic.model.plan import LiveRecord, Snapshot
 from pic.model.register import RecordEntry, Register, RegisterStatus, StateMemory
-from pic.planning.ownership.markers import is_unclear
-from pic.planning.ownership.memory import Ownership, recall
+from pic.planning.ownership.markers import has_unclear_maker
+from pic.planning.ownership.memory import Ownership, assemble_memory
 from pic.settings.parse import Settings
-from pic.targets.pihole.live import judged, remembered
+from pic.targets.pihole.live import decide_legacy_by_hosts, decide_legacy_by_memory
 
 OURS = LiveRecord("a", "192.0.2.1", ours=True)
 OTHER = LiveRecord("b", "192.0.2.2")
@@ -18,15 +18,19 @@ ALL = (OURS, OTHER, UNCLEAR)
 
 
 def test_24_register_or_state_decide_whose_a_record_of_an_earlier_version_is() -> None:
-    assert judged(ALL, {"a", "b", "c"}) == (OURS, OTHER, CLAIMED)
-    assert judged(ALL, ()) == (OURS, OTHER, LEFT)
-    assert judged(judged(ALL, {"a"}), {"c"}) == (OURS, OTHER, CLAIMED)
-    assert judged(judged(ALL, {"c"}), ()) == (OURS, OTHER, CLAIMED)
+    assert decide_legacy_by_hosts(ALL, {"a", "b", "c"}) == (OURS, OTHER, CLAIMED)
+    assert decide_legacy_by_hosts(ALL, ()) == (OURS, OTHER, LEFT)
+    assert decide_legacy_by_hosts(decide_legacy_by_hosts(ALL, {"a"}), {"c"}) == (
+        OURS,
+        OTHER,
+        CLAIMED,
+    )
+    assert decide_legacy_by_hosts(decide_legacy_by_hosts(ALL, {"c"}), ()) == (OURS, OTHER, CLAIMED)
 
 
 def test_24_without_register_and_state_nothing_is_decided() -> None:
-    assert judged(ALL, None) == ALL
-    assert [is_unclear(record) for record in (*ALL, CLAIMED, LEFT)] == [
+    assert decide_legacy_by_hosts(ALL, None) == ALL
+    assert [has_unclear_maker(record) for record in (*ALL, CLAIMED, LEFT)] == [
         *(False, False, True),
         *(False, False),
     ]
@@ -35,8 +39,8 @@ def test_24_without_register_and_state_nothing_is_decided() -> None:
 def test_24_a_record_with_the_marker_of_the_stack_replaces_one_of_an_earlier_version() -> None:
     ours, v6 = LiveRecord("c", "192.0.2.9", ours=True), LiveRecord("c", "::1", ours=True)
 
-    assert judged((ours, UNCLEAR), {"c"}) == (ours, LEFT)
-    assert judged((v6, UNCLEAR), {"c"}) == (v6, CLAIMED)
+    assert decide_legacy_by_hosts((ours, UNCLEAR), {"c"}) == (ours, LEFT)
+    assert decide_legacy_by_hosts((v6, UNCLEAR), {"c"}) == (v6, CLAIMED)
 
 
 @pytest.mark.parametrize(
@@ -55,9 +59,9 @@ def test_24_what_pic_remembers_decides_as_soon_as_it_remembers_anything(
     registers = {"pic.prod": Register(status, records=entries)}
     snapshot = Snapshot(records=ALL, registers=registers, state=state)
 
-    memory = recall(snapshot, Ownership("pic.prod"), Settings())
+    memory = assemble_memory(snapshot, Ownership("pic.prod"), Settings())
 
-    assert remembered(snapshot, memory) == (OURS, OTHER, expected)
+    assert decide_legacy_by_memory(snapshot, memory) == (OURS, OTHER, expected)
 
 
 def test_24_a_record_that_is_gone_from_the_register_is_not_ours() -> None:
@@ -65,6 +69,6 @@ def test_24_a_record_that_is_gone_from_the_register_is_not_ours() -> None:
     registers = {"pic.prod": Register(RegisterStatus.READ, records={"c/A": entry})}
     snapshot = Snapshot(records=ALL, registers=registers)
 
-    memory = recall(snapshot, Ownership("pic.prod"), Settings())
+    memory = assemble_memory(snapshot, Ownership("pic.prod"), Settings())
 
-    assert remembered(snapshot, memory) == (OURS, OTHER, LEFT)
+    assert decide_legacy_by_memory(snapshot, memory) == (OURS, OTHER, LEFT)

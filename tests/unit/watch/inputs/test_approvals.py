@@ -11,7 +11,7 @@ from pic.model.plan import UnresponsiveTarget
 from pic.run import stack_config
 from pic.settings.parse import Settings
 from pic.watch.evaluation import TargetReading
-from pic.watch.inputs.approvals import VALID, PendingApprovals, mailbox_of
+from pic.watch.inputs.approvals import VALID, PendingApprovals, make_mailbox
 from pic.watch.runner.run_report import RunReport
 from pic.watch.runner.runs import RunLimits
 from pic.watch.schedule import Intervals
@@ -28,10 +28,12 @@ class Desk:
     def __init__(self, api, folder):
         self.api, self.stored, self.lines = api, Stored(api), []
         api.time = time.time()
-        self.config = stack_config.of("prod", Settings(register_namespace="edge", acknowledge=OWN))
+        self.config = stack_config.build(
+            "prod", Settings(register_namespace="edge", acknowledge=OWN)
+        )
         transport = listing.connect(Settings(), {"KUBECONFIG": api.kubeconfig(folder / "config")})
-        self.mailbox = mailbox_of(transport, self.config)
-        self.other = mailbox_of(transport, stack_config.of("lab", self.config.settings))
+        self.mailbox = make_mailbox(transport, self.config)
+        self.other = make_mailbox(transport, stack_config.build("lab", self.config.settings))
         self.approvals = PendingApprovals(
             transport, self.config, lambda _, line: self.lines.append(line)
         )
@@ -44,56 +46,56 @@ def desk(tmp_path):
 
 
 def test_a_run_gets_the_approvals_of_its_stack_beside_the_setting(desk):
-    desk.mailbox.approve(DIGEST)
-    desk.mailbox.approve("--full")
-    desk.other.approve("1" * 16)
+    desk.mailbox.create_approval(DIGEST)
+    desk.mailbox.create_approval("--full")
+    desk.other.create_approval("1" * 16)
 
-    assert [desk.approvals.check(), desk.approvals.check()] == [True, False]
+    assert [desk.approvals.refresh(), desk.approvals.refresh()] == [True, False]
 
     config = WatchConfig(desk.config, ["up"], {}, RunLimits(), Intervals(), "pic up")
-    command = config.command(Path("report"), desk.approvals)
+    command = config.build_run_command(Path("report"), desk.approvals)
     assert command[3:] == ("up", "--acknowledge", f"{OWN},{DIGEST}", "--report", "report")
     assert says(desk.lines, DIGEST)
 
 
 def test_a_spent_approval_counts_no_more_even_if_it_cannot_be_deleted(desk):
-    desk.mailbox.approve(DIGEST)
-    desk.approvals.check()
+    desk.mailbox.create_approval(DIGEST)
+    desk.approvals.refresh()
     desk.stored.forbidden = {"DELETE"}
 
-    assert [desk.approvals.spend(), desk.approvals.check()] == [True, False]
+    assert [desk.approvals.spend(), desk.approvals.refresh()] == [True, False]
     assert desk.approvals.digests == OWN
 
     desk.stored.forbidden = set()
-    desk.approvals.check()
-    desk.mailbox.approve(DIGEST)
-    assert desk.approvals.check()
+    desk.approvals.refresh()
+    desk.mailbox.create_approval(DIGEST)
+    assert desk.approvals.refresh()
 
 
 def test_an_approval_that_no_watcher_took_expires(desk):
-    desk.mailbox.approve(DIGEST)
+    desk.mailbox.create_approval(DIGEST)
     desk.api.time += VALID.total_seconds() + 1
 
-    assert not desk.approvals.check()
+    assert not desk.approvals.refresh()
     assert desk.stored.objects == {}
     assert says(desk.lines, DIGEST, "expired")
 
 
 def test_an_approval_expires_while_the_approvals_cannot_be_read(desk):
-    desk.mailbox.approve(DIGEST)
-    desk.approvals.check()
+    desk.mailbox.create_approval(DIGEST)
+    desk.approvals.refresh()
     desk.stored.forbidden = {"GET"}
-    assert not desk.approvals.check()
+    assert not desk.approvals.refresh()
 
     desk.api.time += VALID.total_seconds() + 1
 
-    assert (desk.approvals.check(), desk.approvals.digests) == (True, OWN)
+    assert (desk.approvals.refresh(), desk.approvals.digests) == (True, OWN)
 
 
 def test_unreadable_approvals_are_logged_once_and_stop_nothing(desk):
     desk.stored.forbidden = {"GET"}
 
-    assert [desk.approvals.check(), desk.approvals.check()] == [False, False]
+    assert [desk.approvals.refresh(), desk.approvals.refresh()] == [False, False]
     assert len(desk.lines) == 1
 
 
@@ -109,7 +111,7 @@ def test_an_approval_starts_a_run_and_lasts_until_one_has_had_its_say(desk, repo
         seen.append((stage.runs.running, DIGEST in settings.acknowledge, bool(desk.stored.objects)))
 
     stage.play(
-        *(stage.fill, lambda: desk.mailbox.approve(DIGEST), do_nothing, look),
+        *(stage.fill, lambda: desk.mailbox.create_approval(DIGEST), do_nothing, look),
         *(lambda: stage.end(report), look),
     )
 
@@ -124,7 +126,7 @@ def test_an_approval_outlasts_any_run_while_a_target_is_unread(desk):
     failed = RunReport(1, raw={"exitCode": 1})
 
     stage.play(
-        *(stage.fill, lambda: desk.mailbox.approve(DIGEST), do_nothing),
+        *(stage.fill, lambda: desk.mailbox.create_approval(DIGEST), do_nothing),
         *(lambda: stage.end(failed), do_nothing),
     )
 
@@ -135,6 +137,6 @@ def test_an_approval_of_a_change_that_is_gone_is_dropped(desk):
     stage = Stage([IN_SYNC] * 3)
     stage.loop.approvals = desk.approvals
 
-    stage.play(stage.fill, lambda: desk.mailbox.approve(DIGEST), do_nothing, do_nothing)
+    stage.play(stage.fill, lambda: desk.mailbox.create_approval(DIGEST), do_nothing, do_nothing)
 
     assert (desk.stored.objects, desk.approvals.digests) == ({}, OWN)

@@ -12,9 +12,9 @@ from pic.cluster.endpoint import ServerAccess
 from pic.cluster.listing import ApiTransport, Listing, Timeouts
 from pic.core import logs
 from pic.core.errors import ClusterError
-from pic.core.json_values import Raw, mapping
+from pic.core.json_values import Raw, as_map
 from pic.settings import kinds
-from pic.watch.inputs.follower import Follower, FollowerTimes, ProblemLog, following
+from pic.watch.inputs.follower import Follower, FollowerTimes, ProblemLog, follow_collections
 from pic.watch.inputs.store import ObjectStore
 from tests.support.waiting import until
 from tests.support.watched import FakeCollection, Fault, serving
@@ -34,12 +34,12 @@ class Following:
 
     @property
     def names(self) -> list[str]:
-        metadata = [mapping(raw["metadata"], "metadata") for raw in self.services]
+        metadata = [as_map(raw["metadata"], "metadata") for raw in self.services]
         return sorted(str(entry["name"]) for entry in metadata)
 
     @property
     def services(self) -> list[Raw]:
-        return list(self.store.objects()[1][kinds.SERVICE])
+        return list(self.store.list_objects()[1][kinds.SERVICE])
 
     @property
     def is_synced(self) -> bool:
@@ -61,7 +61,7 @@ def follow(collection: FakeCollection, times: FollowerTimes = SHORT_TIMES) -> It
     store = ObjectStore([SERVICES], lambda: 1.0, lambda: None)
     result = Following(collection, store)
     transport = collection.transport()
-    with following([SERVICES], transport, store, result.log, times):
+    with follow_collections([SERVICES], transport, store, result.log, times):
         yield result
     transport.pool.clear()
 
@@ -265,13 +265,13 @@ def test_a_follower_that_pauses_stops_at_once(collection: FakeCollection) -> Non
 
 @pytest.mark.parametrize(("failures", "pause"), [(1, 0.5), (2, 1.0), (6, 15.0), (100, 15.0)])
 def test_pauses_double_up_to_a_limit(failures: int, pause: float) -> None:
-    assert FollowerTimes(chance=lambda: 0.0).pause(failures) == pause
+    assert FollowerTimes(chance=lambda: 0.0).compute_pause(failures) == pause
 
 
 def test_a_stream_that_has_ended_can_still_be_stopped(collection: FakeCollection) -> None:
     collection.order("watch", Fault(lines=b'{"a": 1}\n{"b": 2}\n{"c"'))
     transport = collection.transport()
-    stream = transport.stream(f"{SERVICES.path}?watch=1&resourceVersion=1", 1.0)
+    stream = transport.open_stream(f"{SERVICES.path}?watch=1&resourceVersion=1", 1.0)
 
     assert list(stream) == [{"a": 1}, {"b": 2}]
     stream.stop()
@@ -281,7 +281,7 @@ def test_a_stream_that_has_ended_can_still_be_stopped(collection: FakeCollection
 
 def test_a_silent_connection_counts_as_broken(collection: FakeCollection) -> None:
     transport = collection.transport()
-    stream = transport.stream(f"{SERVICES.path}?watch=1&resourceVersion=1", 0.05)
+    stream = transport.open_stream(f"{SERVICES.path}?watch=1&resourceVersion=1", 0.05)
 
     with pytest.raises(ClusterError, match="Read timed out"):
         list(stream)
@@ -316,7 +316,7 @@ class LateTransport(ApiTransport):
         assert path.startswith(SERVICES.path)
         return {"kind": "ServiceList", "metadata": {"resourceVersion": "1"}, "items": []}
 
-    def stream(self, path: str, silence: float) -> Stream:
+    def open_stream(self, path: str, silence: float) -> Stream:
         assert (path.startswith(SERVICES.path), silence > 0) == (True, True)
         self.followers[0].stop()
         return self.late_stream

@@ -5,7 +5,7 @@ import pytest
 from pic.cluster import listing
 from pic.cluster.listing import IDENTITY
 from pic.settings.parse import Settings
-from pic.watch.inputs.follower import FollowerTimes, following
+from pic.watch.inputs.follower import FollowerTimes, follow_collections
 from pic.watch.inputs.store import ObjectStore
 from pic.watch.status.probes import MaxAges
 from tests.support.api import serving
@@ -24,7 +24,7 @@ def test_after_a_silence_only_an_answer_counts_as_contact(tmp_path, status, cont
         transport = listing.connect(Settings(), {"KUBECONFIG": api.kubeconfig(tmp_path / "config")})
         if status != 200:
             api.refuse(IDENTITY, status, "not now")
-        with following([], transport, store, lambda *_: None, TIMES):
+        with follow_collections([], transport, store, lambda *_: None, TIMES):
             now[0] = LATER
             until(lambda: bool(api.requests), "the watcher asks")
         transport.pool.clear()

@@ -30,7 +30,7 @@ def waiting(publisher):
     publisher.remember(None)
     evaluator = evaluator_of(publisher)
     evaluator.evaluate()
-    assert sum(evaluator.check_rivals() for _ in range(CHECKS)) == len(FOLLOW_UPS)
+    assert sum(evaluator.poll_rival_stacks() for _ in range(CHECKS)) == len(FOLLOW_UPS)
     return evaluator, ours, number
 
 
@@ -40,7 +40,7 @@ def test_a_lasting_conflict_costs_one_request_a_check_and_no_plan(publisher):
     publisher.api.requests.clear()
     publisher.server.log.clear()
 
-    assert (evaluator.awaited_hosts, evaluator.check_rivals()) == ({HOST}, False)
+    assert (evaluator.awaited_hosts, evaluator.poll_rival_stacks()) == ({HOST}, False)
     assert (len(publisher.api.requests), publisher.server.log) == (1, [])
 
 
@@ -50,11 +50,11 @@ def test_a_host_is_planned_once_the_other_register_and_then_pangolin_have_let_it
     as_theirs(publisher, ours, gone="2000-01-01T00:00:00Z", gone_by="acknowledged")
     publisher.remember(None)
 
-    assert evaluator.check_rivals()
+    assert evaluator.poll_rival_stacks()
     assert evaluator.evaluate()[1].resources == ()
-    publisher.client.delete(ResourceId(number))
+    publisher.client.delete_resource(ResourceId(number))
 
-    assert evaluator.check_rivals()
+    assert evaluator.poll_rival_stacks()
     [resource] = evaluator.evaluate()[1].resources
     assert (resource.key, evaluator.awaited_hosts) == (entry.key, frozenset())
 
@@ -63,7 +63,7 @@ def test_a_register_that_cannot_be_read_has_not_changed(publisher):
     evaluator, _, _ = waiting(publisher)
     publisher.api.refuse(REGISTER, 403, "you may not")
 
-    assert not evaluator.check_rivals()
+    assert not evaluator.poll_rival_stacks()
 
 
 def test_no_other_conflict_makes_the_watcher_ask(publisher):
@@ -83,7 +83,7 @@ def test_many_buckets_are_read_in_turns(publisher):
     publisher.api.requests.clear()
 
     for _ in range(16 // BUCKETS_A_CHECK):
-        evaluator.check_rivals()
+        evaluator.poll_rival_stacks()
 
     selectors = [
         parse_qs(urlsplit(it.path).query)["labelSelector"] for it in publisher.api.requests

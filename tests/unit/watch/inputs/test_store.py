@@ -7,7 +7,13 @@ import pytest
 from pic.cluster.listing import Listing
 from pic.core.json_values import MalformedError
 from pic.settings import kinds
-from pic.watch.inputs.store import ObjectStore, UnpackedObjects, Updates, object_key, pack
+from pic.watch.inputs.store import (
+    ObjectStore,
+    UnpackedObjects,
+    Updates,
+    format_object_key,
+    pack_object,
+)
 
 SERVICES_A, SERVICES_B = (
     Listing(kinds.BY_NAME[kinds.SERVICE], namespace) for namespace in ("a", "b")
@@ -20,7 +26,7 @@ def raw_service(name: str, **spec: object) -> dict[str, object]:
 
 
 def packed(name: str, **spec: object) -> bytes:
-    return pack(kinds.SERVICE, raw_service(name, **spec))
+    return pack_object(kinds.SERVICE, raw_service(name, **spec))
 
 
 class Counter:
@@ -67,7 +73,7 @@ def test_updates_are_returned_once_from_the_first_change_to_the_last() -> None:
 
     assert store.take_updates() == Updates(1.0, 3.0, 4.0, {"Service": False})
     assert store.take_updates() == Updates(None, 3.0, 4.0, {"Service": False})
-    assert store.objects() == (3, {"Service": UnpackedObjects([packed("api")])})
+    assert store.list_objects() == (3, {"Service": UnpackedObjects([packed("api")])})
 
 
 def test_a_field_that_planning_does_not_read_does_not_count_as_a_change() -> None:
@@ -86,7 +92,7 @@ def test_source_ranges_count_as_a_change_only_of_a_service_that_lists_ports(
     for ranges in (["0.0.0.0/0"], ["192.0.2.0/24"], []):
         body = raw_service("db", type="LoadBalancer", loadBalancerSourceRanges=ranges)
         body["metadata"] = {"namespace": "a", "name": "db", "annotations": {key: "5432"}}
-        store.put(SERVICES_A, "a/db", pack(kinds.SERVICE, body))
+        store.put(SERVICES_A, "a/db", pack_object(kinds.SERVICE, body))
 
     assert (store.change_count, wakeups.count) == (changes, changes)
 
@@ -121,7 +127,7 @@ def test_objects_are_unpacked_when_they_are_read() -> None:
 
 
 def test_the_key_of_an_object_is_its_namespace_and_name() -> None:
-    assert object_key(raw_service("web")) == "a/web"
-    assert object_key({"metadata": {"name": "pangolin"}}) == "/pangolin"
+    assert format_object_key(raw_service("web")) == "a/web"
+    assert format_object_key({"metadata": {"name": "pangolin"}}) == "/pangolin"
     with pytest.raises(MalformedError):
-        object_key({"metadata": []})
+        format_object_key({"metadata": []})

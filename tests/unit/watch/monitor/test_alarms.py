@@ -25,7 +25,7 @@ def after(*evaluations, run_follows=True):
     lines = []
     alarms = Alarms(lambda _, message, **fields: lines.append((message, fields)))
     for findings in evaluations:
-        alarms.evaluated(findings, run_follows=run_follows)
+        alarms.record_evaluation(findings, run_follows=run_follows)
     return alarms, lines
 
 
@@ -79,8 +79,8 @@ def test_a_change_is_no_alarm_as_long_as_a_run_follows():
 def test_a_change_is_an_alarm_if_its_run_fails_or_has_no_effect(code, report, is_raised):
     alarms, lines = after(DUE)
 
-    alarms.run_ended(run_report.read(json.dumps(report), code))
+    alarms.record_run_end(run_report.parse(json.dumps(report), code))
     assert bool(alarms.raised) == is_raised
 
-    alarms.evaluated(DUE, run_follows=True)
+    alarms.record_evaluation(DUE, run_follows=True)
     assert (alarms.raised, len(lines)) == ({HOST: OPEN}, 1)

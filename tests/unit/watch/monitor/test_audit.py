@@ -190,7 +190,7 @@ def test_an_alarm_outlasts_a_key_that_is_revoked_during_a_turn(stack):
     watcher = watching(stack, ingress("web", HOST, sso="true"))
     skip_login(stack)
     watcher.resync()
-    watcher.audit.resync()
+    watcher.audit.begin_turn()
     stack.server.store.keys.clear()
 
     watcher.resync()
@@ -208,7 +208,7 @@ def test_the_status_has_what_the_audit_has_found_and_asks_pangolin_nothing(
     watcher.resync()
     stack.server.log.clear()
 
-    with handover.as_file(watcher.publications.handed[-1]) as file:
+    with handover.write_temporary_file(watcher.publications.handed[-1]) as file:
         monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(file.read())))
     cluster.publish(**{handover.HANDOVER_VARIABLE: "1"})
 
@@ -223,9 +223,9 @@ def test_the_status_has_what_the_audit_has_found_and_asks_pangolin_nothing(
 
 
 def finish_turn(watcher):
-    watcher.audit.resync()
+    watcher.audit.begin_turn()
     while watcher.audit.is_busy:
-        watcher.evaluator.audit_step()
+        watcher.evaluator.advance_audit()
 
 
 def move_path(stack, path="/old", host=HOST):
@@ -294,7 +294,7 @@ def test_a_doubt_outlasts_a_run_that_has_failed(stack):
     finish_turn(watcher)
     watcher.evaluator.evaluate()
 
-    watcher.audit.run_ended(has_deployed=False)
+    watcher.audit.record_run_end(has_deployed=False)
     watcher.evaluator.evaluate()
 
     assert watcher.audit.doubted == {stack.id_of()}
@@ -355,7 +355,7 @@ def test_runs_that_keep_failing_neither_slow_nor_mute_the_audit(stack, monkeypat
 def test_only_the_first_status_waits_for_a_turn(stack):
     watcher = watching(stack, *many(10))
     watcher.publications.handed.clear()
-    watcher.publications.run_ended("")
+    watcher.publications.record_run_end("")
 
     watcher.ticks.until += 0.005  # one round, in which the next turn begins
     watcher.loop.run()

@@ -27,7 +27,7 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
 @pytest.fixture
 def evaluator(publisher: Publisher) -> Evaluator:
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.deployment(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
     evaluator.evaluate()
     return evaluator
 
@@ -57,7 +57,7 @@ def test_no_site_is_known_while_pangolin_does_not_answer(
 def test_the_state_of_a_local_site_is_unknown() -> None:
     both = (Site(1, "home", "Home"), Site(2, "local", "Local", checks=False))
 
-    assert sites.online(Published(sites=both), {"home", "local"}) == {"home": True}
+    assert sites.find_online_states(Published(sites=both), {"home", "local"}) == {"home": True}
 
 
 def seen_by_a_new_watcher(publisher):

@@ -15,7 +15,7 @@ DEPLOYED = {"digest": "d", "deployed": {"pic": "1"}, "told": []}
 def read(exit_code: int, *pairs: tuple[str, int | None], deployed: object = None) -> RunReport:
     failures = [{"class": name, "retryAfter": wait} for name, wait in pairs]
     body = {"exitCode": exit_code, "failures": failures, "deployed": deployed}
-    report = run_report.read(json.dumps(body), exit_code)
+    report = run_report.parse(json.dumps(body), exit_code)
     assert report.raw == body
     return RunReport(report.exit_code, report.retry_after, report.temporary, report.deployed)
 
@@ -67,7 +67,7 @@ def test_a_temporary_failure_in_a_successful_run_is_retried() -> None:
 
 @pytest.mark.parametrize("content", ["", "{", "[]", '{"failures": 3}'])
 def test_without_a_readable_report_the_exit_code_counts(content: str) -> None:
-    report = run_report.read(content, 143)
+    report = run_report.parse(content, 143)
 
     raw = {"version": 1, "exitCode": 143, "error": ANY}
     assert report == RunReport(143, temporary=True, raw=raw)

@@ -52,7 +52,7 @@ class Watched:
 
         def ended() -> bool:
             self.wakeup.wait(0.1)
-            report, _ = self.runs.check(now)
+            report, _ = self.runs.poll(now)
             reports.extend([report] if report else [])
             return bool(reports)
 
@@ -88,7 +88,7 @@ def test_check_and_stop_do_nothing_without_a_run() -> None:
     with runs(WRITES) as watched:
         watched.runs.stop(0.0, "no reason")
 
-        assert watched.runs.check(3.0) == (None, 3.0)
+        assert watched.runs.poll(3.0) == (None, 3.0)
     assert watched.lines == []
 
 
@@ -104,8 +104,8 @@ def test_a_run_that_takes_too_long_is_stopped(tmp_path: Path) -> None:
     with runs(STOPS, tmp_path / "pid") as watched:
         watched.runs.start(0.0)
         pid = pid_in(tmp_path / "pid")
-        early = watched.runs.check(99.0)
-        late = watched.runs.check(100.0)
+        early = watched.runs.poll(99.0)
+        late = watched.runs.poll(100.0)
         watched.runs.stop(101.0, "once is enough")
         report = watched.report(102.0)
 
@@ -121,8 +121,8 @@ def test_a_run_that_does_not_stop_is_killed(tmp_path: Path) -> None:
         pid = pid_in(tmp_path / "pid")
         try:
             watched.runs.stop(50.0, "the Lease is lost")
-            waited = watched.runs.check(59.0)
-            watched.runs.check(60.0)
+            waited = watched.runs.poll(59.0)
+            watched.runs.poll(60.0)
             report = watched.report(61.0)
         finally:
             end(pid)
@@ -157,7 +157,7 @@ def test_a_run_is_told_of_its_watcher_and_of_the_doubted_resources(tmp_path: Pat
 
 
 @pytest.mark.parametrize(
-    ("line", "code"), [("", 0), (watched_run.encode(), SettingsError.exit_code)]
+    ("line", "code"), [("", 0), (watched_run.format_start_line(), SettingsError.exit_code)]
 )
 def test_a_watched_run_does_nothing_without_its_line(tmp_path: Path, line, code) -> None:
     command = [sys.executable, "-m", "pic", "up", "--stack", "none", "--report", "run.json"]

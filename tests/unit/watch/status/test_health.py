@@ -35,15 +35,15 @@ def new_health(clock: Clock, *targets: str) -> Health:
 def leading_health(clock: Clock, *targets: str) -> Health:
     """Return the health of a leader whose checks all pass."""
     health = new_health(clock, *targets)
-    health.leading(yes=True)
-    health.contact(clock.now)
-    health.synced("Ingress", ok=True)
-    health.run_ended(clock.now, CHANGED)
+    health.record_leadership(yes=True)
+    health.record_contact(clock.now)
+    health.record_sync("Ingress", ok=True)
+    health.record_run_end(clock.now, CHANGED)
     return health
 
 
 def ready(health: Health) -> list[str]:
-    return [str(it) for it in health.ready()]
+    return [str(it) for it in health.check_readiness()]
 
 
 def check(health: Health, name: str) -> str:
@@ -72,11 +72,11 @@ def test_a_loop_with_a_recent_beat_is_alive() -> None:
     health = new_health(clock)
 
     clock.now += 60
-    assert [str(it) for it in health.alive()] == ["[+]loop"]
+    assert [str(it) for it in health.check_liveness()] == ["[+]loop"]
     clock.now += 1
-    assert says(map(str, health.alive()), "[-]loop", 61, 60)
-    health.beat(clock.now)
-    assert [str(it) for it in health.alive()] == ["[+]loop"]
+    assert says(map(str, health.check_liveness()), "[-]loop", 61, 60)
+    health.record_beat(clock.now)
+    assert [str(it) for it in health.check_liveness()] == ["[+]loop"]
 
 
 # Ready.
@@ -88,44 +88,44 @@ def test_a_watcher_is_not_ready_before_the_first_election() -> None:
 
 def test_a_standby_is_ready_only_behind_a_leader_that_lives() -> None:
     health = new_health(Clock())
-    health.leading(yes=False)
+    health.record_leadership(yes=False)
     assert says(ready(health), "[-]leader")
 
-    health.leader_seen(is_live=True)
+    health.record_other_leader(is_live=True)
     assert ready(health) == ["[+]leader: standby"]
 
 
 def test_a_new_leader_is_not_ready_before_its_caches_are_synced() -> None:
     health = new_health(Clock())
-    health.leading(yes=True)
+    health.record_leadership(yes=True)
 
     assert says(ready(health), "[+]leader", "[-]api", "[-]caches", "[-]run", "[-]target pangolin")
 
 
 def failed(health: Health) -> list[str]:
-    return [it.name for it in health.ready() if not it.ok]
+    return [it.name for it in health.check_readiness() if not it.ok]
 
 
 def test_a_leader_is_ready_only_once_its_first_run_has_ended() -> None:
     health = new_health(Clock())
-    health.leading(yes=True)
-    health.contact(1000)
-    health.synced("Ingress", ok=True)
-    health.evaluated(Plan(), ())
-    health.run_started(1000)
+    health.record_leadership(yes=True)
+    health.record_contact(1000)
+    health.record_sync("Ingress", ok=True)
+    health.record_evaluation(Plan(), ())
+    health.record_run_start(1000)
     assert failed(health) == ["run", "target pangolin"]
 
-    health.run_ended(1001, UNCHANGED)
+    health.record_run_end(1001, UNCHANGED)
     assert failed(health) == []
 
 
 def test_a_leader_that_returns_needs_a_new_run() -> None:
     health = leading_health(Clock())
-    health.leading(yes=True)
+    health.record_leadership(yes=True)
     assert failed(health) == []
 
-    health.leading(yes=False)
-    health.leading(yes=True)
+    health.record_leadership(yes=False)
+    health.record_leadership(yes=True)
     assert failed(health) == ["run", "target pangolin"]
 
 
@@ -151,7 +151,7 @@ WRONG_ADDRESS = {"target": "pihole", "class": "invalid", "host": "", "message": 
 def test_only_what_keeps_the_whole_watcher_from_working_fails_a_check(report, checks) -> None:
     health = leading_health(Clock(), "pangolin", "pihole")
 
-    health.run_ended(1001, report)
+    health.record_run_end(1001, report)
 
     assert failed(health) == checks
     assert health.causes == ({"why"} if checks else set())
@@ -160,11 +160,11 @@ def test_only_what_keeps_the_whole_watcher_from_working_fails_a_check(report, ch
 
 def test_a_refused_run_does_not_hide_a_target_that_cannot_be_read() -> None:
     health = leading_health(Clock(), "pangolin", "pihole")
-    health.targets_read({"pihole": TargetError("wrong password")})
+    health.record_unread_targets({"pihole": TargetError("wrong password")})
 
-    health.run_ended(1001, REFUSED)
+    health.record_run_end(1001, REFUSED)
     assert (failed(health), health.causes) == (["target pihole"], {"wrong password"})
-    health.targets_read({})
+    health.record_unread_targets({})
     assert failed(health) == []
 
 
@@ -172,7 +172,7 @@ def test_each_check_that_is_too_old_shows_its_age() -> None:
     clock = Clock()
     health = leading_health(clock)
 
-    health.synced("Ingress", ok=False)
+    health.record_sync("Ingress", ok=False)
     clock.now += 1501
 
     assert says(ready(health), "[-]api", "[-]cache Ingress", "[-]run", 1501, 90, 1500)
@@ -183,7 +183,7 @@ def test_an_evaluation_counts_for_the_age_of_the_last_run() -> None:
     health = leading_health(clock)
 
     clock.now += 1501
-    health.evaluated(Plan(), ())
+    health.record_evaluation(Plan(), ())
 
     assert "[+]run" in ready(health)
 
@@ -222,7 +222,7 @@ def test_a_target_has_the_state_of_the_last_run(
     clock = Clock()
     health = leading_health(clock, "pihole", "pangolin")
 
-    health.run_ended(clock.now, report)
+    health.record_run_end(clock.now, report)
 
     assert says(ready(health)[-2:], pangolin, pihole)
     assert "secret" not in "".join(ready(health))
@@ -232,19 +232,19 @@ def test_a_target_that_does_not_answer_leaves_the_other_ready() -> None:
     clock = Clock()
     health = leading_health(clock, "pihole", "pangolin")
 
-    health.run_ended(clock.now, {"exitCode": 5, "failures": [failure("pihole", "temporary")]})
+    health.record_run_end(clock.now, {"exitCode": 5, "failures": [failure("pihole", "temporary")]})
 
-    assert [it.name for it in health.ready() if not it.ok] == ["target pihole"]
+    assert [it.name for it in health.check_readiness() if not it.ok] == ["target pihole"]
 
 
 def test_a_target_is_ready_again_after_a_successful_run() -> None:
     clock = Clock()
     health = leading_health(clock)
-    health.run_ended(clock.now, {"exitCode": 5})
+    health.record_run_end(clock.now, {"exitCode": 5})
 
-    health.run_ended(clock.now, CHANGED)
+    health.record_run_end(clock.now, CHANGED)
 
-    assert all(it.ok for it in health.ready())
+    assert all(it.ok for it in health.check_readiness())
 
 
 @pytest.mark.parametrize(("minutes", "seconds"), [(1, 1500), (5, 1500), (60, 8100)])
@@ -263,15 +263,15 @@ def test_runs_are_counted_and_timed() -> None:
     clock = Clock()
     health = new_health(clock)
 
-    health.run_started(1000)
-    health.run_ended(1003, CHANGED)
-    health.run_ended(1010, UNCHANGED)
-    health.run_ended(1020, UNCHANGED)
+    health.record_run_start(1000)
+    health.record_run_end(1003, CHANGED)
+    health.record_run_end(1010, UNCHANGED)
+    health.record_run_end(1020, UNCHANGED)
 
     assert health.values == MetricValues(
         "1",
         runs={"changed": 1, "unchanged": 2},
-        durations=Histogram().plus(3),
+        durations=Histogram().with_duration(3),
         last_success=5.0,
     )
 
@@ -279,15 +279,15 @@ def test_runs_are_counted_and_timed() -> None:
 def test_a_failed_run_does_not_count_as_a_success() -> None:
     health = new_health(Clock())
 
-    health.run_ended(1003, {"exitCode": 6})
-    health.run_ended(1003, {})
+    health.record_run_end(1003, {"exitCode": 6})
+    health.record_run_end(1003, {})
 
     assert health.values == MetricValues("1", runs={"failed": 1, "error": 1})
 
 
 def test_a_leader_exposes_that_it_leads() -> None:
     health = new_health(Clock())
-    health.leading(yes=True)
+    health.record_leadership(yes=True)
 
     assert health.values == MetricValues("1", leader=True)
 
@@ -297,7 +297,7 @@ def test_no_count_is_zero_while_a_target_is_unread(unread):
     health = leading_health(Clock(), "pangolin-api", "pihole")
     held = Held("a.example", Verdict.MOVED, "prod", "", "", "", "")
 
-    health.evaluated(
+    health.record_evaluation(
         Plan(held=(held,), unread=(ReadFailure(unread, TargetError("no answer")),)), ()
     )
 
@@ -309,11 +309,11 @@ def test_no_count_is_zero_while_a_target_is_unread(unread):
 def test_a_former_leader_exposes_only_the_runs_that_it_did() -> None:
     clock = Clock()
     health = leading_health(clock)
-    health.queue(900)
-    health.evaluated(Plan((resource("a.example"),)), (), refused=1)
-    health.sites_read({"home": True})
+    health.record_oldest_change(900)
+    health.record_evaluation(Plan((resource("a.example"),)), (), refused=1)
+    health.record_site_states({"home": True})
 
-    health.leading(yes=False)
+    health.record_leadership(yes=False)
 
     assert health.values == MetricValues("1", runs={"changed": 1})
 
@@ -322,7 +322,7 @@ def test_the_state_of_a_site_is_dropped_once_it_is_old() -> None:
     clock = Clock()
     health = new_health(clock)
     clock.now += 60
-    health.sites_read({"home": True})
+    health.record_site_states({"home": True})
 
     clock.now += MaxAges().run
     assert health.values.sites == {"home": True}
@@ -334,10 +334,10 @@ def test_the_queue_age_grows_until_the_change_is_deployed() -> None:
     clock = Clock()
     health = new_health(clock)
 
-    health.queue(999)
+    health.record_oldest_change(999)
     clock.now += 4
     assert health.values == MetricValues("1", queue_age=5.0)
-    health.queue(None)
+    health.record_oldest_change(None)
     assert health.values == MetricValues("1")
 
 
@@ -355,10 +355,10 @@ def test_hosts_and_notices_are_those_of_the_last_plan() -> None:
     ipv6 = replace(record, ip="2001:db8::1")
     resources = (resource("a.example"), resource("b.example", held=True))
     assert (record.key[1], ipv6.key[1]) == (Family.A, Family.AAAA)
-    health.evaluated(Plan((resource("old.example"),)), ())
+    health.record_evaluation(Plan((resource("old.example"),)), ())
 
     held = Held("a.example", Verdict.MOVED, "prod", "prod", "team", "why", "0" * 16)
-    health.evaluated(Plan(resources, (record, ipv6), held=(held, held)), notices, refused=4)
+    health.record_evaluation(Plan(resources, (record, ipv6), held=(held, held)), notices, refused=4)
 
     counts = {"TunnelNotFound": 2, "HostConflict": 2, "SolverIgnored": 1, "NoRules": 1}
     assert health.values == MetricValues(
@@ -380,6 +380,6 @@ def test_hosts_and_notices_are_those_of_the_last_plan() -> None:
 def test_changes_that_only_a_full_pass_found_are_counted() -> None:
     health = leading_health(Clock())
 
-    health.run_ended(1001.0, {**CHANGED, "unexpected": ["a.example", "b.example"]})
+    health.record_run_end(1001.0, {**CHANGED, "unexpected": ["a.example", "b.example"]})
 
     assert health.values.unexpected == 2

@@ -46,10 +46,10 @@ def send(port: int, data: bytes) -> bytes:
 def test_a_healthy_watcher_answers_200() -> None:
     plain, now = "text/plain; charset=utf-8", time.monotonic()
     healthy = Health(MaxAges(), version="1")
-    healthy.leading(yes=True)
-    healthy.synced("Ingress", ok=True)
-    healthy.contact(now)
-    healthy.run_ended(now, {"exitCode": 0})
+    healthy.record_leadership(yes=True)
+    healthy.record_sync("Ingress", ok=True)
+    healthy.record_contact(now)
+    healthy.record_run_end(now, {"exitCode": 0})
     with served(healthy) as port:
         assert get(port, "/healthz") == (200, plain, "[+]loop\n")
         assert get(port, "/readyz?verbose") == (

@@ -7,9 +7,9 @@ from pic.run.plan_log import LogLine
 from pic.watch.status.journal import Journal
 
 NOTICE = LogLine(WARN, "notice", {"host": "web.example.com"})
-PLAN, RUN = (Journal.planned, [NOTICE], True), (Journal.run_ended, [NOTICE], True)
-MENDED, UNREAD = (Journal.planned, [], True), (Journal.planned, [], False)
-CLEAN_RUN, FAILED_RUN = (Journal.run_ended, [], True), (Journal.run_ended, [], False)
+PLAN, RUN = (Journal.log_plan, [NOTICE], True), (Journal.log_run_report, [NOTICE], True)
+MENDED, UNREAD = (Journal.log_plan, [], True), (Journal.log_plan, [], False)
+CLEAN_RUN, FAILED_RUN = (Journal.log_run_report, [], True), (Journal.log_run_report, [], False)
 
 
 @pytest.mark.parametrize(
@@ -39,6 +39,6 @@ def test_a_held_change_is_known_by_its_digest():
     journal = Journal(lambda _, message, **_fields: logged.append(message))
 
     for message, digest in (("first", "a"), ("reworded", "a"), ("other", "b")):
-        journal.planned([LogLine(WARN, message, {"digest": digest})], is_whole=True)
+        journal.log_plan([LogLine(WARN, message, {"digest": digest})], is_whole=True)
 
     assert logged == ["first", "other"]

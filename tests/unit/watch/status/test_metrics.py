@@ -54,12 +54,12 @@ pic_unexpected_changes_total 0.0
 
 def samples(values: MetricValues) -> list[str]:
     """Return the lines of pic itself, without those of the process."""
-    text = metrics.exposition(metrics.registry(lambda: values)).decode()
+    text = metrics.render_exposition(metrics.build_registry(lambda: values)).decode()
     return [line for line in text.splitlines() if line.startswith("pic_")]
 
 
 def test_at_the_start_counters_are_zero_and_unknown_gauges_are_absent() -> None:
-    text = metrics.exposition(metrics.registry(lambda: MetricValues("1.2.3"))).decode()
+    text = metrics.render_exposition(metrics.build_registry(lambda: MetricValues("1.2.3"))).decode()
 
     lines = text[: text.index("# HELP process_")].splitlines()
     assert [it for it in lines if not it.startswith("# HELP")] == AT_START.splitlines()
@@ -106,7 +106,7 @@ def test_every_value_is_exposed() -> None:
 
 
 def test_the_process_metrics_have_the_standard_names() -> None:
-    text = metrics.exposition(metrics.registry(lambda: MetricValues("1"))).decode()
+    text = metrics.render_exposition(metrics.build_registry(lambda: MetricValues("1"))).decode()
 
     assert [line.split()[0] for line in text.splitlines() if line.startswith("process_")] == [
         "process_virtual_memory_bytes",
@@ -119,7 +119,7 @@ def test_the_process_metrics_have_the_standard_names() -> None:
 
 
 def test_a_duration_counts_in_its_bucket_and_all_longer_ones() -> None:
-    histogram = Histogram().plus(0.5).plus(0.6).plus(700.0)
+    histogram = Histogram().with_duration(0.5).with_duration(0.6).with_duration(700.0)
 
     assert histogram == Histogram((1, 1, 0, 0, 0, 0, 0, 0, 0, 0, 1), 701.1)
     counts = [1, *[2] * 9, 3]
@@ -145,5 +145,5 @@ def test_a_duration_counts_in_its_bucket_and_all_longer_ones() -> None:
     ],
 )
 def test_a_run_has_one_outcome(exit_code: object, changed: object, outcome: str) -> None:
-    assert metrics.run_outcome(exit_code, changed) == outcome
+    assert metrics.classify_run(exit_code, changed) == outcome
     assert outcome in OUTCOMES

@@ -41,22 +41,22 @@ def making(script: str, told: Path = Path(os.devnull)) -> Iterator[tuple[PageMak
     def command(file: Path) -> list[str]:
         return [sys.executable, "-c", script, str(file), str(told)]
 
-    with page.making(command, os.environ) as maker:
+    with page.open_page_maker(command, os.environ) as maker:
         maker.clock = clock = Clock()
         yield maker, clock
 
 
 def made(maker: PageMaker) -> tuple[int, str]:
     """Return status and content of the page, once it is made."""
-    until(lambda: maker.answer().status != 503, "the page is made")
-    answer = maker.answer()
+    until(lambda: maker.serve_page().status != 503, "the page is made")
+    answer = maker.serve_page()
     body = answer.body
     return answer.status, body.read_text() if isinstance(body, Path) else body.decode()
 
 
 def test_a_reader_waits_for_the_page_and_gets_it(tmp_path: Path) -> None:
     with making(WRITES, tmp_path / "runs") as (maker, _):
-        first = maker.answer()
+        first = maker.serve_page()
         then = made(maker)
 
     assert (first.status, first.content_type) == (503, page.HTML)
@@ -79,7 +79,7 @@ def test_a_failure_is_told_and_tried_again_later() -> None:
     with making(FAILS) as (maker, clock):
         failed = made(maker)
         clock.now += LONGEST_AGE
-        again = maker.answer()
+        again = maker.serve_page()
 
     assert failed[0] == 500
     assert says(failed[1])
@@ -88,7 +88,7 @@ def test_a_failure_is_told_and_tried_again_later() -> None:
 
 def test_the_process_that_makes_a_page_ends_with_the_watcher(tmp_path: Path) -> None:
     with making(STAYS, tmp_path / "pid") as (maker, _):
-        maker.answer()
+        maker.serve_page()
         pid = pid_in(tmp_path / "pid")
 
     assert is_gone(pid)

@@ -32,9 +32,9 @@ class Press:
 
     def publish(self, now):
         """Wait for the process that is due now, and return when the next is due."""
-        assert self.publisher.check(now) == NEVER
+        assert self.publisher.publish_if_due(now) == NEVER
         assert self.ended.acquire(timeout=60)
-        return self.publisher.check(now)
+        return self.publisher.publish_if_due(now)
 
 
 @pytest.fixture
@@ -53,19 +53,19 @@ def test_only_news_and_resyncs_are_published(press):
         (None, True, True),
         (ignored, False, True),
     ):
-        press.publisher.evaluated(IN_SYNC, plan, is_resync=is_resync)
-        assert (press.publish(0) if is_due else press.publisher.check(0)) == NEVER
+        press.publisher.record_evaluation(IN_SYNC, plan, is_resync=is_resync)
+        assert (press.publish(0) if is_due else press.publisher.publish_if_due(0)) == NEVER
 
     press.publisher.stop()
     assert len(press.lines) == 3
 
 
 def test_the_error_of_a_run_is_published_until_all_is_in_sync(press):
-    press.publisher.run_ended("locked")
+    press.publisher.record_run_end("locked")
     press.publish(0)
-    press.publisher.evaluated(DIFFERS, None, is_resync=True)
+    press.publisher.record_evaluation(DIFFERS, None, is_resync=True)
     press.publish(0)
-    press.publisher.evaluated(IN_SYNC, None, is_resync=False)
+    press.publisher.record_evaluation(IN_SYNC, None, is_resync=False)
     press.publish(0)
 
     assert press.lines == ["locked", "locked", "-"]
@@ -73,7 +73,7 @@ def test_the_error_of_a_run_is_published_until_all_is_in_sync(press):
 
 def test_a_host_that_is_not_ready_is_looked_at_again_ever_more_rarely(press):
     press.environment["CODE"] = "6"
-    press.publisher.run_ended("")
+    press.publisher.record_run_end("")
 
     first = press.publish(0)
     second = press.publish(first)
@@ -84,8 +84,8 @@ def test_a_host_that_is_not_ready_is_looked_at_again_ever_more_rarely(press):
 
 def test_a_status_that_was_stopped_is_still_due(press):
     press.publisher.command = [sys.executable, "-I", "-S", "-c", "import signal; signal.pause()"]
-    press.publisher.run_ended("")
-    press.publisher.check(0)
+    press.publisher.record_run_end("")
+    press.publisher.publish_if_due(0)
 
     press.publisher.stop()
     assert press.ended.acquire(timeout=60)
@@ -98,7 +98,7 @@ def test_the_loop_publishes_between_runs_with_the_error_of_the_last():
     stage, calls = Stage([DIFFERS]), []
 
     class Recording(Publisher):
-        def check(self, _):
+        def publish_if_due(self, _):
             calls.append((stage.runs.running, self._error))
             return NEVER
 

@@ -26,7 +26,7 @@ def test_a_cause_is_told_once_and_again_after_it_has_gone(error):
     pod = Pod(error)
 
     for causes in (["a"], ["a"], ["a", "b"], [], ["a"]):
-        pod.unready.tell(causes)
+        pod.unready.report_causes(causes)
 
     assert [it["message"] for it in pod.posted] == ["a", "b", "a"]
     assert says(pod.lines, "not ready")
@@ -38,7 +38,7 @@ def test_a_cause_is_told_once_and_again_after_it_has_gone(error):
 def test_a_cause_is_one_line_without_the_password_of_a_url():
     pod = Pod()
 
-    pod.unready.tell(["cannot open\n  postgres://pic:sesame@db/state"])
+    pod.unready.report_causes(["cannot open\n  postgres://pic:sesame@db/state"])
 
     assert [it["message"] for it in pod.posted] == ["cannot open postgres://…@db/state"]
     assert "sesame" not in pod.lines[0]

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from pic.model.register import bucket_of
+from pic.model.register import choose_bucket
 from tests.support.controllers import ADDRESS, HOST, MIDDLEWARES, stack_with_traefik
 from tests.support.wording import says
 
@@ -165,7 +165,7 @@ def test_a_run_that_approves_one_host_prints_a_digest_for_the_others(with_error_
 def test_the_digest_of_a_returning_host_outlasts_the_run_that_prints_it(stack):
     # A new host makes the run rewrite the bucket that has the expired entry.
     names = (f"{it}.example.com" for it in range(100))
-    neighbour = next(it for it in names if bucket_of(it) == bucket_of(HOST))
+    neighbour = next(it for it in names if choose_bucket(it) == choose_bucket(HOST))
     stack.exposed()
     stack.exposed("red/other", "b.example.com")
     stack.up()

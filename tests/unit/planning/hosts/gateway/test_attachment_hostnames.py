@@ -2,7 +2,7 @@
 
 from itertools import product
 
-from pic.planning.hosts.gateway.attachment import intersection
+from pic.planning.hosts.gateway.attachment import intersect_hostnames
 
 HOSTS = [labels for depth in (1, 2, 3, 4) for labels in product(("a", "ba"), repeat=depth)]
 NAMES = ["", *(f"{star}{'.'.join(it)}" for it in HOSTS if len(it) < 4 for star in ("", "*."))]
@@ -19,4 +19,4 @@ def meant(name: str | None) -> set[tuple[str, ...]]:
 
 def test_the_intersection_means_the_hosts_that_both_hostnames_mean() -> None:
     for one, other in product(NAMES, repeat=2):
-        assert meant(intersection(one, other)) == meant(one) & meant(other), (one, other)
+        assert meant(intersect_hostnames(one, other)) == meant(one) & meant(other), (one, other)

@@ -8,7 +8,7 @@ from dev.gateway_api.objects import (
     gateway,
     route,
 )
-from pic.model.access import Access, rule
+from pic.model.access import Access, parse_rule
 from tests.support.routes import (
     World,
     annotated,
@@ -35,7 +35,7 @@ def test_a_route_overrides_a_default_that_protects_nothing() -> None:
             {"sso": "true"},
             {"rules": "- allow cidr 0.0.0.0/0"},
             "login",
-            Access(rules=(rule("pass cidr 0.0.0.0/0"),)),
+            Access(rules=(parse_rule("pass cidr 0.0.0.0/0"),)),
         ),
         ({"sso": "true"}, {"whitelist_emails": "a@example.org"}, "login", Access(emails=())),
     ],

@@ -73,9 +73,9 @@ def test_headers_are_set_and_removed_in_both_directions() -> None:
 
 @pytest.mark.parametrize(("can", "refused"), [(True, False), (None, False), (False, True)])
 def test_response_headers_need_a_server_that_has_them(*, can: bool | None, refused: bool) -> None:
-    parsed = http_route.route(route(filtered("ResponseHeaderModifier", remove=["Via"]))).route
+    parsed = http_route.parse_route(route(filtered("ResponseHeaderModifier", remove=["Via"]))).route
     snapshot = Snapshot(schema=SCHEMA_API, published=Published(response_headers=can))
-    problem = direct.problem(parsed, "apps", snapshot)
+    problem = direct.find_route_problem(parsed, "apps", snapshot)
 
     assert says(problem.message, "1.24") if refused else problem is None
 
@@ -171,4 +171,6 @@ def test_a_rule_without_a_backend_is_refused_and_names_no_service() -> None:
     world = World()
 
     assert world.see(gateway(), empty) == {}
-    assert [list(direct.backends(it.route)) for it in world.snapshot.ingresses if it.route] == [[]]
+    assert [
+        list(direct.list_service_backends(it.route)) for it in world.snapshot.ingresses if it.route
+    ] == [[]]

@@ -38,16 +38,16 @@ UNREADABLE = {
 }
 
 
-@pytest.mark.parametrize("kept", [str, rules.redacted])
+@pytest.mark.parametrize("kept", [str, rules.redact_rule])
 @pytest.mark.parametrize("text", [*PATHS, *UNREADABLE], ids=lambda it: it[:60])
 def test_a_rule_fits_these_paths_of_a_host_also_in_a_snapshot(text, kept):
     term, expected = rules.parse(kept(text)), (PATHS | UNREADABLE)[text]
 
-    assert [f"{it.kind} {it.path}" for it in rules.paths(term, HOST)] == expected
+    assert [f"{it.kind} {it.path}" for it in rules.find_paths(term, HOST)] == expected
     assert rules.is_readable(term) == (text in PATHS)
-    assert not expected or HOST in (rules.hosts(term) or [HOST])
-    assert "hunter2" not in rules.redacted(text)
-    assert rules.redacted(kept(text)) == rules.redacted(text)
+    assert not expected or HOST in (rules.find_hosts(term) or [HOST])
+    assert "hunter2" not in rules.redact_rule(text)
+    assert rules.redact_rule(kept(text)) == rules.redact_rule(text)
 
 
 @pytest.mark.parametrize(
@@ -59,4 +59,4 @@ def test_a_rule_fits_these_paths_of_a_host_also_in_a_snapshot(text, kept):
     ],
 )
 def test_a_rule_can_check_the_address(text, expected):
-    assert rules.checks_address(rules.parse(rules.redacted(text))) == expected
+    assert rules.checks_address(rules.parse(rules.redact_rule(text))) == expected

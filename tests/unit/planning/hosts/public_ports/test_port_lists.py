@@ -22,7 +22,7 @@ TCP = f"{PREFIX}tcp-ports"
     ],
 )
 def test_each_spelling_means_the_same(value: str) -> None:
-    entries = [it[1:] for it in port_lists.read({TCP: value})]
+    entries = [it[1:] for it in port_lists.parse({TCP: value})]
 
     assert entries == [("tcp:15432", 5432, None), ("tcp:2222", "ssh", None), ("tcp:53", 53, None)]
 
@@ -37,27 +37,27 @@ def test_each_spelling_means_the_same(value: str) -> None:
     ],
 )
 def test_a_range_stands_for_each_of_its_ports(value: str, backend: int) -> None:
-    entries = [it[1:] for it in port_lists.read({TCP: value})]
+    entries = [it[1:] for it in port_lists.parse({TCP: value})]
 
     assert entries == [(f"tcp:{2456 + at}", backend + at, None) for at in range(3)]
 
 
 def test_a_range_beyond_the_bound_of_its_list_costs_no_other_entry() -> None:
-    *ports, broken = port_lists.read({TCP: "1-998, 2001-2003, 3001-3002, 4000:my-port"})
+    *ports, broken = port_lists.parse({TCP: "1-998, 2001-2003, 3001-3002, 4000:my-port"})
 
     assert (len(ports), ports[-1].backend) == (1001, "my-port")
     assert "'2001-2003'" in broken.problem.message
 
 
 def test_a_port_that_a_range_has_with_another_backend_is_unclear() -> None:
-    entries = port_lists.read({TCP: "1-3, 2:80"})
+    entries = port_lists.parse({TCP: "1-3, 2:80"})
 
     assert [it.host for it in entries if it.problem] == ["tcp:2"]
 
 
 @pytest.mark.parametrize("value", ["", " ", "[]", None])
 def test_an_empty_list_has_no_port(value: str | None) -> None:
-    assert port_lists.read({TCP: value}) == []
+    assert port_lists.parse({TCP: value}) == []
 
 
 @pytest.mark.parametrize(
@@ -80,7 +80,7 @@ def test_an_empty_list_has_no_port(value: str | None) -> None:
     ids=lambda it: it[:20] if isinstance(it, str) else "",
 )
 def test_a_broken_entry_says_what_is_wrong(value: str, facts: list[object]) -> None:
-    (entry,) = port_lists.read({TCP: value})
+    (entry,) = port_lists.parse({TCP: value})
 
     assert entry.backend is None
     assert says(entry.problem.message, *facts)

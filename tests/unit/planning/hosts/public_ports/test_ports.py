@@ -142,19 +142,21 @@ def test_a_branch_that_adds_the_annotation_shows_the_port(tmp_path: Path) -> Non
     (tmp_path / "db.json").write_text(json.dumps({**service(), "apiVersion": "v1"}))
     raw, config = world.raw(annotated(service())), world.config
 
-    proposed = branch.propose(raw, branch.Branch([str(tmp_path)]), config.settings)
+    proposed = branch.read_proposal(raw, branch.Branch([str(tmp_path)]), config.settings)
 
-    plans = [plan_steps.plan_for(config, assemble.snapshot(it)) for it in (raw, proposed.after)]
+    plans = [
+        plan_steps.build_plan(config, assemble.build_snapshot(it)) for it in (raw, proposed.after)
+    ]
     assert list(map(kept, plans)) == [{}, {PORT: False}]
 
 
 def test_a_service_gets_no_dns_record() -> None:
     asking = {requests.REGISTER: "true", requests.HOSTS: "db.example.com"}
     body = with_metadata(service(), annotations={**service()["metadata"]["annotations"], **asking})
-    (source,) = assemble.snapshot(RawSnapshot({"Service": [body]})).ingresses
+    (source,) = assemble.build_snapshot(RawSnapshot({"Service": [body]})).ingresses
 
     assert (
-        requests.requested_hosts(Snapshot(ingresses=(source,)), World().config.settings)
+        requests.list_requested_hosts(Snapshot(ingresses=(source,)), World().config.settings)
         == frozenset()
     )
 
@@ -162,7 +164,7 @@ def test_a_service_gets_no_dns_record() -> None:
 def test_a_service_without_ports_is_no_source_and_keeps_no_annotation() -> None:
     body = annotated(service(), tunnel_name="edge")
 
-    assert assemble.snapshot(RawSnapshot({"Service": [body]})).ingresses == ()
+    assert assemble.build_snapshot(RawSnapshot({"Service": [body]})).ingresses == ()
     assert "edge" not in json.dumps(projection.PROJECTIONS["Service"](body))
 
 
@@ -180,7 +182,7 @@ def test_a_service_gets_one_notice_for_all_ports_outside_the_policy(live: Publis
     have(live, service(tcp_ports=f"{MANY},15432:5432"))
 
     situation = live.situation(port_policy={"prod": ("udp:53",)})
-    plan = plan_steps.plan_for(situation.config, situation.snapshot, FullDecisionLog())
+    plan = plan_steps.build_plan(situation.config, situation.snapshot, FullDecisionLog())
 
     [notice] = plan.notices
     assert says(notice.message, "tcp:1000", "tcp:1004", 696)
@@ -239,7 +241,7 @@ def peak_of_a_plan(services: int, **options: str) -> int:
     config = world.config
     tracemalloc.start()
     try:
-        plan_steps.plan_for(config, assemble.snapshot(raw), FullDecisionLog())
+        plan_steps.build_plan(config, assemble.build_snapshot(raw), FullDecisionLog())
         return tracemalloc.get_traced_memory()[1]
     finally:
         tracemalloc.stop()

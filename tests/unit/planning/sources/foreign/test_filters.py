@@ -6,7 +6,7 @@ import pytest
 
 from pic.model.proxies import FilterKind
 from pic.planning.sources.foreign import filters, foreign_annotations, peers
-from pic.planning.sources.foreign.values import content
+from pic.planning.sources.foreign.values import hash_value
 
 N = "nginx.ingress.kubernetes.io/"
 T = "traefik.ingress.kubernetes.io/"
@@ -23,7 +23,10 @@ def named(names):
 
 
 def kept(annotations):
-    pairs = ((key, foreign_annotations.kept(key, value)) for key, value in annotations.items())
+    pairs = (
+        (key, foreign_annotations.make_stored_value(key, value))
+        for key, value in annotations.items()
+    )
     return {key: value for key, value in pairs if value is not None}
 
 
@@ -85,13 +88,13 @@ CASES = [
 
 @pytest.mark.parametrize(("proxy", "annotations", "kinds"), CASES)
 def test_the_filters_that_a_proxy_makes_of_annotations(proxy, annotations, kinds):
-    found = filters.of(annotations, named(proxy))
+    found = filters.build_filters(annotations, named(proxy))
 
     assert [it.kind for it in found] == kinds
-    assert filters.of(kept(annotations), named(proxy)) == found
+    assert filters.build_filters(kept(annotations), named(proxy)) == found
     for it in found:
-        assert it.content == content(f" {annotations[it.name]}\n")
-        assert it.content != content("another value")
+        assert it.content == hash_value(f" {annotations[it.name]}\n")
+        assert it.content != hash_value("another value")
 
 
 @pytest.mark.parametrize(
@@ -103,7 +106,7 @@ def test_the_filters_that_a_proxy_makes_of_annotations(proxy, annotations, kinds
     ],
 )
 def test_a_list_has_ranges_if_all_its_entries_are_addresses(value, ranges):
-    (found,) = filters.of(kept({"haproxy.org/allow-list": value}), PROXIES)
+    (found,) = filters.build_filters(kept({"haproxy.org/allow-list": value}), PROXIES)
 
     assert (found.kind, found.ranges) == (LIST, ranges)
 
@@ -118,7 +121,9 @@ def test_a_list_has_ranges_if_all_its_entries_are_addresses(value, ranges):
     ],
 )
 def test_some_filters_apply_to_the_whole_host(annotations, whole_host):
-    assert [it.whole_host for it in filters.of(kept(annotations), PROXIES)] == [whole_host]
+    assert [it.whole_host for it in filters.build_filters(kept(annotations), PROXIES)] == [
+        whole_host
+    ]
 
 
 @pytest.mark.parametrize(
@@ -157,7 +162,7 @@ def test_which_proxy_applies_a_key(proxy, key, applied):
     ],
 )
 def test_the_hosts_that_an_ingress_joins(proxy, key, value, hosts):
-    assert filters.aliases(kept({key: value}), named(proxy)) == hosts
+    assert filters.list_aliases(kept({key: value}), named(proxy)) == hosts
 
 
 @pytest.mark.parametrize(
@@ -180,8 +185,8 @@ def test_whether_paths_are_expressions(proxy, key, value, expected):
 
 def answers(annotations, proxies):
     return (
-        filters.of(annotations, proxies),
-        filters.aliases(annotations, proxies),
+        filters.build_filters(annotations, proxies),
+        filters.list_aliases(annotations, proxies),
         filters.has_expressions(annotations, proxies),
         [
             (it.key, it.effect)
@@ -212,7 +217,7 @@ def test_what_a_snapshot_keeps_gives_the_same_answers():
 @pytest.mark.parametrize("name", ["server-snippet", "auth-url", "whitelist-source-range", "new"])
 @pytest.mark.parametrize("value", ["add_header A hunter2;", "allow hunter2; deny all;"])
 def test_a_snapshot_keeps_no_text_that_may_be_secret(name, value):
-    assert "hunter2" not in foreign_annotations.kept(f"{N}{name}", value)
+    assert "hunter2" not in foreign_annotations.make_stored_value(f"{N}{name}", value)
 
 
 @pytest.mark.parametrize(
@@ -225,9 +230,9 @@ def test_a_snapshot_keeps_no_text_that_may_be_secret(name, value):
     ],
 )
 def test_a_value_that_imitates_a_harmless_summary_hides_nothing(key, rest, kind):
-    forged = foreign_annotations.kept(f"{N}server-snippet", "gzip on;") + rest
+    forged = foreign_annotations.make_stored_value(f"{N}server-snippet", "gzip on;") + rest
 
-    assert [it.kind for it in filters.of(kept({key: forged}), PROXIES)] == [kind]
+    assert [it.kind for it in filters.build_filters(kept({key: forged}), PROXIES)] == [kind]
 
 
 @pytest.mark.parametrize("value", ["true", "deny all"])
@@ -235,7 +240,7 @@ def test_a_value_that_imitates_a_harmless_summary_hides_nothing(key, rest, kind)
     "key", [f"{N}server-snippet", "haproxy.org/backend-config-snippet", "haproxy.org/allow-list"]
 )
 def test_the_values_of_an_older_snapshot_are_not_harmless(key, value):
-    assert filters.of({key: value}, PROXIES)[0].kind in (UNKNOWN, LIST)
+    assert filters.build_filters({key: value}, PROXIES)[0].kind in (UNKNOWN, LIST)
 
 
 @pytest.mark.parametrize(
@@ -248,4 +253,4 @@ def test_the_values_of_an_older_snapshot_are_not_harmless(key, value):
     ],
 )
 def test_a_service_keeps_what_a_proxy_reads_there(key, stays):
-    assert bool(foreign_annotations.kept_at_backend(key, "a")) is stays
+    assert bool(foreign_annotations.make_stored_backend_value(key, "a")) is stays

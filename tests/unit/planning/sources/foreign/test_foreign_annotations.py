@@ -9,8 +9,13 @@ from pic.core import wording
 from pic.model.pass_through import OPTIONS
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import NAMES, PREFIX
-from pic.planning.sources.foreign.foreign_annotations import CONTROLLERS, find, kept, read
-from pic.planning.sources.foreign.peers import without_passed_on
+from pic.planning.sources.foreign.foreign_annotations import (
+    CONTROLLERS,
+    find_row,
+    make_stored_value,
+    read,
+)
+from pic.planning.sources.foreign.peers import without_pass_through_rows
 from pic.planning.sources.foreign.table import REMEDIES, AnnotationEffect, Topic
 
 NGINX = "nginx.ingress.kubernetes.io/"
@@ -138,7 +143,7 @@ def test_what_is_lost_depends_on_the_annotation_and_its_value(
     ],
 )
 def test_annotations_of_no_controller_are_not_found(key: str) -> None:
-    assert (find(key), kept(key, "x")) == (None, None)
+    assert (find_row(key), make_stored_value(key, "x")) == (None, None)
 
 
 def test_the_table_has_the_annotations_of_many_controllers() -> None:
@@ -147,7 +152,7 @@ def test_the_table_has_the_annotations_of_many_controllers() -> None:
     assert len(CONTROLLERS) >= 7
     assert len(keys) >= 60
     assert len(set(keys)) == len(keys)
-    assert all(row.purpose and row.here for it in CONTROLLERS for row in it.rows)
+    assert all(row.purpose and row.advice for it in CONTROLLERS for row in it.rows)
     assert {controller.name for controller in CONTROLLERS} >= {
         *("nginx", "traefik", "haproxy", "kong", "contour", "alb", "f5-nginx", "gce")
     }
@@ -202,7 +207,7 @@ def test_advice_names_only_annotations_that_pic_has() -> None:
     ],
 )
 def test_advice_names_what_pic_has_in_its_place(key: str, ours: str) -> None:
-    assert f"{PREFIX}{ours}" in read({key: "x"})[0].row.here
+    assert f"{PREFIX}{ours}" in read({key: "x"})[0].row.advice
 
 
 def test_no_annotation_of_corelyr_is_unknown_or_taken_for_a_slip() -> None:
@@ -234,7 +239,7 @@ def test_no_annotation_of_corelyr_is_unknown_or_taken_for_a_slip() -> None:
 def test_a_snapshot_keeps_of_a_value_only_that_it_asks_for_something(
     key: str, value: object, expected: str | None
 ) -> None:
-    stays = kept(key, value)
+    stays = make_stored_value(key, value)
 
     assert stays == expected
     if stays and isinstance(value, str):
@@ -245,5 +250,7 @@ def test_a_snapshot_keeps_of_a_value_only_that_it_asks_for_something(
 def test_an_annotation_that_pic_passes_on_is_not_that_of_another_controller(option):
     other = f"{PREFIX}ssl | https | serves HTTPS"
 
-    assert without_passed_on(f"{PREFIX}{option.annotation} | dashboard | x\n{other}") == other
-    assert find(f"{PREFIX}{option.annotation}") is None
+    assert (
+        without_pass_through_rows(f"{PREFIX}{option.annotation} | dashboard | x\n{other}") == other
+    )
+    assert find_row(f"{PREFIX}{option.annotation}") is None

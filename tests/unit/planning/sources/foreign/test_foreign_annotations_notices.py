@@ -4,10 +4,10 @@ from pic.model.notices import Misplaced, Problem, Reason
 from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
 from pic.planning.sources.foreign.foreign_annotations import (
     MOST_KEYS,
-    protecting,
+    make_no_effect_remark,
+    make_unprotected_warning,
     read,
-    unprotected,
-    without_effect,
+    select_unreplaced_protections,
 )
 from tests.support.wording import says
 
@@ -18,16 +18,18 @@ SSO = "pangolin.ingress.k8s.io/sso"
 def test_a_warning_names_the_annotations_and_the_ways_out() -> None:
     others = read({f"{NGINX}auth-url": "x", f"{NGINX}auth-type": "basic", f"{NGINX}app-root": "/a"})
 
-    keys = protecting(others, NO_OPTIONS, {})
+    keys = select_unreplaced_protections(others, NO_OPTIONS, {})
 
     assert keys == (Misplaced(f"{NGINX}auth-type"), Misplaced(f"{NGINX}auth-url"))
-    problem = unprotected("a.example.com", IngressOptions(foreign_protection=keys), hold=False)
+    problem = make_unprotected_warning(
+        "a.example.com", IngressOptions(foreign_protection=keys), hold=False
+    )
     assert problem == Problem(Reason.FOREIGN_PROTECTION, problem.message, "a.example.com")
     assert says(problem.message, *keys, SSO, "pangolin.ingress.k8s.io/basic-auth-secret-ref")
 
 
 def test_a_held_host_is_said_not_to_be_exposed() -> None:
-    problem = unprotected(
+    problem = make_unprotected_warning(
         "a.example.com",
         IngressOptions(foreign_protection=[Misplaced(f"{NGINX}auth-url")]),
         hold=True,
@@ -39,7 +41,7 @@ def test_a_held_host_is_said_not_to_be_exposed() -> None:
 def test_a_warning_names_a_bounded_number_of_annotations() -> None:
     keys = [f"a/{number:02}" for number in range(MOST_KEYS + 3)]
 
-    problem = unprotected(
+    problem = make_unprotected_warning(
         "a.org", IngressOptions(foreign_protection=tuple(map(Misplaced, keys))), hold=False
     )
 
@@ -55,7 +57,7 @@ def test_one_remark_says_what_happens_here_in_place_of_each_annotation() -> None
         f"{NGINX}use-regex": "true",
     }
 
-    problem = without_effect(read(values), [])
+    problem = make_no_effect_remark(read(values), [])
 
     assert problem == Problem(Reason.FOREIGN_ANNOTATION, problem.message)
     assert says(
@@ -68,14 +70,14 @@ def test_one_remark_says_what_happens_here_in_place_of_each_annotation() -> None
 def test_what_has_a_warning_or_no_consequence_needs_no_remark() -> None:
     values = {f"{NGINX}auth-url": "x", f"{NGINX}ssl-redirect": "true"}
 
-    assert without_effect(read(values), [f"{NGINX}auth-url"]) is None
+    assert make_no_effect_remark(read(values), [f"{NGINX}auth-url"]) is None
 
 
 def test_a_remark_names_a_bounded_number_of_annotations() -> None:
     values: dict[str, str | None] = {
         f"{NGINX}new-{number:02}": "x" for number in range(MOST_KEYS + 2)
     }
-    problem = without_effect(read(values), [])
+    problem = make_no_effect_remark(read(values), [])
 
     assert problem is not None
     assert says(problem.message, "new-09", 2)

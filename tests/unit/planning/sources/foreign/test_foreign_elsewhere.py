@@ -50,8 +50,8 @@ def planned(*objects: Object, **values: object) -> Plan:
 
 def moved(name: str, *objects: Object, **values: object) -> moving.Moves:
     place = world(**values)
-    snapshot = assemble.snapshot(place.raw(*objects))
-    return moving.moves(snapshot, moving.controller_named(name), place.config.settings)
+    snapshot = assemble.build_snapshot(place.raw(*objects))
+    return moving.plan_migrations(snapshot, moving.find_controller(name), place.config.settings)
 
 
 def warnings(plan: Plan) -> list[str]:

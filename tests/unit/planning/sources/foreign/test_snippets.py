@@ -102,12 +102,12 @@ def rows(table):
 
 @pytest.mark.parametrize(("text", "check"), rows(NGINX))
 def test_what_a_snippet_of_nginx_checks(text, check):
-    assert snippets.nginx(text).check is check
+    assert snippets.summarise_nginx(text).check is check
 
 
 @pytest.mark.parametrize(("text", "check"), rows(HAPROXY))
 def test_what_a_snippet_of_haproxy_checks(text, check):
-    assert snippets.haproxy(text).check is check
+    assert snippets.summarise_haproxy(text).check is check
 
 
 @pytest.mark.parametrize(
@@ -120,8 +120,10 @@ def test_what_a_snippet_of_haproxy_checks(text, check):
     ],
 )
 def test_only_a_plain_list_has_ranges(text, ranges):
-    assert snippets.nginx(text).ranges == ranges
+    assert snippets.summarise_nginx(text).ranges == ranges
 
 
 def test_deep_blocks_need_no_recursion():
-    assert snippets.nginx("location / {" * 5000 + "}" * 5000).check is SnippetCheck.NOTHING
+    assert (
+        snippets.summarise_nginx("location / {" * 5000 + "}" * 5000).check is SnippetCheck.NOTHING
+    )

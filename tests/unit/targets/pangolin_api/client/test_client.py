@@ -12,7 +12,7 @@ from pic.model.backends import Backend, HealthCheck
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.errors import ConflictError, GoneError, UnfinishedError
 from pic.targets.pangolin_api.client.model import PangolinRule, Wanted
-from pic.targets.pangolin_api.client.targets import health_of
+from pic.targets.pangolin_api.client.targets import decode_health_check
 from tests.support.pangolin_api import HOST, Caller, Witness
 from tests.support.pangolin_client import (
     OTHER,
@@ -30,9 +30,9 @@ BOTH = (TARGET, replace(TARGET, port=81, path="/api", match="prefix"))
 
 
 def bring(client: Client, resource: int, want: Wanted) -> None:
-    live = client.reader.live(resource, want)
+    live = client.reader.fetch_live(resource, want)
     assert live
-    client.update(live, want)
+    client.update_resource(live, want)
 
 
 def rows(server: Pangolin) -> list[tuple[str, bool, int]]:
@@ -46,7 +46,7 @@ def rows(server: Pangolin) -> list[tuple[str, bool, int]]:
 @on_each_profile
 def test_a_host_gets_its_login_before_its_first_target(version: Version) -> None:
     with pangolin(version) as (server, client):
-        resource = client.create(wanted(targets=BOTH))
+        resource = client.create_resource(wanted(targets=BOTH))
         assert server.writes == [
             "PUT /org/home/resource",
             f"POST /resource/{resource}",
@@ -60,7 +60,7 @@ def test_a_host_gets_its_login_before_its_first_target(version: Version) -> None
 def test_many_hosts_share_one_list_and_have_four_requests_in_flight() -> None:
     hosts = [f"app-{index}.example.com" for index in range(12)]
     with pangolin() as (server, client), ThreadPoolExecutor(8) as pool:
-        list(pool.map(lambda host: client.create(wanted(host)), hosts))
+        list(pool.map(lambda host: client.create_resource(wanted(host)), hosts))
         reads = [str(entry) for entry in server.log if entry.method == "GET"]
         whole = "GET /org/home/resources?page=1&pageSize=1000"
         assert sorted(reads) == sorted([whole, *(f"{whole}&query={host}" for host in hosts)])
@@ -84,7 +84,7 @@ def test_nothing_is_sent_if_nothing_differs(version: Version) -> None:
     )
     with pangolin(version) as (server, client):
         server.store.user("home", "a@example.com")
-        resource = client.create(everything)
+        resource = client.create_resource(everything)
         server.log.clear()
         bring(client, resource, everything)
         assert server.writes == []
@@ -92,7 +92,7 @@ def test_nothing_is_sent_if_nothing_differs(version: Version) -> None:
 
 def test_a_new_target_comes_before_the_old_one_goes() -> None:
     with pangolin() as (server, client):
-        resource = client.create(wanted())
+        resource = client.create_resource(wanted())
         server.watch = witness = Witness(reachable={HOST: "/"}, closed={HOST: "/"})
         server.log.clear()
         bring(client, resource, wanted(targets=(OTHER,)))
@@ -103,7 +103,7 @@ def test_a_new_target_comes_before_the_old_one_goes() -> None:
 @on_each_profile
 def test_a_changed_target_is_sent_whole_with_what_others_have_set(version: Version) -> None:
     with pangolin(version) as (server, client):
-        resource = client.create(wanted())
+        resource = client.create_resource(wanted())
         check = {"hcEnabled": True, "hcHostname": "a", "hcPath": "/up", "hcTimeout": 9}
         server.ask("POST", "/target/1", {"siteId": 1, "ip": TARGET.ip, "hcHeaders": [], **check})
         bring(client, resource, wanted(targets=(replace(TARGET, priority=5),)))
@@ -116,7 +116,7 @@ def test_a_changed_target_is_sent_whole_with_what_others_have_set(version: Versi
 def test_an_old_target_stays_until_the_new_one_is_healthy(version: Version) -> None:
     checked = wanted(targets=(replace(OTHER, health=HealthCheck(path="/up")),))
     with pangolin(version) as (server, client):
-        resource = client.create(wanted())
+        resource = client.create_resource(wanted())
         server.watch = witness = Witness(reachable={HOST: "/"})
         client.sleep = lambda _: server.report_health("healthy")
         bring(client, resource, checked)
@@ -127,7 +127,7 @@ def test_a_new_path_with_a_check_has_no_backend_until_its_first_verdict() -> Non
     """Its router exists at once, and outranks the one that served the path."""
     checked = wanted(targets=(replace(BOTH[1], health=HealthCheck(path="/up")),))
     with pangolin() as (server, client):
-        resource = client.create(wanted())
+        resource = client.create_resource(wanted())
         server.watch = witness = Witness(reachable={HOST: "/api"})
         client.sleep = lambda _: server.report_health("healthy")
         bring(client, resource, checked)
@@ -137,7 +137,7 @@ def test_a_new_path_with_a_check_has_no_backend_until_its_first_verdict() -> Non
 def test_an_old_target_stays_if_the_new_one_never_is_healthy() -> None:
     checked = wanted(targets=(replace(OTHER, health=HealthCheck()),))
     with pangolin() as (server, client):
-        resource = client.create(wanted())
+        resource = client.create_resource(wanted())
         for _ in range(2):
             with fails(FailureClass.INVALID, 2):
                 bring(client, resource, checked)
@@ -146,29 +146,29 @@ def test_an_old_target_stays_if_the_new_one_never_is_healthy() -> None:
 
 def test_a_resource_that_is_deleted_while_pic_waits_for_health_is_gone() -> None:
     with pangolin() as (server, client):
-        resource = client.create(wanted())
-        live = client.reader.live(resource)
+        resource = client.create_resource(wanted())
+        live = client.reader.fetch_live(resource)
         assert live
         server.inject(Fault("answer", status=404, path=f"GET|/resource/{resource}$", body={}))
-        client.update(live, wanted(targets=(replace(OTHER, health=HealthCheck()),)))
+        client.update_resource(live, wanted(targets=(replace(OTHER, health=HealthCheck()),)))
         assert list(server.store.targets) == [2]
 
 
 def test_a_deleted_host_is_not_public_and_a_second_delete_has_nothing_to_do() -> None:
     with pangolin() as (server, client):
-        resource = client.create(wanted())
-        client.delete(resource)
-        client.delete(resource)
+        resource = client.create_resource(wanted())
+        client.delete_resource(resource)
+        client.delete_resource(resource)
         assert (server.reach(HOST), rows(server)) == ("nothing", [])
-        assert client.reader.live(resource) is None
+        assert client.reader.fetch_live(resource) is None
 
 
 def test_a_route_that_does_not_exist_is_not_taken_for_a_deleted_resource() -> None:
     with pangolin() as (server, client):
-        resource = client.create(wanted())
+        resource = client.create_resource(wanted())
         server.inject(Fault("answer", status=404, method="DELETE", body="<html>"))
         with fails(FailureClass.INVALID):
-            client.delete(resource)
+            client.delete_resource(resource)
 
 
 def test_the_host_of_someone_else_is_refused() -> None:
@@ -176,7 +176,7 @@ def test_the_host_of_someone_else_is_refused() -> None:
         call = Caller(server)
         call.target(call.create())
         with fails(FailureClass.INVALID, "app"):
-            client.create(wanted())
+            client.create_resource(wanted())
         assert len(server.store.resources) == 1
 
 
@@ -185,7 +185,7 @@ def test_the_host_of_another_organisation_is_refused() -> None:
         server.store.org("other")
         server.store.resource("other", name="x", fullDomain=HOST)
         with fails(FailureClass.INVALID):
-            client.create(wanted())
+            client.create_resource(wanted())
 
 
 @on_each_profile
@@ -195,9 +195,9 @@ def test_a_create_of_ours_that_was_killed_is_taken_over(version: Version) -> Non
         server.watch = witness = Witness(closed={HOST: "/"})
         client.sleep = lambda _: None
         with fails(FailureClass.TEMPORARY, server.url):
-            client.create(wanted())
+            client.create_resource(wanted())
         server.restart()
-        client_of(server).create(wanted())
+        client_of(server).create_resource(wanted())
         assert rows(server) == [(wanted().nice_id, True, 1)]
         assert witness.violations == []
 
@@ -206,7 +206,7 @@ def test_a_create_of_ours_that_was_killed_is_taken_over(version: Version) -> Non
 def test_a_create_whose_answer_is_lost_is_not_sent_again(version: Version) -> None:
     with pangolin(version) as (server, client):
         server.inject(Fault("drop", effect=True, method="PUT", path="resource$"))
-        client.create(wanted())
+        client.create_resource(wanted())
         assert rows(server) == [(wanted().nice_id, True, 1)]
 
 
@@ -215,7 +215,7 @@ def test_a_create_that_had_no_effect_is_sent_again_after_a_look() -> None:
         slept: list[float] = []
         client.sleep = slept.append
         server.inject(Fault("answer", method="PUT", status=429, headers={"Retry-After": "7"}))
-        client.create(wanted())
+        client.create_resource(wanted())
         assert [str(entry).partition("?")[0] for entry in server.log][:4] == [
             "GET /org/home/resources",
             "PUT /org/home/resource",
@@ -229,7 +229,7 @@ def test_a_create_that_never_succeeds_ends() -> None:
     with pangolin() as (server, client):
         server.inject(Fault("answer", method="PUT", status=503, times=9))
         with fails(FailureClass.TEMPORARY, 503):
-            client.create(wanted())
+            client.create_resource(wanted())
         assert len(server.writes) == 3
 
 
@@ -238,18 +238,18 @@ def test_a_host_that_another_client_takes_meanwhile_is_looked_up(version: Versio
     with pangolin(version) as (server, client):
         client.catalogue.may_have(HOST)
         other = client_of(server)
-        resource = other.create(wanted())
-        assert client.create(wanted()) == resource
+        resource = other.create_resource(wanted())
+        assert client.create_resource(wanted()) == resource
         assert len(server.store.resources) == 1
 
 
 @on_each_profile
 def test_a_second_create_of_one_client_looks_again(version: Version) -> None:
     with pangolin(version) as (_, client):
-        resource = client.create(wanted())
-        assert client.create(wanted()) == resource
-        client.delete(resource)
-        assert client.create(wanted()) == resource + 1
+        resource = client.create_resource(wanted())
+        assert client.create_resource(wanted()) == resource
+        client.delete_resource(resource)
+        assert client.create_resource(wanted()) == resource + 1
 
 
 def test_of_two_resources_of_ours_one_stays() -> None:
@@ -257,20 +257,20 @@ def test_of_two_resources_of_ours_one_stays() -> None:
         unfinished = Caller(server).create(name=HOST)
         resource = Caller(server).create(name=HOST)
         Caller(server)("POST", f"/resource/{resource}", {"niceId": wanted().nice_id})
-        assert client.create(wanted()) == resource
+        assert client.create_resource(wanted()) == resource
         assert unfinished not in server.store.resources
 
 
 def test_a_target_whose_answer_is_lost_exists_once() -> None:
     with pangolin() as (server, client):
         server.inject(Fault("drop", effect=True, method="PUT", path="target"))
-        client.create(wanted(targets=BOTH))
+        client.create_resource(wanted(targets=BOTH))
         assert rows(server) == [(wanted().nice_id, True, 2)]
 
 
 def test_an_update_of_a_server_that_stays_busy_ends() -> None:
     with pangolin() as (server, client):
-        resource = client.create(wanted())
+        resource = client.create_resource(wanted())
         server.inject(Fault("answer", method="POST", status=503, times=99))
         with fails(FailureClass.TEMPORARY, 503):
             bring(client, resource, wanted(block=True))
@@ -278,15 +278,15 @@ def test_an_update_of_a_server_that_stays_busy_ends() -> None:
 
 def test_a_resource_that_is_deleted_during_an_update_is_gone() -> None:
     with pangolin() as (server, client):
-        resource = client.create(wanted())
-        live = client.reader.live(resource)
+        resource = client.create_resource(wanted())
+        live = client.reader.fetch_live(resource)
         assert live
         server.store.delete_resource(resource)
         with pytest.raises(GoneError):
-            client.update(live, wanted(block=True))
+            client.update_resource(live, wanted(block=True))
         server.inject(Fault("answer", method="POST", status=503, times=3))
         with raising(GoneError):
-            client.update(live, wanted(block=True))
+            client.update_resource(live, wanted(block=True))
 
 
 def test_a_resource_that_is_deleted_before_it_is_taken_over_is_reported() -> None:
@@ -294,16 +294,16 @@ def test_a_resource_that_is_deleted_before_it_is_taken_over_is_reported() -> Non
         Caller(server).create(name=HOST)
         server.inject(Fault("answer", status=404, path="/resource/1$", body={"message": "gone"}))
         with fails(FailureClass.TEMPORARY):
-            client.create(wanted())
+            client.create_resource(wanted())
 
 
 def test_a_target_that_someone_else_deletes_first_is_no_failure() -> None:
     with pangolin() as (server, client):
-        resource = client.create(wanted())
-        live = client.reader.live(resource)
+        resource = client.create_resource(wanted())
+        live = client.reader.fetch_live(resource)
         assert live
         server.ask("DELETE", "/target/1")
-        client.update(live, wanted(targets=(OTHER,)))
+        client.update_resource(live, wanted(targets=(OTHER,)))
         assert list(server.store.targets) == [2]
 
 
@@ -311,7 +311,7 @@ def test_a_base_domain_that_makes_another_host_leaves_nothing() -> None:
     with pangolin() as (server, client):
         server.store.domains["domain1"]["baseDomain"] = "example.org"
         with fails(FailureClass.INVALID, "app.example.org"):
-            client.create(wanted())
+            client.create_resource(wanted())
         assert server.store.resources == {}
 
 
@@ -319,19 +319,19 @@ def test_a_create_with_an_answer_of_another_form_is_reported() -> None:
     with pangolin() as (server, client):
         server.inject(Fault("answer", status=201, method="PUT", body={"data": {}}))
         with fails(FailureClass.INVALID, "resourceId"):
-            client.create(wanted())
+            client.create_resource(wanted())
 
 
 def test_what_pangolin_would_serve_wrongly_is_refused_before_sending() -> None:
     bad = (Backend("2001:db8::1", 80, "http", "/x`", "prefix", site=1),)
     with pangolin() as (server, client):
         with fails(FailureClass.INVALID, "/x`", "2001:db8::1"):
-            client.create(wanted(targets=bad))
-        resource = client.create(wanted())
-        live = client.reader.live(resource)
+            client.create_resource(wanted(targets=bad))
+        resource = client.create_resource(wanted())
+        live = client.reader.fetch_live(resource)
         assert live
         with fails(FailureClass.INVALID, "/x`"):
-            client.update(live, wanted(targets=bad))
+            client.update_resource(live, wanted(targets=bad))
         assert len(server.store.targets) == 1
 
 
@@ -339,14 +339,14 @@ def test_a_missing_action_names_itself_and_where_to_tick_it() -> None:
     with pangolin() as (server, client):
         server.forbid("createTarget")
         with fails(FailureClass.AUTH, "Create Target", "Organization > API Keys"):
-            client.create(wanted(sso=False))
+            client.create_resource(wanted(sso=False))
         assert server.reach(HOST) == "nothing"
 
 
 @on_each_profile
 def test_a_resource_that_was_edited_in_the_dashboard_is_repaired(version: Version) -> None:
     with pangolin(version) as (server, client):
-        resource = client.create(wanted())
+        resource = client.create_resource(wanted())
         edited = {"sso": False, "name": "mine", "subdomain": "x", "domainId": server.domain_id}
         server.ask("POST", f"/resource/{resource}", {**edited, "postAuthPath": "/start"})
         bring(client, resource, wanted())
@@ -360,7 +360,7 @@ def test_a_conflict_of_the_marker_is_reported() -> None:
         other = Caller(server).create("other")
         Caller(server)("POST", f"/resource/{other}", {"niceId": wanted().nice_id})
         with pytest.raises(UnfinishedError, match="already exists") as caught:
-            client.create(wanted())
+            client.create_resource(wanted())
         assert isinstance(caught.value.__cause__, ConflictError)
 
 
@@ -368,14 +368,14 @@ def test_a_create_whose_resource_is_deleted_meanwhile_leaves_none() -> None:
     with pangolin() as (server, client):
         server.inject(Fault("answer", method="POST", status=404, body={"message": "not found"}))
         with pytest.raises(GoneError, match="not found"):
-            client.create(wanted())
+            client.create_resource(wanted())
 
 
 def test_a_site_that_never_reports_does_not_keep_the_old_target() -> None:
     with Pangolin() as server:
         client = client_of(server)
         sites = (server.site_id, server.store.site("home", "Away", online=False))
-        resource = client.create(wanted())
+        resource = client.create_resource(wanted())
 
         def report(_: float) -> None:
             for row in server.store.targets.values():
@@ -397,18 +397,22 @@ def test_each_check_is_read_as_it_was_asked_for(method: str) -> None:
         HealthCheck(interval=5),
     )
     with pangolin() as (_, client):
-        resource = client.create(
+        resource = client.create_resource(
             wanted(targets=(replace(TARGET, method=method, health=HealthCheck()),))
         )
         for check in checks:
             bring(client, resource, wanted(targets=(replace(TARGET, method=method, health=check),)))
 
-            assert health_of(client.reader.live(resource).targets[0].fields) == check
+            assert (
+                decode_health_check(client.reader.fetch_live(resource).targets[0].fields) == check
+            )
 
 
 def test_the_healthy_status_stays_until_it_is_removed() -> None:
     with pangolin() as (server, client):
-        resource = client.create(wanted(targets=(replace(TARGET, health=HealthCheck(status=401)),)))
+        resource = client.create_resource(
+            wanted(targets=(replace(TARGET, health=HealthCheck(status=401)),))
+        )
         statuses = [it["hcStatus"] for it in server.store.targets_of(resource)]
         for check in (HealthCheck(path="/up"), HealthCheck(status=0)):
             bring(client, resource, wanted(targets=(replace(TARGET, health=check),)))
@@ -423,9 +427,9 @@ def test_headers_are_removed_and_those_of_responses_need_a_pangolin_that_has_the
     version: Version,
 ) -> None:
     with pangolin(version) as (server, client):
-        resource = client.create(wanted(headers=("X-Gone: ",), response_headers=()))
+        resource = client.create_resource(wanted(headers=("X-Gone: ",), response_headers=()))
         want = wanted(headers=("X-Gone: ",), response_headers=("X-Frame-Options: DENY",))
-        assert client.reader.resource(resource).fields["headers"] == [
+        assert client.reader.fetch_bare_resource(resource).fields["headers"] == [
             {"name": "X-Gone", "value": ""}
         ]
         assert client.reader.dialect.response_headers == (version >= V1_24)
@@ -452,12 +456,15 @@ def test_a_resource_made_by_hand_keeps_all_that_is_not_asked_for(version: Versio
         call("POST", f"/resource/{resource}", {**theirs, "sso": False})
         call("POST", f"/resource/{resource}/password", {"password": "theirs"})
         call.target(resource, ip=OTHER.ip)
-        locks, server.watch = client.reader.locks(resource, HOST), witness
+        locks, server.watch = client.reader.fetch_credential_ids(resource, HOST), witness
 
         bring(client, resource, wanted(sso=False))
 
         ours = {**theirs, "name": HOST, "niceId": wanted().nice_id}
-        fields = client.reader.resource(resource).fields
+        fields = client.reader.fetch_bare_resource(resource).fields
         assert {name: fields[name] for name in ours} == ours
-        assert (client.reader.locks(resource, HOST), witness.violations) == (locks, [])
+        assert (client.reader.fetch_credential_ids(resource, HOST), witness.violations) == (
+            locks,
+            [],
+        )
         assert [it["ip"] for it in server.store.targets_of(resource)] == [TARGET.ip]

@@ -13,9 +13,9 @@ from pic.targets.pangolin_api.client.connection import (
     ApiResponse,
     Connection,
     PangolinTimeouts,
-    api_key,
-    normalise,
+    normalise_url,
     open_connection,
+    read_api_key,
 )
 from tests.support.pangolin_client import IMPATIENT, QUICK, fails
 from tests.support.waiting import until
@@ -30,22 +30,22 @@ def connection(server: Pangolin, timeouts: PangolinTimeouts = QUICK, ca: str = "
 @pytest.mark.parametrize("key", ["", " \n"])
 def test_a_missing_key_says_where_to_create_one(key: str) -> None:
     with fails(FailureClass.AUTH, KEY, "Organization > API Keys"):
-        api_key({KEY: key})
+        read_api_key({KEY: key})
 
 
 @pytest.mark.parametrize("key", ["nodot", ".x", "x.", "a.b c", "a.b\x00", "ä.b"])
 def test_a_malformed_key_is_refused_before_it_looks_like_a_fault_of_the_server(key: str) -> None:
     with fails(FailureClass.AUTH, "<id>.<secret>") as _:
-        api_key({KEY: key})
+        read_api_key({KEY: key})
 
 
 def test_a_key_from_a_file_may_end_with_a_line_break() -> None:
-    assert api_key({KEY: "id.secret\n"}) == "id.secret"
+    assert read_api_key({KEY: "id.secret\n"}) == "id.secret"
 
 
 @pytest.mark.parametrize("end", ["", "/", "/v1", "/v1/"])
 def test_the_version_of_a_copied_url_is_removed(end: str) -> None:
-    assert normalise(f"https://api.example.com{end}") == "https://api.example.com"
+    assert normalise_url(f"https://api.example.com{end}") == "https://api.example.com"
 
 
 def test_no_text_of_a_connection_has_the_key() -> None:

@@ -17,17 +17,17 @@ TRIES = QUICK.retries + 1
 def test_a_dead_pangolin_is_not_tried_for_each_host(fault: Fault) -> None:
     with Pangolin() as server, ThreadPoolExecutor(32) as pool:
         client = client_of(server)
-        client.create(wanted())
+        client.create_resource(wanted())
         server.log.clear()
         server.inject(fault)
         pauses: list[float] = []
         client.sleep = pauses.append
 
-        deletes = [pool.submit(client.delete, number) for number in range(100)]
+        deletes = [pool.submit(client.delete_resource, number) for number in range(100)]
 
         assert all(delete.exception() for delete in deletes)
         with fails(FailureClass.TEMPORARY, server.url):
-            client.create(wanted("other.example.com"))
+            client.create_resource(wanted("other.example.com"))
         assert FAILURES * TRIES <= len(server.log) < (FAILURES + IN_FLIGHT) * TRIES
         assert pauses == []
 

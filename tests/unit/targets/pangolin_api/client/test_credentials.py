@@ -41,7 +41,7 @@ def locked(*names: str, renewed: str = "", gone: str = "", **fields: object) -> 
 
 def bring(server: Pangolin, client: Client, resource: int, want: Wanted) -> list[object]:
     """Update, and return each write and each pause in their order."""
-    live = client.reader.live(resource, want)
+    live = client.reader.fetch_live(resource, want)
     assert live
     server.log.clear()
     events: list[object] = []
@@ -57,12 +57,12 @@ def bring(server: Pangolin, client: Client, resource: int, want: Wanted) -> list
         events.extend(seconds)
 
     client.sleep = note
-    client.update(live, want)
+    client.update_resource(live, want)
     note()
     return events
 
 
-BLOCKS = {BLOCK: True, "name": naming.changing(HOST)}
+BLOCKS = {BLOCK: True, "name": naming.format_temporary_block_name(HOST)}
 REOPENS = {BLOCK: False, "name": HOST}
 
 
@@ -70,10 +70,10 @@ REOPENS = {BLOCK: False, "name": HOST}
 @pytest.mark.parametrize("name", CREDENTIALS)
 def test_a_new_host_has_its_lock_before_its_target_and_is_written_once(version, name):
     with pangolin(version) as (server, client):
-        resource = client.create(locked(name))
+        resource = client.create_resource(locked(name))
 
         assert server.writes[-1].endswith("/target")
-        assert client.reader.locks(resource, HOST).keys() == {name}
+        assert client.reader.fetch_credential_ids(resource, HOST).keys() == {name}
         assert bring(server, client, resource, locked(name)) == []
 
 
@@ -83,13 +83,13 @@ def test_a_new_host_has_its_lock_before_its_target_and_is_written_once(version, 
 )
 def test_the_only_lock_is_replaced_behind_a_block_that_has_arrived(version, name, word):
     with pangolin(version) as (server, client):
-        resource = client.create(locked(name))
-        old = client.reader.locks(resource, HOST)
+        resource = client.create_resource(locked(name))
+        old = client.reader.fetch_credential_ids(resource, HOST)
 
         events = bring(server, client, resource, locked(name, renewed=name))
 
         assert events == [BLOCKS, lag.ACCESS, word, REOPENS]
-        assert client.reader.locks(resource, HOST)[name] != old[name]
+        assert client.reader.fetch_credential_ids(resource, HOST)[name] != old[name]
 
 
 @pytest.mark.parametrize(
@@ -139,12 +139,12 @@ def test_the_only_lock_is_replaced_behind_a_block_that_has_arrived(version, name
 )
 def test_a_change_of_locks_takes_these_requests(before, after, events):
     with pangolin() as (server, client):
-        assert bring(server, client, client.create(before), after) == events
+        assert bring(server, client, client.create_resource(before), after) == events
 
 
 def test_a_basic_login_makes_browsers_ask():
     with pangolin() as (server, client):
-        client.create(locked("basic_auth"))
+        client.create_resource(locked("basic_auth"))
 
         (body,) = (json.loads(it.body) for it in server.log if it.path.endswith("/header-auth"))
         assert body == {"user": "visitor", "password": VALUE, "extendedCompatibility": True}
@@ -152,7 +152,7 @@ def test_a_basic_login_makes_browsers_ask():
 
 def test_a_lock_that_was_removed_by_hand_comes_back():
     with pangolin() as (server, client):
-        resource = client.create(locked("password"))
+        resource = client.create_resource(locked("password"))
         Caller(server)("POST", f"/resource/{resource}/password", {"password": None})
 
         assert bring(server, client, resource, locked("password")) == ["password"]
@@ -166,7 +166,7 @@ def test_without_the_value_nothing_is_sent():
         locked("password", renewed="password", targets=(OTHER,)), read_credential=missing
     )
     with pangolin() as (server, client):
-        resource = client.create(locked("password"))
+        resource = client.create_resource(locked("password"))
         with fails(FailureClass.INVALID, "the Secret is gone"):
             bring(server, client, resource, after)
 
@@ -181,7 +181,7 @@ def test_an_answer_that_quotes_the_value_is_not_repeated(status, body):
     with pangolin() as (server, client):
         server.inject(Fault("answer", path="/password", status=status, body=body))
         with pytest.raises(PangolinError) as caught:
-            client.create(locked("password"))
+            client.create_resource(locked("password"))
 
         assert VALUE not in "".join(traceback.format_exception(caught.value))
 
@@ -192,7 +192,7 @@ def test_an_answer_that_quotes_the_value_is_not_repeated(status, body):
 )
 def test_a_key_without_the_action_is_told_which_and_what_became_of_the_host(before, reach):
     with pangolin() as (server, client):
-        resource = client.create(before)
+        resource = client.create_resource(before)
         server.forbid("setResourceHeaderAuth")
         with fails(FailureClass.AUTH, "Set Header Authentication"):
             bring(server, client, resource, locked("basic_auth"))
@@ -210,7 +210,7 @@ def test_a_key_without_the_action_is_told_which_and_what_became_of_the_host(befo
 )
 def test_a_lock_that_is_accepted_but_not_in_force_closes_the_host(before, after):
     with pangolin() as (server, client):
-        resource = client.create(before)
+        resource = client.create_resource(before)
         server.ignore("setResourcePassword")
         with fails(FailureClass.INVALID):
             bring(server, client, resource, after)
@@ -220,7 +220,7 @@ def test_a_lock_that_is_accepted_but_not_in_force_closes_the_host(before, after)
 
 def test_the_block_of_a_killed_run_is_lifted_even_if_no_lock_changes_any_more():
     with pangolin() as (server, client):
-        resource = client.create(locked("password"))
+        resource = client.create_resource(locked("password"))
         Caller(server)("POST", f"/resource/{resource}", BLOCKS)
 
         assert bring(server, client, resource, locked("password")) == [lag.ACCESS, REOPENS]
@@ -230,7 +230,7 @@ def test_a_shared_policy_gets_no_lock():
     live = Live(ResourceId(1), HOST, {"resourcePolicyId": 7})
     with pangolin() as (server, client):
         with fails(FailureClass.INVALID, 7, "PIN"):
-            client.update(live, locked("pincode"))
+            client.update_resource(live, locked("pincode"))
 
         assert server.writes == []
 
@@ -246,7 +246,7 @@ class Table:
         renewed = frozenset(
             it for it in want.credentials if want.credentials[it] != self.versions.get(it)
         )
-        return steps.plan(live, replace(want, renewed=renewed), self.bench.dialect).all
+        return steps.plan_update(live, replace(want, renewed=renewed), self.bench.dialect).all
 
     def moments(self, want: Wanted, most: int | None = None) -> Iterator[set[tuple[str, str]]]:
         for step in self.plan(want)[:most]:
@@ -267,11 +267,11 @@ class Table:
 
     def passages(self) -> set[tuple[str, str]]:
         live = self.bench.live()
-        ways = {*self.versions.values(), *["member"] * live.flag(SSO)}
-        ways |= live.emails if live.flag(WHITELIST) else set()
-        if not ways and not live.flag(WHITELIST):
+        ways = {*self.versions.values(), *["member"] * live.get_flag(SSO)}
+        ways |= live.emails if live.get_flag(WHITELIST) else set()
+        if not ways and not live.get_flag(WHITELIST):
             ways = {"anyone", "member", A, "old", "new", "pin"}
-        backends = [] if live.flag(BLOCK) else [it.fields["ip"] for it in live.targets]
+        backends = [] if live.get_flag(BLOCK) else [it.fields["ip"] for it in live.targets]
         return set(product(ways, backends))
 
 
@@ -309,7 +309,7 @@ def test_no_change_of_logins_lets_anyone_else_pass_even_if_pic_is_killed(target,
 def test_an_organisation_over_its_limit_is_told_that_the_host_has_no_protection(want, fate):
     body = {"message": "Organization has exceeded its usage limits."}
     with pangolin() as (server, client):
-        resource = client.create(wanted(sso=False))
+        resource = client.create_resource(wanted(sso=False))
         for method in ("PUT", "POST"):
             server.inject(Fault("answer", method=method, status=402, body=body, times=99))
 
@@ -317,19 +317,19 @@ def test_an_organisation_over_its_limit_is_told_that_the_host_has_no_protection(
             bring(server, client, resource, want)
 
         assert server.reach(HOST) == "open"
-        client.delete(resource)
+        client.delete_resource(resource)
         assert server.reach(HOST) == "nothing"
 
 
 @pytest.mark.parametrize("status", [403, 400])
 def test_only_a_rotation_that_is_forbidden_lifts_its_block_again(status):
     with pangolin() as (server, client):
-        resource = client.create(locked("password"))
-        before = server.reach(HOST), client.reader.locks(resource, HOST)
+        resource = client.create_resource(locked("password"))
+        before = server.reach(HOST), client.reader.fetch_credential_ids(resource, HOST)
         server.inject(Fault("answer", path="/password", status=status, body={"message": "no"}))
 
         with raising(PangolinError):
             bring(server, client, resource, locked("password", renewed="password"))
 
         assert server.reach(HOST) == (before[0] if status == 403 else "blocked")
-        assert client.reader.locks(resource, HOST) == before[1]
+        assert client.reader.fetch_credential_ids(resource, HOST) == before[1]

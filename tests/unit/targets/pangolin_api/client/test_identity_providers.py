@@ -8,7 +8,7 @@ import pytest
 from dev.pangolin_api import Fault, Pangolin
 from dev.pangolin_api.store import ACTIONS
 from pic.core.errors import PangolinError
-from pic.targets.pangolin_api.client.identity_providers import Providers, read
+from pic.targets.pangolin_api.client.identity_providers import Providers, fetch_providers
 from pic.targets.pangolin_api.client.openapi import Dialect
 from pic.targets.pangolin_api.client.reading import Reader
 from tests.support.pangolin_client import client_of
@@ -41,7 +41,7 @@ def test_in_the_free_edition_every_provider_serves(
 ) -> None:
     server = Pangolin()
     with reading(server, dialect) as reader:
-        assert read(reader) == Providers(ALL, ("Google", "Shared", "Theirs"))
+        assert fetch_providers(reader) == Providers(ALL, ("Google", "Shared", "Theirs"))
     assert asked(server) == paths
 
 
@@ -49,7 +49,7 @@ def test_a_key_of_the_organisation_gets_only_its_providers() -> None:
     server = Pangolin(licensed=True)
     server.allow(server.key, "home", (*ACTIONS, "listIdps"))
     with reading(server) as reader:
-        assert read(reader) == Providers({"Google": "1"}, ("Google",))
+        assert fetch_providers(reader) == Providers({"Google": "1"}, ("Google",))
     assert asked(server) == [OF_ORG, ORGS]
 
 
@@ -58,14 +58,14 @@ def test_a_root_key_prefers_those_of_the_organisation(more: tuple[str, ...]) -> 
     server = Pangolin(licensed=True)
     server.allow(server.key, None, (*ACTIONS, "listIdps", *more))
     with reading(server) as reader:
-        assert read(reader) == Providers({**ALL, "Google": "1"}, ("Google",))
+        assert fetch_providers(reader) == Providers({**ALL, "Google": "1"}, ("Google",))
 
 
 @pytest.mark.parametrize("lacking", ["action", "licence"])
 def test_without_the_list_of_the_organisation_a_unique_name_still_works(lacking: str) -> None:
     server = Pangolin(enterprise=True, licensed=lacking != "licence")
     with reading(server) as reader:
-        assert read(reader) == Providers(ALL, None)
+        assert fetch_providers(reader) == Providers(ALL, None)
     assert asked(server) == [OF_ORG, OF_SERVER]
 
 
@@ -74,5 +74,5 @@ def test_a_list_that_fails_is_not_replaced_by_that_of_the_server() -> None:
     with reading(server) as reader:
         server.inject(Fault("answer", status=500, body={"message": "Broken"}, times=9))
         with pytest.raises(PangolinError):
-            read(reader)
+            fetch_providers(reader)
     assert set(asked(server)) == {OF_ORG}

@@ -50,13 +50,13 @@ def played(first: Wanted, *runs: Wanted, remembers: bool = True) -> Timeline:
     time = Timeline()
     with Pangolin() as server:
         client = client_of(server)
-        number, state = client.create(first), dict[str, Any]()
+        number, state = client.create_resource(first), dict[str, Any]()
         server.watch, client.sleep = time.watch, time.sleep
         for before, after in zip((first, *runs), runs, strict=False):
-            live = client.reader.live(number, after)
+            live = client.reader.fetch_live(number, after)
             assert live is not None
-            earlier = lag.left(state, before, after, time.now) if remembers else Lag()
-            state = lag.outputs(client.update(live, after, earlier), time.now)
+            earlier = lag.compute_remaining(state, before, after, time.now) if remembers else Lag()
+            state = lag.build_outputs(client.update_resource(live, after, earlier), time.now)
     return time
 
 
@@ -86,10 +86,10 @@ def test_a_change_of_one_of_them_does_not_pause(after: Wanted) -> None:
 def test_what_a_killed_run_may_have_sent_is_waited_for() -> None:
     with_bob = wanted(users=frozenset({"bob"}))
 
-    assert lag.left({}, with_bob, LOGIN_B, 0) == Lag(lag.MEMBERS, lag.ROUTES)
+    assert lag.compute_remaining({}, with_bob, LOGIN_B, 0) == Lag(lag.MEMBERS, lag.ROUTES)
 
 
 def test_the_clock_of_another_machine_prolongs_no_pause() -> None:
-    state = lag.outputs(Lag(1, 1), now=10**6)
+    state = lag.build_outputs(Lag(1, 1), now=10**6)
 
-    assert lag.left(state, LOGIN_A, LOGIN_A, 0) == Lag(lag.MEMBERS, lag.ROUTES)
+    assert lag.compute_remaining(state, LOGIN_A, LOGIN_A, 0) == Lag(lag.MEMBERS, lag.ROUTES)

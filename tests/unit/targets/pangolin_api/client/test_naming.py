@@ -6,7 +6,12 @@ import pytest
 
 from pic.model.published import PublicBackend, PublicResource
 from pic.model.resource_id import ResourceId
-from pic.targets.pangolin_api.client.naming import is_ours, is_unfinished, nice_id, prefix
+from pic.targets.pangolin_api.client.naming import (
+    format_nice_id,
+    format_prefix,
+    is_ours,
+    is_unfinished,
+)
 
 HOST = "a.example.com"
 
@@ -25,20 +30,24 @@ def listed(nice: str, name: str = HOST, targets: tuple[PublicBackend, ...] = ())
     ],
 )
 def test_the_prefix_is_legal_in_pangolin(stack: str, stack_id: str, start: str) -> None:
-    assert prefix(stack, stack_id) == start
-    assert re.fullmatch(r"[a-zA-Z0-9-]{1,255}", nice_id(stack, stack_id, HOST))
+    assert format_prefix(stack, stack_id) == start
+    assert re.fullmatch(r"[a-zA-Z0-9-]{1,255}", format_nice_id(stack, stack_id, HOST))
 
 
 def test_hosts_and_stacks_have_names_of_their_own() -> None:
-    names = [nice_id("a", "1", HOST), nice_id("a", "2", HOST), nice_id("a", "1", "b.example.com")]
+    names = [
+        format_nice_id("a", "1", HOST),
+        format_nice_id("a", "2", HOST),
+        format_nice_id("a", "1", "b.example.com"),
+    ]
     assert len(set(names)) == 3
-    assert nice_id("a", "1", HOST.upper()) == names[0]
+    assert format_nice_id("a", "1", HOST.upper()) == names[0]
 
 
 def test_a_marked_resource_is_ours() -> None:
-    nice = nice_id("a", "1", HOST)
+    nice = format_nice_id("a", "1", HOST)
     assert is_ours(listed(nice, name="renamed"), nice)
-    assert not is_ours(listed(nice_id("a", "2", HOST)), nice)
+    assert not is_ours(listed(format_nice_id("a", "2", HOST)), nice)
 
 
 def test_only_an_unmarked_resource_with_our_name_and_no_target_is_unfinished() -> None:

@@ -26,7 +26,7 @@ def test_the_newest_word_and_the_fields_are_read(
     word: str,
     has_mode: bool,  # noqa: FBT001 - a parameter of the test
 ) -> None:
-    dialect = openapi.read(document(version), URL)
+    dialect = openapi.parse_dialect(document(version), URL)
     assert (dialect.resource_segment, "mode" in dialect.create) == (word, has_mode)
     assert {"sso", "niceId"} < dialect.update
     assert {"ip", "hcEnabled"} < dialect.backend
@@ -35,15 +35,15 @@ def test_the_newest_word_and_the_fields_are_read(
 @pytest.mark.parametrize("other", [None, [], {}, {"paths": []}, {"paths": {"/pets": {}}}])
 def test_another_server_is_no_pangolin(other: object) -> None:
     with fails(FailureClass.INVALID, URL):
-        openapi.read(other, URL)
+        openapi.parse_dialect(other, URL)
 
 
 def test_a_document_of_another_form_has_no_fields() -> None:
     parameters = [None, {"name": "pageSize"}]
     path = "/org/{orgId}/resources"
     paths: dict[str, object] = {path: {"get": {"parameters": parameters}}}
-    dialect = openapi.read({"paths": paths}, URL)
+    dialect = openapi.parse_dialect({"paths": paths}, URL)
     assert dialect == openapi.Dialect("resource", frozenset(), frozenset(), frozenset())
     paths[path] = {"get": {"parameters": "none"}}
     with fails(FailureClass.INVALID, "1.17"):
-        openapi.read({"paths": paths}, URL)
+        openapi.parse_dialect({"paths": paths}, URL)

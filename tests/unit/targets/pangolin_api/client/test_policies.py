@@ -27,8 +27,10 @@ LIST_ACTIONS = (
 
 def read(client, parts=policies.EVERYTHING):
     reader = client.reader
-    (row,) = reader.resources()
-    return policies.read(reader, row, Members(reader.roles(), reader.users()), parts)
+    (row,) = reader.fetch_resources()
+    return policies.fetch_policy(
+        reader, row, Members(reader.fetch_roles(), reader.fetch_users()), parts
+    )
 
 
 def everything(server, client):
@@ -40,7 +42,7 @@ def everything(server, client):
         rules=(PangolinRule(1, "DROP", "PATH", "/admin/*"),),
         block=True,
     )
-    resource = client.create(want)
+    resource = client.create_resource(want)
     Caller(server)("POST", f"/resource/{resource}/pincode", {"pincode": "123456"})
     Caller(server)("POST", f"/resource/{resource}/access-token", {})
     rules = (AccessRule("deny", "path", "/admin/*"),)
@@ -53,22 +55,28 @@ def comparable(live):
 
 
 def audited(server, client, asked=ALL_LISTS):
-    """Check that `whole` finds what the single reads do, and return its requests."""
+    """Check that `fetch_resource_and_policy` finds what the single reads do, and return its requests."""
     plain, reader = client.reader, client_of(server).reader
-    rows = (*reader.resources(), *private.resources(reader))
+    rows = (*reader.fetch_resources(), *private.fetch_resources(reader))
     server.log.clear()
     before = reader.connection.sent
     with ThreadPoolExecutor(4) as pool:
-        found = list(pool.map(lambda row: policies.whole(reader, row, None, asked), rows))
+        found = list(
+            pool.map(lambda row: policies.fetch_resource_and_policy(reader, row, None, asked), rows)
+        )
     sent = [it.path for it in server.log]
 
     assert len(sent) == len(set(sent)) == reader.connection.sent - before
     for row, (live, policy) in zip(rows, found, strict=True):
-        single = private.live(plain, row.id, asked) if row.private else plain.live(row.id, asked)
+        single = (
+            private.fetch_live(plain, row.id, asked)
+            if row.private
+            else plain.fetch_live(row.id, asked)
+        )
         if row.private:  # only a write needs these
             del single.fields["niceId"], single.fields["subdomain"]
         assert comparable(live) == comparable(single)
-        assert policy == policies.read(plain, row, None, policies.EVERYTHING)
+        assert policy == policies.fetch_policy(plain, row, None, policies.EVERYTHING)
     return sent
 
 
@@ -84,12 +92,13 @@ def test_each_way_in_is_read(version):
 def test_the_links_of_other_hosts_do_not_count(others):
     with serve() if others == 1 else Pangolin() as server:
         client = client_of(server)
-        ids = [client.create(wanted(f"{word}.example.com")) for word in "ab"]
+        ids = [client.create_resource(wanted(f"{word}.example.com")) for word in "ab"]
         for resource in [ids[0]] * others + [ids[1]] * 2:
             server.ask("POST", f"/resource/{resource}/access-token", {})
 
         found = [
-            policies.read(client.reader, it, None, [Part.LINKS]) for it in client.reader.resources()
+            policies.fetch_policy(client.reader, it, None, [Part.LINKS])
+            for it in client.reader.fetch_resources()
         ]
 
         assert [it.links for it in found] == [others, 2]
@@ -97,7 +106,7 @@ def test_the_links_of_other_hosts_do_not_count(others):
 
 def test_lists_that_are_switched_off_are_not_asked_for():
     with pangolin() as (server, client):
-        client.create(wanted(sso=False))
+        client.create_resource(wanted(sso=False))
         server.forbid("listResourceRoles", "listResourceRules", "getResourceWhitelist")
 
         assert read(client) == AccessPolicy(remembered=frozenset(("roles", "users")))
@@ -117,8 +126,8 @@ def test_a_list_that_the_key_may_not_read_is_unread(action, part):
 
         found = read(client)
 
-        assert found.taking(whole, [Part(part)]) == whole
-        assert action in found.unread(part)
+        assert found.with_parts_from(whole, [Part(part)]) == whole
+        assert action in found.get_unread_reason(part)
 
 
 @pytest.mark.parametrize(
@@ -136,7 +145,7 @@ def test_the_policy_stands_in_for_a_list_that_the_key_may_not_read(action, part)
         assert read(client) == whole
 
         server.forbid(action, "getResourcePolicy")
-        assert action in read(client).unread(part)
+        assert action in read(client).get_unread_reason(part)
 
 
 def test_a_key_that_only_lists_knows_login_and_locks():
@@ -159,11 +168,14 @@ def test_a_key_that_only_lists_knows_login_and_locks():
 
 def test_a_port_costs_no_request():
     with pangolin() as (server, client):
-        client.create(replace(wanted(sso=False), host="tcp:15432"))
-        (row,) = client.reader.resources()
+        client.create_resource(replace(wanted(sso=False), host="tcp:15432"))
+        (row,) = client.reader.fetch_resources()
         server.log.clear()
 
-        assert (policies.read(client.reader, row, None, policies.EVERYTHING), server.log) == (
+        assert (
+            policies.fetch_policy(client.reader, row, None, policies.EVERYTHING),
+            server.log,
+        ) == (
             OPEN,
             [],
         )
@@ -172,7 +184,7 @@ def test_a_port_costs_no_request():
 def test_under_a_shared_policy_its_lists_count_and_the_own_rules_come_first():
     with Pangolin(version=V1_22) as server:
         client, store = client_of(server), server.store
-        resource = client.create(wanted(sso=False))
+        resource = client.create_resource(wanted(sso=False))
         policy = store.policy(sso=True, applyRules=True, emailWhitelistEnabled=True)
         policy.roles.append(store.role("home", "Ops"))
         policy.users.append(store.user("home", "bob@example.com"))
@@ -196,10 +208,10 @@ def test_under_a_shared_policy_its_lists_count_and_the_own_rules_come_first():
 def test_block_and_rules_take_two_requests():
     with pangolin() as (server, client):
         whole = everything(server, client)
-        (row,) = client.reader.resources()
+        (row,) = client.reader.fetch_resources()
         server.log.clear()
 
-        found = policies.read(client.reader, row, None, [Part.RULES])
+        found = policies.fetch_policy(client.reader, row, None, [Part.RULES])
 
         assert (found.blocked, found.rules, len(server.log)) == (True, whole.rules, 2)
 
@@ -212,7 +224,7 @@ def test_block_and_rules_take_two_requests():
 def test_a_whole_host_has_the_values_of_the_single_reads(version, forbidden):
     with pangolin(version) as (server, client):
         everything(server, client)
-        client.create(wanted("open.example.com", sso=False))
+        client.create_resource(wanted("open.example.com", sso=False))
         server.forbid(*forbidden)
 
         for asked in (Access(), ALL_LISTS):
@@ -233,7 +245,7 @@ def test_a_whole_host_has_the_values_of_the_single_reads(version, forbidden):
 def test_hosts_share_the_lists_of_the_organisation_and_refusals(fields, forbidden, each, once):
     with pangolin() as (server, client):
         for word in "abcde":
-            client.create(wanted(f"{word}.example.com", **fields))
+            client.create_resource(wanted(f"{word}.example.com", **fields))
         server.forbid(*forbidden)
 
         assert len(audited(server, client, Access())) == 5 * each + once
@@ -242,10 +254,12 @@ def test_hosts_share_the_lists_of_the_organisation_and_refusals(fields, forbidde
 def test_who_gets_in_is_read_although_the_targets_are_refused():
     with pangolin() as (server, client):
         expected, reader = everything(server, client), client.reader
-        members = Members(reader.roles(), reader.users())
+        members = Members(reader.fetch_roles(), reader.fetch_users())
         server.forbid("listTargets")
 
-        why, policy = policies.whole(reader, reader.resources()[0], members, Access())
+        why, policy = policies.fetch_resource_and_policy(
+            reader, reader.fetch_resources()[0], members, Access()
+        )
 
         assert "listTargets" in str(why)
         assert policy == expected
@@ -254,7 +268,9 @@ def test_who_gets_in_is_read_although_the_targets_are_refused():
 def test_private_hosts_are_read_without_their_list():
     with pangolin() as (server, client):
         for word in "ab":
-            private_writing.create(client.reader, wanted(f"{word}.example.com", private=True))
+            private_writing.create_resource(
+                client.reader, wanted(f"{word}.example.com", private=True)
+            )
 
         assert len(audited(server, client)) == 2 * 3
 
@@ -262,10 +278,13 @@ def test_private_hosts_are_read_without_their_list():
 def test_a_deleted_host_says_nothing_about_the_next():
     with pangolin() as (server, client):
         for word in "ab":
-            client.create(wanted(f"{word}.example.com"))
-        gone, kept = client.reader.resources()
+            client.create_resource(wanted(f"{word}.example.com"))
+        gone, kept = client.reader.fetch_resources()
         Caller(server)("DELETE", f"/resource/{gone.id}")
 
         with pytest.raises(GoneError):
-            policies.whole(client.reader, gone, None, Access())
-        assert policies.whole(client.reader, kept, None, Access())[0].host == kept.host
+            policies.fetch_resource_and_policy(client.reader, gone, None, Access())
+        assert (
+            policies.fetch_resource_and_policy(client.reader, kept, None, Access())[0].host
+            == kept.host
+        )

@@ -37,9 +37,9 @@ def client(server: Pangolin) -> Client:
 
 
 def change(client: Client, after: Wanted) -> None:
-    live = client.reader.live(1, after)
+    live = client.reader.fetch_live(1, after)
     assert live is not None
-    client.update(live, after)
+    client.update_resource(live, after)
 
 
 def backends(server: Pangolin) -> list[str]:
@@ -59,7 +59,7 @@ def backends(server: Pangolin) -> list[str]:
 def test_a_host_whose_protection_is_not_in_force_is_disabled_until_it_is(
     server: Pangolin, client: Client, ignored: str, after: dict[str, Any], facts: list[str]
 ) -> None:
-    client.create(PUBLIC)
+    client.create_resource(PUBLIC)
     asked = wanted(**{"sso": False, "targets": (OTHER,), **after})
     server.ignore(ignored)
 
@@ -74,7 +74,7 @@ def test_a_host_whose_protection_is_not_in_force_is_disabled_until_it_is(
 
 
 def test_a_host_that_cannot_be_disabled_is_blocked(server: Pangolin, client: Client) -> None:
-    client.create(PUBLIC)
+    client.create_resource(PUBLIC)
     server.ignore("sso", "enabled")
 
     with fails(INVALID):
@@ -84,7 +84,7 @@ def test_a_host_that_cannot_be_disabled_is_blocked(server: Pangolin, client: Cli
 
 
 def test_a_host_that_cannot_be_closed_is_called_open(server: Pangolin, client: Client) -> None:
-    client.create(PUBLIC)
+    client.create_resource(PUBLIC)
     server.ignore("updateResource")
 
     with fails(INVALID):
@@ -92,7 +92,7 @@ def test_a_host_that_cannot_be_closed_is_called_open(server: Pangolin, client: C
 
 
 def test_a_login_that_does_not_go_fails_and_stays(server: Pangolin, client: Client) -> None:
-    client.create(wanted())
+    client.create_resource(wanted())
     server.ignore("sso")
 
     with fails(INVALID):
@@ -107,7 +107,7 @@ def test_a_new_host_gets_no_target_before_its_access_is_in_force(
     server.ignore("blockAccess")
 
     with fails(INVALID):
-        client.create(wanted(block=True))
+        client.create_resource(wanted(block=True))
 
     assert backends(server) == []
 
@@ -116,7 +116,7 @@ def test_a_new_host_gets_no_target_before_its_access_is_in_force(
 def test_a_login_of_which_pangolin_says_nothing_is_not_removed(
     server: Pangolin, client: Client, unknown: str
 ) -> None:
-    client.create(wanted())
+    client.create_resource(wanted())
     server.alter = each_row("sso", UNKNOWN[unknown])
     server.log.clear()
 
@@ -130,7 +130,7 @@ def test_a_login_of_which_pangolin_says_nothing_is_not_removed(
 def test_the_list_and_the_resource_stand_in_for_each_other(
     server: Pangolin, client: Client, where: str
 ) -> None:
-    client.create(PUBLIC)
+    client.create_resource(PUBLIC)
     server.alter = each_row("sso", UNKNOWN["null"], where)
 
     change(client, wanted())
@@ -144,7 +144,7 @@ def test_a_removed_user_is_out_although_pangolin_lists_none(
 ) -> None:
     bob = server.store.user("home", "bob@example.com")
     server.forbid(*forbidden)
-    client.create(wanted(users=frozenset({bob})))
+    client.create_resource(wanted(users=frozenset({bob})))
     assert server.reach(HOST, visitor=Visitor(user=bob)) == "open"
 
     change(client, wanted(users=frozenset()))
@@ -154,7 +154,7 @@ def test_a_removed_user_is_out_although_pangolin_lists_none(
 
 def test_a_grant_that_cannot_be_revoked_ends_the_host(server: Pangolin, client: Client) -> None:
     bob = server.store.user("home", "bob@example.com")
-    client.create(wanted(users=frozenset({bob})))
+    client.create_resource(wanted(users=frozenset({bob})))
     server.store.migrate(1)
 
     with fails(INVALID, bob, "1.19"):
@@ -172,7 +172,7 @@ def test_a_grant_that_cannot_be_revoked_ends_the_host(server: Pangolin, client: 
 def test_a_login_and_a_block_arrive_whatever_else_fails(
     server: Pangolin, client: Client, asked: dict[str, Any], reach: str, trouble: str
 ) -> None:
-    client.create(PUBLIC)
+    client.create_resource(PUBLIC)
     rules = {"refused": "COUNTRY", "unread": "IP", "unknown field": "PLANET"}
     server.forbid(*(["listResourceRules", "getResourcePolicy"] if trouble == "unread" else []))
     rule = PangolinRule(1, "DROP", rules[trouble], "XX")
@@ -184,7 +184,7 @@ def test_a_login_and_a_block_arrive_whatever_else_fails(
 
 
 def test_a_login_that_cannot_be_sent_either_is_named(server: Pangolin, client: Client) -> None:
-    client.create(PUBLIC)
+    client.create_resource(PUBLIC)
     server.inject(Fault("answer", method="POST", times=2, status=400, body={"message": "no"}))
 
     with fails(INVALID):
@@ -193,10 +193,10 @@ def test_a_login_that_cannot_be_sent_either_is_named(server: Pangolin, client: C
 
 def test_of_two_creates_of_one_host_the_first_wins(server: Pangolin, client: Client) -> None:
     assert not client.catalogue.may_have(HOST)
-    other = client_of(server).create(wanted(nice_id="pic-other-12345678-abc"))
+    other = client_of(server).create_resource(wanted(nice_id="pic-other-12345678-abc"))
 
     with fails(INVALID, "pic-other"):
-        client.create(PUBLIC)
+        client.create_resource(PUBLIC)
 
     assert ([*server.store.resources], server.reach(HOST)) == ([other], "login")
 
@@ -204,7 +204,7 @@ def test_of_two_creates_of_one_host_the_first_wins(server: Pangolin, client: Cli
 def test_an_update_under_a_shared_policy_erases_nothing() -> None:
     with Pangolin(version=V1_22, licensed=True) as server:
         client, store = client_of(server), server.store
-        client.create(PUBLIC)
+        client.create_resource(PUBLIC)
         store.attach(1, store.policy(applyRules=True))
         store.rule(store.own[1], "DROP", "PATH", "/*")
 
@@ -219,7 +219,7 @@ def test_an_update_under_a_shared_policy_erases_nothing() -> None:
 def test_a_backend_of_h2c_is_checked_by_tcp(
     server: Pangolin, client: Client, port: int | None, mode: str
 ) -> None:
-    client.create(
+    client.create_resource(
         wanted(targets=(Backend("10.0.0.1", 80, "h2c", site=1, health=HealthCheck(port=port)),))
     )
 
@@ -229,10 +229,10 @@ def test_a_backend_of_h2c_is_checked_by_tcp(
 def test_headers_go_under_their_new_name_too() -> None:
     with Pangolin() as server:
         client = client_of(server)
-        client.create(wanted(headers=("X-Stage: blue",)))
-        live = client.reader.live(1)
+        client.create_resource(wanted(headers=("X-Stage: blue",)))
+        live = client.reader.fetch_live(1)
         assert live is not None
-        assert access.header_lines(live.fields["headers"]) == ("X-Stage: blue",)
+        assert access.format_header_lines(live.fields["headers"]) == ("X-Stage: blue",)
 
         change(client, wanted(headers=()))
 
@@ -242,7 +242,7 @@ def test_headers_go_under_their_new_name_too() -> None:
 def test_a_read_back_that_fails_for_a_moment_disables_nothing(
     server: Pangolin, client: Client
 ) -> None:
-    client.create(PUBLIC)
+    client.create_resource(PUBLIC)
     server.inject(Fault("answer", method="GET", path="/rules", skip=1, times=3, status=500))
 
     change(client, wanted(sso=False, rules=DROP))

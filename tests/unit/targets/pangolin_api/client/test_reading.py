@@ -22,7 +22,7 @@ def test_every_resource_is_listed_by_a_request_for_each_1000(count: int, request
         server.log.clear()
         for index in range(count):
             server.store.resource("home", name="same", fullDomain=f"app-{index}.example.com")
-        assert len({row.id for row in client.reader.resources()}) == count
+        assert len({row.id for row in client.reader.fetch_resources()}) == count
         assert len(server.log) == requests
 
 
@@ -31,21 +31,21 @@ def test_a_list_with_fewer_rows_than_its_total_is_no_list() -> None:
     with pangolin() as (server, client):
         server.inject(Fault("answer", status=200, body=short, times=9))
         with fails(FailureClass.TEMPORARY, 0, 25):
-            client.reader.sites()
+            client.reader.fetch_sites()
 
 
 def test_a_list_that_changes_while_pic_reads_it_is_read_again() -> None:
     short: dict[str, object] = {"data": {"sites": [], "pagination": {"total": 3}}}
     with pangolin() as (server, client):
         server.inject(Fault("answer", status=200, body=short))
-        assert [site.nice_id for site in client.reader.sites()] == ["home"]
+        assert [site.nice_id for site in client.reader.fetch_sites()] == ["home"]
 
 
 def test_a_list_without_a_total_is_one_page() -> None:
     body: dict[str, object] = {"data": {"sites": [{"siteId": 1}]}}
     with pangolin() as (server, client):
         server.inject(Fault("answer", status=200, body=body))
-        assert [site.id for site in client.reader.sites()] == [1]
+        assert [site.id for site in client.reader.fetch_sites()] == [1]
 
 
 def test_a_list_of_another_form_is_reported() -> None:
@@ -53,7 +53,7 @@ def test_a_list_of_another_form_is_reported() -> None:
     with pangolin() as (server, client):
         server.inject(Fault("answer", status=200, body=body))
         with fails(FailureClass.INVALID, "sites"):
-            client.reader.sites()
+            client.reader.fetch_sites()
 
 
 @on_each_profile
@@ -61,7 +61,12 @@ def test_what_an_organisation_has_is_listed(version: Version) -> None:
     with pangolin(version) as (server, client):
         server.store.user("home", "a@example.com")
         reader = client.reader
-        assert (reader.sites(), reader.domains(), reader.roles(), reader.users()) == (
+        assert (
+            reader.fetch_sites(),
+            reader.fetch_domains(),
+            reader.fetch_roles(),
+            reader.fetch_users(),
+        ) == (
             (Site(1, "home", "Home", online=True, checks=True),),
             (BaseDomain("domain1", "example.com", verified=True, exact=False),),
             (Role(1, "Admin", admin=True), Role(2, "Member", admin=False)),
@@ -75,7 +80,7 @@ def test_a_host_is_looked_up_as_a_whole(version: Version) -> None:
         call = Caller(server)
         call.target(call.create())
         call.create("my-app")
-        rows = client.reader.at(HOST)
+        rows = client.reader.fetch_host_resources(HOST)
         target = PublicBackend("10.0.0.1", 80, 1, enabled=True, health="unknown")
         assert [(row.host, row.targets) for row in rows] == [(HOST, (target,))]
         assert rows[0].targets[0].id == 1
@@ -94,12 +99,12 @@ def test_a_resource_is_read_with_two_requests_and_its_access_if_it_matters(
     )
     with pangolin(version) as (server, client):
         server.store.user("home", "a@example.com")
-        resource = client.create(want)
+        resource = client.create_resource(want)
         server.log.clear()
-        short = client.reader.live(resource)
+        short = client.reader.fetch_live(resource)
         assert short
         assert (len(short.targets), short.rules, len(server.log)) == (1, (), 2)
-        live = client.reader.live(resource, want)
+        live = client.reader.fetch_live(resource, want)
         assert live
         assert (live.rules, live.roles, live.users, live.emails) == (
             ((1, replace(rule, priority=100)),),
@@ -113,7 +118,7 @@ def test_a_resource_of_another_form_is_reported() -> None:
     with pangolin() as (server, client):
         server.inject(Fault("answer", status=200, body={"data": {}}))
         with fails(FailureClass.INVALID, "resourceId"):
-            client.reader.live(1)
+            client.reader.fetch_live(1)
 
 
 def test_the_name_of_an_organisation_is_quoted() -> None:

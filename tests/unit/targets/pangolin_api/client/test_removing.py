@@ -16,7 +16,7 @@ HOSTS = [f"app-{index}.example.com" for index in range(24)]
 
 
 def filled(server: Pangolin, client: Client) -> list[int]:
-    ids = [client.create(wanted(host)) for host in HOSTS]
+    ids = [client.create_resource(wanted(host)) for host in HOSTS]
     server.log.clear()
     return ids
 
@@ -28,7 +28,7 @@ def reads(server: Pangolin) -> int:
 def test_many_removals_share_a_few_looks() -> None:
     with pangolin() as (server, client), ThreadPoolExecutor(24) as pool:
         removals = Removals(client)
-        list(pool.map(removals.remove, filled(server, client)))
+        list(pool.map(removals.remove_resource, filled(server, client)))
         assert (server.store.resources, len(server.writes)) == ({}, 24)
         # How many share one depends on the threads, but never does each have its own.
         assert reads(server) <= len(HOSTS) / 2
@@ -39,7 +39,7 @@ def test_a_resource_that_is_still_there_is_told() -> None:
         ids = filled(server, client)
         server.inject(Fault("answer", method="DELETE", status=200, body={"data": None}))
         with fails(FailureClass.TEMPORARY, 1):
-            Removals(client).remove(ids[0])
+            Removals(client).remove_resource(ids[0])
 
 
 def test_a_failed_delete_leaves_no_other_one_waiting() -> None:
@@ -47,7 +47,7 @@ def test_a_failed_delete_leaves_no_other_one_waiting() -> None:
         ids = filled(server, client)[:6]
         server.inject(Fault("answer", method="DELETE", path="/3$", times=9, status=400))
         removals = Removals(client)
-        results = [pool.submit(removals.remove, number) for number in ids]
+        results = [pool.submit(removals.remove_resource, number) for number in ids]
         errors = [result.exception() for result in results]
         assert [error is None for error in errors] == [number != 3 for number in ids]
 
@@ -57,7 +57,7 @@ def test_a_look_that_fails_is_the_error_of_all_that_wait_for_it() -> None:
         ids = filled(server, client)
         server.inject(Fault("answer", method="GET", times=99, status=400))
         with pytest.raises(PangolinError):
-            Removals(client).remove(ids[0])
+            Removals(client).remove_resource(ids[0])
         assert ids[0] not in server.store.resources
 
 
@@ -68,10 +68,10 @@ def test_an_unexpected_error_of_a_look_leaves_no_removal_waiting() -> None:
         raise ValueError(resource)
 
     client = SimpleNamespace(
-        delete=lambda *_: both_sent.wait(), reader=SimpleNamespace(exists=exists)
+        delete_resource=lambda *_: both_sent.wait(), reader=SimpleNamespace(has_resource=exists)
     )
     removals = Removals(client)
     with ThreadPoolExecutor(2) as pool:
-        results = [pool.submit(removals.remove, number) for number in (1, 2)]
+        results = [pool.submit(removals.remove_resource, number) for number in (1, 2)]
 
     assert [type(it.exception()) for it in results] == [ValueError, ValueError]

@@ -5,7 +5,7 @@ import pytest
 from pic.core.errors import FailureClass, PangolinError
 from pic.targets.pangolin_api.client.connection import ApiResponse
 from pic.targets.pangolin_api.client.errors import ConflictError, GoneError, NoRouteError
-from pic.targets.pangolin_api.client.responses import data
+from pic.targets.pangolin_api.client.responses import require_data
 from tests.support.pangolin_client import fails
 
 INVALID, AUTH = FailureClass.INVALID, FailureClass.AUTH
@@ -37,7 +37,7 @@ def test_an_error_has_a_class_and_a_remedy(
     status: int, message: str, kind: FailureClass, facts: list[object]
 ) -> None:
     with fails(kind, *facts):
-        data(ApiResponse(status, {"message": message}), "GET /x", "listOrgDomains")
+        require_data(ApiResponse(status, {"message": message}), "GET /x", "listOrgDomains")
 
 
 @pytest.mark.parametrize(
@@ -52,25 +52,25 @@ def test_gone_taken_and_no_such_route_are_told_apart(
     answer: ApiResponse, error: type[PangolinError]
 ) -> None:
     with pytest.raises(error):
-        data(answer, "GET /x", "")
+        require_data(answer, "GET /x", "")
 
 
 def test_an_answer_of_the_dashboard_is_no_data() -> None:
     with fails(INVALID, "<html>"):
-        data(ApiResponse(200, None, "<html>"), "GET /x", "")
+        require_data(ApiResponse(200, None, "<html>"), "GET /x", "")
 
 
 def test_data_of_another_form_is_reported() -> None:
     with fails(INVALID, "data"):
-        data(ApiResponse(200, {"data": []}), "GET /x", "")
+        require_data(ApiResponse(200, {"data": []}), "GET /x", "")
 
 
 def test_a_pause_is_passed_on() -> None:
     with pytest.raises(PangolinError) as caught:
-        data(ApiResponse(429, {}, retry_after=7), "GET /x", "")
+        require_data(ApiResponse(429, {}, retry_after=7), "GET /x", "")
     assert caught.value.retry_after == 7
 
 
 def test_data_is_returned() -> None:
-    assert data(ApiResponse(200, {"data": {"a": 1}}), "GET /x", "") == {"a": 1}
-    assert data(ApiResponse(200, {"data": None}), "GET /x", "") == {}
+    assert require_data(ApiResponse(200, {"data": {"a": 1}}), "GET /x", "") == {"a": 1}
+    assert require_data(ApiResponse(200, {"data": None}), "GET /x", "") == {}

@@ -71,6 +71,6 @@ def test_the_order_is_always_the_wanted_one(
 def test_rules_that_an_older_pangolin_does_not_have_are_refused() -> None:
     asn = PangolinRule(1, "DROP", "ASN", "AS1")
 
-    rules.check([asn], frozenset())
+    rules.require_supported_matches([asn], frozenset())
     with fails(FailureClass.INVALID, "asn"):
-        rules.check([asn], frozenset({"IP"}))
+        rules.require_supported_matches([asn], frozenset({"IP"}))

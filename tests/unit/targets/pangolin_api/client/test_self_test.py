@@ -13,7 +13,7 @@ from dev.pangolin_api import NEWEST, V1_19, V1_22, V1_24, Fault, Pangolin, Versi
 from pic.model import bucket_data, names
 from pic.model.access import Access
 from pic.model.pass_through import OPTIONS
-from pic.model.register import Bucket, HostEntry, bucket_of
+from pic.model.register import Bucket, HostEntry, choose_bucket
 from pic.report.findings import USAGE, CheckStatus, Finding
 from pic.settings.kinds import CONFIG_MAP, HTTP_ROUTE, SERVICE
 from pic.snapshot.assemble import RawSnapshot
@@ -93,7 +93,7 @@ def test_every_feature_passes_and_nothing_is_ever_public(tmp_path: Path, version
         }
         assert [it for it in server.writes if "target" in it] == []
         reader = client_of(server).reader
-        assert (reader.resources(), private.resources(reader)) == ((), ())
+        assert (reader.fetch_resources(), private.fetch_resources(reader)) == ((), ())
 
 
 def test_the_private_host_never_leads_anywhere(server: Pangolin) -> None:
@@ -285,9 +285,9 @@ def test_ports_the_register_and_routes_count_as_use() -> None:
     metadata = {"name": "db", "namespace": "prod"}
     ports = {"annotations": {"pangolin.ingress.k8s.io/udp-ports": "5000"}}
     entry = HostEntry(HOST, "prod", "db", access=Access(roles=("Devs",), private=True))
-    bucket = {"labels": {names.STACK_LABEL: "pic.prod", names.BUCKET_LABEL: bucket_of(HOST)}}
+    bucket = {"labels": {names.STACK_LABEL: "pic.prod", names.BUCKET_LABEL: choose_bucket(HOST)}}
     objects: dict[Any, Any] = {
-        CONFIG_MAP: [{"metadata": bucket, "data": bucket_data.data(Bucket(), [entry])}],
+        CONFIG_MAP: [{"metadata": bucket, "data": bucket_data.serialise(Bucket(), [entry])}],
         HTTP_ROUTE: [{"metadata": metadata, "spec": {"rules": [{"filters": [header]}]}}],
         SERVICE: [
             {"metadata": metadata | ports, "spec": {"ports": [{"port": 5000, "protocol": "UDP"}]}}
@@ -295,7 +295,7 @@ def test_ports_the_register_and_routes_count_as_use() -> None:
     }
     settings = settings_for("http://127.0.0.1", port_policy={"prod": ("udp:5000",)})
 
-    assert doctor_features.in_use(RawSnapshot(objects), settings) == {
+    assert doctor_features.list_used_features(RawSnapshot(objects), settings) == {
         *("roles", "private host", "private roles", "response headers", "UDP port")
     }
 
@@ -303,7 +303,7 @@ def test_ports_the_register_and_routes_count_as_use() -> None:
 def test_no_port_is_used_that_the_stack_may_publish_or_a_resource_has(
     server: Pangolin, tmp_path: Path
 ) -> None:
-    client_of(server).create(wanted("tcp:240", sso=False))
+    client_of(server).create_resource(wanted("tcp:240", sso=False))
     server.log.clear()
     settings = settings_for(server.url, port_policy={"a": ("tcp:1-239",), "b": ("udp:200-300",)})
 
@@ -351,9 +351,9 @@ def test_a_create_that_fails_after_it_took_effect_leaves_nothing(
 )
 def test_what_a_killed_test_has_left_goes_and_nothing_else(server: Pangolin, fault: Fault) -> None:
     client = client_of(server)
-    client.create(wanted())
-    client.create(wanted("tcp:225", sso=False))
-    private_writing.create(client.reader, wanted("inner.example.com", private=True))
+    client.create_resource(wanted())
+    client.create_resource(wanted("tcp:225", sso=False))
+    private_writing.create_resource(client.reader, wanted("inner.example.com", private=True))
     ours = left(server)
     server.inject(fault)
     assert "removal" in failures(server)

@@ -12,13 +12,13 @@ from pic.model.backends import Backend
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import openapi
 from pic.targets.pangolin_api.client.model import Live, LiveBackend, PangolinRule, Wanted
-from pic.targets.pangolin_api.client.steps import WriteStep, plan, problems
+from pic.targets.pangolin_api.client.steps import WriteStep, list_problems, plan_update
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import OTHER, TARGET, fails, wanted
 from tests.support.pass_through import passing
 from tests.support.wording import says
 
-DIALECT = openapi.read(document(NEWEST), "")
+DIALECT = openapi.parse_dialect(document(NEWEST), "")
 OLD = LiveBackend(
     1,
     {"siteId": 1, "ip": "10.0.0.1", "port": 80, "method": "http", "enabled": True, "priority": 100},
@@ -48,11 +48,13 @@ def short(step: WriteStep) -> str:
 
 def order(before: Live, after: Wanted) -> list[str]:
     """Return the requests of a change that also replaces the target."""
-    return [short(step) for step in plan(before, replace(after, targets=(OTHER,)), DIALECT).all]
+    return [
+        short(step) for step in plan_update(before, replace(after, targets=(OTHER,)), DIALECT).all
+    ]
 
 
 def test_nothing_differs() -> None:
-    assert plan(live(), wanted(), DIALECT).all == ()
+    assert plan_update(live(), wanted(), DIALECT).all == ()
 
 
 @pytest.mark.parametrize(
@@ -186,7 +188,7 @@ def test_a_resource_without_targets_gets_one_update_before_its_first_target() ->
     )
     emails = frozenset(["a"])
     want = wanted(sso=False, block=True, emails=emails, rules=(ACCEPT,))
-    assert [short(step) for step in plan(new, want, DIALECT).all] == [
+    assert [short(step) for step in plan_update(new, want, DIALECT).all] == [
         f"POST niceId={want.nice_id}, sso=False, emailWhitelistEnabled=True, blockAccess=True,"
         " applyRules=True",
         "POST /whitelist emails=['a']",
@@ -202,12 +204,12 @@ def test_a_host_moves_with_its_domain() -> None:
 
 def test_a_field_that_this_pangolin_does_not_have_is_never_sent() -> None:
     old = replace(DIALECT, update=DIALECT.update - {"stickySession"})
-    assert plan(live(), wanted(pass_through=passing(sticky_session=False)), old).all == ()
+    assert plan_update(live(), wanted(pass_through=passing(sticky_session=False)), old).all == ()
     with fails(FailureClass.INVALID, "stickySession"):
-        plan(live(), wanted(pass_through=passing(sticky_session=True)), old)
+        plan_update(live(), wanted(pass_through=passing(sticky_session=True)), old)
     old = replace(DIALECT, backend=DIALECT.backend - {"priority"})
     with fails(FailureClass.INVALID, "priority"):
-        plan(live(), wanted(targets=(OTHER,)), old)
+        plan_update(live(), wanted(targets=(OTHER,)), old)
 
 
 @pytest.mark.parametrize(
@@ -226,5 +228,5 @@ def test_a_field_that_this_pangolin_does_not_have_is_never_sent() -> None:
 def test_what_pangolin_would_serve_wrongly_is_a_problem(
     target: Backend, facts: list[object]
 ) -> None:
-    [problem] = problems(wanted(targets=(TARGET, target)))
+    [problem] = list_problems(wanted(targets=(TARGET, target)))
     assert says(problem, *facts)

@@ -5,7 +5,7 @@ from dataclasses import replace
 from pic.core.json_values import Raw
 from pic.model.backends import Backend, HealthCheck
 from pic.targets.pangolin_api.client.model import LiveBackend
-from pic.targets.pangolin_api.client.targets import BackendChanges, compare
+from pic.targets.pangolin_api.client.targets import BackendChanges, compute_changes
 from tests.support.pangolin_client import OTHER, TARGET
 
 BODY: Raw = {
@@ -38,16 +38,16 @@ def live(number: int = 1, **fields: object) -> LiveBackend:
 
 
 def test_equal_targets_are_left_alone() -> None:
-    assert compare([live(path="", hcEnabled=False)], [TARGET], FIELDS) == BackendChanges()
+    assert compute_changes([live(path="", hcEnabled=False)], [TARGET], FIELDS) == BackendChanges()
 
 
 def test_a_new_target_is_sent_whole() -> None:
-    assert compare([], [TARGET, TARGET], FIELDS) == BackendChanges(creates=(BODY,))
+    assert compute_changes([], [TARGET, TARGET], FIELDS) == BackendChanges(creates=(BODY,))
 
 
 def test_a_health_check_has_all_that_newer_versions_want() -> None:
     target = replace(TARGET, method="https", health=HealthCheck(path="/up", port=81, interval=9))
-    body = compare([], [target], FIELDS).creates[0]
+    body = compute_changes([], [target], FIELDS).creates[0]
     assert {name: body[name] for name in ("hcPort", "hcScheme", "hcInterval", "hcPath")} == {
         "hcPort": 81,
         "hcScheme": "https",
@@ -57,20 +57,20 @@ def test_a_health_check_has_all_that_newer_versions_want() -> None:
 
 
 def test_a_difference_sends_the_whole_target_with_what_others_have_set() -> None:
-    change = compare([live(priority=7, hcEnabled=True)], [TARGET], FIELDS)
+    change = compute_changes([live(priority=7, hcEnabled=True)], [TARGET], FIELDS)
     body = {**BODY, "hcEnabled": True, "hcTimeout": 5}
     assert change == BackendChanges(updates=((1, body),))
 
 
 def test_a_health_check_can_be_switched_off() -> None:
     target = replace(TARGET, health=HealthCheck(enabled=False))
-    change = compare([live(hcEnabled=True)], [target], FIELDS)
+    change = compute_changes([live(hcEnabled=True)], [target], FIELDS)
     assert change.updates == ((1, {**BODY, "hcEnabled": False, "hcTimeout": 5}),)
 
 
 def test_another_address_or_path_is_another_target() -> None:
     path = replace(TARGET, path="/x", match="prefix")
-    change = compare([live()], [OTHER, path], FIELDS)
+    change = compute_changes([live()], [OTHER, path], FIELDS)
     assert ([body["ip"] for body in change.creates], change.deletes) == (
         ["10.0.0.2", "10.0.0.1"],
         (1,),
@@ -78,18 +78,18 @@ def test_another_address_or_path_is_another_target() -> None:
 
 
 def test_of_two_equal_live_targets_one_goes() -> None:
-    assert compare([live(1), live(2)], [TARGET], FIELDS) == BackendChanges(deletes=(2,))
+    assert compute_changes([live(1), live(2)], [TARGET], FIELDS) == BackendChanges(deletes=(2,))
 
 
 def test_a_target_with_a_health_check_is_waited_for_before_another_one_goes() -> None:
     checked = replace(OTHER, health=HealthCheck())
-    new = compare([live()], [checked], FIELDS)
-    kept = compare([live(hcEnabled=True), live(2, port=9)], [TARGET], FIELDS)
-    alone = compare([], [checked], FIELDS)
+    new = compute_changes([live()], [checked], FIELDS)
+    kept = compute_changes([live(hcEnabled=True), live(2, port=9)], [TARGET], FIELDS)
+    alone = compute_changes([], [checked], FIELDS)
     waits = [change.wait_for_health for change in (new, kept, alone)]
     assert waits == [True, True, False]
 
 
 def test_every_kind_of_method_has_a_scheme_for_its_health_check() -> None:
     target = Backend("web", 80, "h2c", site=1, health=HealthCheck())
-    assert compare([], [target], FIELDS).creates[0]["hcScheme"] == "http"
+    assert compute_changes([], [target], FIELDS).creates[0]["hcScheme"] == "http"

@@ -107,7 +107,7 @@ def test_every_property_of_a_target_has_its_type() -> None:
     row = {"siteId": 1, "ip": 5, "port": 80, "enabled": "no", "priority": "3", "path": 5}
     given = {"host": "app.example.com", "niceId": "n", "domainId": "d1", "targets": [row]}
 
-    names, problems = zip(*resource.problems(given), strict=True)
+    names, problems = zip(*resource.check_inputs(given), strict=True)
     assert names == ("targets",) * 5
     assert says(problems, "5:80", "enabled", "ip", "path", "priority")
 
@@ -135,7 +135,7 @@ def test_every_part_of_access_as_code_has_its_form(
 ) -> None:
     given = {"host": "app.example.com", "niceId": "n", "domainId": "d1", "targets": [], name: value}
 
-    [(found, problem)] = resource.problems(given)
+    [(found, problem)] = resource.check_inputs(given)
     assert found == name
     assert says(problem, *facts)
 
@@ -144,6 +144,6 @@ def test_a_health_check_is_a_map() -> None:
     row = {"siteId": 1, "ip": "app", "port": 80, "healthCheck": "/up"}
     given = {"host": "app.example.com", "niceId": "n", "domainId": "d1", "targets": [row]}
 
-    [(name, problem)] = resource.problems(given)
+    [(name, problem)] = resource.check_inputs(given)
     assert name == "targets"
     assert says(problem, "app:80", "healthCheck")

@@ -9,7 +9,7 @@ from pic.core.errors import FailureClass, PangolinError
 from pic.model.backends import HealthCheck
 from pic.model.resource_id import ResourceId
 from pic.targets.base.partial import PartialError
-from pic.targets.base.values import plain
+from pic.targets.base.values import unwrap_values
 from pic.targets.pangolin_api.client import naming, policies, private, private_writing
 from pic.targets.pangolin_api.client.errors import GoneError
 from pic.targets.pangolin_api.client.model import CredentialValue
@@ -52,29 +52,29 @@ def writes(server, part=""):
 
 def refreshed(server, number, state, given=None):
     known = {**(given or {}), **state}
-    live = operations.read(client_of(server), number, inputs.decode(known))
-    return resource.live_outputs(live, known)
+    live = operations.read_resource(client_of(server), number, inputs.decode(known))
+    return resource.build_live_outputs(live, known)
 
 
 def differing(state, asked):
-    return dict(resource.differences(state, asked))
+    return dict(resource.list_differences(state, asked))
 
 
 def left_by(work, *arguments):
     with pytest.raises(PartialError) as caught:
         work(*arguments)
-    return plain(caught.value.left.outputs), str(caught.value.reason)
+    return unwrap_values(caught.value.left.outputs), str(caught.value.reason)
 
 
 def test_a_lock_is_written_only_for_another_stamp(server):
-    number, state = operations.create(link(server), locked(FIRST))
+    number, state = operations.create_resource(link(server), locked(FIRST))
     assert writes(server, "/password")
     assert differing(refreshed(server, number, state), locked(FIRST)) == {}
 
-    state = operations.update(link(server), number, state, locked(FIRST, targets=(OTHER,)))
+    state = operations.update_resource(link(server), number, state, locked(FIRST, targets=(OTHER,)))
     assert writes(server, "/password") == []
 
-    after = operations.update(link(server), number, state, locked(SECOND))
+    after = operations.update_resource(link(server), number, state, locked(SECOND))
     assert writes(server, "/password")
     assert (after["locks"], after["lockIds"] != state["lockIds"]) == ({"password": SECOND}, True)
     assert "word-" not in repr(after)
@@ -82,60 +82,63 @@ def test_a_lock_is_written_only_for_another_stamp(server):
 
 @pytest.mark.parametrize("value", ["by-hand", None])
 def test_a_lock_that_others_changed_shows_on_a_refresh_and_is_written_again(server, value):
-    number, state = operations.create(link(server), locked(FIRST))
+    number, state = operations.create_resource(link(server), locked(FIRST))
     Caller(server)("POST", f"/resource/{number}/password", {"password": value})
     found = refreshed(server, number, state, locked(FIRST))
     assert differing(found, locked(FIRST)) == {"locks": False}
     for before in (found, state):
         writes(server)
-        operations.update(link(server), number, before, locked(FIRST))
+        operations.update_resource(link(server), number, before, locked(FIRST))
         assert writes(server, "/password")
 
 
 def test_an_import_vouches_for_no_lock_and_leaves_one_that_is_not_asked_for(server):
-    number, _ = operations.create(link(server), locked(FIRST))
+    number, _ = operations.create_resource(link(server), locked(FIRST))
     imported = refreshed(server, number, {})
     writes(server)
-    operations.update(link(server), number, imported, properties(wanted(targets=(OTHER,))))
+    operations.update_resource(link(server), number, imported, properties(wanted(targets=(OTHER,))))
     assert writes(server, "/password") == []
-    operations.update(link(server), number, imported, locked(FIRST))
+    operations.update_resource(link(server), number, imported, locked(FIRST))
     assert writes(server, "/password")
 
 
 @pytest.mark.parametrize("asked", [properties(), locked("")])
 def test_a_lock_that_is_no_longer_declared_goes_without_its_secret(server, asked):
-    number, state = operations.create(link(server), locked(FIRST))
-    after = operations.update(link(server, readable=False), number, state, asked)
-    assert (client_of(server).reader.locks(number, HOST), differing(after, asked)) == ({}, {})
+    number, state = operations.create_resource(link(server), locked(FIRST))
+    after = operations.update_resource(link(server, readable=False), number, state, asked)
+    assert (
+        client_of(server).reader.fetch_credential_ids(number, HOST),
+        differing(after, asked),
+    ) == ({}, {})
 
 
 def test_nothing_is_made_for_a_secret_that_cannot_be_read(server):
     with fails(FailureClass.INVALID, "apps/door", "pic:readSecrets"):
-        operations.create(link(server, readable=False), locked(FIRST))
+        operations.create_resource(link(server, readable=False), locked(FIRST))
     assert writes(server) == []
 
 
 def test_a_failed_write_is_not_recorded(server):
-    number, state = operations.create(link(server), locked(FIRST))
+    number, state = operations.create_resource(link(server), locked(FIRST))
     unreadable = link(server, readable=False)
-    left, _ = left_by(operations.update, unreadable, number, state, locked(SECOND))
+    left, _ = left_by(operations.update_resource, unreadable, number, state, locked(SECOND))
     assert (left["locks"], left["lockIds"]) == (state["locks"], state["lockIds"])
 
 
 def test_a_lock_that_was_written_before_a_failure_is_not_written_again(server):
-    number, state = operations.create(link(server), locked(FIRST, sso=False))
+    number, state = operations.create_resource(link(server), locked(FIRST, sso=False))
     moved = locked(SECOND, sso=False)
     # The first such request blocks the host, and the second one should lift that.
     server.inject(Fault("answer", status=400, method="POST", path="/resource/1$", skip=1))
-    left, _ = left_by(operations.update, link(server), number, state, moved)
+    left, _ = left_by(operations.update_resource, link(server), number, state, moved)
     assert (left["locks"], bool(writes(server, "/password"))) == ({"password": SECOND}, True)
-    operations.update(link(server), number, left, moved)
+    operations.update_resource(link(server), number, left, moved)
     assert (writes(server, "/password"), server.reach(HOST)) == ([], "login")
 
 
 def test_a_failed_create_leaves_its_lock_in_doubt(server):
     server.inject(Fault("answer", status=400, method="PUT", path="/target"))
-    left, _ = left_by(operations.create, link(server), locked(FIRST))
+    left, _ = left_by(operations.create_resource, link(server), locked(FIRST))
     assert (left["locks"], "lockIds" in left) == ({"password": "apps/door"}, False)
 
 
@@ -153,21 +156,23 @@ def test_a_failed_create_leaves_its_lock_in_doubt(server):
 )
 def test_each_kind_is_valid_and_reads_back_as_it_was_declared(server, want):
     asked = properties(want)
-    number, state = operations.create(link(server), asked)
+    number, state = operations.create_resource(link(server), asked)
     found = refreshed(server, number, state, asked)
-    assert (list(resource.problems(asked)), differing(found, asked)) == ([], {})
-    assert resource.live_inputs(found, asked) == asked
+    assert (list(resource.check_inputs(asked)), differing(found, asked)) == ([], {})
+    assert resource.build_live_inputs(found, asked) == asked
     assert resource.parse_id(str(number)) == number
     writes(server)
-    operations.update(link(server), number, found, asked)
+    operations.update_resource(link(server), number, found, asked)
     assert writes(server) == []
-    operations.remove(link(server), number, state)
-    assert operations.read(client_of(server), number) is None
+    operations.remove_resource(link(server), number, state)
+    assert operations.read_resource(client_of(server), number) is None
 
 
 @pytest.mark.parametrize("value", [{"pin": FIRST}, {"password": 1}, "password"])
 def test_malformed_stamps_are_refused(value):
-    assert [name for name, _ in resource.problems({**properties(), "locks": value})] == ["locks"]
+    assert [name for name, _ in resource.check_inputs({**properties(), "locks": value})] == [
+        "locks"
+    ]
 
 
 def private_rows(server):
@@ -175,96 +180,106 @@ def private_rows(server):
 
 
 def test_a_block_switches_a_private_resource_off_even_if_the_rest_fails(server):
-    number, state = operations.create(link(server), properties(PRIVATE))
+    number, state = operations.create_resource(link(server), properties(PRIVATE))
     broken = replace(PRIVATE, block=True, targets=(replace(TARGET, site=99),))
-    left_by(operations.update, link(server), number, state, properties(broken))
+    left_by(operations.update_resource, link(server), number, state, properties(broken))
     assert [row["enabled"] for row in private_rows(server)] == [False]
 
 
 def test_members_go_before_a_private_resource_opens(server):
-    number, state = operations.create(link(server), properties(replace(PRIVATE, block=True)))
+    number, state = operations.create_resource(
+        link(server), properties(replace(PRIVATE, block=True))
+    )
     unknown = replace(PRIVATE, roles=frozenset(), users=frozenset(["nobody"]))
-    left_by(operations.update, link(server), number, state, properties(unknown))
-    assert operations.read(client_of(server), number, PRIVATE).roles == frozenset()
+    left_by(operations.update_resource, link(server), number, state, properties(unknown))
+    assert operations.read_resource(client_of(server), number, PRIVATE).roles == frozenset()
 
 
 def test_a_create_removes_our_twin_of_the_other_visibility(server):
-    _, state = operations.create(link(server), properties())
+    _, state = operations.create_resource(link(server), properties())
     assert differing(state, properties(PRIVATE))["private"] is True
     reader = client_of(server).reader
 
-    number, _ = operations.create(link(server), properties(PRIVATE))
-    assert operations.create(link(server), properties(PRIVATE))[0] == number
-    assert (reader.resources(), len(private.resources(reader))) == ((), 1)
+    number, _ = operations.create_resource(link(server), properties(PRIVATE))
+    assert operations.create_resource(link(server), properties(PRIVATE))[0] == number
+    assert (reader.fetch_resources(), len(private.fetch_resources(reader))) == ((), 1)
 
-    operations.create(link(server), {**properties(), "wasPrivate": True})
-    assert (len(reader.resources()), private.resources(reader)) == (1, ())
+    operations.create_resource(link(server), {**properties(), "wasPrivate": True})
+    assert (len(reader.fetch_resources()), private.fetch_resources(reader)) == (1, ())
 
 
 @pytest.mark.parametrize("theirs", [wanted(), PRIVATE])
 def test_a_private_host_is_refused_beside_a_resource_of_others(server, theirs):
-    operations.create(link(server), properties(replace(theirs, nice_id="theirs")))
+    operations.create_resource(link(server), properties(replace(theirs, nice_id="theirs")))
     writes(server)
     with fails(FailureClass.INVALID, "theirs"):
-        operations.create(link(server), properties(PRIVATE))
+        operations.create_resource(link(server), properties(PRIVATE))
     assert writes(server) == []
 
 
 def test_a_private_host_has_one_backend(server):
     with fails(FailureClass.INVALID):
-        operations.create(link(server), properties(replace(PRIVATE, targets=(TARGET, OTHER))))
+        operations.create_resource(
+            link(server), properties(replace(PRIVATE, targets=(TARGET, OTHER)))
+        )
 
 
 def test_a_private_resource_that_ignores_its_writes_is_reported(server):
-    number, state = operations.create(link(server), properties(PRIVATE))
+    number, state = operations.create_resource(link(server), properties(PRIVATE))
     server.ignore("destination", "deleteSiteResource")
     moved = properties(replace(PRIVATE, targets=(OTHER,)))
-    assert says(left_by(operations.update, link(server), number, state, moved)[1])
+    assert says(left_by(operations.update_resource, link(server), number, state, moved)[1])
     with raising(PangolinError):
-        operations.remove(link(server), number, state)
+        operations.remove_resource(link(server), number, state)
 
 
 def test_the_entrance_of_a_private_resource_names_who_passes(server):
-    number, _ = operations.create(link(server), properties(replace(PRIVATE, block=True)))
+    number, _ = operations.create_resource(link(server), properties(replace(PRIVATE, block=True)))
     reader = client_of(server).reader
-    [row] = private.resources(reader)
-    found = policies.read(reader, row, None, policies.EVERYTHING)
+    [row] = private.fetch_resources(reader)
+    found = policies.fetch_policy(reader, row, None, policies.EVERYTHING)
     assert (row.id, found.blocked, found.roles, found.unknown) == (number, True, ("#2",), {})
     with pytest.raises(GoneError):
-        policies.read(reader, replace(row, id=ResourceId(-99)), None, policies.EVERYTHING)
+        policies.fetch_policy(reader, replace(row, id=ResourceId(-99)), None, policies.EVERYTHING)
 
 
 def test_what_was_imported_from_others_is_deleted_only_once_it_is_marked(server):
-    number, _ = operations.create(link(server), properties(wanted(nice_id="theirs")))
+    number, _ = operations.create_resource(link(server), properties(wanted(nice_id="theirs")))
     imported = refreshed(server, number, {})
-    for state in (imported, resource.unfinished(properties(), imported)):
+    for state in (imported, resource.build_unfinished_outputs(properties(), imported)):
         writes(server)
-        operations.update(link(server), number, state, resource.live_inputs(imported, {}))
-        operations.remove(link(server), number, state)
+        operations.update_resource(
+            link(server), number, state, resource.build_live_inputs(imported, {})
+        )
+        operations.remove_resource(link(server), number, state)
         assert writes(server) == []
-    operations.remove(
-        link(server), number, operations.update(link(server), number, imported, properties())
+    operations.remove_resource(
+        link(server),
+        number,
+        operations.update_resource(link(server), number, imported, properties()),
     )
-    assert operations.read(client_of(server), number) is None
+    assert operations.read_resource(client_of(server), number) is None
 
 
 def test_an_older_pangolin_without_a_licence_says_what_a_private_host_needs():
     with serve(version=(1, 19)) as server, fails(FailureClass.INVALID, "1.22"):
-        operations.create(link(server), properties(PRIVATE))
+        operations.create_resource(link(server), properties(PRIVATE))
 
 
 def test_a_pangolin_before_1_18_is_too_old_for_a_private_host():
     with Pangolin(version=(1, 17)) as server, fails(FailureClass.INVALID, "too old", "1.22"):
-        operations.create(link(server), properties(PRIVATE))
+        operations.create_resource(link(server), properties(PRIVATE))
 
 
 def test_an_older_pangolin_with_a_licence_says_that_a_private_host_cannot_change():
     with Pangolin(version=(1, 19), licensed=True) as server:
         client, want = client_of(server), wanted(private=True)
-        live = private.live(client.reader, private_writing.create(client.reader, want), want)
+        live = private.fetch_live(
+            client.reader, private_writing.create_resource(client.reader, want), want
+        )
 
         with fails(FailureClass.INVALID, "too old", "1.22"):
-            private_writing.update(client.reader, live, wanted(private=True, block=True))
+            private_writing.update_resource(client.reader, live, wanted(private=True, block=True))
 
 
 def test_the_limit_of_a_plan_on_private_hosts_is_not_blamed_on_the_version():
@@ -273,23 +288,29 @@ def test_the_limit_of_a_plan_on_private_hosts_is_not_blamed_on_the_version():
         server.inject(Fault("answer", method="PUT", status=403, body=body))
 
         with pytest.raises(PangolinError, match=r"limit exceeded\. Please upgrade your plan\.$"):
-            private_writing.create(client_of(server).reader, wanted(private=True))
+            private_writing.create_resource(client_of(server).reader, wanted(private=True))
 
 
 def test_members_that_the_key_may_not_read_are_unread_and_never_confirmed(server):
     server.forbid("listResourceRoles", "listResourceUsers")
-    _, why = left_by(operations.create, link(server), properties(PRIVATE))
+    _, why = left_by(operations.create_resource, link(server), properties(PRIVATE))
     reader = client_of(server).reader
-    found = policies.read(reader, private.resources(reader)[0], None, policies.EVERYTHING)
+    found = policies.fetch_policy(
+        reader, private.fetch_resources(reader)[0], None, policies.EVERYTHING
+    )
     assert says(why, "roles")
-    assert [it for it in found.unknown if found.unread(it)] == ["roles", "users", "clients"]
+    assert [it for it in found.unknown if found.get_unread_reason(it)] == [
+        "roles",
+        "users",
+        "clients",
+    ]
 
 
 def test_a_private_host_that_the_run_could_not_read_is_only_closed(server):
-    number, state = operations.create(link(server), properties(PRIVATE))
+    number, state = operations.create_resource(link(server), properties(PRIVATE))
     asked = {**properties(replace(PRIVATE, block=True, targets=())), "unread": "no answer"}
     with fails(FailureClass.INVALID, "no answer"):
-        operations.update(link(server), number, state, asked)
+        operations.update_resource(link(server), number, state, asked)
     assert [(it["enabled"], it["siteIds"]) for it in private_rows(server)] == [(False, [1])]
 
 
@@ -298,60 +319,60 @@ def test_only_a_healthy_status_that_pic_has_set_ends_with_its_annotation(server,
     def checked(**fields):
         return properties(wanted(targets=(replace(TARGET, health=HealthCheck(**fields)),)))
 
-    number, state = operations.create(link(server), checked(status=401))
-    before = state if is_ours else resource.outputs(checked())
-    operations.update(link(server), number, before, checked(path="/up"))
-    (target,) = operations.read(client_of(server), number).targets
+    number, state = operations.create_resource(link(server), checked(status=401))
+    before = state if is_ours else resource.build_outputs(checked())
+    operations.update_resource(link(server), number, before, checked(path="/up"))
+    (target,) = operations.read_resource(client_of(server), number).targets
     assert (target.fields["hcPath"], target.fields["hcStatus"]) == ("/up", left)
 
 
 def test_a_udp_port_leads_nowhere_before_it_goes(server):
     port = replace(wanted(sso=False), host="udp:15353", domain_id="", subdomain=None)
-    number, state = operations.create(link(server), properties(port))
+    number, state = operations.create_resource(link(server), properties(port))
     server.log.clear()
 
-    operations.remove(link(server), number, state)
+    operations.remove_resource(link(server), number, state)
 
     assert writes(server) == ["POST /target/1", f"DELETE /resource/{number}"]
 
 
 @pytest.mark.parametrize("may_update", [True, False])
 def test_a_host_that_cannot_become_private_is_closed_if_possible(server, may_update):
-    number, _ = operations.create(link(server), properties())
+    number, _ = operations.create_resource(link(server), properties())
     server.forbid("deleteResource")
     if not may_update:
         server.forbid("updateResource")
     with fails(FailureClass.AUTH):
-        operations.create(link(server), properties(PRIVATE))
-    assert operations.read(client_of(server), number).flag("enabled") is not may_update
+        operations.create_resource(link(server), properties(PRIVATE))
+    assert operations.read_resource(client_of(server), number).get_flag("enabled") is not may_update
     assert private_rows(server) == []
 
 
 @pytest.mark.parametrize(("seen", "stays"), [({}, True), ({"endsBlock": True}, False)])
 def test_an_update_lifts_a_block_of_others_only_if_the_plan_has_seen_it(server, seen, stays):
-    number, state = operations.create(link(server), properties())
-    operations.update(link(server), number, state, {**properties(), "blockAccess": True})
+    number, state = operations.create_resource(link(server), properties())
+    operations.update_resource(link(server), number, state, {**properties(), "blockAccess": True})
 
-    operations.update(link(server), number, state, {**properties(), **seen})
+    operations.update_resource(link(server), number, state, {**properties(), **seen})
 
-    assert operations.read(client_of(server), number).flag("blockAccess") is stays
+    assert operations.read_resource(client_of(server), number).get_flag("blockAccess") is stays
 
 
 def test_an_update_lifts_the_block_that_a_killed_change_of_a_lock_has_left(server):
-    number, state = operations.create(link(server), properties())
-    operations.update(link(server), number, state, {**properties(), "blockAccess": True})
-    server.store.resources[number]["name"] = naming.changing(HOST)
+    number, state = operations.create_resource(link(server), properties())
+    operations.update_resource(link(server), number, state, {**properties(), "blockAccess": True})
+    server.store.resources[number]["name"] = naming.format_temporary_block_name(HOST)
 
-    operations.update(link(server), number, state, properties())
+    operations.update_resource(link(server), number, state, properties())
 
-    assert operations.read(client_of(server), number).flag("blockAccess") is False
+    assert operations.read_resource(client_of(server), number).get_flag("blockAccess") is False
 
 
 def test_an_import_of_a_host_that_is_kept_without_its_secret_leaves_the_lock(server):
-    number, _ = operations.create(link(server), locked(FIRST))
+    number, _ = operations.create_resource(link(server), locked(FIRST))
     imported, asked = refreshed(server, number, {}), {**locked(FIRST), "keepsLocks": True}
     writes(server)
-    state = operations.update(link(server, readable=False), number, imported, asked)
+    state = operations.update_resource(link(server, readable=False), number, imported, asked)
     assert (writes(server), differing(state, asked)) == ([], {})
 
 
@@ -367,9 +388,9 @@ def test_an_import_of_a_host_that_is_kept_without_its_secret_leaves_the_lock(ser
 )
 def test_a_delete_only_forgets_what_has_lost_the_marker_of_this_stack(server, nice_id, stays):
     ours = wanted(nice_id="pic-prod-0a0a0a0a-0123456789ab")
-    number, state = operations.create(link(server), properties(ours))
+    number, state = operations.create_resource(link(server), properties(ours))
     server.ask("POST", f"/resource/{number}", {"niceId": nice_id})
 
-    operations.remove(link(server), number, state)
+    operations.remove_resource(link(server), number, state)
 
-    assert bool(client_of(server).reader.resources()) is stays
+    assert bool(client_of(server).reader.fetch_resources()) is stays

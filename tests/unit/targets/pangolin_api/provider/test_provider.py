@@ -346,7 +346,7 @@ def test_below_a_component_an_error_names_its_argument():
         return await failure(calls.configure({"url": "http://127.0.0.1:9"}))
 
     urn = URN.replace("::pangolin:", "::pic:index:Exposure$pangolin:")
-    with wording.using(wording.Renderer()):
+    with wording.use_renderer(wording.Renderer()):
         message = talk(Provider(lambda _: pytest.fail("connects")), urn, act)
 
     assert "pangolinOrg" in message

@@ -48,7 +48,7 @@ def test_a_cancel_refuses_what_waits_and_finishes_what_has_begun(
 
     async def act() -> list[BaseException | sdk.ReadResponse]:
         provider = Provider(connect)
-        args = values.wrapped({"url": "http://127.0.0.1:9", "org": "home"})
+        args = values.wrap_values({"url": "http://127.0.0.1:9", "org": "home"})
         await provider.configure(
             sdk.ConfigureRequest({}, args, accept_secrets=True, accept_resources=True)
         )
@@ -81,8 +81,8 @@ def test_the_provider_returns_its_schema() -> None:
 
 def test_the_key_comes_from_the_environment() -> None:
     with Pangolin() as server:
-        connected = plugin.connector({KEY: server.key})(ApiServer(server.url, "home"))
-        assert connected.reader.resources() == ()
+        connected = plugin.make_connector({KEY: server.key})(ApiServer(server.url, "home"))
+        assert connected.reader.fetch_resources() == ()
 
 
 def test_the_plugin_prints_its_port_and_ends_at_a_signal(

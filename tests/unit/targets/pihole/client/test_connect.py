@@ -11,8 +11,8 @@ from pic.targets.pihole.client.connect import (
     PiholeContents,
     SessionTimeouts,
     open_session,
-    password,
-    read,
+    read_contents,
+    read_password,
 )
 from pic.targets.pihole.client.lock import LockTimeouts, hold_lock
 from tests.support.pihole_fakes import CLUSTER, a, is_error, ours, refused
@@ -33,17 +33,17 @@ def settings(server: PiHole) -> Settings:
     ],
 )
 def test_either_variable_may_hold_the_password(environment: Mapping[str, str]) -> None:
-    assert password(environment) == " se cret "
+    assert read_password(environment) == " se cret "
 
 
 def test_a_missing_password_and_two_passwords_are_errors_that_show_no_password() -> None:
     assert is_error(
-        refused(lambda: password({"PIHOLE_PASSWORD": "\n"})),
+        refused(lambda: read_password({"PIHOLE_PASSWORD": "\n"})),
         FailureClass.AUTH,
         "PIHOLE_PASSWORD",
         "PIHOLE_API_TOKEN",
     )
-    differing = refused(lambda: password({"PIHOLE_PASSWORD": "a", "PIHOLE_API_TOKEN": "b"}))
+    differing = refused(lambda: read_password({"PIHOLE_PASSWORD": "a", "PIHOLE_API_TOKEN": "b"}))
     assert is_error(differing, FailureClass.AUTH, "PIHOLE_PASSWORD", "PIHOLE_API_TOKEN")
 
 
@@ -52,9 +52,9 @@ def test_a_session_uses_the_interface_of_the_settings(api: str) -> None:
     with PiHole(api=api, records=["192.0.2.1 nas"]) as server:  # type: ignore[arg-type]
         environment = {"PIHOLE_API_TOKEN": server.password}
         with open_session(settings(server), CLUSTER, environment, frozenset({"web"})) as hosts:
-            assert hosts.apply([a("web")]) == {}
+            assert hosts.apply_edits([a("web")]) == {}
 
-        reading = read(settings(server), CLUSTER, environment)
+        reading = read_contents(settings(server), CLUSTER, environment)
 
         # Without markers, the register and the state decide whose a record is.
         assert reading == PiholeContents(
@@ -69,7 +69,7 @@ def test_24_a_session_marks_its_records_with_cluster_and_stack() -> None:
         chosen = replace(settings(server), stack_id="0123456789abcdef")
         environment = {"PIHOLE_PASSWORD": server.password}
         with open_session(chosen, CLUSTER, environment) as hosts:
-            assert hosts.apply([a("web")]) == {}
+            assert hosts.apply_edits([a("web")]) == {}
             records = hosts.read()
 
     assert server.lines[1] == f"192.0.2.9 web # k8s:{CLUSTER[:8]}.01234567"
@@ -88,7 +88,7 @@ def test_the_settings_control_trust_and_take_over() -> None:
             pihole_take_over=TakeOver.ALL,
         )
         with open_session(chosen, CLUSTER, {"PIHOLE_PASSWORD": server.password}) as hosts:
-            assert hosts.apply([a("web")]) == {}
+            assert hosts.apply_edits([a("web")]) == {}
 
         assert server.lines == [ours("192.0.2.9", "web")]
 
@@ -98,7 +98,9 @@ def test_a_session_waits_while_another_pic_holds_the_lock(api: str) -> None:
     with PiHole(api=api) as server, hold_lock(server.url):  # type: ignore[arg-type]
         timeouts = SessionTimeouts(lock=LockTimeouts(0.0))
 
-        kind, _, _ = refused(lambda: read(settings(server), CLUSTER, SECRET, timeouts=timeouts))
+        kind, _, _ = refused(
+            lambda: read_contents(settings(server), CLUSTER, SECRET, timeouts=timeouts)
+        )
 
         assert (kind, server.log) == (FailureClass.TEMPORARY, [])
 

@@ -67,13 +67,13 @@ def test_nothing_is_written_if_nothing_differs() -> None:
             RecordEdit("nas", Family.AAAA, None),
         ]
 
-        assert local.apply(edits) == {}
+        assert local.apply_edits(edits) == {}
         assert requests(server) == ["GET "]
 
 
 def test_a_posted_record_is_verified_by_a_read() -> None:
     with pihole(*FOREIGN) as (server, local):
-        assert local.apply([a("b."), a("A")]) == {}
+        assert local.apply_edits([a("b."), a("A")]) == {}
         assert server.lines == [*FOREIGN, "192.0.2.9 a", "192.0.2.9 b"]
         assert requests(server) == ["GET ", "POST ", "POST ", "GET "]
 
@@ -83,7 +83,7 @@ def test_a_delete_removes_only_the_record_of_its_host() -> None:
         server,
         local,
     ):
-        assert local.apply([a("web", None)]) == {}
+        assert local.apply_edits([a("web", None)]) == {}
         assert server.lines == [*FOREIGN, "192.0.2.9 other"]
         assert requests(server) == ["GET ", "DELETE /web", "GET "]
 
@@ -92,7 +92,7 @@ def test_a_record_that_is_gone_already_counts_as_deleted() -> None:
     with pihole("192.0.2.9 web") as (server, local):
         server.inject(Fault("answer", effect=True, method="DELETE", status=404, body={}))
 
-        assert local.apply([a("web", None)]) == {}
+        assert local.apply_edits([a("web", None)]) == {}
 
 
 @pytest.mark.parametrize(
@@ -107,19 +107,19 @@ def test_a_new_address_is_posted_first_and_replaces_the_old_one_if_both_remain(
     on_duplicate: str, expected: list[str]
 ) -> None:
     with pihole("192.0.2.1 web", on_duplicate=on_duplicate) as (server, local):
-        assert local.apply([a("web")]) == {}
+        assert local.apply_edits([a("web")]) == {}
         assert (server.lines, requests(server)) == (["192.0.2.9 web"], expected)
 
 
 def test_an_old_address_next_to_the_new_one_is_removed() -> None:
     with pihole("192.0.2.1 web", "192.0.2.9 web") as (server, local):
-        assert local.apply([a("web")]) == {}
+        assert local.apply_edits([a("web")]) == {}
         assert (server.lines, requests(server)[1]) == (["192.0.2.9 web"], "DELETE /web")
 
 
 def test_a_foreign_record_with_another_address_is_a_conflict() -> None:
     with pihole(*FOREIGN) as (server, local):
-        failed = failures(local.apply([a("nas"), a("web")]))
+        failed = failures(local.apply_edits([a("nas"), a("web")]))
 
         assert list(failed) == [a("nas")]
         assert is_error(
@@ -136,7 +136,7 @@ def test_a_foreign_record_with_another_address_is_a_conflict() -> None:
 
 def test_a_foreign_record_is_taken_over_if_allowed() -> None:
     with pihole("192.0.2.1 nas", take_over=TakeOver.ALL) as (server, local):
-        assert local.apply([a("nas")]) == {}
+        assert local.apply_edits([a("nas")]) == {}
         assert server.lines == ["192.0.2.9 nas"]
 
 
@@ -144,7 +144,7 @@ def test_only_valid_hosts_with_ipv4_addresses_are_posted() -> None:
     with pihole() as (server, local):
         edits = [RecordEdit("web", Family.AAAA, "2001:db8::1"), a("*.web"), a("web", "x")]
 
-        failed = failures(local.apply(edits))
+        failed = failures(local.apply_edits(edits))
 
         assert list(failed) == edits
         assert is_error(failed[edits[0]], FailureClass.INVALID, "2001:db8::1", "pic:piholeApi")
@@ -168,7 +168,7 @@ def test_a_refused_record_stops_no_other_record(
         server.inject(Fault("answer", method=method, status=status))
         bad = a("bad") if method == "POST" else a("old", None)
 
-        failed = failures(local.apply([bad, a("web")]))
+        failed = failures(local.apply_edits([bad, a("web")]))
 
         assert list(failed) == [bad]
         assert is_error(failed[bad], kind, bad.host, status)
@@ -179,7 +179,7 @@ def test_a_server_error_for_a_second_address_is_a_failure() -> None:
     with pihole("192.0.2.1 web") as (server, local):
         server.inject(Fault("answer", method="POST", status=500))
 
-        failed = failures(local.apply([a("web")]))
+        failed = failures(local.apply_edits([a("web")]))
 
         assert list(failed) == [a("web")]
         assert is_error(failed[a("web")], FailureClass.TEMPORARY, "web", "192.0.2.9", 500)
@@ -190,11 +190,11 @@ def test_a_write_that_another_program_undoes_is_repeated_a_limited_number_of_tim
     with pihole() as (server, local):
         server.inject(lost_posts)
 
-        failed = failures(local.apply([a("web")]))
+        failed = failures(local.apply_edits([a("web")]))
 
         assert list(failed) == [a("web")]
         assert is_error(failed[a("web")], FailureClass.TEMPORARY, "web")
-        assert local.apply([a("web")]) == {}
+        assert local.apply_edits([a("web")]) == {}
 
 
 @pytest.mark.parametrize(
@@ -214,7 +214,7 @@ def test_each_unsuccessful_answer_has_its_failure_class(
     with pihole() as (server, local):
         server.inject(Fault("answer", status=status))
 
-        error = refused(lambda: local.apply([a("web")]))
+        error = refused(lambda: local.apply_edits([a("web")]))
 
         assert is_error(error, kind, status, *facts, retry_after=after)
 
@@ -228,7 +228,7 @@ def test_a_wrong_token_fails_at_the_first_request() -> None:
     with pihole() as (server, _):
         local = DnsLocal(PiholeClient(server.url), "wrong", frozenset())
 
-        assert refused(lambda: local.apply([a("a"), a("b")]))[0] == FailureClass.AUTH
+        assert refused(lambda: local.apply_edits([a("a"), a("b")]))[0] == FailureClass.AUTH
         assert requests(server) == ["GET "]
 
 

@@ -16,8 +16,8 @@ from pic.targets.pihole.client.http import (
     PiholeClient,
     PiholeResponse,
     Trust,
-    certificate_remedy,
-    normalise,
+    describe_certificate_remedy,
+    normalise_url,
 )
 from tests.support.pihole_fakes import answer, is_error, refused, scripted_server
 from tests.support.wording import says
@@ -55,7 +55,7 @@ def client(server: PiHole, trust: Trust | None = None) -> PiholeClient:
     ],
 )
 def test_a_url_from_a_browser_is_cut_back_to_the_base_url(url: str, base: str) -> None:
-    assert normalise(url) == base
+    assert normalise_url(url) == base
 
 
 def test_each_request_goes_below_the_url_on_its_own_connection() -> None:
@@ -253,7 +253,7 @@ def test_an_invalid_certificate_file_is_an_error_before_any_request(tmp_path: Pa
 
 
 def test_an_expired_certificate_has_its_own_remedy() -> None:
-    assert says(certificate_remedy(10, "pi.hole"))
+    assert says(describe_certificate_remedy(10, "pi.hole"))
 
 
 def test_https_to_a_server_without_tls_is_an_error_with_a_remedy() -> None:

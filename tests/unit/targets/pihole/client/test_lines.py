@@ -7,10 +7,10 @@ from pic.targets.pihole.client.lines import (
     LONGEST_LINE,
     Line,
     compact,
+    describe_problem,
+    format_shared_lines,
     is_ours,
     parse,
-    problem,
-    shared_lines,
 )
 from tests.support.wording import says
 
@@ -71,7 +71,7 @@ def test_a_line_is_ours_only_in_the_form_that_pic_writes(text: str, expected: bo
 def test_names_with_one_address_share_lines_that_fit_into_a_url() -> None:
     names = [f"host-{index:04}.example.com" for index in range(400)]
 
-    lines = [*shared_lines("192.0.2.1", names, MARKER)]
+    lines = [*format_shared_lines("192.0.2.1", names, MARKER)]
 
     assert [parse(text) for text in lines] == [
         Line("192.0.2.1", tuple(names[:180]), "k8s:c1*180"),
@@ -79,7 +79,7 @@ def test_names_with_one_address_share_lines_that_fit_into_a_url() -> None:
         Line("192.0.2.1", tuple(names[360:]), "k8s:c1*40"),
     ]
     assert max(map(len, lines)) <= LONGEST_LINE
-    assert [*shared_lines("192.0.2.1", [], MARKER)] == []
+    assert [*format_shared_lines("192.0.2.1", [], MARKER)] == []
 
 
 def test_a_compact_list_keeps_every_foreign_line_and_every_name_of_ours() -> None:
@@ -113,7 +113,7 @@ def test_a_compact_list_keeps_every_foreign_line_and_every_name_of_ours() -> Non
     ],
 )
 def test_a_line_that_pihole_accepts_has_no_problem(text: str) -> None:
-    assert problem(text) == ""
+    assert describe_problem(text) == ""
     assert not hosts.complaint([text])
 
 
@@ -133,7 +133,7 @@ def test_a_line_that_pihole_accepts_has_no_problem(text: str) -> None:
     ],
 )
 def test_a_line_that_pihole_refuses_has_a_problem(text: str, wrong: list[str]) -> None:
-    assert problem(text)
-    assert says(problem(text), *map(repr, wrong))
+    assert describe_problem(text)
+    assert says(describe_problem(text), *map(repr, wrong))
     # The server of the tests refuses what the real one was measured to refuse.
     assert hosts.complaint([text])

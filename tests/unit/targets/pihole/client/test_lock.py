@@ -12,7 +12,7 @@ import pytest
 
 from pic.core import private_folder
 from pic.core.errors import FailureClass
-from pic.targets.pihole.client.lock import LockTimeouts, hold_lock, lock_path
+from pic.targets.pihole.client.lock import LockTimeouts, build_lock_path, hold_lock
 from tests.support.pihole_fakes import is_error, refused
 from tests.support.waiting import end
 
@@ -21,7 +21,7 @@ from tests.support.waiting import end
 def url() -> Iterator[str]:
     name = f"http://pi.hole/{uuid.uuid4()}"
     yield name
-    lock_path(name).unlink(missing_ok=True)
+    build_lock_path(name).unlink(missing_ok=True)
 
 
 HOLD_LOCK = """
@@ -39,7 +39,7 @@ def lock_once(url: str, timeouts: LockTimeouts | None = None) -> None:
 
 
 def test_the_lock_is_in_the_folder_that_all_users_share(url: str) -> None:
-    assert lock_path(url).parent == private_folder.shared()
+    assert build_lock_path(url).parent == private_folder.locate_parent()
 
 
 def test_the_lock_is_released_whatever_happens(url: str) -> None:
@@ -56,7 +56,7 @@ def test_the_lock_is_an_empty_file_that_all_users_can_lock(url: str) -> None:
     finally:
         os.umask(before)
 
-    status = lock_path(url).stat()
+    status = build_lock_path(url).stat()
     assert (stat.S_IMODE(status.st_mode), status.st_size) == (0o644, 0)
 
 
@@ -87,9 +87,9 @@ def test_the_lock_of_a_killed_process_is_free(url: str) -> None:
 
 
 def test_a_link_at_the_path_of_the_lock_is_refused(url: str, tmp_path: Path) -> None:
-    lock_path(url).symlink_to(tmp_path / "elsewhere")
+    build_lock_path(url).symlink_to(tmp_path / "elsewhere")
 
-    error, path = refused(lambda: lock_once(url)), str(lock_path(url))
+    error, path = refused(lambda: lock_once(url)), str(build_lock_path(url))
 
     assert is_error(error, FailureClass.TEMPORARY, path, varying={r"\S+\.lock": "<lock>"})
     assert not (tmp_path / "elsewhere").exists()

@@ -2,8 +2,8 @@
 
 from pic.core.errors import FailureClass
 from pic.model.plan import Family
-from pic.targets.pihole.client.hosts_lines import LineChange, merge, rules_for
-from pic.targets.pihole.client.lines import compact, shared_line
+from pic.targets.pihole.client.hosts_lines import LineChange, make_rules, merge_edits
+from pic.targets.pihole.client.lines import compact, format_shared_line
 from pic.targets.pihole.client.protocol import RecordEdit
 from pic.targets.pihole.client.requests import (
     LARGEST_BODY,
@@ -11,12 +11,12 @@ from pic.targets.pihole.client.requests import (
     EditLines,
     Put,
     ReplaceList,
-    list_size,
-    next_write,
+    choose_next_write,
+    compute_body_size,
 )
 from tests.support.pihole_fakes import details, is_error
 
-RULES = rules_for("c1", "")
+RULES = make_rules("c1", "")
 MARKER = RULES.marker
 NEW, OLD = "192.0.2.9", "192.0.2.1"
 NAS = "192.0.2.7 nas"
@@ -33,7 +33,7 @@ def line(host: str, ip: str = NEW) -> str:
 
 
 def write(lines: list[str], *edits: RecordEdit) -> ReplaceList | EditLines:
-    return next_write(lines, merge(lines, edits, RULES).changes, MARKER)
+    return choose_next_write(lines, merge_edits(lines, edits, RULES).changes, MARKER)
 
 
 def added(host: str, *removed: int) -> LineChange:
@@ -52,7 +52,7 @@ def test_a_single_change_goes_line_by_line() -> None:
 
 
 def test_a_host_leaves_a_shared_line_after_the_rest_of_it_was_added() -> None:
-    shared = shared_line(OLD, ["a", "b"], MARKER)
+    shared = format_shared_line(OLD, ["a", "b"], MARKER)
     change = LineChange(edit("a", None), None, (), (0,))
 
     assert write([shared], edit("a", None)) == EditLines(
@@ -75,7 +75,7 @@ def test_a_single_change_of_several_lines_goes_as_one_list() -> None:
 def test_a_line_with_a_slash_is_replaced_with_the_whole_list() -> None:
     change = added("web", 0)
 
-    assert next_write([SLASHED], [change], MARKER) == ReplaceList(
+    assert choose_next_write([SLASHED], [change], MARKER) == ReplaceList(
         (line("web"),), {line("web"): (change,)}
     )
 
@@ -87,19 +87,19 @@ def test_names_share_lines_where_the_list_is_too_long_otherwise() -> None:
     moving = write(lines, *(edit(host) for host in hosts[:700]))
 
     assert isinstance(moving, ReplaceList)
-    assert list_size(lines) > LARGEST_BODY > list_size(moving.lines)
+    assert compute_body_size(lines) > LARGEST_BODY > compute_body_size(moving.lines)
     assert moving.lines == compact([NAS, *map(line, hosts[:700]), *lines[701:]], MARKER)
     assert [change.edit.host for it in moving.by_line.values() for change in it] == hosts[:700]
 
 
 def test_a_list_that_is_too_long_is_changed_line_by_line() -> None:
-    shared = shared_line(NEW, ["b", "c"], MARKER)
+    shared = format_shared_line(NEW, ["b", "c"], MARKER)
     b, c = added("b"), added("c")
 
-    old = [*LONG, line("a", OLD), shared_line(OLD, ["d", "e"], MARKER)]
+    old = [*LONG, line("a", OLD), format_shared_line(OLD, ["d", "e"], MARKER)]
     assert write(old, edit("b"), edit("c"), edit("a"), edit("d", None)) == EditLines(
         (
-            Put(shared_line(NEW, ["a", "b", "c"], MARKER), (added("a", 67), b, c)),
+            Put(format_shared_line(NEW, ["a", "b", "c"], MARKER), (added("a", 67), b, c)),
             Put(line("e", OLD)),
         ),
         (
@@ -113,7 +113,7 @@ def test_a_list_that_is_too_long_is_changed_line_by_line() -> None:
 def test_a_change_that_no_request_can_express_is_refused() -> None:
     slashed, other = added("web", 67), added("a")
 
-    edits = next_write([*LONG, SLASHED], [other, slashed], MARKER)
+    edits = choose_next_write([*LONG, SLASHED], [other, slashed], MARKER)
 
     assert isinstance(edits, EditLines)
     assert (edits.puts, list(edits.refusals)) == ((Put(line("a"), (other,)),), [edit("web")])
@@ -124,7 +124,7 @@ def test_a_change_that_no_request_can_express_is_refused() -> None:
 
 def test_a_list_that_grows_one_by_one_leaves_room_for_the_other_settings() -> None:
     lines = [line(f"host-{index:04}.example.com") for index in range(1_450)]
-    assert LARGEST_FOR_WEB < list_size(lines) < LARGEST_BODY
+    assert LARGEST_FOR_WEB < compute_body_size(lines) < LARGEST_BODY
 
     written = write(lines, edit("a"))
 

@@ -6,13 +6,13 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from pic.model.plan import Family
-from pic.targets.pihole.client.hosts_lines import lost_lines, merge, rules_for
-from pic.targets.pihole.client.lines import is_ours, parse, shared_line
+from pic.targets.pihole.client.hosts_lines import find_lost_lines, make_rules, merge_edits
+from pic.targets.pihole.client.lines import format_shared_line, is_ours, parse
 from pic.targets.pihole.client.protocol import RecordEdit
-from pic.targets.pihole.client.requests import ReplaceList, next_write
+from pic.targets.pihole.client.requests import ReplaceList, choose_next_write
 from tests.support.examples import SCALE
 
-RULES = rules_for("2f0c1b9a-7a53", "0123456789abcdef")
+RULES = make_rules("2f0c1b9a-7a53", "0123456789abcdef")
 OLD = RULES.legacy or ""
 ADDRESSES = ("192.0.2.1", "192.0.2.2", "192.0.2.3")
 HOSTS = tuple("abcdef")
@@ -21,7 +21,7 @@ SIZES = (0, 64_780, 64_900, 70_000)
 
 addresses, names = st.sampled_from(ADDRESSES), st.sampled_from(HOSTS)
 own_lines = st.builds(
-    lambda ip, hosts: shared_line(ip, sorted(hosts), RULES.marker),
+    lambda ip, hosts: format_shared_line(ip, sorted(hosts), RULES.marker),
     addresses,
     st.sets(names, min_size=1, max_size=4),
 )
@@ -45,11 +45,11 @@ def after_each_request(lines: tuple[str, ...], wanted: list[RecordEdit]) -> Iter
     """Yield the list after each request, until nothing differs."""
     current = list(lines)
     for _ in range(3):
-        merged = merge(current, wanted, RULES)
+        merged = merge_edits(current, wanted, RULES)
         assert not merged.refusals
         if list(merged.lines) == current:
             return
-        write = next_write(current, merged.changes, RULES.marker)
+        write = choose_next_write(current, merged.changes, RULES.marker)
         if isinstance(write, ReplaceList):
             current = list(write.lines)
             yield current
@@ -65,7 +65,7 @@ def after_each_request(lines: tuple[str, ...], wanted: list[RecordEdit]) -> Iter
 
 
 @example(
-    [shared_line(ADDRESSES[0], names, RULES.marker) for names in (["a"], ["a", "e"], ["e"])],
+    [format_shared_line(ADDRESSES[0], names, RULES.marker) for names in (["a"], ["a", "e"], ["e"])],
     [RecordEdit("a", Family.A, None, legacy=True), RecordEdit("e", Family.A, ADDRESSES[0])],
     SIZES[-1],
 )
@@ -88,4 +88,4 @@ def test_no_request_leaves_a_name_without_an_address(
     assert all(answers.get(edit.host, set()) == {edit.ip} - {None} for edit in wanted)
     # Nothing of others is lost: neither a line by hand nor an old one that no edit is about.
     touched = {f"{ip} {edit.host} # {OLD}" for edit in wanted for ip in ADDRESSES}
-    assert set(lost_lines(before, after, RULES.marker)) <= touched
+    assert set(find_lost_lines(before, after, RULES.marker)) <= touched

@@ -7,12 +7,12 @@ from pic.targets.pihole.client.responses import (
     RATE,
     READ_ONLY,
     SEATS,
-    app_session_reads_only,
-    cli_session_reads_only,
-    complaint,
-    position,
-    refusal,
-    wrong_password,
+    describe_read_only_app_password,
+    describe_read_only_cli_password,
+    describe_rejected_line,
+    describe_wrong_password,
+    make_refusal_error,
+    parse_rejected_line_index,
 )
 from tests.support.pihole_fakes import Details, details, is_error
 from tests.support.wording import says
@@ -30,9 +30,18 @@ APP = "The current app session is not allowed to … (webserver.api.app_sudo is 
 @pytest.mark.parametrize(
     ("answer", "expected"),
     [
-        (error(401, "unauthorized", "Unauthorized"), (FailureClass.AUTH, None, wrong_password())),
-        (error(403, "forbidden", READ, APP), (FailureClass.AUTH, None, app_session_reads_only())),
-        (error(403, "forbidden", READ, CLI), (FailureClass.AUTH, None, cli_session_reads_only())),
+        (
+            error(401, "unauthorized", "Unauthorized"),
+            (FailureClass.AUTH, None, describe_wrong_password()),
+        ),
+        (
+            error(403, "forbidden", READ, APP),
+            (FailureClass.AUTH, None, describe_read_only_app_password()),
+        ),
+        (
+            error(403, "forbidden", READ, CLI),
+            (FailureClass.AUTH, None, describe_read_only_cli_password()),
+        ),
         (
             error(403, "forbidden", "The config is currently in read-only mode"),
             (FailureClass.AUTH, None, READ_ONLY),
@@ -57,7 +66,7 @@ APP = "The current app session is not allowed to … (webserver.api.app_sudo is 
 def test_each_unsuccessful_answer_has_an_error_with_its_class(
     answer: PiholeResponse, expected: Details
 ) -> None:
-    assert details(refusal(answer, "writing")) == expected
+    assert details(make_refusal_error(answer, "writing")) == expected
 
 
 @pytest.mark.parametrize(
@@ -81,7 +90,9 @@ def test_each_unsuccessful_answer_has_an_error_with_its_class(
 def test_any_other_answer_is_quoted_with_its_status(
     answer: PiholeResponse, kind: FailureClass, facts: list[str]
 ) -> None:
-    assert is_error(details(refusal(answer, "writing")), kind, "writing", answer.status, *facts)
+    assert is_error(
+        details(make_refusal_error(answer, "writing")), kind, "writing", answer.status, *facts
+    )
 
 
 @pytest.mark.parametrize(
@@ -97,11 +108,11 @@ def test_a_hint_may_name_the_line_that_is_wrong(
 ) -> None:
     answer = error(400, "bad_request", "Invalid value", hint)
 
-    assert (position(answer), complaint(answer)) == (at, problem)
+    assert (parse_rejected_line_index(answer), describe_rejected_line(answer)) == (at, problem)
 
 
 def test_a_refused_comment_points_to_an_old_version() -> None:
     answer = error(400, "bad_request", "Invalid value", 'dns.hosts[0]: invalid hostname ("#")')
 
-    assert position(answer) == 0
-    assert says(complaint(answer), 'invalid hostname ("#")', "v6.0.3")
+    assert parse_rejected_line_index(answer) == 0
+    assert says(describe_rejected_line(answer), 'invalid hostname ("#")', "v6.0.3")

@@ -8,7 +8,7 @@ from dev.pihole import Fault, PiHole
 from pic.core.errors import FailureClass
 from pic.model.plan import Family, LiveRecord
 from pic.settings.field import TakeOver
-from pic.targets.pihole.client.lines import compact, shared_line
+from pic.targets.pihole.client.lines import compact, format_shared_line
 from pic.targets.pihole.client.protocol import RecordEdit
 from pic.targets.pihole.client.v6 import HOSTS_PATH
 from tests.support.pihole_fakes import CLUSTER, a, details, is_error, ours, refused
@@ -45,13 +45,13 @@ def test_every_record_is_read_and_marked_lines_are_ours() -> None:
 
 def test_nothing_is_written_if_nothing_differs() -> None:
     with pihole([*FOREIGN, ours("192.0.2.9", "web")]) as (server, hosts):
-        assert hosts.apply([a("web"), a("gone", None), a("nas", "192.0.2.1")]) == {}
+        assert hosts.apply_edits([a("web"), a("gone", None), a("nas", "192.0.2.1")]) == {}
         assert (requests(server), server.writes) == ([READ], 0)
 
 
 def test_one_record_is_added_without_sending_the_list() -> None:
     with pihole(FOREIGN) as (server, hosts):
-        assert hosts.apply([a("web")]) == {}
+        assert hosts.apply_edits([a("web")]) == {}
         assert server.lines == [*FOREIGN, ours("192.0.2.9", "web")]
         assert requests(server) == [
             READ,
@@ -63,7 +63,7 @@ def test_one_record_is_added_without_sending_the_list() -> None:
 
 def test_a_new_address_is_added_before_the_old_one_is_deleted() -> None:
     with pihole([ours("192.0.2.1", "web"), *FOREIGN]) as (server, hosts):
-        assert hosts.apply([a("web")]) == {}
+        assert hosts.apply_edits([a("web")]) == {}
         assert server.lines == [*FOREIGN, ours("192.0.2.9", "web")]
         assert [request.split("%")[0] for request in requests(server)[3:]] == [
             "PUT /192.0.2.9",
@@ -82,7 +82,7 @@ def test_several_changes_are_one_request_that_keeps_all_other_lines_in_place() -
             a("a"),
         ]
 
-        assert hosts.apply(edits) == {}
+        assert hosts.apply_edits(edits) == {}
         assert server.lines == [
             ours("192.0.2.9", "web"),
             *FOREIGN,
@@ -95,7 +95,7 @@ def test_several_changes_are_one_request_that_keeps_all_other_lines_in_place() -
 
 def test_the_right_to_write_is_checked_once_in_a_session() -> None:
     with pihole(FOREIGN) as (server, hosts):
-        assert [hosts.apply([a("web")]), hosts.apply([a("web", None)])] == [{}, {}]
+        assert [hosts.apply_edits([a("web")]), hosts.apply_edits([a("web", None)])] == [{}, {}]
         assert server.lines == FOREIGN
         assert requests(server).count(READY[1]) == 1
 
@@ -103,8 +103,8 @@ def test_the_right_to_write_is_checked_once_in_a_session() -> None:
 def test_lines_that_do_not_fit_into_one_request_share_lines() -> None:
     apps = [f"app-{index:04}.example.com" for index in range(1_000)]
     with pihole([*FOREIGN, *LONG[:100]]) as (server, hosts):
-        assert hosts.apply([a(app, "192.0.2.1") for app in apps]) == {}
-        assert hosts.apply([a(app) for app in apps]) == {}
+        assert hosts.apply_edits([a(app, "192.0.2.1") for app in apps]) == {}
+        assert hosts.apply_edits([a(app) for app in apps]) == {}
 
         lines = compact([*FOREIGN, *LONG[:100], *(ours("192.0.2.9", app) for app in apps)], MARKER)
         assert server.lines == [*lines]
@@ -115,8 +115,8 @@ def test_lines_that_do_not_fit_into_one_request_share_lines() -> None:
 def test_a_list_that_is_too_long_is_changed_line_by_line() -> None:
     old = [ours("192.0.2.1", "web"), ours("192.0.2.9", "old")]
     with pihole([*LONG, *old]) as (server, hosts):
-        assert hosts.apply([a("web"), a("old", None), a("new")]) == {}
-        assert server.lines == [*LONG, shared_line("192.0.2.9", ["new", "web"], MARKER)]
+        assert hosts.apply_edits([a("web"), a("old", None), a("new")]) == {}
+        assert server.lines == [*LONG, format_shared_line("192.0.2.9", ["new", "web"], MARKER)]
         assert [request.split(" ")[0] for request in requests(server)[3:]] == [
             "PUT",
             "DELETE",
@@ -127,7 +127,7 @@ def test_a_list_that_is_too_long_is_changed_line_by_line() -> None:
 
 def test_a_conflict_stops_no_other_edit() -> None:
     with pihole(FOREIGN) as (server, hosts):
-        failures = hosts.apply([a("printer.lan"), a("web")])
+        failures = hosts.apply_edits([a("printer.lan"), a("web")])
 
         assert {edit: details(error)[0] for edit, error in failures.items()} == {
             a("printer.lan"): FailureClass.INVALID
@@ -138,14 +138,14 @@ def test_a_conflict_stops_no_other_edit() -> None:
 
 def test_a_line_that_no_url_can_name_is_taken_over_with_the_whole_list() -> None:
     with pihole(["10.0.0.1 web # http://wiki"], take_over=TakeOver.ALL) as (server, hosts):
-        assert hosts.apply([a("web")]) == {}
+        assert hosts.apply_edits([a("web")]) == {}
         assert server.lines == [ours("192.0.2.9", "web")]
 
 
 def test_a_line_that_no_request_can_remove_stays() -> None:
     slashed = "10.0.0.1 web # http://wiki"
     with pihole([slashed, *LONG], take_over=TakeOver.ALL) as (server, hosts):
-        assert [details(error)[0] for error in hosts.apply([a("web")]).values()] == [
+        assert [details(error)[0] for error in hosts.apply_edits([a("web")]).values()] == [
             FailureClass.INVALID
         ]
         assert server.lines == [slashed, *LONG]
@@ -165,7 +165,7 @@ def test_a_refused_record_stops_no_other_record(records: list[str], refusals: in
         refused = Fault("answer", method=method, path=HOSTS_PATH, status=400, body=body)
         server.inject(replace(refused, times=refusals))
 
-        failures = hosts.apply([a("a"), a("b"), a("c")])
+        failures = hosts.apply_edits([a("a"), a("b"), a("c")])
 
         assert list(failures) == [a("a")]
         assert is_error(
@@ -184,7 +184,7 @@ def test_the_old_line_stays_where_pihole_refuses_the_new_one() -> None:
         fault = Fault("answer", method="PUT", path=HOSTS_PATH, status=400, body=body)
         server.inject(replace(fault, times=2))
 
-        failures = hosts.apply([a("web"), a("nas")])
+        failures = hosts.apply_edits([a("web"), a("nas")])
 
         assert [edit.host for edit in failures] == ["nas"]
         assert server.lines == [*LONG, records[-1], ours("192.0.2.9", "web")]
@@ -195,12 +195,12 @@ def test_a_refused_shared_line_fails_the_host_that_pihole_names(
     named: str, failed: list[str]
 ) -> None:
     names = [f"app-{index:04}.example.com" for index in range(900)]
-    live = [shared_line("192.0.2.9", names[i : i + 10], MARKER) for i in range(0, 900, 10)]
+    live = [format_shared_line("192.0.2.9", names[i : i + 10], MARKER) for i in range(0, 900, 10)]
     with pihole([*LONG[:440], *live]) as (server, hosts):
         refusal = bad(440, f"invalid hostname{named}")
         server.inject(Fault("answer", method="PATCH", status=400, body=refusal))
 
-        failures = hosts.apply([a(host) for host in ("aa", "ab", "ac")])
+        failures = hosts.apply_edits([a(host) for host in ("aa", "ab", "ac")])
 
         assert ([edit.host for edit in failures], server.writes) == (failed, len(failed) < 3)
 
@@ -217,7 +217,7 @@ def test_the_error_names_a_bad_foreign_line_that_blocks_every_write(
         )
         server.inject(fault)
 
-        error = refused(lambda: hosts.apply(edits))
+        error = refused(lambda: hosts.apply_edits(edits))
 
         assert is_error(error, FailureClass.INVALID, repr(junk), "invalid")
         assert server.lines == [ours("192.0.2.9", "web"), junk]
@@ -227,7 +227,7 @@ def test_the_error_says_that_pic_wrote_the_bad_line() -> None:
     with pihole([ours("192.0.2.9", "web")]) as (server, hosts):
         server.inject(Fault("answer", method="PUT", status=400, body=bad(0)))
 
-        assert says(refused(lambda: hosts.apply([a("new")]))[2], ours("192.0.2.9", "web"))
+        assert says(refused(lambda: hosts.apply_edits([a("new")]))[2], ours("192.0.2.9", "web"))
 
 
 @pytest.mark.parametrize(
@@ -247,13 +247,13 @@ def test_an_error_that_names_no_line_fails_all_edits(
     with pihole([ours("192.0.2.9", "web")]) as (server, hosts):
         server.inject(Fault("answer", method=method, path=HOSTS_PATH, status=status, body="Oh"))
 
-        assert is_error(refused(lambda: hosts.apply(edits)), kind, status, "Oh", *facts)
+        assert is_error(refused(lambda: hosts.apply_edits(edits)), kind, status, "Oh", *facts)
 
 
 def test_a_position_beyond_the_list_names_no_line() -> None:
     with pihole([]) as (server, hosts):
         server.inject(Fault("answer", method="PATCH", status=400, body=bad(7)))
 
-        _, _, message = refused(lambda: hosts.apply([a("a"), a("b")]))
+        _, _, message = refused(lambda: hosts.apply_edits([a("a"), a("b")]))
 
         assert says(message, 400, "Invalid value", "dns.hosts[7]: invalid hostname")

@@ -4,7 +4,7 @@ import pytest
 
 from dev.pihole import Fault, PiHole
 from pic.core.errors import FailureClass
-from pic.targets.pihole.client.hosts_lines import rules_for
+from pic.targets.pihole.client.hosts_lines import make_rules
 from pic.targets.pihole.client.http import PiholeClient
 from pic.targets.pihole.client.v6 import HOSTS_PATH, V6
 from pic.targets.pihole.client.v6_session import RESTART_PAUSES, Session
@@ -21,7 +21,7 @@ def test_the_records_are_read_back_once_it_answers_again(kind: str) -> None:
     with pihole(FOREIGN) as (server, hosts):
         server.inject(read_back(kind, RESTART_PAUSES))
 
-        assert hosts.apply([a("web")]) == {}
+        assert hosts.apply_edits([a("web")]) == {}
         assert (server.lines, server.writes) == ([*FOREIGN, ours("192.0.2.9", "web")], 1)
 
 
@@ -30,7 +30,7 @@ def test_the_wait_has_an_end(kind: str) -> None:
     with pihole(FOREIGN) as (server, hosts):
         server.inject(read_back(kind, RESTART_PAUSES + 1))
 
-        assert refused(lambda: hosts.apply([a("web")]))[0] == FailureClass.TEMPORARY
+        assert refused(lambda: hosts.apply_edits([a("web")]))[0] == FailureClass.TEMPORARY
         assert not server.faults_left
 
 
@@ -45,7 +45,7 @@ def test_a_closed_port_and_a_lost_session_do_not_fail_the_write() -> None:
 
         server.inject(read_back("die", 1))
         with Session(PiholeClient(server.url), server.password, come_back) as session:
-            assert V6(session, rules_for(CLUSTER, "")).apply([a("web")]) == {}
+            assert V6(session, make_rules(CLUSTER, "")).apply_edits([a("web")]) == {}
 
         assert server.lines == [*FOREIGN, ours("192.0.2.9", "web")]
 

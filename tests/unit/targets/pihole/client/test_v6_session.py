@@ -111,7 +111,10 @@ def test_pic_renews_a_session_only_once_for_a_request() -> None:
             error = refused(lambda: session.get(READ_ONLY, "reading"))
             attempts = [request for request in requests(server) if "readOnly" in request]
 
-    assert (error, len(attempts)) == ((FailureClass.AUTH, None, responses.wrong_password()), 2)
+    assert (error, len(attempts)) == (
+        (FailureClass.AUTH, None, responses.describe_wrong_password()),
+        2,
+    )
 
 
 def test_a_password_that_changes_during_a_session_is_wrong(server: PiHole) -> None:
@@ -119,7 +122,7 @@ def test_a_password_that_changes_during_a_session_is_wrong(server: PiHole) -> No
         server.change_password("another")
         error = refused(lambda: session.get(READ_ONLY, "reading"))
 
-    assert error == (FailureClass.AUTH, None, responses.wrong_password())
+    assert error == (FailureClass.AUTH, None, responses.describe_wrong_password())
 
 
 def test_a_wrong_password_is_tried_again_after_a_pause(server: PiHole) -> None:
@@ -177,7 +180,7 @@ def test_a_second_factor_needs_an_app_password() -> None:
         assert refused(lambda: open_and_close(new_session(server))) == (
             FailureClass.AUTH,
             None,
-            responses.second_factor(),
+            responses.describe_second_factor(),
         )
 
         open_and_close(new_session(server, APP_PASSWORD))

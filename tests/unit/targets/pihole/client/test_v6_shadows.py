@@ -1,7 +1,7 @@
 """Tests what Pi-hole answers for a host in place of its record."""
 
 from dev.pihole import PiHole
-from pic.targets.pihole.client.v6 import shadows_of
+from pic.targets.pihole.client.v6 import parse_shadows
 from tests.support.pihole_fakes import a
 from tests.support.pihole_v6 import logged_in
 from tests.support.wording import says
@@ -10,7 +10,7 @@ from tests.support.wording import says
 def test_a_cname_answers_for_each_of_its_aliases() -> None:
     records = ["App.lan,nas.lan", "a.lan, b.lan. ,target.lan,300"]
 
-    shadows = shadows_of(records, ())
+    shadows = parse_shadows(records, ())
 
     assert list(shadows) == ["app.lan", "a.lan", "b.lan"]
     assert says(shadows["app.lan"], "nas.lan", "dns.cnameRecords")
@@ -27,7 +27,7 @@ def test_only_lines_that_answer_for_a_host_with_a_record_count() -> None:
         "",
     ]
 
-    shadows = shadows_of((), lines)
+    shadows = parse_shadows((), lines)
 
     assert list(shadows) == ["app.lan", "web.lan", "www.lan"]
     assert says(shadows["app.lan"], "nas.lan", "misc.dnsmasq_lines")
@@ -38,9 +38,9 @@ def test_only_lines_that_answer_for_a_host_with_a_record_count() -> None:
 def test_pihole_shows_both_settings_and_a_record_stays_next_to_them() -> None:
     with PiHole(cname_records=["web,nas"], dnsmasq_lines=["cname=tv,nas"]) as server:
         with logged_in(server) as hosts:
-            shadows = hosts.shadows()
+            shadows = hosts.read_shadows()
             assert shadows.keys() == {"web", "tv"}
             assert says(shadows["web"], "nas", "dns.cnameRecords")
             assert says(shadows["tv"], "nas", "misc.dnsmasq_lines")
-            assert hosts.apply([a("web")]) == {}
+            assert hosts.apply_edits([a("web")]) == {}
         assert len(server.lines) == 1

@@ -8,7 +8,7 @@ import pytest
 from dev.pihole import Fault, PiHole
 from pic.core.errors import FailureClass
 from pic.targets.pihole.client import responses
-from pic.targets.pihole.client.hosts_lines import rules_for
+from pic.targets.pihole.client.hosts_lines import make_rules
 from pic.targets.pihole.client.http import PiholeClient
 from pic.targets.pihole.client.v6 import HOSTS_PATH, V6
 from pic.targets.pihole.client.v6_session import Session
@@ -31,8 +31,16 @@ from tests.support.pihole_v6 import APP_PASSWORD, FOREIGN, logged_in, pihole
     [
         ({"env_hosts": True}, FailureClass.INVALID, responses.ENVIRONMENT),
         ({"read_only": True}, FailureClass.AUTH, responses.READ_ONLY),
-        ({"app_password": APP_PASSWORD}, FailureClass.AUTH, responses.app_session_reads_only()),
-        ({"cli_password": APP_PASSWORD}, FailureClass.AUTH, responses.cli_session_reads_only()),
+        (
+            {"app_password": APP_PASSWORD},
+            FailureClass.AUTH,
+            responses.describe_read_only_app_password(),
+        ),
+        (
+            {"cli_password": APP_PASSWORD},
+            FailureClass.AUTH,
+            responses.describe_read_only_cli_password(),
+        ),
     ],
 )
 def test_nothing_is_written_if_pihole_does_not_allow_it(
@@ -40,7 +48,7 @@ def test_nothing_is_written_if_pihole_does_not_allow_it(
 ) -> None:
     with PiHole(records=FOREIGN, **options) as server:
         with logged_in(server, APP_PASSWORD if APP_PASSWORD in options.values() else "") as hosts:
-            assert refused(lambda: hosts.apply([a("web")])) == (kind, None, message)
+            assert refused(lambda: hosts.apply_edits([a("web")])) == (kind, None, message)
         assert (server.lines, server.writes, server.sessions) == (FOREIGN, 0, 0)
 
 
@@ -49,15 +57,15 @@ def test_an_app_password_may_write_if_app_sudo_is_on() -> None:
         PiHole(app_password=APP_PASSWORD, app_sudo=True) as server,
         logged_in(server, APP_PASSWORD) as hosts,
     ):
-        assert hosts.apply([a("web")]) == {}
+        assert hosts.apply_edits([a("web")]) == {}
 
 
 def test_a_write_without_an_answer_counts_as_done_at_the_next_attempt() -> None:
     with pihole(FOREIGN) as (server, hosts):
         server.inject(Fault("drop", method="PUT", effect=True))
 
-        assert refused(lambda: hosts.apply([a("web")]))[0] == FailureClass.TEMPORARY
-        assert hosts.apply([a("web")]) == {}
+        assert refused(lambda: hosts.apply_edits([a("web")]))[0] == FailureClass.TEMPORARY
+        assert hosts.apply_edits([a("web")]) == {}
         assert server.lines == [*FOREIGN, ours("192.0.2.9", "web")]
 
 
@@ -69,7 +77,7 @@ def test_a_line_that_exists_or_is_gone_already_counts_as_done() -> None:
         server.inject(Fault("answer", effect=True, method="PUT", status=400, body=present))
         server.inject(Fault("answer", effect=True, method="DELETE", status=404, body={}))
 
-        assert [hosts.apply([a("web")]), hosts.apply([a("old", None)])] == [{}, {}]
+        assert [hosts.apply_edits([a("web")]), hosts.apply_edits([a("old", None)])] == [{}, {}]
         assert server.lines == [ours("192.0.2.9", "web")]
 
 
@@ -77,11 +85,11 @@ def test_a_write_that_another_program_undoes_is_repeated_a_limited_number_of_tim
     undone = Fault("answer", method="PUT", path=HOSTS_PATH, status=201, body={}, times=3)
     with pihole(FOREIGN) as (server, hosts):
         server.inject(undone)
-        assert hosts.apply([a("web")]) == {}
+        assert hosts.apply_edits([a("web")]) == {}
         assert server.lines == [*FOREIGN, ours("192.0.2.9", "web")]
 
         server.inject(Fault("answer", method="PUT", status=201, body={}, times=4))
-        failures = hosts.apply([a("new")])
+        failures = hosts.apply_edits([a("new")])
 
         assert list(failures) == [a("new")]
         assert is_error(details(failures[a("new")]), FailureClass.TEMPORARY, 4)
@@ -100,7 +108,7 @@ NEW = [ours("192.0.2.9", "a"), ours("192.0.2.9", "b")]
 def applied(url: str) -> Callable[[], object]:
     def apply() -> object:
         with Session(PiholeClient(url), "secret", no_sleep) as session:
-            return V6(session, rules_for(CLUSTER, "")).apply([a("a"), a("b")])
+            return V6(session, make_rules(CLUSTER, "")).apply_edits([a("a"), a("b")])
 
     return apply
 

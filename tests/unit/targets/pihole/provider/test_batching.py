@@ -9,7 +9,7 @@ import pytest
 from pic.core.errors import FailureClass, PicError, PiholeError
 from pic.model.plan import Family, LiveRecord
 from pic.targets.pihole.client.protocol import RecordEdit
-from pic.targets.pihole.provider.batching import WIDE, Batcher, Window, window_for
+from pic.targets.pihole.provider.batching import WIDE, Batcher, Window, choose_window
 from tests.support.pihole import MemoryPihole
 from tests.support.wording import says
 
@@ -55,8 +55,8 @@ def test_requests_at_the_same_time_are_one_batch() -> None:
     answers = with_batcher(
         pihole,
         lambda batcher: together(
-            batcher.apply(put("a.lan")),
-            batcher.apply(put("b.lan")),
+            batcher.apply_edit(put("a.lan")),
+            batcher.apply_edit(put("b.lan")),
             batcher.read(),
             batcher.read(),
         ),
@@ -75,7 +75,7 @@ def test_requests_at_the_same_time_are_one_batch() -> None:
     [("", Window()), ("32", Window()), ("64", WIDE), ("512", WIDE), ("-1", Window())],
 )
 def test_an_engine_with_many_steps_gets_a_wide_window(parallel: str, window: Window) -> None:
-    assert window_for(parallel) == window
+    assert choose_window(parallel) == window
 
 
 class ManualLoop(asyncio.SelectorEventLoop):
@@ -100,7 +100,7 @@ def test_only_a_long_pause_of_the_engine_divides_its_edits(milliseconds, sizes):
         loop, batcher = asyncio.get_running_loop(), Batcher(pihole.open, WIDE)
         edits = []
         for number in range(1, 251):
-            edits.append(asyncio.create_task(batcher.apply(put(f"h{number}.lan"))))
+            edits.append(asyncio.create_task(batcher.apply_edit(put(f"h{number}.lan"))))
             await loop.advance(milliseconds if number == 150 else 5)
         while not all(edit.done() for edit in edits):
             await loop.advance(1)
@@ -118,7 +118,7 @@ def test_two_edits_of_one_record_run_one_after_the_other() -> None:
     with_batcher(
         pihole,
         lambda batcher: together(
-            *(batcher.apply(put("a.lan", ip)) for ip in ("10.0.0.1", "10.0.0.2"))
+            *(batcher.apply_edit(put("a.lan", ip)) for ip in ("10.0.0.1", "10.0.0.2"))
         ),
     )
 
@@ -131,7 +131,8 @@ def test_a_failed_edit_does_not_stop_the_others() -> None:
     pihole = MemoryPihole(refuses=frozenset({"b.lan"}))
 
     answers = with_batcher(
-        pihole, lambda batcher: together(*(batcher.apply(put(f"{name}.lan")) for name in "abc"))
+        pihole,
+        lambda batcher: together(*(batcher.apply_edit(put(f"{name}.lan")) for name in "abc")),
     )
 
     assert outcomes(answers) == ["done", "no b.lan", "done"]
@@ -144,8 +145,8 @@ def test_an_error_that_would_repeat_fails_all_later_batches(kind: FailureClass) 
     pihole = MemoryPihole(fails=[PiholeError("no answer", kind=kind)])
 
     async def act(batcher: Batcher) -> list[object]:
-        first = await together(batcher.apply(put("a.lan")), batcher.read())
-        return [*first, *await together(batcher.apply(put("b.lan")))]
+        first = await together(batcher.apply_edit(put("a.lan")), batcher.read())
+        return [*first, *await together(batcher.apply_edit(put("b.lan")))]
 
     assert outcomes(with_batcher(pihole, act)) == ["no answer"] * 3
     assert pihole.log == [("open",)]
@@ -157,8 +158,8 @@ def test_an_invalid_batch_does_not_fail_the_next_one() -> None:
     async def act(batcher: Batcher) -> list[object]:
         await batcher.read()
         pihole.fails.append(PiholeError("a foreign line", kind=FailureClass.INVALID))
-        first = await together(batcher.apply(put("a.lan")))
-        return [*first, *await together(batcher.apply(put("b.lan")))]
+        first = await together(batcher.apply_edit(put("a.lan")))
+        return [*first, *await together(batcher.apply_edit(put("b.lan")))]
 
     assert outcomes(with_batcher(pihole, act)) == ["a foreign line", "done"]
     assert pihole.log == [
@@ -199,9 +200,9 @@ def test_a_session_knows_every_owned_host_so_far() -> None:
     pihole = MemoryPihole()
 
     async def act(batcher: Batcher) -> None:
-        batcher.own("a.lan")
+        batcher.add_owned_host("a.lan")
         await batcher.read()
-        batcher.own("b.lan")
+        batcher.add_owned_host("b.lan")
         await batcher.read()
         await batcher.read()
 
@@ -218,15 +219,15 @@ def test_closing_finishes_the_current_batch_and_refuses_the_rest() -> None:
     pihole.gate.clear()
 
     async def act(batcher: Batcher) -> list[object]:
-        first = asyncio.ensure_future(batcher.apply(put("a.lan")))
+        first = asyncio.ensure_future(batcher.apply_edit(put("a.lan")))
         await until(lambda: bool(pihole.log))
-        second = asyncio.ensure_future(batcher.apply(put("b.lan")))
+        second = asyncio.ensure_future(batcher.apply_edit(put("b.lan")))
         await asyncio.sleep(0)
         closing = asyncio.ensure_future(batcher.close())
         await asyncio.sleep(0)
         pihole.gate.set()
         await closing
-        return await together(first, second, batcher.apply(put("c.lan")))  # type: ignore[arg-type]
+        return await together(first, second, batcher.apply_edit(put("c.lan")))  # type: ignore[arg-type]
 
     first, second, third = outcomes(with_batcher(pihole, act))
 
@@ -239,7 +240,7 @@ def test_closing_before_a_batch_starts_sends_nothing() -> None:
     pihole = MemoryPihole()
 
     async def act(batcher: Batcher) -> list[object]:
-        first = asyncio.ensure_future(batcher.apply(put("a.lan")))
+        first = asyncio.ensure_future(batcher.apply_edit(put("a.lan")))
         await asyncio.sleep(0)
         await asyncio.sleep(0)
         await batcher.close()

@@ -343,7 +343,7 @@ def test_the_password_is_read_when_a_session_opens() -> None:
     settings = Settings(pihole_url="http://127.0.0.1:9")
 
     with pytest.raises(PiholeError) as raised:
-        plugin.session_opener({})(settings, "c1", frozenset())
+        plugin.make_session_opener({})(settings, "c1", frozenset())
     assert says(raised.value, "PIHOLE_PASSWORD")
 
 

@@ -16,7 +16,7 @@ SETTINGS = Settings(
 def test_the_properties_hold_only_what_the_provider_needs() -> None:
     settings = Settings(pihole_url="https://pi.hole", pihole_target_ip="10.0.0.1")
 
-    assert provider_config.write(settings, "c1") == {
+    assert provider_config.serialise_settings(settings, "c1") == {
         "api": "v6",
         "clusterId": "c1",
         "insecure": "false",
@@ -26,6 +26,6 @@ def test_the_properties_hold_only_what_the_provider_needs() -> None:
 
 
 def test_properties_convert_back_to_the_same_settings() -> None:
-    properties = provider_config.write(SETTINGS, "c1")
+    properties = provider_config.serialise_settings(SETTINGS, "c1")
 
-    assert provider_config.read({**properties, "version": "1.0.0"}) == (SETTINGS, "c1")
+    assert provider_config.parse_properties({**properties, "version": "1.0.0"}) == (SETTINGS, "c1")
