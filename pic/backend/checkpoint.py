@@ -69,7 +69,7 @@ def parse_outputs(content: bytes) -> Raw | None:
     if not content[-8:].rstrip().endswith(b"}"):
         return None
     found = (_find_outputs(content[:size].decode(errors="replace")) for size in _HEADS)
-    return next((it for it in found if it is not None), None)
+    return next((outputs for outputs in found if outputs is not None), None)
 
 
 def _find_outputs(head: str) -> Raw | None:

@@ -175,7 +175,9 @@ def _read_output(
                 lines.append(line)
 
     streams = (err, process.stderr, on_error), (out, process.stdout, on_output)
-    threads = [threading.Thread(target=read_stream, args=it, daemon=True) for it in streams]
+    threads = [
+        threading.Thread(target=read_stream, args=arguments, daemon=True) for arguments in streams
+    ]
     for thread in threads:
         thread.start()
     # Python runs a signal handler when a blocking call returns or is interrupted. A signal that

@@ -38,7 +38,9 @@ class ComponentRecord:
     @property
     def stored(self) -> Raw:
         """The value of the output `OUTPUT`."""
-        listed = sorted(f"{it.kind}/{it.namespace}/{it.name}" for it in self.sources or ())
+        listed = sorted(
+            f"{source.kind}/{source.namespace}/{source.name}" for source in self.sources or ()
+        )
         return {
             "format": FORMAT,
             "urn": self.urn,
@@ -80,7 +82,7 @@ def parse_record(outputs: Raw) -> ComponentRecord | None:
         return None
     if stored.get("format") != FORMAT:
         raise MalformedError("a later version of pic has deployed it: upgrade pic")
-    listed = [as_str(it).split("/") for it in as_list(stored.get("sources"), "sources")]
+    listed = [as_str(source).split("/") for source in as_list(stored.get("sources"), "sources")]
     if any(len(parts) != 3 for parts in listed):
         raise MalformedError("a source is not Kind/namespace/name")
     sources = frozenset(Ref(kind, namespace, name) for kind, namespace, name in listed)
@@ -100,7 +102,10 @@ def list_resources(export: Raw) -> list[Raw]:
         MalformedError: It has another shape.
     """
     deployment = as_map(export.get("deployment"), "deployment")
-    return [as_map(it, "resource") for it in as_list(deployment.get("resources"), "resources")]
+    return [
+        as_map(resource, "resource")
+        for resource in as_list(deployment.get("resources"), "resources")
+    ]
 
 
 def find(listed: Sequence[Raw]) -> Mapping[str, StoredComponent]:
@@ -110,10 +115,12 @@ def find(listed: Sequence[Raw]) -> Mapping[str, StoredComponent]:
         MalformedError: One has another shape.
     """
     found = {}
-    for entry in (it for it in listed if it.get("type") == TYPE):
+    for entry in (resource for resource in listed if resource.get("type") == TYPE):
         urn = as_str(entry.get("urn"))
         outputs = as_map(entry.get("outputs"), "outputs")
-        children = [it for it in listed if it.get("parent") == urn and get_child_name(it)]
+        children = [
+            child for child in listed if child.get("parent") == urn and get_child_name(child)
+        ]
         found[urn] = StoredComponent(urn, outputs, parse_record(outputs), children)
     return found
 
@@ -127,12 +134,12 @@ def build_stack_state(children: Collection[Raw], outputs: Raw) -> StackState:
     stack = {"urn": _format_urn(STACK_TYPE, "pic"), "type": STACK_TYPE, "outputs": outputs}
     renamed = [
         {
-            **it,
-            "urn": _format_urn(as_str(it.get("type")), get_child_name(it)),
+            **child,
+            "urn": _format_urn(as_str(child.get("type")), get_child_name(child)),
             "parent": "",
             "provider": "",
         }
-        for it in children
+        for child in children
     ]
     return states.parse({"deployment": {"resources": [stack, *renamed]}})
 

@@ -39,10 +39,12 @@ def find_cli(environment: Mapping[str, str]) -> str | None:
 def build_search_path(environment: Mapping[str, str]) -> str:
     """Return PATH, followed by the folders of Pulumi's installers."""
     folder = get_pulumi_home(environment)
-    versions = sorted(folder.glob("versions/*"), key=lambda it: parse_version(it.name) or (0, 0, 0))
+    versions = sorted(
+        folder.glob("versions/*"), key=lambda path: parse_version(path.name) or (0, 0, 0)
+    )
     # Without a home the folder lies in the project, and a branch must not bring its own CLI.
     roots = [*reversed(versions), folder] if folder.is_absolute() else []
-    installed = (str(it / "bin") for it in roots if (it / "bin" / "pulumi").is_file())
+    installed = (str(root / "bin") for root in roots if (root / "bin" / "pulumi").is_file())
     return os.pathsep.join([environment.get("PATH", os.defpath), *installed])
 
 

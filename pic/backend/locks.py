@@ -109,8 +109,8 @@ class Judge:
         if before is None or written >= before:
             return False
         return all(
-            processes.read_state(it.process, self.proc) is not ProcessState.RUNNING
-            for it in self.records
+            processes.read_state(record.process, self.proc) is not ProcessState.RUNNING
+            for record in self.records
         )
 
 

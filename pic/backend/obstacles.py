@@ -46,7 +46,10 @@ _PROVIDERS = {
 }
 _BUCKET = f"::{BUCKET_TYPE}::{make_bucket_name('(?:[0-9a-f]|org)')}"
 _BOOKKEEPING = "|".join([f'::{STACK_TYPE}::[^"]*', _BUCKET, *_PROVIDERS])
-_HOSTS = "|".join(f'::{re.escape(it)}::[^"]*' for it in (_OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE))
+_HOSTS = "|".join(
+    f'::{re.escape(resource_type)}::[^"]*'
+    for resource_type in (_OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE)
+)
 _OTHER_URN = f'"urn":\\s*"urn:pulumi:[^:]*::[^:]*(?=::)(?!(?:{_BOOKKEEPING}|{_HOSTS})")'.encode()
 # The CLI follows the first with a report for its makers, and a stack trace.
 _DAMAGED = "snapshot integrity"
@@ -88,7 +91,7 @@ class Obstacles:
         """
         if foreign := self.foreign:
             more = [f"and {len(foreign) - MOST_NAMED} more"] if foreign[MOST_NAMED:] else []
-            listed = "".join(f"\n  {it}" for it in (*foreign[:MOST_NAMED], *more))
+            listed = "".join(f"\n  {name}" for name in (*foreign[:MOST_NAMED], *more))
             raise RefusedError(
                 f"The state of stack {stack} has resources that pic does not declare:{listed}\npic"
                 " runs its own program in place of __main__.py, so the engine would delete those"
@@ -108,7 +111,7 @@ def flatten_outputs(stack: Raw) -> Raw:
 
 def find(entries: Sequence[Raw]) -> Obstacles:
     """Return the obstacles among the resources of a state."""
-    stack = next((it for it in entries if it.get("type") == STACK_TYPE), {})
+    stack = next((entry for entry in entries if entry.get("type") == STACK_TYPE), {})
     return Obstacles(
         tuple(sorted(set(_find_foreign_urns(entries)))),
         tuple(sorted(flatten_outputs(stack).keys() - OUTPUTS)),
@@ -199,7 +202,9 @@ def _get_own_provider_urn(entry: Raw) -> str:
     """Return the URN of a provider of pic; empty for anything else."""
     urn = as_str(entry.get("urn"))
     inputs = as_map(entry.get("inputs"), "inputs")
-    return urn if any(urn.endswith(end) and it in inputs for end, it in _PROVIDERS.items()) else ""
+    return (
+        urn if any(urn.endswith(end) and key in inputs for end, key in _PROVIDERS.items()) else ""
+    )
 
 
 def _is_declared(entry: Raw, providers: Collection[str]) -> bool:

@@ -108,7 +108,9 @@ class StackState:
     @property
     def objects(self) -> dict[str, StateResource]:
         """The hosts that are PangolinResources, by Pulumi name."""
-        return {name: it for name, it in self.resources.items() if not it.pangolin_id}
+        return {
+            name: resource for name, resource in self.resources.items() if not resource.pangolin_id
+        }
 
     @property
     def config_maps(self) -> list[Raw]:
@@ -178,14 +180,19 @@ def parse(export: Raw) -> StackState:
         and all(map(_REPLACING.isdisjoint, entries)),
         obstacles=found,
         pending=_count_pending_operations(deployment, entries),
-        unfinished=frozenset(as_str(it.get("urn")) for it in entries if it.get("initErrors")),
-        tainted=frozenset(as_str(it.get("urn")) for it in own if it.get("taint")),
+        unfinished=frozenset(
+            as_str(entry.get("urn")) for entry in entries if entry.get("initErrors")
+        ),
+        tainted=frozenset(as_str(entry.get("urn")) for entry in own if entry.get("taint")),
     )
 
 
 def _count_pending_operations(deployment: Raw, entries: Sequence[Raw]) -> int:
     operations = as_list(deployment.get("pending_operations") or [], "pending_operations")
-    begun = [as_map(as_map(it, "operation").get("resource"), "resource") for it in operations]
+    begun = [
+        as_map(as_map(operation, "operation").get("resource"), "resource")
+        for operation in operations
+    ]
     return 0 if not begun or obstacles.find([*entries, *begun]).resources else len(begun)
 
 
@@ -197,7 +204,7 @@ def without_resources(exported: Raw, urns: Collection[str]) -> Raw:
     """
     deployment = as_map(exported.get("deployment"), "deployment")
     listed = as_list(deployment.get("resources"), "resources")
-    left = [it for it in listed if as_map(it, "resource").get("urn") not in urns]
+    left = [resource for resource in listed if as_map(resource, "resource").get("urn") not in urns]
     return {**exported, "deployment": {**deployment, "resources": left}}
 
 

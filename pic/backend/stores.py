@@ -75,7 +75,9 @@ def open_store(
             yield BucketStore(obstore.exceptions, bucket, _make_key_prefix(parts, query))
         case "postgres":
             psycopg = _import_package("psycopg", "psycopg[binary]", load)
-            keywords = {str(it.keyword, "ascii") for it in psycopg.pq.Conninfo.get_defaults()}
+            keywords = {
+                str(option.keyword, "ascii") for option in psycopg.pq.Conninfo.get_defaults()
+            }
             options = build_table_options(parts, query, environment, keywords)
             with _translate_errors(psycopg.Error):
                 connection = psycopg.connect(**options, autocommit=True)

@@ -36,7 +36,9 @@ def find(store: Store, stack: str) -> Mapping[str, datetime]:
     place = locks.get_stack_folder(stack)
     names = store.list_files(place)
     unreadable = [
-        it for it in locks.select_lock_files(names) if not _is_readable(store, place, it, names)
+        name
+        for name in locks.select_lock_files(names)
+        if not _is_readable(store, place, name, names)
     ]
     times = {name: store.read_modified_time(place, name) for name in unreadable}
     return {name: time for name, time in times.items() if time}

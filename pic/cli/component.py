@@ -105,10 +105,13 @@ def _read_selected_stack(root: Path, environment: Mapping[str, str]) -> str:
     if result.code != 0:
         raise EngineError(f"{problem}: {result.reason}")
     try:
-        listed = [as_map(it, "stack") for it in as_list(json.loads(result.stdout), "stacks")]
+        listed = [as_map(stack, "stack") for stack in as_list(json.loads(result.stdout), "stacks")]
     except (ValueError, MalformedError) as error:
         raise EngineError(f"{problem}: {error}") from error
-    names = [as_str(it.get("name")) for it in [it for it in listed if it.get("current")] or listed]
+    names = [
+        as_str(stack.get("name"))
+        for stack in [stack for stack in listed if stack.get("current")] or listed
+    ]
     if len(names) > 1:
         raise AbsentError([f"name the stack with --stack: {', '.join(names)}"])
     if not names:
@@ -139,12 +142,12 @@ def _find_component(found: Sequence[StoredComponent], name: str, stack: str) -> 
         raise AbsentError(
             [f"the state of stack {stack} has no pic.Exposure yet. {_describe_first_steps()}"]
         )
-    matching = [it for it in found if name in ("", it.name, it.urn)]
+    matching = [component for component in found if name in ("", component.name, component.urn)]
     if len(matching) == 1:
         return matching[0]
     # Components below different parents can have one name.
-    is_plain = len({it.name for it in found}) == len(found)
-    names = ", ".join(sorted(it.name if is_plain else it.urn for it in found))
+    is_plain = len({component.name for component in found}) == len(found)
+    names = ", ".join(sorted(component.name if is_plain else component.urn for component in found))
     problem = "more than one pic.Exposure" if matching else f"no pic.Exposure {name}"
     raise SettingsError([f"stack {stack} has {problem}. Name one with --exposure: {names}"])
 

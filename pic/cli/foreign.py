@@ -33,14 +33,17 @@ class Project:
     def list_stack_files(self, stack: str | None) -> list[Path]:
         """Return the files in `stacks/` that a verb may mean."""
         names = (
-            it for it in list_stacks(self.root) if not stack or it == shorten_stack_name(stack)
+            name
+            for name in list_stacks(self.root)
+            if not stack or name == shorten_stack_name(stack)
         )
-        return [self.root / FOLDER / f"Pulumi.{it}.yaml" for it in names]
+        return [self.root / FOLDER / f"Pulumi.{name}.yaml" for name in names]
 
     def has_settings(self, stack: str | None) -> bool:
         """Say whether such a file is there for pic, and not only for this project."""
         return any(
-            not self.shares_folder or _has_pic_settings(it) for it in self.list_stack_files(stack)
+            not self.shares_folder or _has_pic_settings(file)
+            for file in self.list_stack_files(stack)
         )
 
 
@@ -61,7 +64,12 @@ def read_project(root: Path) -> Project | None:
     """Return the project of a folder; None if it is pic's, or no project can be read there."""
     try:
         content = next(
-            (_read_mapping(root / it) for it in PROJECT_FILES if (root / it).is_file()), {}
+            (
+                _read_mapping(root / file_name)
+                for file_name in PROJECT_FILES
+                if (root / file_name).is_file()
+            ),
+            {},
         )
     except (OSError, YamlError):
         return None

@@ -60,7 +60,7 @@ class Parser(argparse.ArgumentParser):
 
     def add_argument(self, *names: str, **details: Any) -> argparse.Action:
         """Add an argument, with its short flag if there is one."""
-        short = [SHORT_FLAGS[it] for it in names if it in SHORT_FLAGS]
+        short = [SHORT_FLAGS[name] for name in names if name in SHORT_FLAGS]
         return super().add_argument(*dict.fromkeys([*short, *names]), **details)
 
     def error(self, message: str) -> NoReturn:
@@ -84,7 +84,7 @@ class Parser(argparse.ArgumentParser):
         return message
 
     def _describe_unknown_verb(self, argument: str) -> str:
-        later = [it for it in self.argv if it in SUMMARIES]
+        later = [argument for argument in self.argv if argument in SUMMARIES]
         if later and self.argv[0].startswith("-"):
             rest = list(self.argv)
             rest.remove(later[0])
@@ -139,8 +139,8 @@ def _suggest_equivalent_verb(argument: str) -> str:
 def _list_long_flags(verb: argparse.ArgumentParser) -> list[str]:
     """Return the long flags that the help of a verb lists. Its text may have colours."""
     actions = verb._actions  # noqa: SLF001 - argparse has no public name for it
-    listed = (it for it in actions if it.help != argparse.SUPPRESS)
-    return [flag for it in listed for flag in it.option_strings if flag.startswith("--")]
+    listed = (action for action in actions if action.help != argparse.SUPPRESS)
+    return [flag for action in listed for flag in action.option_strings if flag.startswith("--")]
 
 
 def _describe_dry_run_alternative(verb: argparse.ArgumentParser) -> str:

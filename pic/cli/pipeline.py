@@ -68,7 +68,9 @@ class Job:
         if verb != "comment":
             environment.pop("PIC_COMMENT_TOKEN", None)
         given = (acknowledge, self.get_input("acknowledge"), environment.get("PIC_ACKNOWLEDGE"))
-        environment["PIC_ACKNOWLEDGE"] = ",".join(it for it in given if it and it != REVIEWED)
+        environment["PIC_ACKNOWLEDGE"] = ",".join(
+            digests for digests in given if digests and digests != REVIEWED
+        )
         organization = self.get_input("organization") if verb in ENGINE_VERBS else ""
         stack = f"{organization}/{self.stack}" if organization else self.stack
         return main.main([verb, f"--stack={stack}", *flags], environment)
@@ -133,7 +135,7 @@ def _find_base_commit(job: Job) -> str:
 def _enter_base_checkout(job: Job) -> Iterator[list[str]]:
     """Work in a checkout of the target branch, and yield the flags that name the branch's files."""
     flags = _build_reading_flags(job)
-    paths = [str(Path.cwd() / it) for it in _find_manifest_paths(job) if os.path.lexists(it)]
+    paths = [str(Path.cwd() / path) for path in _find_manifest_paths(job) if os.path.lexists(path)]
     with tempfile.TemporaryDirectory(prefix="pic-") as folder:
         base = f"{folder}/base"
         _run_git("worktree", "add", "--detach", "--", base, _find_base_commit(job))
@@ -179,8 +181,8 @@ def _build_reading_flags(job: Job) -> list[str]:
     ]
     flags += [f"--substitute={value}" for value in job.get_input_lines("substitute")]
     flags += [
-        f"--substitute-from={_resolve_in_repository(branch, it)}"
-        for it in job.get_input_lines("substitute_from")
+        f"--substitute-from={_resolve_in_repository(branch, path)}"
+        for path in job.get_input_lines("substitute_from")
     ]
     return flags
 
@@ -229,7 +231,7 @@ def _run_offline_diff(job: Job) -> int:
     # Without manifests, a change of the settings is still reviewed.
     paths = _find_manifest_paths(job) or [str(settings.parent)]
     if not all(map(_is_committed, paths)):
-        return _run_plan_without_base(job, [it for it in paths if os.path.lexists(it)])
+        return _run_plan_without_base(job, [path for path in paths if os.path.lexists(path)])
     flags = (
         f"--base={_find_base_commit(job)}",
         f"--settings={settings}",
@@ -246,7 +248,7 @@ def _is_committed(named: str) -> bool:
     path = Path(os.path.normpath(Path.cwd() / named))
     if not path.is_relative_to(repository.root):
         return False
-    if any(it.is_relative_to(path) for it in repository.list_submodules("HEAD")):
+    if any(submodule.is_relative_to(path) for submodule in repository.list_submodules("HEAD")):
         return False
     return not os.path.lexists(path) or repository.tracks(path)
 
@@ -370,7 +372,7 @@ def set_job_variables(environment: MutableMapping[str, str]) -> Iterator[None]:
         SettingsError: The input `secrets` has a line that is no assignment.
     """
     environment.update(_parse_assignments(environment.pop("PIC_INPUT_SECRETS", "")))
-    for name in [it for it in environment if it.startswith(_OPTIONAL) and not environment[it]]:
+    for name in [key for key in environment if key.startswith(_OPTIONAL) and not environment[key]]:
         del environment[name]
     token = environment.pop("PIC_ID_TOKEN", "")
     if not token or "AWS_ROLE_ARN" not in environment or _TOKEN_FILE in environment:

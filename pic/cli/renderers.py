@@ -77,4 +77,4 @@ def _format_stack_flags(options: argparse.Namespace) -> str:
     is_stored = getattr(options, "verb", "") == "init"
     pairs = filter(_REPEATED.fullmatch, () if is_stored else getattr(options, "config", ()))
     flags = [f"--stack {stack}"] if stack else []
-    return " ".join([*flags, *(f"--config {it}" for it in pairs)])
+    return " ".join([*flags, *(f"--config {pair}" for pair in pairs)])

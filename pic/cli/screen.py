@@ -73,5 +73,5 @@ def _choose_colour(line: str) -> str:
 
 def _apply_colour(row: str, colour: str) -> str:
     # Splitting leaves the words that stand out at the odd places.
-    parts = ((it, _INVERSE if at % 2 else colour) for at, it in enumerate(_OPEN.split(row)))
-    return "".join(f"\x1b[{code}m{it}\x1b[0m" if code and it else it for it, code in parts)
+    parts = ((text, _INVERSE if at % 2 else colour) for at, text in enumerate(_OPEN.split(row)))
+    return "".join(f"\x1b[{code}m{text}\x1b[0m" if code and text else text for text, code in parts)

@@ -168,7 +168,7 @@ class ApiTransport:
         if "resourceVersionMatch=" in path:
             # A 504 says that the watch cache lags, after the server has waited three seconds for
             # it. The caller then reads from etcd, so each retry would only add that wait.
-            policy = replace(policy, busy=tuple(it for it in policy.busy if it != 504))
+            policy = replace(policy, busy=tuple(status for status in policy.busy if status != 504))
         content = None if body is None else json.dumps(body).encode()
 
         def send_request(url: str) -> http.Response:

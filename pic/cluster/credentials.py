@@ -140,10 +140,14 @@ def _read_pem(values: Raw, key: str) -> str:
 def _build_impersonation_headers(user: Raw) -> Iterator[tuple[str, str]]:
     uid = require_text(user.get("as-uid"))
     further = [("Uid", uid)] if uid else []
-    further += [("Group", require_text(it)) for it in as_list(user.get("as-groups"), "as-groups")]
+    further += [
+        ("Group", require_text(group)) for group in as_list(user.get("as-groups"), "as-groups")
+    ]
     for key, values in as_map(user.get("as-user-extra"), "as-user-extra").items():
         escaped = quote(require_text(key), safe="!#$&'*+^`|")
-        further += [(f"Extra-{escaped}", require_text(it)) for it in as_list(values, "an extra")]
+        further += [
+            (f"Extra-{escaped}", require_text(value)) for value in as_list(values, "an extra")
+        ]
     name = require_text(user.get("as"))
     if further and not name:
         raise make_no_access_error("the user has as-uid, as-groups or as-user-extra without as")

@@ -17,7 +17,10 @@ class Discovery:
 
     def has_group(self, group: str) -> bool:
         """Say whether the cluster has an API group. One request answers this for all groups."""
-        groups = [get_str(it, "name") for it in get_maps(self._fetch_cached("/apis"), "groups")]
+        groups = [
+            get_str(api_group, "name")
+            for api_group in get_maps(self._fetch_cached("/apis"), "groups")
+        ]
         return not groups or group in groups
 
     def has_kind(self, kind: Kind) -> bool:
@@ -28,7 +31,9 @@ class Discovery:
             response = self._fetch_cached(replace(kind, version=version).path)
             if response is None:
                 return True
-            if any(it.get("name") == kind.plural for it in get_maps(response, "resources")):
+            if any(
+                resource.get("name") == kind.plural for resource in get_maps(response, "resources")
+            ):
                 return True
         return False
 

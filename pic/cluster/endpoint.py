@@ -32,7 +32,11 @@ _PROBES = {"TCP_KEEPIDLE": 30, "TCP_KEEPALIVE": 30, "TCP_KEEPINTVL": 10, "TCP_KE
 KEEP_ALIVE = [
     (socket.IPPROTO_TCP, socket.TCP_NODELAY, 1),
     (socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1),
-    *((socket.IPPROTO_TCP, vars(socket)[it], _PROBES[it]) for it in _PROBES if it in vars(socket)),
+    *(
+        (socket.IPPROTO_TCP, vars(socket)[name], _PROBES[name])
+        for name in _PROBES
+        if name in vars(socket)
+    ),
 ]
 
 

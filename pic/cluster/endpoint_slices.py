@@ -40,9 +40,9 @@ def _parse_endpoints(page: ListPage) -> Iterator[tuple[Key, Endpoint]]:
         namespace = get_str(body, "metadata", "namespace")
         service = get_str(body, "metadata", "labels", _SERVICE_LABEL)
         ports = {
-            get_str(it, "name"): number
-            for it in get_maps(body, "ports")
-            if (number := as_int(it.get("port")))
+            get_str(port, "name"): number
+            for port in get_maps(body, "ports")
+            if (number := as_int(port.get("port")))
         }
         for entry in get_maps(body, "endpoints"):
             # Kubernetes defines an absent condition as ready.

@@ -52,8 +52,11 @@ def parse(value: Raw) -> Plugin:
     command = require_text(value.get("command"))
     version = require_text(value.get("apiVersion"))
     mode = require_text(value.get("interactiveMode")) or ("IfAvailable" if version == _BETA else "")
-    entries = [as_map(it, "env") for it in as_list(value.get("env"), "env")]
-    variables = {require_text(it.get("name")): require_text(it.get("value")) for it in entries}
+    entries = [as_map(variable, "env") for variable in as_list(value.get("env"), "env")]
+    variables = {
+        require_text(variable.get("name")): require_text(variable.get("value"))
+        for variable in entries
+    }
     for is_met, need in (
         (bool(command), "a command"),
         (version in (_V1, _BETA), f"the apiVersion {_V1} or {_BETA}"),
@@ -136,7 +139,8 @@ def _with_exec_credential(plugin: Plugin, access: ServerAccess, output: Raw) -> 
         raise _make_plugin_error(plugin, f"printed no {_KIND} of {plugin.version}")
     status = as_map(output.get("status"), "status")
     token, certificate, key = (
-        require_text(status.get(it)) for it in ("token", "clientCertificateData", "clientKeyData")
+        require_text(status.get(name))
+        for name in ("token", "clientCertificateData", "clientKeyData")
     )
     if bool(certificate) != bool(key) or not (token.strip() or certificate):
         raise _make_plugin_error(plugin, "must print a token, or a certificate with its key")
@@ -151,8 +155,14 @@ def _with_exec_credential(plugin: Plugin, access: ServerAccess, output: Raw) -> 
 
 
 def _build_cluster_info(access: ServerAccess, cluster: Raw) -> Raw:
-    extensions = [as_map(it, "extension") for it in as_list(cluster.get("extensions"), "them")]
-    configs = (it.get("extension") for it in extensions if it.get("name") == f"{_GROUP}/exec")
+    extensions = [
+        as_map(extension, "extension") for extension in as_list(cluster.get("extensions"), "them")
+    ]
+    configs = (
+        extension.get("extension")
+        for extension in extensions
+        if extension.get("name") == f"{_GROUP}/exec"
+    )
     values = {
         "server": cluster.get("server"),
         "tls-server-name": access.server_name,
@@ -161,7 +171,10 @@ def _build_cluster_info(access: ServerAccess, cluster: Raw) -> Raw:
         "proxy-url": cluster.get("proxy-url"),
         "disable-compression": cluster.get("disable-compression"),
     }
-    return {**{name: it for name, it in values.items() if it}, "config": next(configs, None)}
+    return {
+        **{name: value for name, value in values.items() if value},
+        "config": next(configs, None),
+    }
 
 
 def _make_plugin_error(plugin: Plugin, problem: str) -> ClusterError:

@@ -106,7 +106,7 @@ class Listing:
     @property
     def versions(self) -> list["Listing"]:
         """The collection in each API version that a cluster may serve, the newest first."""
-        kinds = (replace(self.kind, version=it) for it in self.kind.earlier_versions)
+        kinds = (replace(self.kind, version=version) for version in self.kind.earlier_versions)
         return [self, *(replace(self, kind=kind) for kind in kinds)]
 
     def __str__(self) -> str:
@@ -157,7 +157,10 @@ def read_snapshot(transport: Transport, settings: Settings) -> RawSnapshot:
         schema = pool.submit(read_schema, transport, settings)
         namespaces = pool.submit(read_namespaces, transport, settings)
         optional = pool.submit(read_optional_objects, transport, settings)
-        jobs = [(it.kind.name, pool.submit(read_listing, it)) for it in build_listings(settings)]
+        jobs = [
+            (listing.kind.name, pool.submit(read_listing, listing))
+            for listing in build_listings(settings)
+        ]
         of_operator = pool.submit(
             lambda: read_objects_of_operator(transport, settings, wait_for_register())
         )
@@ -202,21 +205,23 @@ def read_resources(
     if not others:
         return list_objects(transport, Listing(kind))
     own = _read_in_parallel(
-        partial(_read_pages, transport), [Listing(kind, it) for it in settings.namespaces]
+        partial(_read_pages, transport),
+        [Listing(kind, namespace) for namespace in settings.namespaces],
     )
     inside = [[body for page in pages for body in page.items] for pages in own]
     version = next((page.resource_version for pages in own for page in pages), "")
     # With a selector, a read from etcd decodes the objects of all stacks, and takes seconds.
-    elsewhere = ",".join(f"metadata.namespace!={it}" for it in settings.namespaces)
+    elsewhere = ",".join(f"metadata.namespace!={namespace}" for namespace in settings.namespaces)
     cached = [
-        Listing(kind, "", it, elsewhere, version) for it in neighbours.build_selectors(others)
+        Listing(kind, "", selector, elsewhere, version)
+        for selector in neighbours.build_selectors(others)
     ]
     read = partial(list_objects, transport)
     first, second = _read_in_parallel(read, cached)
     # What a run may change must be current, and ours remain where it read Ingresses before.
     outside = [(*_get_namespace_and_stack_id(body), body) for body in (*first, *second)]
     former = sorted({place for place, stack_id, _ in outside if stack_id == settings.stack_id})
-    inside += _read_in_parallel(read, [Listing(kind, it) for it in former])
+    inside += _read_in_parallel(read, [Listing(kind, namespace) for namespace in former])
     rest = (body for place, _, body in outside if place not in former)
     return [*(body for part in inside for body in part), *rest]
 
@@ -256,7 +261,10 @@ def _without_managed_fields(body: Raw) -> Raw:
     metadata = body.get("metadata")
     if not isinstance(metadata, dict):
         return body
-    return {**body, "metadata": {key: it for key, it in metadata.items() if key != "managedFields"}}
+    return {
+        **body,
+        "metadata": {key: value for key, value in metadata.items() if key != "managedFields"},
+    }
 
 
 def _find_missing_register_namespace(
@@ -267,7 +275,9 @@ def _find_missing_register_namespace(
     A listing of ConfigMaps does not show that: it is only empty.
     """
     name = choose_register_namespace(settings)
-    if not name or any(as_map(it.get("metadata"), "metadata").get("name") == name for it in known):
+    if not name or any(
+        as_map(namespace.get("metadata"), "metadata").get("name") == name for namespace in known
+    ):
         return None
     body = _read_namespace(transport, name)
     if body is None:
@@ -332,7 +342,9 @@ def map_optional_objects(
         known = kind.list_needed_namespaces(settings)
 
         def convert_page(page: "ListPage") -> list[T]:
-            new = (it for it in page.items if get_str(it, "metadata", "namespace") not in known)
+            new = (
+                body for body in page.items if get_str(body, "metadata", "namespace") not in known
+            )
             return [keep(kind.name, body) for body in new]
 
         found: list[T] = []
@@ -341,7 +353,9 @@ def map_optional_objects(
         for group, namespace in product(groups, kind.list_optional_namespaces(settings)):
             listing = Listing(replace(kind, group=group, optional=True), namespace)
             try:
-                found += (it for page in map_pages(transport, listing, convert_page) for it in page)
+                found += (
+                    kept for page in map_pages(transport, listing, convert_page) for kept in page
+                )
             except ForbiddenError:
                 # RBAC also forbids a kind that the cluster does not have.
                 is_forbidden |= discovery.has_kind(listing.kind)
@@ -476,7 +490,9 @@ def map_pages(transport: Transport, listing: Listing, keep: Callable[["ListPage"
     for _ in range(LISTING_ATTEMPTS):
         try:
             return (
-                read_served_version(listing, lambda it: [*map(keep, list_pages(transport, it))])
+                read_served_version(
+                    listing, lambda served: [*map(keep, list_pages(transport, served))]
+                )
                 or []
             )
         except StatusError as error:

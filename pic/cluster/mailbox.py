@@ -62,7 +62,7 @@ class Mailbox:
         notes = _fetch_config_maps(
             self.transport, self.namespace, fieldSelector=f"metadata.name={name}"
         )
-        return next((as_str(as_map(it.get("data"), "data").get("renewed")) for it in notes), "")
+        return next((as_str(as_map(note.get("data"), "data").get("renewed")) for note in notes), "")
 
     def delete_status(self) -> None:
         """Delete the published status, if there is one."""

@@ -73,7 +73,9 @@ class NewtSecret:
             "kind": "Secret",
             "metadata": {"name": self.name},
             "immutable": True,
-            "data": {key: base64.b64encode(it.encode()).decode() for key, it in values.items()},
+            "data": {
+                key: base64.b64encode(value.encode()).decode() for key, value in values.items()
+            },
         }
         try:
             return self._parse_credentials(self.transport.request("POST", self._collection, body))

@@ -38,7 +38,7 @@ def fetch_deployments(transport: Transport) -> list[Raw] | None:
         if error.status == 403:
             return None
         raise ClusterError(f"cannot list Deployments: {error} (HTTP {error.status})") from error
-    return [as_map(it, "items[]") for it in as_list(response.get("items"), "items")]
+    return [as_map(deployment, "items[]") for deployment in as_list(response.get("items"), "items")]
 
 
 def parse_deployment(body: Raw) -> OperatorDeployment:

@@ -21,11 +21,11 @@ def choose_proxy(server: str, environment: Mapping[str, str]) -> str:
     url = urlsplit(server)
     port = url.port or (443 if url.scheme == "https" else 80)
     proxy = get_variable(f"{url.scheme.upper()}_PROXY")
-    patterns = [it.strip() for it in get_variable("NO_PROXY").lower().split(",")]
+    patterns = [pattern.strip() for pattern in get_variable("NO_PROXY").lower().split(",")]
     if (
         not proxy
         or is_local(server)
-        or any(_covers(it, url.hostname or "", port) for it in patterns)
+        or any(_covers(pattern, url.hostname or "", port) for pattern in patterns)
     ):
         return ""
     return proxy if "://" in proxy else f"http://{proxy}"

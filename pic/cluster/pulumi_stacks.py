@@ -60,7 +60,12 @@ def restart(transport: Transport, namespace: str, name: str) -> tuple[bool, str]
 def _find_stalled_condition(status: Raw) -> Raw:
     conditions = as_maps(status.get("conditions"), "conditions")
     return next(
-        (it for it in conditions if (it.get("type"), it.get("status")) == ("Stalled", "True")), {}
+        (
+            condition
+            for condition in conditions
+            if (condition.get("type"), condition.get("status")) == ("Stalled", "True")
+        ),
+        {},
     )
 
 

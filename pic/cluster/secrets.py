@@ -135,7 +135,7 @@ def _make_unread_secret(what: str, response: str) -> Secret:
 
 
 def _find_flaws(data: Raw, keys: Sequence[str]) -> Iterator[str]:
-    values = (_decode_text(it) or "" for it in data.values())
+    values = (_decode_text(encoded) or "" for encoded in data.values())
     if "password" in keys and "password" not in data and any(map(secret_values.is_hash, values)):
         # Told only to add the keys, its owner would copy the hash there.
         yield (

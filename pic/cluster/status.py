@@ -82,7 +82,7 @@ class StatusRow(HostOrPort):
     @property
     def is_remembered(self) -> bool:
         """Whether pic takes a part of the host from the register."""
-        return any(it.basis is Basis.REMEMBERED for it in self.knowledge.values())
+        return any(known.basis is Basis.REMEMBERED for known in self.knowledge.values())
 
     @property
     def caveat(self) -> str:
@@ -92,7 +92,7 @@ class StatusRow(HostOrPort):
                 f"last read in full {format_duration(self.age)} ago" if self.age else "remembered"
             )
         caveats = [f"read {format_duration(self.age)} ago"] if self.age else []
-        if any(it.basis is Basis.UNKNOWN for it in self.knowledge.values()):
+        if any(known.basis is Basis.UNKNOWN for known in self.knowledge.values()):
             caveats.append("partly unreadable")
         return ", ".join(caveats)
 
@@ -103,18 +103,18 @@ class StatusRow(HostOrPort):
         known = self.problems
         if not known and self.readiness is not ReadyState.READY:
             known = (HostProblem(Link.RESOURCE, self.readiness, self.message),)
-        problems = sorted(dict.fromkeys((*known, *more)), key=lambda it: it.order)
+        problems = sorted(dict.fromkeys((*known, *more)), key=lambda problem: problem.order)
         return replace(
             self,
-            readiness=choose_worst_state(it.readiness for it in problems),
-            message="; ".join(it.text for it in problems if it.text),
+            readiness=choose_worst_state(problem.readiness for problem in problems),
+            message="; ".join(problem.text for problem in problems if problem.text),
             problems=tuple(problems),
         )
 
     @property
     def risks(self) -> tuple[HostProblem, ...]:
         """The problems of a protection that is asked for, and not in force or not verifiable."""
-        return tuple(it for it in self.problems if it.risk is not Risk.NONE)
+        return tuple(problem for problem in self.problems if problem.risk is not Risk.NONE)
 
     @property
     def key(self) -> tuple[str, str]:
@@ -234,12 +234,15 @@ def format_report(
         "OBJECT": not is_direct,
         "PHASE": not is_direct,
         "BINDING": not is_direct,
-        "NAMESPACE": is_direct or any(it.owners not in ((), (it.namespace,)) for it in report.rows),
+        "NAMESPACE": is_direct
+        or any(row.owners not in ((), (row.namespace,)) for row in report.rows),
         "PROBE": any(row.probe for row in report.rows),
         "SITES": any(row.sites for row in report.rows),
     }
     every = (_format_cells(row, whole=whole) for row in report.rows)
-    cells = [{title: it for title, it in row.items() if is_shown.get(title, True)} for row in every]
+    cells = [
+        {title: cell for title, cell in row.items() if is_shown.get(title, True)} for row in every
+    ]
     for row, line in zip(report.rows, cells, strict=True):
         if notes := ", ".join(filter(None, (waiting.get(row.host), row.caveat))):
             line["STATE"] += f" ({notes})"
@@ -277,8 +280,10 @@ def _format_cells(row: StatusRow, *, whole: bool) -> dict[str, str]:
 def _format_message(row: StatusRow, *, whole: bool) -> str:
     if row.readiness is ReadyState.READY:
         # What an operator says of a ready object adds nothing.
-        return format_one_line("; ".join(it.message for it in row.problems))
-    is_own = whole or any(it.link is not Link.RESOURCE or it.advice for it in row.problems)
+        return format_one_line("; ".join(problem.message for problem in row.problems))
+    is_own = whole or any(
+        problem.link is not Link.RESOURCE or problem.advice for problem in row.problems
+    )
     return format_one_line(row.message) if is_own else format_short_line(row.message)
 
 
@@ -310,17 +315,17 @@ def format_counts(report: StatusReport) -> str:
 def _serialise_findings(row: StatusRow) -> dict[str, object]:
     problems = [
         {
-            "link": it.link.value,
-            "state": it.readiness.value,
-            "message": it.message,
-            "advice": it.advice or None,
-            "protection": it.risk.value or None,
+            "link": problem.link.value,
+            "state": problem.readiness.value,
+            "message": problem.message,
+            "advice": problem.advice or None,
+            "protection": problem.risk.value or None,
         }
-        for it in row.problems
+        for problem in row.problems
     ]
     knowledge = {
-        part: {"basis": it.basis.value, "at": it.at or None, "why": it.why or None}
-        for part, it in row.knowledge.items()
+        part: {"basis": known.basis.value, "at": known.at or None, "why": known.why or None}
+        for part, known in row.knowledge.items()
     }
     return {
         "namespaces": list(row.owners or [row.namespace]),

@@ -65,14 +65,25 @@ def find_stale_addresses(
     address = settings.ingress_status
     if not address or not settings.capabilities.hosts or snapshot.hosts_unread:
         return ()
-    deployed = (it for it in plan.resources if it.host not in unsure and not it.leaves)
-    public = _collect_owner_uids(it for it in deployed if not it.spec.access.private)
-    private = _collect_owner_uids(it for it in plan.resources if it.spec.access.private)
+    deployed = (
+        resource
+        for resource in plan.resources
+        if resource.host not in unsure and not resource.leaves
+    )
+    public = _collect_owner_uids(
+        resource for resource in deployed if not resource.spec.access.private
+    )
+    private = _collect_owner_uids(
+        resource for resource in plan.resources if resource.spec.access.private
+    )
     staying = _StayingHosts.from_run(snapshot, plan, removed, unsure)
     # An Ingress may lose its hosts because it has got another class, or a program has dropped it.
     former = {owner.about.key for live in removed for owner in live.sources}
     found = []
-    for ingress in (*snapshot.ingresses, *(it for it in snapshot.unchosen if it.key in former)):
+    for ingress in (
+        *snapshot.ingresses,
+        *(source for source in snapshot.unchosen if source.key in former),
+    ):
         if ingress.kind != INGRESS or (ingress.addresses and not ingress.has_own_address):
             continue
         is_ours = _has_our_class(ingress, settings)
@@ -110,18 +121,24 @@ class _StayingHosts:
         removed: Collection[LiveResource],
         unsure: Collection[str],
     ) -> "_StayingHosts":
-        settled = {it.host for it in plan.resources if not it.held}
-        settled = settled.union(it.host for it in removed).difference(unsure)
+        settled = {resource.host for resource in plan.resources if not resource.held}
+        settled = settled.union(live.host for live in removed).difference(unsure)
         lives = [
             live
             for live in (*snapshot.live, *snapshot.operated)
             if live.host not in settled and not live.spec.access.private
         ]
         # A failed write may have made the host all the same.
-        tried = (it for it in plan.resources if it.host in unsure and not it.spec.access.private)
+        tried = (
+            resource
+            for resource in plan.resources
+            if resource.host in unsure and not resource.spec.access.private
+        )
         owners = [owner for live in lives for owner in live.sources]
         owners += [owner for resource in tried for owner in resource.owners]
-        return cls(frozenset(it.about.key for it in owners), frozenset(it.host for it in lives))
+        return cls(
+            frozenset(owner.about.key for owner in owners), frozenset(live.host for live in lives)
+        )
 
     def __contains__(self, ingress: Ingress) -> bool:
         return ingress.key in self.sources or not self.hosts.isdisjoint(ingress.hosts)

@@ -59,7 +59,9 @@ def check(
         *find_value_problems(known),
     ]
     if problems:
-        raise pulumi.RunError("\n".join(f"pic.Exposure({name!r}): {it}" for it in problems))
+        raise pulumi.RunError(
+            "\n".join(f"pic.Exposure({name!r}): {problem}" for problem in problems)
+        )
 
 
 def build_raw_settings(values: Mapping[str, object]) -> dict[str, object]:
@@ -100,8 +102,8 @@ def _check_ingresses(ingresses: object) -> Iterator[str]:
     if ingresses is None:
         return
     items = ingresses if isinstance(ingresses, list | tuple) else [ingresses]
-    wrong = (it for it in items if not isinstance(it, pulumi.Resource | GroupMembers))
-    if kinds := sorted({type(it).__name__ for it in wrong if not _is_pending(it)}):
+    wrong = (source for source in items if not isinstance(source, pulumi.Resource | GroupMembers))
+    if kinds := sorted({type(source).__name__ for source in wrong if not _is_pending(source)}):
         yield (
             f"ingresses takes a list of resources, not {' or '.join(kinds)}: pass the Ingresses and"
             f" HTTPRoutes of your program, or {component_wording.get_renderer().describe_chart_objects()} that has them"
@@ -112,7 +114,7 @@ def _describe_unknown_argument(name: str) -> str:
     """Say what is wrong with an argument, and never its value: that may be a secret."""
     renderer = component_wording.get_renderer()
     simple = name.lower().replace("_", "")
-    if reason := next((it for key, it in REFUSED.items() if key.replace("_", "") == simple), ""):
+    if reason := next((why for key, why in REFUSED.items() if key.replace("_", "") == simple), ""):
         if simple in component_wording.OF_PROVIDER:
             reason += f". Set it there, and {renderer.advise_option('providers', '[provider]')}"
         return f"{name} is not an argument, because {reason}"
@@ -123,10 +125,10 @@ def _describe_unknown_argument(name: str) -> str:
             f"{name} is not an argument, because it must stay out of the state. Set {variable} in"
             " the environment"
         )
-    if option := next((it for it in _OPTIONS if it.lower() == simple), ""):
+    if option := next((candidate for candidate in _OPTIONS if candidate.lower() == simple), ""):
         return f"{name} is an option of Pulumi: {renderer.advise_option(option)}"
     names = {
-        it.lower(): renderer.format_argument(it) for it in (*_KEYS.values(), "ingresses", "opts")
+        key.lower(): renderer.format_argument(key) for key in (*_KEYS.values(), "ingresses", "opts")
     }
     near = [] if name == "opts" else difflib.get_close_matches(simple, names, n=1)
     return f"unknown argument {name}" + (f"; did you mean {names[near[0]]}?" if near else "")

@@ -91,8 +91,8 @@ class Children:
         self._check_moved(past, ())
         final, record = await asyncio.to_thread(self.reader.read_and_plan, request)
         plan = final.context.plan
-        asked = plan.hosts | {it.host for it in plan.records}
-        asked |= {it.host for it in plan.notices if it.host}
+        asked = plan.hosts | {dns_record.host for dns_record in plan.records}
+        asked |= {notice.host for notice in plan.notices if notice.host}
         self._check_moved(past, asked)
         outputs = await self._register_plan(final, request)
         hosts = outputs.pop(hosts_output.NAME)
@@ -129,7 +129,9 @@ class Children:
         }
         view = PlanView(
             may_skip=is_selective,
-            details=not any(it.has_secret for it in (*request.objects, *request.awaited)),
+            details=not any(
+                given_object.has_secret for given_object in (*request.objects, *request.awaited)
+            ),
         )
         checks = stack_resources.Checks(
             plan_view=view,
@@ -158,11 +160,13 @@ class Children:
     ) -> None:
         if self._protect or protection.is_stored(past):
             await protection.register(
-                self._component, past.urn, declared, [it.urn for it in objects]
+                self._component, past.urn, declared, [given_object.urn for given_object in objects]
             )
 
     def _check_moved(self, past: ComponentState, hosts: Collection[str]) -> None:
-        others = {name: it for name, it in self._program.names.items() if name != self._name}
+        others = {
+            name: aliases for name, aliases in self._program.names.items() if name != self._name
+        }
         is_stored = not pulumi.runtime.is_dry_run()
         pasts.check_moved(past, hosts, others, is_stored=is_stored)
 
@@ -170,7 +174,7 @@ class Children:
         self, cluster: ProviderCluster, declared: Sequence[Declarations]
     ) -> ResourcePlace:
         outside = self._program.outside
-        packages = {it.provider.package for it in declared}
+        packages = {declarations.provider.package for declarations in declared}
         version = await asyncio.to_thread(outside.install, packages, outside.environment)
         kubeconfig = _convert_to_input(cluster.kubeconfig)
         is_secret = cluster.is_secret or cluster.has_content
@@ -179,7 +183,11 @@ class Children:
             "context": _convert_to_input(cluster.context) or None,
         }
         prefix = f"{self._name}{components.SEPARATOR}"
-        readers = (it.provider.package for it in declared if READS_SECRETS in it.provider.inputs)
+        readers = (
+            declarations.provider.package
+            for declarations in declared
+            if READS_SECRETS in declarations.provider.inputs
+        )
         reaching = dict.fromkeys(("kubernetes", *readers), inputs)
         return ResourcePlace(self._component, prefix, reaching, version)
 

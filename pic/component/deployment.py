@@ -41,8 +41,8 @@ def claim_name(name: str, opts: pulumi.ResourceOptions | None) -> None:
             " component its own name"
         )
     aliases = (opts and opts.aliases) or ()
-    earlier = (it.name if isinstance(it, pulumi.Alias) else it for it in aliases)
-    names[name] = [it.rpartition("::")[2] for it in earlier if isinstance(it, str)]
+    earlier = (alias.name if isinstance(alias, pulumi.Alias) else alias for alias in aliases)
+    names[name] = [alias.rpartition("::")[2] for alias in earlier if isinstance(alias, str)]
 
 
 def start(
@@ -122,8 +122,14 @@ class _Deployment:
             await children.register_unchanged(past, cluster, objects.objects)
             return _report_incomplete_plan(children, {HOSTS: {}, **past.outputs}, "its arguments")
         sources = _select_sources(objects, earlier, values)
-        here = [it for it in awaited.objects if clusters[it.provider] == cluster]
-        others = ((clusters[it.provider], it.ref) for it in objects.objects)
+        here = [
+            given_object
+            for given_object in awaited.objects
+            if clusters[given_object.provider] == cluster
+        ]
+        others = (
+            (clusters[given_object.provider], given_object.ref) for given_object in objects.objects
+        )
         request = ComponentRequest(
             past.choose_identity(f"{pulumi.get_project()}.{pulumi.get_stack()}.{self.name}"),
             _build_raw_settings(values),
@@ -163,9 +169,9 @@ class _Deployment:
     ) -> tuple[ProviderCluster, dict[str, ProviderCluster]]:
         """Return the cluster of the component, and that of each provider by its URN."""
         provider = self.component.get_provider(BUCKET_TYPE)
-        urns = [it.provider for it in objects.objects]
+        urns = [given_object.provider for given_object in objects.objects]
         own = (await provider.urn.future() or "") if provider else next(iter(urns), "")
-        every = {own, *urns, *(it.provider for it in awaited.objects)}
+        every = {own, *urns, *(given_object.provider for given_object in awaited.objects)}
         clusters = {urn: await given.fetch_provider_cluster(urn) for urn in every}
         return clusters[own], clusters
 
@@ -185,7 +191,7 @@ def _select_sources(objects: Given, earlier: frozenset[Ref] | None, values: Raw)
     if earlier and not objects.is_complete:
         sources |= earlier
     if earlier and objects.has_unnamed_service:
-        sources |= {it for it in earlier if it.kind == SERVICE}
+        sources |= {ref for ref in earlier if ref.kind == SERVICE}
     return sources
 
 
@@ -208,7 +214,7 @@ def _report_incomplete_plan(children: Children, outputs: Raw, what: str) -> Raw:
 
 async def _resolve_settings(values: Mapping[str, object]) -> dict[str, object]:
     outputs = {key: pulumi.Output.from_input(value) for key, value in values.items()}
-    if secret := [key for key, it in outputs.items() if await it.is_secret()]:
+    if secret := [key for key, output in outputs.items() if await output.is_secret()]:
         raise SettingsError(
             [
                 (
@@ -219,7 +225,7 @@ async def _resolve_settings(values: Mapping[str, object]) -> dict[str, object]:
                 for key in secret
             ]
         )
-    return {key: await given.resolve_input(it) for key, it in outputs.items()}
+    return {key: await given.resolve_input(output) for key, output in outputs.items()}
 
 
 def _build_raw_settings(values: Raw) -> Raw:

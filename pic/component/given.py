@@ -27,7 +27,7 @@ from pic.snapshot.loose import get_map
 from pic.snapshot.parse import lists_ports
 
 _RELEASE = "kubernetes:helm.sh/v3:Release"
-_ROUTES = tuple(f"kubernetes:{GATEWAY_API}/{it}:HTTPRoute" for it in ("v1", "v1beta1"))
+_ROUTES = tuple(f"kubernetes:{GATEWAY_API}/{version}:HTTPRoute" for version in ("v1", "v1beta1"))
 _SHAPING = "name", "namespace", "labels", "annotations"
 
 LookUp: TypeAlias = Callable[[str], Awaitable[Raw]]
@@ -99,10 +99,13 @@ class Given:
             every_service: Count all Services, since not all of their annotations are known.
         """
         sources = frozenset(
-            it.ref
-            for it in self.objects
-            if it.ref.kind in SOURCE_KINDS
-            or (it.ref.kind == SERVICE and (every_service or lists_ports(it.body)))
+            given_object.ref
+            for given_object in self.objects
+            if given_object.ref.kind in SOURCE_KINDS
+            or (
+                given_object.ref.kind == SERVICE
+                and (every_service or lists_ports(given_object.body))
+            )
         )
         return sources | self.released if every_service else sources
 
@@ -129,7 +132,7 @@ async def collect_objects(value: object, look_up: LookUp, *, is_strict: bool) ->
     """
     given = Given(look_up)
     await _add_input(given, value, is_strict=is_strict)
-    given.objects.sort(key=lambda it: it.urn)
+    given.objects.sort(key=lambda given_object: given_object.urn)
     return given
 
 
@@ -138,7 +141,7 @@ async def _add_input(given: Given, value: object, *, is_strict: bool) -> None:
     value = value if isinstance(value, list | tuple | Mapping) else await resolve_input(value)
     if isinstance(value, list | tuple | Mapping):
         items = value.values() if isinstance(value, Mapping) else value
-        await asyncio.gather(*(_add_input(given, it, is_strict=is_strict) for it in items))
+        await asyncio.gather(*(_add_input(given, member, is_strict=is_strict) for member in items))
     elif isinstance(value, pulumi.Resource):
         await _add_resource(given, value, is_strict=is_strict)
     elif isinstance(value, GroupMembers):
@@ -185,7 +188,9 @@ async def _add_group(given: Given, urn: str, group: pulumi.Resource, *, is_stric
     if members is None:
         given.memberless.append(_parse_urn_name(urn))
     if isinstance(members, list):
-        items = [UNKNOWN if isinstance(it, pulumi.output.Unknown) else it for it in members]
+        items = [
+            UNKNOWN if isinstance(member, pulumi.output.Unknown) else member for member in members
+        ]
         await _add_members(given, GroupMembers([urn], items), is_strict=is_strict)
     else:
         await _add_input(given, listed, is_strict=False)
@@ -193,7 +198,7 @@ async def _add_group(given: Given, urn: str, group: pulumi.Resource, *, is_stric
 
 async def _add_members(given: Given, members: GroupMembers, *, is_strict: bool) -> None:
     name = _parse_urn_name(members.groups[0])
-    if any(isinstance(it, Mapping) for it in members.items):
+    if any(isinstance(member, Mapping) for member in members.items):
         raise SettingsError(
             [
                 f"in YAML, Pulumi does not tell pic which objects {name} has. Pass {name} in"
@@ -203,13 +208,17 @@ async def _add_members(given: Given, members: GroupMembers, *, is_strict: bool) 
             ]
         )
     known = [
-        DependencyResource(it) if isinstance(it, str) and it.startswith("urn:pulumi:") else it
-        for it in members.items
-        if it != UNKNOWN
+        DependencyResource(member)
+        if isinstance(member, str) and member.startswith("urn:pulumi:")
+        else member
+        for member in members.items
+        if member != UNKNOWN
     ]
     await _add_input(given, known, is_strict=False)
-    urns = [as_str(await it.urn.future()) for it in known if isinstance(it, pulumi.Resource)]
-    ids = [it for it in known if isinstance(it, str)]
+    urns = [
+        as_str(await member.urn.future()) for member in known if isinstance(member, pulumi.Resource)
+    ]
+    ids = [member for member in known if isinstance(member, str)]
     routes = await _fetch_member_routes(given.look_up, members.groups, urns, ids)
     for route in routes:
         _add_object(given, "HTTPRoute", route, is_alone=False)
@@ -237,9 +246,9 @@ async def _fetch_member_routes(
     # No SDK keeps `resource_prefix`, but the name of each other member begins with it.
     prefixes = {
         *map(_parse_urn_name, groups),
-        *(_parse_urn_name(it).partition(":")[0] for it in members),
+        *(_parse_urn_name(urn).partition(":")[0] for urn in members),
     }
-    parents = {"::".join(it.split("::", 3)[:3]) for it in groups}
+    parents = {"::".join(urn.split("::", 3)[:3]) for urn in groups}
     routes = []
     for parent, token, prefix, member in product(parents, _ROUTES, prefixes, ids):
         with suppress(EngineError):
@@ -287,13 +296,13 @@ def _add_release(given: Given, name: str, found: Raw) -> None:
         elif kind in SOURCE_KINDS and BY_NAME[kind].is_in_group(rest.partition("/")[0]):
             refs = _parse_release_refs(kind, names, found)
             given.objects += [
-                Object(as_str(found["urn"]), it, {}, _get_provider_urn(found)) for it in refs
+                Object(as_str(found["urn"]), ref, {}, _get_provider_urn(found)) for ref in refs
             ]
 
 
 def _parse_release_refs(kind: str, names: object, release: Raw) -> list[Ref]:
     default = as_str(get_map(release, "state").get("namespace"))
-    parts = (as_str(it).rpartition("/") for it in as_list(names, "resourceNames"))
+    parts = (as_str(name).rpartition("/") for name in as_list(names, "resourceNames"))
     return [Ref(kind, namespace or default, short) for namespace, _, short in parts]
 
 

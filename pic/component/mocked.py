@@ -64,13 +64,15 @@ def plan_hosts_output(
     if problems := [*planning.check_route_settings(objects, config.settings)]:
         raise SettingsError(problems)
     bodies: dict[str, list[Raw]] = {}
-    for it in {it.urn: it for it in (*objects, *awaited.objects) if it.body}.values():
-        bodies.setdefault(it.ref.kind, []).append(it.body)
+    for given_object in {
+        candidate.urn: candidate for candidate in (*objects, *awaited.objects) if candidate.body
+    }.values():
+        bodies.setdefault(given_object.ref.kind, []).append(given_object.body)
     raw = RawSnapshot(bodies, schema=branch.choose_offline_schema(config.settings))
     context = run_context.gather_context(
         config, Reading(branch.build_offline_snapshot(raw, config.settings))
     )
-    notices = (it for it in context.plan.notices if it.level is Level.WARNING)
+    notices = (notice for notice in context.plan.notices if notice.level is Level.WARNING)
     for message in (
         *_describe_unseen_hosts(listed, awaited),
         *map(text_report.format_notice_text, notices),

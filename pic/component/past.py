@@ -38,21 +38,31 @@ class ComponentState:
     @property
     def cluster_id(self) -> str:
         """The cluster of its children; empty without any."""
-        providers = (it for it in self.children if it.get("type") == PROVIDER_TYPE)
-        inputs = (as_map(it.get("inputs"), "inputs") for it in providers)
-        return next((as_str(it.get("clusterIdentifier")) for it in inputs), "")
+        providers = (child for child in self.children if child.get("type") == PROVIDER_TYPE)
+        inputs = (as_map(provider.get("inputs"), "inputs") for provider in providers)
+        return next(
+            (as_str(provider_inputs.get("clusterIdentifier")) for provider_inputs in inputs), ""
+        )
 
     @property
     def stack_id(self) -> str:
         """The id that its hosts bear, also after a first run that failed; empty without any."""
         registers = register.read(self.state.config_maps).values()
-        ids = (bucket.stack_id for it in registers for bucket in it.buckets.values())
+        ids = (
+            bucket.stack_id
+            for stack_register in registers
+            for bucket in stack_register.buckets.values()
+        )
         return as_str(self.record.settings.get("stackId")) if self.record else next(ids, "")
 
     def choose_identity(self, usual: str) -> str:
         """Return its identity. A renamed component keeps its own, so the usual one may be taken."""
-        taken = {it.record.identity for it in self.others if it.record}
-        free = (it for it in chain([usual], (f"{usual}.{n}" for n in count(2))) if it not in taken)
+        taken = {other.record.identity for other in self.others if other.record}
+        free = (
+            candidate
+            for candidate in chain([usual], (f"{usual}.{n}" for n in count(2)))
+            if candidate not in taken
+        )
         return self.record.identity if self.record else next(free)
 
 
@@ -73,8 +83,10 @@ def parse_component_state(urn: str, outputs: Raw, export: Raw | None) -> Compone
         entries = components.list_resources(export or {})
         found = dict(components.find(entries))
         urns = {urn, record.urn if record else urn}
-        own = [found.pop(it) for it in sorted(urns & found.keys())]
-        children = [child for it in own for child in it.children if not child.get("delete")]
+        own = [found.pop(own_urn) for own_urn in sorted(urns & found.keys())]
+        children = [
+            child for component in own for child in component.children if not child.get("delete")
+        ]
         stored = dict(record.outputs if record else {})
         if hosts_output.NAME in outputs:
             stored[hosts_output.NAME] = outputs[hosts_output.NAME]
@@ -135,7 +147,7 @@ def check_moved(
         is_aliased = any(other.name in earlier for earlier in names.values())
         if other.name in names or (is_aliased and not is_same):
             continue
-        theirs = {components.get_child_name(it).partition("/")[0] for it in other.children}
+        theirs = {components.get_child_name(child).partition("/")[0] for child in other.children}
         shared = sorted(theirs.intersection(hosts))
         if other.children and (is_same or shared):
             raise RefusedError(_describe_moved_component(past, other, shared, is_stored=is_stored))
@@ -146,7 +158,7 @@ def _describe_moved_component(
 ) -> str:
     what = f"host {shared[0]}" if shared else "its hosts"
     # A run without a preview has stored the new URN, which the engine prefers to an alias.
-    is_stored = is_stored or any(it.get("urn") == past.urn for it in past.entries)
+    is_stored = is_stored or any(resource.get("urn") == past.urn for resource in past.entries)
     # Without --force, the CLI refuses a protected component.
     forget = f"first run pulumi state delete --force '{past.urn}', which has no host. Then "
     forget = forget if is_stored and not past.children else ""

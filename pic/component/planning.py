@@ -184,7 +184,9 @@ class ComponentReader:
 def _build_cluster_settings(cluster: ProviderCluster) -> dict[str, object]:
     """Return the settings with which the verbs find the cluster, as far as they are no secret."""
     path = "" if cluster.has_content or cluster.is_secret else cluster.kubeconfig
-    return {key: it for key, it in (("kubeconfig", path), ("context", cluster.context)) if it}
+    return {
+        key: value for key, value in (("kubeconfig", path), ("context", cluster.context)) if value
+    }
 
 
 def check_route_settings(objects: Sequence[Object], settings: Settings) -> Iterator[str]:
@@ -192,11 +194,16 @@ def check_route_settings(objects: Sequence[Object], settings: Settings) -> Itera
     if settings.capabilities.records and settings.reads_kind(HTTP_ROUTE):
         # A DNS record needs no entry in pic:gateways, which would expose the routes of the Gateway.
         objects = [
-            it
-            for it in objects
-            if it.body and DNS_REGISTER not in get_map(it.body, "metadata", "annotations")
+            given_object
+            for given_object in objects
+            if given_object.body
+            and DNS_REGISTER not in get_map(given_object.body, "metadata", "annotations")
         ]
-    routes = [it.ref for it in objects if it.is_alone and it.ref.kind == HTTP_ROUTE]
+    routes = [
+        given_object.ref
+        for given_object in objects
+        if given_object.is_alone and given_object.ref.kind == HTTP_ROUTE
+    ]
     if routes and not (settings.gateways and settings.reads_kind(HTTP_ROUTE)):
         yield (
             f"ingresses has {routes[0].title}: name its Gateway in {wording.name_setting('gateways')},"
@@ -215,11 +222,15 @@ def describe_unused_sources(objects: Sequence[Object], context: RunContext) -> I
     """Yield why a source that the program names has no host, where the plan does not say it."""
     plan = context.plan
     settings = context.settings
-    read = {it.about: it for it in context.snapshot.ingresses}
-    accounted = {it.about for it in plan.notices}
-    accounted |= {owner.about for it in plan.resources for owner in it.owners}
-    accounted |= {owner.about for it in plan.records for owner in it.owners}
-    for ref in (it.ref for it in objects if it.body and it.ref.kind in SOURCE_KINDS):
+    read = {ingress.about: ingress for ingress in context.snapshot.ingresses}
+    accounted = {notice.about for notice in plan.notices}
+    accounted |= {owner.about for resource in plan.resources for owner in resource.owners}
+    accounted |= {owner.about for record in plan.records for owner in record.owners}
+    for ref in (
+        given_object.ref
+        for given_object in objects
+        if given_object.body and given_object.ref.kind in SOURCE_KINDS
+    ):
         source = read.get(ref)
         if ref in accounted or (ref.kind == HTTP_ROUTE and not settings.reads_kind(HTTP_ROUTE)):
             continue

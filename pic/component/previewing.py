@@ -25,12 +25,15 @@ def select_changing_objects(objects: Sequence[Object], entries: Sequence[Raw]) -
         objects: Those of the program.
         entries: The resources of the state.
     """
-    stored = {it.get("urn"): as_map(it.get("outputs"), "outputs") for it in entries}
+    stored = {
+        resource.get("urn"): as_map(resource.get("outputs"), "outputs") for resource in entries
+    }
     return [
-        it
-        for it in objects
-        if it.body
-        and _select_compared_fields(it.body) != _select_compared_fields(stored.get(it.urn, {}))
+        given_object
+        for given_object in objects
+        if given_object.body
+        and _select_compared_fields(given_object.body)
+        != _select_compared_fields(stored.get(given_object.urn, {}))
     ]
 
 
@@ -49,18 +52,22 @@ class PreviewReader:
 
     def read(self, settings: Settings) -> Reading:
         """Read the cluster and the targets; raises as `readers.read_raw_snapshot` does."""
-        coming = {it.ref.name for it in self.objects if it.ref.kind == NAMESPACE}
+        coming = {
+            given_object.ref.name
+            for given_object in self.objects
+            if given_object.ref.kind == NAMESPACE
+        }
         transport = _WithNamespaces(self.transport, {*coming, *settings.namespaces})
         raw = readers.read_raw_snapshot(transport, settings, self.detail_reader.environment or {})
         bodies: dict[str, list[Raw]] = {}
-        for it in self.objects:
-            bodies.setdefault(it.ref.kind, []).append(it.body)
+        for given_object in self.objects:
+            bodies.setdefault(given_object.ref.kind, []).append(given_object.body)
         if INGRESS in bodies:
             raw = readers.read_ingress_classes(raw, transport)
         files = branch.restrict_to_stack(RawSnapshot(bodies), settings)
         snapshot = readers.assemble_snapshot(overlay.lay_over(raw, files))
-        refs = {it.ref for it in self.objects}
-        changed = tuple(it for it in snapshot.ingresses if it.about in refs)
+        refs = {given_object.ref for given_object in self.objects}
+        changed = tuple(ingress for ingress in snapshot.ingresses if ingress.about in refs)
         # The program may also make the Secrets that new or changed sources name.
         secrets = frozenset(
             credentials.list_needed_secrets(replace(snapshot, ingresses=changed), settings)
@@ -90,7 +97,7 @@ class PreviewReader:
                 " that pic waits for it"
             )
         coming = (
-            Service(*key, tuple(ServicePort("", it) for it in sorted(numbers)))
+            Service(*key, tuple(ServicePort("", number) for number in sorted(numbers)))
             for key, numbers in sorted(ports.items())
         )
         return replace(snapshot, services=(*snapshot.services, *coming))
@@ -100,9 +107,9 @@ def _list_service_backends(source: Ingress) -> Iterator[ServiceBackend]:
     paths = [path for rule in (source.route or source).rules for path in rule.paths]
     backends = [
         source.default_backend,
-        *(it for path in paths for it in (path.backend, *path.others)),
+        *(backend for path in paths for backend in (path.backend, *path.others)),
     ]
-    return (it for it in backends if isinstance(it, ServiceBackend))
+    return (backend for backend in backends if isinstance(backend, ServiceBackend))
 
 
 @dataclass(frozen=True, slots=True)

@@ -25,9 +25,9 @@ def is_stored(past: ComponentState) -> bool:
     """Say whether the state has that child, or a protection that the component has inherited."""
     own = {past.urn, past.record.urn if past.record else past.urn}
     return any(
-        (it.get("urn") in own and it.get("protect"))
-        or (it.get("parent") in own and it.get("type") == TYPE)
-        for it in past.entries
+        (resource.get("urn") in own and resource.get("protect"))
+        or (resource.get("parent") in own and resource.get("type") == TYPE)
+        for resource in past.entries
     )
 
 
@@ -45,10 +45,12 @@ async def register(
     types, _, name = urn.rpartition("::")
     prefix = f"{name}{SEPARATOR}"
     urns = [
-        f"{types}${group.token}::{prefix}{it.name}" for group in declared for it in group.resources
+        f"{types}${group.token}::{prefix}{declaration.name}"
+        for group in declared
+        for declaration in group.resources
     ]
     made = await asyncio.gather(*map(_is_made, urns))
-    others = [DependencyResource(it) for it in (*compress(urns, made), *sources)]
+    others = [DependencyResource(dependency) for dependency in (*compress(urns, made), *sources)]
     options = pulumi.ResourceOptions(parent=component, depends_on=others)
     # Without the separator in its name, the reader of the state passes over it.
     pulumi.ComponentResource(TYPE, f"{name}-protection", None, options)

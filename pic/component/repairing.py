@@ -30,16 +30,20 @@ def with_repair_counts(
     declared: Sequence[Declarations], context: RunContext, past: ComponentState
 ) -> list[Declarations]:
     """Return declarations that differ from the state wherever what is live differs from both."""
-    stored = {(it.get("type"), components.get_child_name(it)): it for it in past.children}
-    live = {it.identity for it in context.snapshot.live}
-    missing_hosts = {host for host, it in past.state.resources.items() if it.identity not in live}
+    stored = {
+        (child.get("type"), components.get_child_name(child)): child for child in past.children
+    }
+    live = {resource.identity for resource in context.snapshot.live}
+    missing_hosts = {
+        host for host, resource in past.state.resources.items() if resource.identity not in live
+    }
     missing_hosts |= find_old_names(context, past.state)
     # What a run keeps as the state has it, it has not read. That is not gone.
-    missing_hosts -= {it.name for kept in context.kept.values() for it in kept}
+    missing_hosts -= {declaration.name for kept in context.kept.values() for declaration in kept}
     changes = context.changes
     edited = {
-        *(it.resource.host for it in changes.updated),
-        *(make_record_id(it.record) for it in changes.records.updated),
+        *(change.resource.host for change in changes.updated),
+        *(make_record_id(change.record) for change in changes.records.updated),
     }
     planned = {*map(make_record_id, context.plan.records)}
 
@@ -69,7 +73,11 @@ def with_repair_counts(
 
     return [
         replace(
-            group, resources=[build_repair_declaration(group.token, it) for it in group.resources]
+            group,
+            resources=[
+                build_repair_declaration(group.token, declaration)
+                for declaration in group.resources
+            ],
         )
         for group in declared
     ]

@@ -63,12 +63,18 @@ def flatten_resources(value: object) -> list[object]:
             return [DependencyResource(value["urn"])]
         if value.get(_SIGNATURE) in (_SECRET, _OUTPUT):
             items = flatten_resources(value.get("value", UNKNOWN))
-            groups = [it for it in value.get("dependencies", ()) if is_group(parse_type_token(it))]
+            groups = [
+                urn for urn in value.get("dependencies", ()) if is_group(parse_type_token(urn))
+            ]
             return [GroupMembers(groups, items)] if groups else items
         value = list(value.values())
     if not isinstance(value, list):
         return [value]
-    return [it for item in value for it in ([item] if item == {} else flatten_resources(item))]
+    return [
+        resource
+        for item in value
+        for resource in ([item] if item == {} else flatten_resources(item))
+    ]
 
 
 def parse_type_token(urn: str) -> str:

@@ -14,7 +14,7 @@ class ComponentRenderer(wording.Renderer):
 
     def format_argument(self, key: str) -> str:
         """Return the name of an argument or of a resource option, given in camel case."""
-        return "".join(f"_{it.lower()}" if it.isupper() else it for it in key)
+        return "".join(f"_{char.lower()}" if char.isupper() else char for char in key)
 
     def format_assignment(self, key: str, value: str) -> str:
         """Return an argument with its value, as a program has it."""

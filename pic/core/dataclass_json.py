@@ -28,13 +28,16 @@ def _restore_value(kind: Any, value: object) -> object:
     origin = get_origin(kind)
     arguments = get_args(kind)
     if origin in (dict, Mapping):
-        return {key: _restore_value(arguments[1], it) for key, it in as_map(value, "a map").items()}
+        return {
+            key: _restore_value(arguments[1], member)
+            for key, member in as_map(value, "a map").items()
+        }
     if origin in (tuple, Sequence):
-        return tuple(_restore_value(arguments[0], it) for it in as_list(value, "a list"))
+        return tuple(_restore_value(arguments[0], member) for member in as_list(value, "a list"))
     if is_dataclass(kind) and isinstance(kind, type):
         given = as_map(value, kind.__name__)
         hints = _resolve_type_hints(kind)
-        restored = (it.name for it in fields(kind) if it.metadata.get("restored", True))
+        restored = (field.name for field in fields(kind) if field.metadata.get("restored", True))
         known = (name for name in restored if name in given)
         return kind(**{name: _restore_value(hints[name], given[name]) for name in known})
     return value if kind in (object, Any) else kind(value)

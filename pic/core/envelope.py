@@ -16,13 +16,15 @@ RETRY_AFTER = "retryAfter"
 WAITS_FOR = "waitsFor"
 # The engine puts words of its own before a text, so the fields come last.
 _FIELDS = re.compile(r" \[pic (\w+=[^\s\]]*)\]\s*\Z")
-_CLASSES = "|".join(it.value for it in FailureClass)
+_CLASSES = "|".join(kind.value for kind in FailureClass)
 _CLASS = re.compile(rf" \[({_CLASSES})(?:, retry after (\d+) s)?\]\s*\Z")
 
 
 def pack(message: str, fields: Mapping[str, object]) -> str:
     """Return a message and its fields as one text."""
-    if others := {name: it for name, it in fields.items() if name not in (CLASS, RETRY_AFTER)}:
+    if others := {
+        name: value for name, value in fields.items() if name not in (CLASS, RETRY_AFTER)
+    }:
         message += f" [pic {urlencode(others)}]"
     if CLASS in fields:
         after = f", retry after {fields[RETRY_AFTER]} s" if RETRY_AFTER in fields else ""

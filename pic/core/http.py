@@ -126,7 +126,11 @@ class NoResponseError(Exception):
         self.name = type(error).__name__
         self.unconnected = isinstance(error, exceptions.ConnectTimeoutError)
         while isinstance(error, exceptions.HTTPError):
-            inner = (it for it in (*error.args, error.__cause__) if isinstance(it, BaseException))
+            inner = (
+                candidate
+                for candidate in (*error.args, error.__cause__)
+                if isinstance(candidate, BaseException)
+            )
             if (cause := next(inner, None)) is None:
                 break
             error = cause

@@ -88,8 +88,10 @@ def show_progress(text: str) -> bool:
 
     The next log line replaces the line. Call `end_progress` before printing anything else.
     """
-    handlers = [it for it in logging.getLogger().handlers if isinstance(it, _Handler)]
-    return _LOGGER.isEnabledFor(INFO) and any(it.show_progress(text) for it in handlers)
+    handlers = [
+        handler for handler in logging.getLogger().handlers if isinstance(handler, _Handler)
+    ]
+    return _LOGGER.isEnabledFor(INFO) and any(handler.show_progress(text) for handler in handlers)
 
 
 def end_progress() -> None:

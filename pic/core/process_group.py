@@ -11,7 +11,9 @@ from typing import AnyStr
 # A script, which Windows cannot import.
 SUPERVISOR = str(Path(__file__).with_name("supervisor.py"))
 # The signals that ask a process to end. Windows has no SIGHUP.
-STOP_SIGNALS = tuple(it for it in signal.Signals if it.name in ("SIGINT", "SIGTERM", "SIGHUP"))
+STOP_SIGNALS = tuple(
+    number for number in signal.Signals if number.name in ("SIGINT", "SIGTERM", "SIGHUP")
+)
 
 
 def interrupt(leader: "subprocess.Popen[AnyStr]") -> None:

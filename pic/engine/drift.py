@@ -88,7 +88,7 @@ class Drift:
     @property
     def is_bypassed(self) -> bool:
         """Whether a protection has no effect, and no deployment would mend that."""
-        return any(field.path == IN_FORCE for it in self.objects for field in it.fields)
+        return any(field.path == IN_FORCE for drifted in self.objects for field in drifted.fields)
 
 
 def find(state: StackState, context: RunContext) -> Drift:
@@ -97,17 +97,18 @@ def find(state: StackState, context: RunContext) -> Drift:
     silent = context.unread_targets
     is_blind = bool(snapshot.private_unread)
     compared = {
-        name: it
-        for name, it in state.resources.items()
-        if find_target_name(it.urn) not in silent and not (is_blind and it.pangolin_id.private)
+        name: resource
+        for name, resource in state.resources.items()
+        if find_target_name(resource.urn) not in silent
+        and not (is_blind and resource.pangolin_id.private)
     }
-    objects = [it for it in snapshot.live if not (is_blind and it.spec.access.private)]
+    objects = [live for live in snapshot.live if not (is_blind and live.spec.access.private)]
     records = None
     if snapshot.records is not None:
         settings = context.settings
         own = (
-            it.select_own_records(state, snapshot.records, settings)
-            for it in load_active_targets(settings)
+            target.select_own_records(state, snapshot.records, settings)
+            for target in load_active_targets(settings)
         )
         records = [record for target_records in own for record in target_records]
     unread = sorted(silent)
@@ -187,11 +188,11 @@ def _compare_declared_objects(
             declared = load_urn_target(resource.urn).decode(host, resource, published)
             credentials = (
                 FieldChange(
-                    field_paths.make_credential_path(it),
+                    field_paths.make_credential_path(credential),
                     "set by others",
-                    declared.spec.access.credentials.get(it),
+                    declared.spec.access.credentials.get(credential),
                 )
-                for it in by_hand.get(host, ())
+                for credential in by_hand.get(host, ())
             )
             if fields := (
                 *live.find_differences(declared),
@@ -230,7 +231,7 @@ def format_text(drift: Drift, kind: HostKind = OF_OPERATOR) -> str:
         drift: The drift.
         kind: What the stack makes of a host.
     """
-    lines = [_format_object_line(it, kind) for it in drift.objects]
+    lines = [_format_object_line(drifted, kind) for drifted in drift.objects]
     lines += map(_format_record_line, drift.records)
     lines += [
         f"? {target} was not compared, because it did not answer" for target in drift.unread_targets

@@ -134,7 +134,9 @@ def _make_pool(url: str) -> http.Pool:
 def _make_status_error(request: str, response: http.Response) -> ForgeError:
     # GitHub answers 403 for a rate limit as well. Only headers or the message tell it apart.
     if response.status in {403, 429}:
-        after, reset = (response.headers.get(it, "") for it in ("Retry-After", "X-RateLimit-Reset"))
+        after, reset = (
+            response.headers.get(header, "") for header in ("Retry-After", "X-RateLimit-Reset")
+        )
         if after.isdecimal():
             return RateLimitError(request, int(after))
         if response.headers.get("X-RateLimit-Remaining") == "0" and reset.isdecimal():

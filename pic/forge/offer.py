@@ -74,7 +74,11 @@ def _split_report(report: str) -> tuple[list[str], list[str], list[str]]:
     above, table, below = report.partition(_TABLE)
     lead = list(inert.split_and_escape(above))
     is_short = len(lead) <= _MOST_LEAD_LINES and lead == _select_fitting_pieces(lead, _LONGEST_LEAD)
-    if not table or not is_short or any(it.startswith("<details>") or "|" in it for it in lead):
+    if (
+        not table
+        or not is_short
+        or any(line.startswith("<details>") or "|" in line for line in lead)
+    ):
         return [], [], list(inert.split_and_escape(report))
     pieces = list(inert.split_and_escape(below))
     lines = takewhile(_parse_facts, pieces[: 2 * markdown.MOST_ROWS])
@@ -106,7 +110,7 @@ def _find_offered_changes(rows: Iterable[str]) -> Iterator[tuple[str, list[str]]
     """Yield the digest and the facts of each held change that the rows show in full."""
     for facts in filter(None, map(_parse_facts, rows)):
         digest = _DIGEST.search(facts[1])
-        if digest and all(len(it) <= _LONGEST_FACT for it in facts):
+        if digest and all(len(fact) <= _LONGEST_FACT for fact in facts):
             yield digest[1], facts
 
 
@@ -118,7 +122,7 @@ def _describe_how_to_approve(digests: Sequence[str], rows: Sequence[str]) -> str
     )
     if len(digests) > 1:
         text += " Leave out a digest to keep its change held."
-    held = sum(bool(_DIGEST.search(_parse_facts(it)[1])) for it in rows)
+    held = sum(bool(_DIGEST.search(_parse_facts(row)[1])) for row in rows)
     if held > len(digests) or held >= markdown.MOST_ROWS:
         text += f" {_BY_HAND}"
     return text

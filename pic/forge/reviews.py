@@ -133,10 +133,17 @@ def _fetch_pull_request_approvals(
     report = _find_own_comment(comments, forge.fetch_bot_user(), stack)
     if report is None:
         return
-    shown = {it.digest for it in held if offer.shows_change(report.text, stack, pull.commit, it)}
+    shown = {
+        change.digest
+        for change in held
+        if offer.shows_change(report.text, stack, pull.commit, change)
+    }
     # Another user can edit a comment, and it keeps its author.
-    unedited = [it for it in comments if it.changed == it.written.time]
-    acts = [(it.written, shown & offer.parse_acknowledged_digests(it.text)) for it in unedited]
+    unedited = [comment for comment in comments if comment.changed == comment.written.time]
+    acts = [
+        (comment.written, shown & offer.parse_acknowledged_digests(comment.text))
+        for comment in unedited
+    ]
     if shown and (label := forge.fetch_label_event(pull.number)):
         acts.append((label, shown))
     for act, digests in acts:

@@ -33,24 +33,26 @@ def serialise(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
     If the readable form takes more than half of what a ConfigMap holds, the emails and rules of all
     hosts move into the head, compressed. They stay in place if `unpacked` would refuse their size.
     """
-    entries = sorted(entries, key=lambda it: it.host)
+    entries = sorted(entries, key=lambda entry: entry.host)
     readable = _build_config_map_data(_serialise_head(bucket), entries)
     if count_bytes(readable) <= _MOST_READABLE:
         return readable
     # Roles and users stay readable: a run looks for them to decide what it asks Pangolin for.
     lists = {
-        it.host: access.as_stored(access.Access(emails=it.access.emails, rules=it.access.rules))
-        for it in entries
-        if isinstance(it, HostEntry) and (it.access.emails or it.access.rules)
+        entry.host: access.as_stored(
+            access.Access(emails=entry.access.emails, rules=entry.access.rules)
+        )
+        for entry in entries
+        if isinstance(entry, HostEntry) and (entry.access.emails or entry.access.rules)
     }
     lists_json = encode_value(lists).encode()
     if not lists or len(lists_json) > MOST_UNPACKED:
         return readable
     without_lists = (
-        replace(it, access=replace(it.access, emails=None, rules=None))
-        if isinstance(it, HostEntry) and it.host in lists
-        else it
-        for it in entries
+        replace(entry, access=replace(entry.access, emails=None, rules=None))
+        if isinstance(entry, HostEntry) and entry.host in lists
+        else entry
+        for entry in entries
     )
     packed = base64.b64encode(zlib.compress(lists_json)).decode()
     return _build_config_map_data({**_serialise_head(bucket), _PACKED: packed}, without_lists)
@@ -177,7 +179,12 @@ def _serialise_proxy(proxy: ProxyEntry) -> dict[str, object]:
         backends=" ".join(proxy.backends),
         protected=" ".join(proxy.protected),
         passed=[
-            {"name": it.name, "kind": it.kind, "marks": " ".join(it.marks)} for it in proxy.passed
+            {
+                "name": passed_filter.name,
+                "kind": passed_filter.kind,
+                "marks": " ".join(passed_filter.marks),
+            }
+            for passed_filter in proxy.passed
         ],
     )
 

@@ -252,8 +252,12 @@ class FilesRead:
     @property
     def unreviewed(self) -> tuple[Unrendered, ...]:
         """The entries of `unrendered` that the branch changes or may change, most urgent first."""
-        found = (it for it in self.unrendered if it.change is not Change.UNCHANGED)
-        return tuple(sorted(found, key=lambda it: it.urgency))
+        found = (
+            unrendered
+            for unrendered in self.unrendered
+            if unrendered.change is not Change.UNCHANGED
+        )
+        return tuple(sorted(found, key=lambda unrendered: unrendered.urgency))
 
     @property
     def ingresses(self) -> int:

@@ -167,7 +167,9 @@ class OptionValues(Mapping[Option, Value]):
     __slots__ = ("_values",)
 
     def __init__(self, values: Mapping[Option, Value | None]) -> None:
-        self._values = {it: value for it in OPTIONS if (value := values.get(it)) is not None}
+        self._values = {
+            option: value for option in OPTIONS if (value := values.get(option)) is not None
+        }
 
     def __getitem__(self, option: Option) -> Value:
         return self._values[option]
@@ -202,7 +204,9 @@ class OptionValues(Mapping[Option, Value]):
 
     def parse_live_values(self, fields: Mapping[str, object]) -> "OptionValues":
         """Return the live values of the options that are set here, from a resource's JSON."""
-        return OptionValues({it: it.type.from_json(fields.get(it.field)) for it in self._values})
+        return OptionValues(
+            {option: option.type.from_json(fields.get(option.field)) for option in self._values}
+        )
 
 
 NO_VALUES = OptionValues({})

@@ -131,7 +131,8 @@ def require_read(read_failures: Sequence[ReadFailure]) -> None:
 def serialise_read_failures(read_failures: Sequence[ReadFailure]) -> dict[str, object]:
     """Return the key `unread` of a JSON document, which is absent if all was read."""
     rows = [
-        {"target": it.target, "partly": it.partly, "message": str(it.error)} for it in read_failures
+        {"target": failure.target, "partly": failure.partly, "message": str(failure.error)}
+        for failure in read_failures
     ]
     return {"unread": rows} if rows else {}
 
@@ -581,7 +582,7 @@ class Snapshot:
 
     def index_services(self) -> dict[Key, Service]:
         """Return a new index of the Services, by namespace and name; empty if none were read."""
-        return {(it.namespace, it.name): it for it in self.services or ()}
+        return {(service.namespace, service.name): service for service in self.services or ()}
 
     @property
     def knows_deployed_hosts(self) -> bool:

@@ -20,7 +20,7 @@ from pic.model.access import ALLOW, CREDENTIALS, DENY, PASS, Access, AccessRule
 # In place of an `AccessLevel`, where something that pic could not read may let anyone in.
 UNKNOWN = "unknown"
 # Together these refuse every request. `deny path /*` misses a path of a hundred segments.
-DENY_EVERY_ADDRESS = frozenset(AccessRule(DENY, "cidr", it) for it in ("0.0.0.0/0", "::/0"))
+DENY_EVERY_ADDRESS = frozenset(AccessRule(DENY, "cidr", cidr) for cidr in ("0.0.0.0/0", "::/0"))
 
 
 class Part(StrEnum):
@@ -251,7 +251,7 @@ def make_declared_policy(
         password=access.password or None,
         pincode=access.pincode or None,
         basic_auth=access.basic_auth or None,
-        managed=SWITCHES.union(it for it in OPTIONAL if getattr(access, it) is not None),
+        managed=SWITCHES.union(part for part in OPTIONAL if getattr(access, part) is not None),
     )
 
 
@@ -286,8 +286,8 @@ def refuses_everyone(rules: tuple[AccessRule, ...]) -> bool:
         return False
     for position, rule in enumerate(rules):
         # An exception lets nobody through if a `deny` before it fits all of its requests.
-        denials = (it for it in rules[:position] if it.action == DENY)
-        if rule.action != DENY and not any(it.covers(rule) for it in denials):
+        denials = (earlier for earlier in rules[:position] if earlier.action == DENY)
+        if rule.action != DENY and not any(denial.covers(rule) for denial in denials):
             return False
     return True
 
@@ -299,8 +299,8 @@ def has_only_denials(rules: Iterable[AccessRule]) -> bool:
 
 def lets_everyone_in(rules: tuple[AccessRule, ...]) -> bool:
     """Say whether some rules let about every visitor skip the login."""
-    allowing = [it for it in select_reachable_rules(rules) if it.action == ALLOW]
-    return any(it.concerns_everyone for it in allowing) or _is_vast(allowing)
+    allowing = [rule for rule in select_reachable_rules(rules) if rule.action == ALLOW]
+    return any(rule.concerns_everyone for rule in allowing) or _is_vast(allowing)
 
 
 def is_exhaustive(rules: tuple[AccessRule, ...]) -> bool:
@@ -349,9 +349,9 @@ def _is_vast(rules: Iterable[AccessRule]) -> bool:
     That is so if together they name an eighth of an IP version or more, as `0.0.0.0/1` does, or if
     a range cannot be read.
     """
-    ranges = (it.value for it in rules if it.match == "cidr")
+    ranges = (rule.value for rule in rules if rule.match == "cidr")
     try:
-        share_of_addresses = sum(0.5 ** ip_network(it, strict=False).prefixlen for it in ranges)
+        share_of_addresses = sum(0.5 ** ip_network(cidr, strict=False).prefixlen for cidr in ranges)
     except ValueError:
         return True
     # All public addresses of IPv6 are in an eighth, 2000::/3.

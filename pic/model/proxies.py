@@ -38,7 +38,7 @@ def coarsen_ranges(written: Iterable[str]) -> tuple[str, ...]:
     result is empty if an entry is no address.
     """
     try:
-        networks = [ip_network(it.strip(), strict=False) for it in written]
+        networks = [ip_network(cidr.strip(), strict=False) for cidr in written]
     except ValueError:
         return ()
     found: set[str] = set()
@@ -46,7 +46,7 @@ def coarsen_ranges(written: Iterable[str]) -> tuple[str, ...]:
         if network.prefixlen == 0:
             found.add("0.0.0.0/0" if network.version == 4 else "::/0")
             continue
-        blocks = [str(it) for it in _POD_NETWORKS if it.overlaps(network)]
+        blocks = [str(block) for block in _POD_NETWORKS if block.overlaps(network)]
         if _HOME_NETWORKS[0] in network and _HOME_NETWORKS[-1] in network:
             blocks.append(str(_HOME_NETWORKS))
         found.update(blocks or [ELSEWHERE])

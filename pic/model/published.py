@@ -336,11 +336,15 @@ class Published:
 
     def resolve_sites(self, references: Iterable[str]) -> list[Site]:
         """Return the sites of a `TunnelRef`, as far as they exist."""
-        return [site for it in references for site in self.sites if site.reference == it]
+        return [
+            site for reference in references for site in self.sites if site.reference == reference
+        ]
 
     def find_verified_domain(self, base: str) -> BaseDomain | None:
         """Return the verified base domain with a name, or None."""
-        return next((it for it in self.domains if it.verified and it.base == base), None)
+        return next(
+            (domain for domain in self.domains if domain.verified and domain.base == base), None
+        )
 
 
 @dataclass(frozen=True, slots=True)

@@ -65,7 +65,10 @@ def _may_get_request(route: PathRoute, path: str, routes: Iterable[PathRoute]) -
     """Say whether a route may get a request for a path, since no other one surely takes it."""
     if not _may_match(route.match, path):
         return False
-    return not any(_surely_matches(it, path, route) and _beats(it, route) for it in routes)
+    return not any(
+        _surely_matches(other_route, path, route) and _beats(other_route, route)
+        for other_route in routes
+    )
 
 
 def _had_same_backend(
@@ -77,7 +80,11 @@ def _had_same_backend(
     old route with another backend.
     """
     # An expression that would now take a request from the route does not match that request.
-    ruled_out = [it.match for it in after if _beats(it, route) and not it.match.conditional]
+    ruled_out = [
+        other_route.match
+        for other_route in after
+        if _beats(other_route, route) and not other_route.match.conditional
+    ]
     # The old routes that may have sent such a request to another backend.
     rivals = [
         old

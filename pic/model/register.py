@@ -225,7 +225,7 @@ class HostEntry(HostOrPort):
         """
         if self.access.rules is None:
             return None
-        return tuple(it for it in self.access.rules if it not in self.unmanaged.rules)
+        return tuple(rule for rule in self.access.rules if rule not in self.unmanaged.rules)
 
     @property
     def declared(self) -> AccessPolicy:
@@ -271,7 +271,7 @@ class HostEntry(HostOrPort):
         Giving the host to `namespaces` would then take it away from all its owners.
         """
         owners = self.owners
-        return bool(owners) and not any(it in namespaces for it in owners)
+        return bool(owners) and not any(owner in namespaces for owner in owners)
 
 
 @dataclass(frozen=True, slots=True)

@@ -34,9 +34,9 @@ def find_openings(old: Rules, new: Rules, *, has_login: bool) -> Iterator[str]:
     # An `allow` that has become a `pass` counts as a kept rule, not as a removed and an added one.
     old = tuple(_find_successor(rule, old, new) for rule in old)
     for position, rule in enumerate(new):
-        is_new = rule not in old and not any(it.covers(rule) for it in old_allows)
+        is_new = rule not in old and not any(old_allow.covers(rule) for old_allow in old_allows)
         if is_new and kept_someone_out:
-            kept_below = [it for it in new[position + 1 :] if it in old]
+            kept_below = [later for later in new[position + 1 :] if later in old]
             if _may_open_if_added(rule, kept_below):
                 yield f"{rule.written} added"
     yield from _describe_opening_removals(old, new)
@@ -47,7 +47,7 @@ def _describe_opening_removals(old: Rules, new: Rules) -> Iterator[str]:
     """Yield a phrase for each removed rule without which a visitor may get further."""
     for position, rule in enumerate(old):
         if rule not in new:
-            kept_below = [it for it in old[position + 1 :] if it in new]
+            kept_below = [later for later in old[position + 1 :] if later in new]
             if _may_open_if_removed(rule, kept_below):
                 yield f"{rule.written} removed"
 

@@ -139,5 +139,5 @@ def parse_methods(value: str) -> str:
 
 def normalise_methods(value: str) -> str:
     """Return a list of HTTP methods in upper case, sorted, and with nothing but commas between."""
-    methods = {it.strip().upper() for it in value.split(",")}
+    methods = {method.strip().upper() for method in value.split(",")}
     return ",".join(sorted(methods - {""}))

@@ -62,7 +62,11 @@ def find_widenings(before: AccessPolicy, after: AccessPolicy) -> list[Widening]:
 
 def find_widenings_to_approve(before: AccessPolicy, wanted: AccessPolicy) -> list[Widening]:
     """Return the widenings of a change without those that docs/safety.md names as allowed."""
-    return [it for it in find_widenings(before, wanted) if not _is_allowed(it, before, wanted)]
+    return [
+        widening
+        for widening in find_widenings(before, wanted)
+        if not _is_allowed(widening, before, wanted)
+    ]
 
 
 def _is_allowed(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> bool:
@@ -193,7 +197,7 @@ def restrict_policy(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:
     It has no widening against `before`, and every part of `wanted` that only closes. The rules are
     one part: if their change opens anything, the old list stays as a whole.
     """
-    widened_parts = {it.part for it in find_widenings(before, wanted)}
+    widened_parts = {widening.part for widening in find_widenings(before, wanted)}
     if not widened_parts:
         return wanted
     kept = wanted.with_parts_from(before, widened_parts - LOGINS)
@@ -221,7 +225,7 @@ def _intersect_logins(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolic
     If the roles change from Devs and Ops to Ops and Sales, only Ops remains. If the two logins have
     no method in common, the result is `before`, so that the host keeps a login.
     """
-    widened_parts = {it.part for it in _find_added_logins(before, wanted)}
+    widened_parts = {widening.part for widening in _find_added_logins(before, wanted)}
     kept = wanted.with_parts_from(before, widened_parts.intersection((Part.SSO, *SECRETS)))
     for part in widened_parts.intersection(_LIST_NOUNS):
         was_in_force = before.emails is not None if part is Part.EMAILS else before.sso
@@ -244,5 +248,11 @@ def _list_admitted_by_both(
     old = _list_admitted(before, part)
     new = _list_admitted(wanted, part)
     return tuple(
-        sorted({it for it in (*old, *new) if _is_admitted(it, old) and _is_admitted(it, new)})
+        sorted(
+            {
+                member
+                for member in (*old, *new)
+                if _is_admitted(member, old) and _is_admitted(member, new)
+            }
+        )
     )

@@ -23,7 +23,7 @@ _ONE_PROCESS = (
     "the components of a program must all use the default provider of the package pic. Remove the"
     " pic.Provider, and do not use the Python library beside the package"
 )
-_ATTRIBUTES = {it.key: it.attribute for it in FIELDS if not it.not_in_component}
+_ATTRIBUTES = {field.key: field.attribute for field in FIELDS if not field.not_in_component}
 
 
 class PackageServicer(ProviderServicer):
@@ -65,7 +65,10 @@ def _pop_ingresses(inputs: Any) -> list[object] | None:
         return None
     del inputs[_INGRESSES]
     unknown = pulumi.Output.from_input(pulumi.UNKNOWN)
-    return [unknown if it == wire.UNKNOWN else it for it in wire.flatten_resources(listed)]
+    return [
+        unknown if resource == wire.UNKNOWN else resource
+        for resource in wire.flatten_resources(listed)
+    ]
 
 
 class _Construction(Provider):
@@ -85,11 +88,11 @@ class _Construction(Provider):
         if resource_type != components.TYPE:
             raise pulumi.RunError(f"pic has no {resource_type}: its component is {components.TYPE}")
         values: dict[str, Any] = {
-            key: pulumi.Output.from_input(it) if pulumi.contains_unknowns(it) else it
-            for key, it in inputs.items()
+            key: pulumi.Output.from_input(value) if pulumi.contains_unknowns(value) else value
+            for key, value in inputs.items()
         }
         others = {key: values.pop(key) for key in sorted(values.keys() - _ATTRIBUTES.keys())}
         arguments.check(name, values, others, self._ingresses)
-        named = {_ATTRIBUTES[key]: it for key, it in values.items()}
+        named = {_ATTRIBUTES[key]: value for key, value in values.items()}
         exposure = Exposure(name, ingresses=self._ingresses, opts=options, **named)
         return ConstructResult(exposure.urn, {"hosts": exposure.hosts})

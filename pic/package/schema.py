@@ -80,12 +80,12 @@ def build_schema(version: str) -> Raw:
     """Return the schema. It has no enums, so that a wrong word gets pic's own message."""
     hints = get_type_hints(Settings)
     inputs = {
-        it.key: {
-            **(_OWN_TYPES.get(it.key) or _convert_type_hint(hints[it.attribute])),
-            "description": describe_argument(it, Package()),
+        field.key: {
+            **(_OWN_TYPES.get(field.key) or _convert_type_hint(hints[field.attribute])),
+            "description": describe_argument(field, Package()),
         }
-        for it in FIELDS
-        if not it.not_in_component
+        for field in FIELDS
+        if not field.not_in_component
     }
     exposure = {
         "isComponent": True,

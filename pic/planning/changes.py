@@ -72,7 +72,7 @@ class RecordChanges:
     @property
     def written(self) -> tuple[Record, ...]:
         """The planned records that a run creates or changes."""
-        return (*self.created, *(it.record for it in self.updated))
+        return (*self.created, *(update.record for update in self.updated))
 
     def __bool__(self) -> bool:
         """Whether any record would change."""
@@ -124,8 +124,10 @@ def _find_record_updates(
                 break
 
 
-_FIELDS_EXCEPT_BACKENDS = attrgetter(*(it.name for it in fields(Spec) if it.name != "targets"))
-_BACKEND_FIELDS = attrgetter(*(it.name for it in fields(Backend)))
+_FIELDS_EXCEPT_BACKENDS = attrgetter(
+    *(spec_field.name for spec_field in fields(Spec) if spec_field.name != "targets")
+)
+_BACKEND_FIELDS = attrgetter(*(backend_field.name for backend_field in fields(Backend)))
 
 
 def _format_path_as_written(backend: Backend) -> str:
@@ -153,7 +155,7 @@ def align_backends(new: Sequence[Backend], old: Sequence[Backend]) -> tuple[Back
     found: dict[int, Backend] = {}
     rest = dict(enumerate(old))
     for key in _PAIRING:
-        keys = {place: key(it) for place, it in enumerate(new) if place not in found}
+        keys = {place: key(backend) for place, backend in enumerate(new) if place not in found}
         # A backend that fits its own place stays there, so pairing twice changes nothing.
         for place, wanted in keys.items():
             if place in rest and key(rest[place]) == wanted:
@@ -175,7 +177,9 @@ def serialise_for_comparison(spec: Spec) -> Json:
     """
     view = serialise.dump_spec(spec)
     if "targets" in view:
-        view["targets"] = [{"path": None, **serialise.dump_backend(it)} for it in spec.targets]
+        view["targets"] = [
+            {"path": None, **serialise.dump_backend(backend)} for backend in spec.targets
+        ]
     return view
 
 
@@ -222,7 +226,7 @@ def find_unequal_fields(
 
 def _is_list_of_mappings(value: object) -> TypeGuard[list[Mapping[str, object]]]:
     """Say whether a value is a list of mappings."""
-    return isinstance(value, list) and all(isinstance(it, Mapping) for it in value)
+    return isinstance(value, list) and all(isinstance(member, Mapping) for member in value)
 
 
 DIGEST_LENGTH = 12
@@ -362,14 +366,14 @@ class Changes:
 
         With the Integration API, a move keeps the resource, so those hosts are not among them.
         """
-        return {it.resource.host for it in self.moved if not it.live.kind.moves_in_place}
+        return {move.resource.host for move in self.moved if not move.live.kind.moves_in_place}
 
     @property
     def names(self) -> frozenset[str]:
         """The hosts and the ids of the records that would change."""
-        names = {it.host for it in self.created}
-        names.update(it.resource.host for it in self.rewritten)
-        names.update(it.host for it in self.removed)
+        names = {resource.host for resource in self.created}
+        names.update(change.resource.host for change in self.rewritten)
+        names.update(live.host for live in self.removed)
         names.update(map(make_record_id, self.records.written))
         names.update(map(make_record_id, self.records.removed))
         return frozenset(names)
@@ -378,16 +382,16 @@ class Changes:
     def written(self) -> tuple[Resource, ...]:
         """The planned resources that a run creates, updates or moves, now or after a deletion."""
         changed: list[Update | Move | Waiting] = [*self.rewritten, *self.waiting]
-        return (*self.created, *(it.resource for it in changed))
+        return (*self.created, *(change.resource for change in changed))
 
     def filter_writes(self, keeps: Callable[[str], bool]) -> "Changes":
         """Return a copy that creates, updates, moves and weakens only hosts that pass `keeps`."""
         return replace(
             self,
-            created=tuple(it for it in self.created if keeps(it.host)),
-            updated=tuple(it for it in self.updated if keeps(it.resource.host)),
-            moved=tuple(it for it in self.moved if keeps(it.resource.host)),
-            weakened=tuple(it for it in self.weakened if keeps(it.host)),
+            created=tuple(resource for resource in self.created if keeps(resource.host)),
+            updated=tuple(update for update in self.updated if keeps(update.resource.host)),
+            moved=tuple(move for move in self.moved if keeps(move.resource.host)),
+            weakened=tuple(weakening for weakening in self.weakened if keeps(weakening.host)),
         )
 
     @property
@@ -398,7 +402,7 @@ class Changes:
         what was created again. If all hosts go but not all records, only the hosts count. If all
         records go but not all hosts, only the records count.
         """
-        removed = (it for it in self.removed if it.host not in self.closing)
+        removed = (live for live in self.removed if live.host not in self.closing)
         hosts = [[live.host, *live.key, live.uid] for live in removed]
         # A closed host keeps its uid when it opens again, so its version has to stand in.
         hosts += [[host, self.closing[host]] for host in sorted(self.closing)]
@@ -506,12 +510,15 @@ def _compute_host_changes(
     ours = {live.key: live for live in inventory.ours}
     adopted = _find_adopted_objects(snapshot, plan, inventory)
     # Once pic takes over an object of the stack in `pic:adoptFrom`, the object counts as ours.
-    of_earlier_stack = sum(inventory.owner_kinds[it] is OwnerKind.EARLIER for it in adopted)
+    of_earlier_stack = sum(inventory.owner_kinds[key] is OwnerKind.EARLIER for key in adopted)
 
     existing = ours | adopted
-    declared = [it if owner_references else replace(it, owners=()) for it in plan.resources]
-    new = [it for it in declared if it.key not in existing]
-    unplanned = ours.keys() - {it.key for it in plan.resources}
+    declared = [
+        resource if owner_references else replace(resource, owners=())
+        for resource in plan.resources
+    ]
+    new = [resource for resource in declared if resource.key not in existing]
+    unplanned = ours.keys() - {resource.key for resource in plan.resources}
     moved = tuple(_find_moves(new, inventory, unplanned))
     moved_hosts = {move.resource.host for move in moved}
     removed = [ours[key] for key in unplanned - {move.live.key for move in moved}]
@@ -520,7 +527,7 @@ def _compute_host_changes(
         cluster_id=snapshot.cluster_id,
         live_count=len(ours) + of_earlier_stack,
         planned_count=len(plan.resources),
-        created=tuple(it for it in new if it.host not in moved_hosts),
+        created=tuple(resource for resource in new if resource.host not in moved_hosts),
         updated=tuple(_find_updates(declared, existing, memory)),
         removed=tuple(sorted(removed, key=attrgetter("host", "key"))),
         moved=moved,
@@ -535,7 +542,9 @@ def _find_adopted_objects(
     snapshot: Snapshot, plan: Plan, inventory: Inventory
 ) -> dict[Key, LiveResource]:
     """Return the live objects that the plan takes over: those that the stack does not own yet."""
-    keys = {it.key for it in plan.resources if it.adopts} - {live.key for live in inventory.ours}
+    keys = {resource.key for resource in plan.resources if resource.adopts} - {
+        live.key for live in inventory.ours
+    }
     # `owner_kinds` has the key of every object that can be taken over. Without such an object, the
     # resource is created.
     keys &= inventory.owner_kinds.keys()
@@ -551,7 +560,7 @@ def _find_hold_reasons(removed: Sequence[LiveResource], held: Sequence[Held]) ->
 def _count_closed_hosts(inventory: Inventory, memory: Memory) -> int:
     """Return how many live hosts of this stack the register lists as closed."""
     entries = memory.register.hosts.values()
-    return sum(1 for it in entries if it.closed and inventory.get_own_objects(it.host))
+    return sum(1 for entry in entries if entry.closed and inventory.get_own_objects(entry.host))
 
 
 def _list_record_versions(
@@ -598,7 +607,7 @@ def _find_updates(
                 resource, live, memory
             ):
                 path = field_paths.make_credential_path(credential)
-                if all(it.path != path for it in fields):
+                if all(change.path != path for change in fields):
                     # The old value is unknown, so the reason for the doubt stands in its place.
                     fields.append(
                         FieldChange(path, why, resource.spec.access.credentials[credential])

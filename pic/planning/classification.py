@@ -69,8 +69,10 @@ def classify_changes(changes: Changes) -> list[HostChange]:
     """Return the change of each host, in this order: created, updated, moved, kept, removed."""
     # The protections that each host loses, in the words of reports: `login` for `sso`.
     losses: dict[str, list[str]] = {}
-    for it in changes.weakened:
-        losses.setdefault(it.host, []).append(_PROTECTION.get(it.field, it.field))
+    for weakening in changes.weakened:
+        losses.setdefault(weakening.host, []).append(
+            _PROTECTION.get(weakening.field, weakening.field)
+        )
 
     def classify_planned_host(
         action: Action,
@@ -86,16 +88,19 @@ def classify_changes(changes: Changes) -> list[HostChange]:
         why = changes.widening_reasons.get(resource.host, "") if lost or opens else ""
         return HostChange(action, resource, live, before, after, opens, lost, why, update)
 
-    found = [classify_planned_host(Action.CREATE, it) for it in changes.created]
+    found = [classify_planned_host(Action.CREATE, resource) for resource in changes.created]
     found += [
-        classify_planned_host(Action.UPDATE, it.resource, it.live, it) for it in changes.updated
+        classify_planned_host(Action.UPDATE, update.resource, update.live, update)
+        for update in changes.updated
     ]
-    found += [classify_planned_host(Action.MOVE, it.resource, it.live) for it in changes.moved]
-    for it in changes.weakened:
-        if it.host in losses:  # None of the changes above has taken the losses of this host.
-            found.append(classify_planned_host(Action.KEEP, it.resource))
+    found += [
+        classify_planned_host(Action.MOVE, move.resource, move.live) for move in changes.moved
+    ]
+    for weakening in changes.weakened:
+        if weakening.host in losses:  # None of the changes above has taken the losses of this host.
+            found.append(classify_planned_host(Action.KEEP, weakening.resource))
 
-    held_moves = {it.host for it in changes.held if it.verdict is Verdict.MOVED}
+    held_moves = {held.host for held in changes.held if held.verdict is Verdict.MOVED}
     for live in changes.removed:
         why = changes.removal_reasons.get(live.key, "")
         awaits_move = live.host in held_moves
@@ -109,7 +114,7 @@ def classify_changes(changes: Changes) -> list[HostChange]:
 
 def find_newly_public_hosts(hosts: Iterable[HostChange]) -> set[str]:
     """Return the names of the hosts and ports that become public."""
-    return {it.host for it in hosts if it.opens and it.after is AccessLevel.PUBLIC}
+    return {change.host for change in hosts if change.opens and change.after is AccessLevel.PUBLIC}
 
 
 def opens_outside_host(exposure: OutsideExposure) -> bool:

@@ -52,7 +52,10 @@ class DecisionLog(NoticeLog):
             self._notices[notice] = None
             # The topics are the object, the object with the reason, and each annotation that the
             # notice reports as being in the wrong place.
-            self._topics.update((notice.about, topic), [(it.on, it.key) for it in notice.misplaced])
+            self._topics.update(
+                (notice.about, topic),
+                [(annotation.on, annotation.key) for annotation in notice.misplaced],
+            )
 
     def put_unless_reported(self, notice: Notice, topics: Iterable[object]) -> None:
         """Add a notice, unless an earlier notice has one of the topics.

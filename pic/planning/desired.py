@@ -135,7 +135,7 @@ class Desired:
         Field by field, tuples are concatenated, and sets and mappings are united.
         """
         both = []
-        for it in fields(self):
-            first, second = getattr(self, it.name), getattr(other, it.name)
+        for part in fields(self):
+            first, second = getattr(self, part.name), getattr(other, part.name)
             both.append(first + second if isinstance(first, tuple) else first | second)
         return Desired(*both)

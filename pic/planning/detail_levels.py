@@ -97,10 +97,10 @@ class _PlannedHosts:
         self._plan = plan
         self._memory = memory
         self._interned_access: dict[Access, Access] = {}
-        self._resources = {it.host: it for it in plan.resources}
+        self._resources = {resource.host: resource for resource in plan.resources}
         # The digest of a widening covers protection that Pangolin's list does not show.
-        widened = {it.host for it in plan.held if it.verdict is Verdict.WEAKENED}
-        conflicts = (it for it in plan.notices if it.reason is Reason.HOST_CONFLICT)
+        widened = {held.host for held in plan.held if held.verdict is Verdict.WEAKENED}
+        conflicts = (notice for notice in plan.notices if notice.reason is Reason.HOST_CONFLICT)
         in_conflict = {host for notice in conflicts for host in notice.named_hosts}
         self._always_read = in_conflict | widened
 

@@ -34,15 +34,17 @@ def find_follow_ups(
     if not offers:
         return {}
     trial = decide(_with_approvals(request, offers.values()))
-    shown = {(it.host, it.verdict, it.new) for it in plan.held}
+    shown = {(change.host, change.verdict, change.new) for change in plan.held}
     found = {}
     for host, digest in offers.items():
-        held = [it for it in trial.held if it.host == host]
-        if needed := [it for it in held if digest in it.together_with]:
-            reasons = tuple(it.reason for it in needed)
-            found[digest] = FollowUp(reasons, digests=tuple(it.digest for it in needed))
-        elif raised := [it for it in held if (host, it.verdict, it.new) not in shown]:
-            found[digest] = FollowUp(tuple(it.reason for it in raised))
+        held = [change for change in trial.held if change.host == host]
+        if needed := [change for change in held if digest in change.together_with]:
+            reasons = tuple(change.reason for change in needed)
+            found[digest] = FollowUp(reasons, digests=tuple(change.digest for change in needed))
+        elif raised := [
+            change for change in held if (host, change.verdict, change.new) not in shown
+        ]:
+            found[digest] = FollowUp(tuple(change.reason for change in raised))
     return found
 
 

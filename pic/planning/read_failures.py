@@ -17,10 +17,12 @@ def list_read_failures(
         unread_lists: Why lists of Pangolin that a planned host needs were not read. A list that no
             host needs is no failure.
     """
-    failures = [ReadFailure(str(name), it.error) for name, it in sorted(snapshot.unread.items())]
+    failures = [
+        ReadFailure(str(name), failure.error) for name, failure in sorted(snapshot.unread.items())
+    ]
     # Pangolin has answered with its list, but may have refused the details of some hosts.
     if not snapshot.hosts_unread and (published := snapshot.published):
-        reasons = [it.problem for it in published.readings.values() if it.problem]
+        reasons = [reading.problem for reading in published.readings.values() if reading.problem]
         reasons += unread_lists
         if reasons:
             error = PangolinError(f"pic has not read all of Pangolin: {reasons[0]}")

@@ -123,10 +123,14 @@ def as_text(findings: Sequence[Finding], columns: int = 0) -> str:
         columns: The width of the terminal. With 0, each finding is one line, as grep needs it.
     """
     # These checks are of an operator, which the stack does not use. The JSON keeps them.
-    findings = [it for it in findings if it.is_needed]
+    findings = [finding for finding in findings if finding.is_needed]
     width = max((len(finding.title) for finding in findings), default=0)
     return "\n".join(
-        [*(_format_finding(it, width, columns) for it in findings), "", _format_counts(findings)]
+        [
+            *(_format_finding(finding, width, columns) for finding in findings),
+            "",
+            _format_counts(findings),
+        ]
     )
 
 

@@ -12,16 +12,18 @@ UNKNOWN = "unknown"
 def serialise_hosts(resources: Iterable[Resource | LiveResource]) -> dict[str, dict[str, object]]:
     """Return URL, access, namespace and sources of each host, by its name."""
     return {
-        it.host: {
-            **_serialise_address(it),
-            "access": it.policy.label,
-            "namespace": it.namespace,
+        resource.host: {
+            **_serialise_address(resource),
+            "access": resource.policy.label,
+            "namespace": resource.namespace,
             "sources": [
                 f"{owner.kind}/{owner.namespace}/{owner.name}"
-                for owner in (it.owners if isinstance(it, Resource) else it.sources)
+                for owner in (
+                    resource.owners if isinstance(resource, Resource) else resource.sources
+                )
             ],
         }
-        for it in resources
+        for resource in resources
     }
 
 

@@ -139,13 +139,15 @@ class Import:
 
 def format_headline(found: Import) -> str:
     """Return the first line of the report."""
-    counts = Counter(category for it in found.resources for category in (*it.flaws, it.outcome))
+    counts = Counter(
+        category for entry in found.resources for category in (*entry.flaws, entry.outcome)
+    )
     parts = [
         f"{counts[category]} {counted}"
         for category, (_, counted) in _LABELS.items()
         if counts[category]
     ]
-    if partly := sum(it.partly_read for it in found.resources):
+    if partly := sum(entry.partly_read for entry in found.resources):
         parts.append(f"{partly} with parts not read")
     parts += [f"{part} not read" for part in found.unread]
     count = len(found.resources)
@@ -194,8 +196,8 @@ def _format_table(entries: Sequence[Entry]) -> Iterator[str]:
     for said, group in groups.items():
         yield ""
         yield f"{said[0].upper()}{said[1:]}:"
-        host_width = max(len(it.host or it.name) for it in group)
-        level_width = max(len(it.level) for it in group)
+        host_width = max(len(entry.host or entry.name) for entry in group)
+        level_width = max(len(entry.level) for entry in group)
         for entry in group:
             host = entry.host or entry.name
             yield f"{host:<{host_width}}  {entry.level:<{level_width}}  {_summarise_entry(entry)}".rstrip()
@@ -206,12 +208,14 @@ def _format_table(entries: Sequence[Entry]) -> Iterator[str]:
                 "warning": entry.warnings,
             }
             for label, values in notes.items():
-                yield from (f"  {label}: {it}" for it in values if it)
+                yield from (f"  {label}: {value}" for value in values if value)
 
 
 def _summarise_entry(entry: Entry) -> str:
     """Return the first targets of a resource, and what a move would store differently."""
-    backends = [it for it in entry.leads_to if not it.startswith("then ")]
+    backends = [
+        destination for destination in entry.leads_to if not destination.startswith("then ")
+    ]
     shown = ", ".join(backends[:_MOST_BACKENDS])
     if len(backends) > _MOST_BACKENDS:
         shown += f", and {len(backends) - _MOST_BACKENDS} more"
@@ -219,7 +223,7 @@ def _summarise_entry(entry: Entry) -> str:
 
 
 def _describe_outcome(entry: Entry) -> str:
-    return "; ".join(_LABELS[it][0] for it in (*entry.flaws, entry.outcome))
+    return "; ".join(_LABELS[category][0] for category in (*entry.flaws, entry.outcome))
 
 
 def _rank_entry(entry: Entry) -> tuple[int, str]:
@@ -232,7 +236,8 @@ def _format_block(entry: Entry) -> Iterator[str]:
     additions = []
     for title, annotations in entry.annotations.items():
         pairs = (
-            f"{_strip_prefix(key)}={_join_list_items(it)!r}" for key, it in annotations.items()
+            f"{_strip_prefix(key)}={_join_list_items(value)!r}"
+            for key, value in annotations.items()
         )
         additions.append(f"{title}: {' '.join(pairs)}")
     rows: dict[str, Sequence[object]] = {
@@ -247,7 +252,7 @@ def _format_block(entry: Entry) -> Iterator[str]:
         "not in code": [", ".join(entry.in_dashboard)],
     }
     for label, values in rows.items():
-        yield from (f"  {label:<12} {it}" for it in values if it)
+        yield from (f"  {label:<12} {value}" for value in values if value)
 
 
 def _join_list_items(value: str) -> str:
@@ -276,15 +281,15 @@ def list_next_steps(
         "    creates a second resource for the host.",
         "  - Commit the manifests with your others, above all if Flux, Argo CD or Helm manages the",
         "    objects. Once a host has moved, it goes offline if its annotations are reverted.",
-        *(f"  - {it}" for key, it in _CAVEATS.items() if key in found.settings),
+        *(f"  - {caveat}" for key, caveat in _CAVEATS.items() if key in found.settings),
     ]
-    if is_new and any(it.outcome is Movability.MANAGED for it in found.resources):
+    if is_new and any(entry.outcome is Movability.MANAGED for entry in found.resources):
         lines.append("  - You have a stack already. To add to it, run the import in its project.")
     if found.further_hosts:
         lines.append(f"  - The cluster asks for new hosts too: {', '.join(found.further_hosts)}.")
     lines += ["", "To move them, run:"]
     if found.manifests:
-        again = [shlex.quote(it) for it in (*flags, "--output", "yaml")]
+        again = [shlex.quote(argument) for argument in (*flags, "--output", "yaml")]
         lines += _wrap_command([wording.format_command("import"), *again, ">", file])
         force = " --force-conflicts" if found.overwrites else ""
         lines.append(f"  kubectl apply --server-side --field-manager {MANAGER}{force} -f {file}")
@@ -329,7 +334,7 @@ def render_json(found: Import) -> str:
     """Return everything as JSON. It is in ASCII, so that it is safe in a terminal too."""
     found = replace(found, resources=sorted(found.resources, key=_rank_entry))
     document = asdict(
-        found, dict_factory=lambda pairs: {_to_camel_case(key): it for key, it in pairs}
+        found, dict_factory=lambda pairs: {_to_camel_case(key): value for key, value in pairs}
     )
     return json.dumps({"verdict": format_headline(found), **document}, indent=2)
 
@@ -400,4 +405,4 @@ def _describe_dashboard_logins(entries: Iterable[Entry]) -> dict[str, list[str]]
 
 
 def _format_comments(lines: Iterable[str]) -> list[str]:
-    return [f"# {make_visible(it)}".rstrip() for it in lines]
+    return [f"# {make_visible(line)}".rstrip() for line in lines]

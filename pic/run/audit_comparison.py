@@ -57,9 +57,9 @@ def _find_doubted_resources(context: RunContext, with_audit: RunContext) -> froz
     """
     if with_audit is context:
         return frozenset()
-    differing = {it.live.pangolin_id for it in with_audit.changes.updated}
+    differing = {update.live.pangolin_id for update in with_audit.changes.updated}
     # Only hosts that the plan has not read in detail can be doubted.
-    unread = {it.pangolin_id: it for it in context.snapshot.live if not it.routing.is_read}
+    unread = {live.pangolin_id: live for live in context.snapshot.live if not live.routing.is_read}
     entries = context.memory.register.hosts
     doubted = set()
     for live in with_audit.snapshot.live:
@@ -105,7 +105,7 @@ def _is_same_row(old: PublicResource, new: PublicResource) -> bool:
 def _without_health(row: PublicResource) -> PublicResource:
     """Return a row of Pangolin's list with the health of each backend cleared."""
     # The health of a backend changes by itself, and reports take it from the newest list.
-    return replace(row, targets=tuple(replace(it, health="") for it in row.targets))
+    return replace(row, targets=tuple(replace(backend, health="") for backend in row.targets))
 
 
 def _readings_agree(detailed: HostReading, brief: HostReading) -> bool:

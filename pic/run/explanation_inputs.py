@@ -59,7 +59,7 @@ class StackStatus:
         """
         row = self.get_row(explained)
         steps = self._chains.trace_host(explained, row.problems if row else None)
-        return [downgrade_to_unchecked(it) for it in steps] if self.is_recorded else steps
+        return [downgrade_to_unchecked(step) for step in steps] if self.is_recorded else steps
 
     def serialise_state(self, explained: Explanation) -> Mapping[str, object] | None:
         """Return the status of a host for the JSON of its explanation; None without a status."""
@@ -117,7 +117,9 @@ def read_all_access(stack_status: StackStatus, explained: Iterable[Explanation])
 
     This takes several requests to the Integration API for each host.
     """
-    ids = frozenset(it.live.pangolin_id for it in explained if it.live) - {NO_ID}
+    ids = frozenset(
+        explanation.live.pangolin_id for explanation in explained if explanation.live
+    ) - {NO_ID}
     if not ids:
         return stack_status
     context = read_in_detail(stack_status.context, ids, DetailLevel.WHOLE)
@@ -140,11 +142,11 @@ def build_explainer(context: RunContext, next_run: RunContext | None = None) -> 
     snapshot = context.snapshot
     plan = context.plan
     changes = context.changes
-    failing = (it for it in records.build_rows(context) if it.state == ReadyState.ERROR)
-    errors = {(it.host, it.family): it.message for it in failing}
+    failing = (row for row in records.build_rows(context) if row.state == ReadyState.ERROR)
+    errors = {(row.host, row.family): row.message for row in failing}
     hosts = memory.register.hosts
-    accepted_digests = {it.digest for it in (next_run or context).plan.held}
-    hidden_digests = frozenset(it.digest for it in plan.held) - accepted_digests
+    accepted_digests = {held.digest for held in (next_run or context).plan.held}
+    hidden_digests = frozenset(held.digest for held in plan.held) - accepted_digests
     return Explainer(
         snapshot,
         context.settings,

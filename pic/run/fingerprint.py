@@ -120,14 +120,21 @@ def compute_digest(
     kind = settings.capabilities.host_kind
     # Turn each part into text right away. Keeping all as objects would raise the watcher's peak of
     # memory.
-    parts = [serialise.encode_canonical(_list_declared_values(it, kind)) for it in plan.resources]
+    parts = [
+        serialise.encode_canonical(_list_declared_values(resource, kind))
+        for resource in plan.resources
+    ]
     parts += [serialise.encode_canonical([record.host, record.ip]) for record in plan.records]
     parts += [serialise.encode_canonical(["going", *live.key]) for live in going]
     parts += [serialise.encode_canonical(entry) for entry in held]
     if plan.register is None:
         # The stack outputs show a protection that was set in Pangolin's dashboard. Without a
         # register, only this digest can notice a new one.
-        parts += [f"{it.policy.label} {it.host}" for it in plan.resources if it.unmanaged != OPEN]
+        parts += [
+            f"{resource.policy.label} {resource.host}"
+            for resource in plan.resources
+            if resource.unmanaged != OPEN
+        ]
     text = serialise.encode_canonical([installed_version(), settings.owner_references, parts])
     return hashlib.sha256(text.encode()).hexdigest()
 

@@ -95,7 +95,9 @@ def read_and_probe(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
     report = read()
     in_namespace = [row for row in report.rows if row.host and row.is_in_namespace(namespace)]
     # Each row first says why it gets no request. An answer replaces that below.
-    rows = {it.key: replace(it, probe=NO_TRAFFIC if it.port else NOT_ASKED) for it in in_namespace}
+    rows = {
+        row.key: replace(row, probe=NO_TRAFFIC if row.port else NOT_ASKED) for row in in_namespace
+    }
     to_probe = select_rows_to_probe(report, namespace)
     with ThreadPoolExecutor(AT_ONCE) as pool:
         results = pool.map(ask, [row.host for row in to_probe], [row.path for row in to_probe])
@@ -109,7 +111,7 @@ def read_and_probe(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
 def select_rows_to_probe(report: StatusReport, namespace: str = "") -> list[StatusRow]:
     """Return the rows whose hosts get a request: HTTP hosts only, and at most `MOST_HOSTS`."""
     # A row has no `path` if pic knows no path that the host serves.
-    rows = (it for it in report.rows if it.host and it.path and not it.port)
+    rows = (row for row in report.rows if row.host and row.path and not row.port)
     return [row for row in rows if row.is_in_namespace(namespace)][:MOST_HOSTS]
 
 

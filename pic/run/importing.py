@@ -96,7 +96,7 @@ def propose_import(
         unread["cluster"] = str(error)
         outside = Destinations(org.published, Snapshot(), settings)
         return Import(
-            [entries.build_entry(org, it, outside.find_destination(it)) for it in rows], unread
+            [entries.build_entry(org, row, outside.find_destination(row)) for row in rows], unread
         )
 
     snapshot = readers.assemble_snapshot(raw)
@@ -125,12 +125,12 @@ def propose_import(
     }
     for row in rows:
         proof.add_resource(row, destination_by_id[row.id], proxies, external, routes_of_others)
-    known = [it for it in org.published.sites if it.id in destinations.sites]
+    known = [site for site in org.published.sites if site.id in destinations.sites]
     return replace(
         proof.prove_proposals(),
         unread=unread,
-        sites=[it.reference for it in known],
-        site_names=[choose_site_title(org.published, it.id) for it in known],
+        sites=[site.reference for site in known],
+        site_names=[choose_site_title(org.published, site.id) for site in known],
     )
 
 
@@ -141,7 +141,7 @@ def _check_sites(published: Published, named: Iterable[str]) -> None:
         if len(found) == 1:
             continue
         problem = f"several sites have the name {name}" if found else f"there is no site {name}"
-        known = ", ".join(f"{it.name} ({it.nice_id})" for it in published.sites)
+        known = ", ".join(f"{site.name} ({site.nice_id})" for site in published.sites)
         raise SettingsError([make_visible(f"{problem}. The sites are {known}")])
 
 
@@ -155,9 +155,11 @@ def _choose_default_tunnel(
     if not published.sites:
         return ""
     if named:
-        return ",".join(site.reference for it in named for site in published.find_sites_by_name(it))
-    counts = Counter(it.site for row in published.resources for it in row.targets)
-    return max(published.sites, key=lambda it: (it.id in known, counts[it.id])).reference
+        return ",".join(
+            site.reference for name in named for site in published.find_sites_by_name(name)
+        )
+    counts = Counter(backend.site for row in published.resources for backend in row.targets)
+    return max(published.sites, key=lambda site: (site.id in known, counts[site.id])).reference
 
 
 def _lacks_namespace(snapshot: Snapshot, name: str) -> bool:
@@ -168,7 +170,7 @@ def _lacks_namespace(snapshot: Snapshot, name: str) -> bool:
     """
     if snapshot.namespaces is None:
         return name == EXTERNAL_NAMESPACE
-    return not any(it.name == name and it.exists for it in snapshot.namespaces)
+    return not any(namespace.name == name and namespace.exists for namespace in snapshot.namespaces)
 
 
 def _read_cluster(
@@ -182,7 +184,8 @@ def _read_cluster(
     if settings.cluster_id not in ("", raw.cluster_id):
         raise ClusterError(f"it is not the cluster of {wording.name_setting('clusterId')}")
     named = {
-        it.class_name: it for it in (*find_controllers(transport, settings), *settings.controllers)
+        controller.class_name: controller
+        for controller in (*find_controllers(transport, settings), *settings.controllers)
     }
     return raw, replace(settings, controllers=tuple(named.values()))
 
@@ -252,20 +255,20 @@ class _Proof:
             )
             context = self._read_and_plan(settings)
             after = _index_desired_hosts(context)
-            hosts = {it.host for it in proposed}
+            hosts = {proposal.host for proposal in proposed}
             others = sorted((before.keys() | after.keys()) - hosts)
-            changed = [it for it in others if before.get(it) != after.get(it)]
+            changed = [host for host in others if before.get(host) != after.get(host)]
             proved = self._prove_or_drop_proposals(
                 Trial(context.plan, context.snapshot, self._sites), after, changed
             )
             if proved:
-                existing = {it.host for it in self._org.published.resources}
+                existing = {row.host for row in self._org.published.resources}
                 manifests = self._objects.build_manifests(self._edits)
-                own = {it.about for it in self._edits if it.spec is None}
+                own = {edit.about for edit in self._edits if edit.spec is None}
                 return Import(
                     list({**self._entries, **proved}.values()),
                     manifests=list(manifests.values()),
-                    own_objects=[it.title for it in manifests if it in own],
+                    own_objects=[about.title for about in manifests if about in own],
                     overwrites=self._objects.overwrites_annotation(self._edits),
                     settings={**self._request.given, **settings},
                     further_hosts=sorted(context.plan.hosts - existing),
@@ -274,7 +277,7 @@ class _Proof:
 
     @property
     def _edits(self) -> list[Edit]:
-        return [edit for it in self._proposals.values() for edit in it.edits]
+        return [edit for proposal in self._proposals.values() for edit in proposal.edits]
 
     def _prove_or_drop_proposals(
         self, trial: Trial, desired: Mapping[str, Resource], changed: Sequence[str]
@@ -283,7 +286,7 @@ class _Proof:
 
         `changed` has the hosts without a proposal that the plan would expose, change or remove.
         """
-        edits = {it.host: it.edits for it in self._proposals.values()}
+        edits = {proposal.host: proposal.edits for proposal in self._proposals.values()}
         proved = {}
         failed = {}
         for number, proposal in self._proposals.items():
@@ -295,7 +298,11 @@ class _Proof:
                 failed[number] = str(error)
         if changed and not failed:
             # The likeliest cause is a new entry for a proxy, for which other objects have waited.
-            suspects = [at for at, it in self._proposals.items() if it.entry or it.addresses]
+            suspects = [
+                at
+                for at, proposal in self._proposals.items()
+                if proposal.entry or proposal.addresses
+            ]
             reason = f"its settings would also expose or change {', '.join(changed)}"
             failed = dict.fromkeys(suspects or self._proposals, reason)
         for number, reason in failed.items():
@@ -330,4 +337,4 @@ class _Proof:
 
 def _index_desired_hosts(context: RunContext) -> dict[str, Resource]:
     """Return the hosts that the sources ask for, whatever the guard says of them."""
-    return {it.host: it for it in context.log.desired.resources}
+    return {resource.host: resource for resource in context.log.desired.resources}

@@ -34,9 +34,11 @@ def collect_invalid_values(notices: Iterable[Notice], ingresses: Iterable[Ingres
     """Return the value of each annotation that a notice names, shortened for a log line."""
     annotations = {ingress.key: ingress.annotations for ingress in ingresses}
     return {
-        (it.about, it.annotation): (annotations[it.about.key][it.annotation] or "")[:MAX_VALUE]
-        for it in notices
-        if it.annotation in annotations.get(it.about.key, {})
+        (notice.about, notice.annotation): (annotations[notice.about.key][notice.annotation] or "")[
+            :MAX_VALUE
+        ]
+        for notice in notices
+        if notice.annotation in annotations.get(notice.about.key, {})
     }
 
 
@@ -91,5 +93,5 @@ def build_notice_line(notice: Notice, values: Values) -> LogLine:
     host = {"host": notice.host} if notice.host else {}
     fields = {"reason": notice.reason.value, subject_field: subject, **host, "text": notice.message}
     if notice.about.sources:
-        fields["ingress"] = ",".join(it.short for it in notice.about.sources)
+        fields["ingress"] = ",".join(source.short for source in notice.about.sources)
     return LogLine(level, "notice", fields)

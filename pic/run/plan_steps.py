@@ -43,21 +43,22 @@ def _restrict_sources(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
     """
     # Malformed objects stay in `unreadable` if they are chosen, or are of another kind.
     still_unreadable = tuple(
-        it
-        for it in snapshot.unreadable
-        if it.kind not in (INGRESS, HTTP_ROUTE) or Ref(it.kind, it.namespace, it.name) in sources
+        malformed
+        for malformed in snapshot.unreadable
+        if malformed.kind not in (INGRESS, HTTP_ROUTE)
+        or Ref(malformed.kind, malformed.namespace, malformed.name) in sources
     )
     return replace(
         snapshot,
-        ingresses=tuple(it for it in snapshot.ingresses if it.about in sources),
+        ingresses=tuple(ingress for ingress in snapshot.ingresses if ingress.about in sources),
         unreadable=still_unreadable,
         unchosen_unreadable=tuple(
-            it for it in snapshot.all_unreadable if it not in still_unreadable
+            malformed for malformed in snapshot.all_unreadable if malformed not in still_unreadable
         ),
         is_chosen=True,
         unchosen=(
             *snapshot.unchosen,
-            *(it for it in snapshot.ingresses if it.about not in sources),
+            *(ingress for ingress in snapshot.ingresses if ingress.about not in sources),
         ),
     )
 
@@ -86,7 +87,9 @@ def compute_changes(config: StackConfig, snapshot: Snapshot, plan: Plan) -> Chan
         snapshot, plan, config.label, memory, owner_references=has_owners
     )
     namespace = choose_register_namespace(config.settings)
-    is_missing = any(it.name == namespace and not it.exists for it in snapshot.namespaces or ())
+    is_missing = any(
+        listed.name == namespace and not listed.exists for listed in snapshot.namespaces or ()
+    )
     return replace(
         changes,
         same_marker_stack=markers.find_stack_with_same_marker(

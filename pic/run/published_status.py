@@ -52,10 +52,10 @@ class Poller:
             return _read_operator_report(context)
         listed = _refresh_resource_list(context, target)
         rows = listed.published.resources if listed.published else ()
-        written = {it.host for it in context.changes.written}
+        written = {resource.host for resource in context.changes.written}
         # For the hosts that the run has written, also read the backends and access.
         read_options = ReadOptions(
-            self._mode, {it.id: DetailLevel.SETTINGS for it in rows if it.host in written}
+            self._mode, {row.id: DetailLevel.SETTINGS for row in rows if row.host in written}
         )
         detail_reader = replace(
             context.detail_reader, read_options=read_options, recent=self._reusable_readings

@@ -100,7 +100,7 @@ class Reading:
         found = secrets.read_all(
             self.transport, credentials.list_needed_secrets(snapshot, settings)
         )
-        relevant = {key: it for key, it in found.items() if self._is_relevant(key, it)}
+        relevant = {key: secret for key, secret in found.items() if self._is_relevant(key, secret)}
         return replace(snapshot, secrets=relevant)
 
     def _is_relevant(self, key: tuple[str, str], secret: Secret) -> bool:

@@ -79,10 +79,12 @@ class RunContext:
     def kept_down(self) -> set[str]:
         """The hosts that their sources want up, and that the guard closes or does not declare."""
         # A resource of others goes on serving while its take-over is held.
-        serving: list[Resource | LiveResource] = [it for it in self.snapshot.live if it.offered]
+        serving: list[Resource | LiveResource] = [
+            live for live in self.snapshot.live if live.offered
+        ]
         serving += self.plan.resources
-        wanted = {it.host for it in self.log.desired.resources if _is_up(it)}
-        return wanted - {it.host for it in serving if _is_up(it)}
+        wanted = {resource.host for resource in self.log.desired.resources if _is_up(resource)}
+        return wanted - {resource.host for resource in serving if _is_up(resource)}
 
     @property
     def refused_count(self) -> int:
@@ -138,7 +140,7 @@ class RunContext:
     @property
     def partly_unread(self) -> dict[str, TargetError]:
         """The targets that answered but left out something that a host needs, with the error."""
-        return {it.target: it.error for it in self.plan.unread if it.partly}
+        return {failure.target: failure.error for failure in self.plan.unread if failure.partly}
 
 
 def gather_context(
@@ -230,7 +232,9 @@ def read_host_settings(context: RunContext, lives: Iterable[LiveResource]) -> Ru
     """
     # If `routing` (the paths) is read, the backends and access were read along with it.
     return read_in_detail(
-        context, [it.pangolin_id for it in lives if not it.routing.is_read], DetailLevel.SETTINGS
+        context,
+        [live.pangolin_id for live in lives if not live.routing.is_read],
+        DetailLevel.SETTINGS,
     )
 
 

@@ -29,7 +29,9 @@ def find_server_names(
     if isinstance(transport, ApiTransport):
         addresses[transport.server] = Server.KUBERNETES
     return {
-        make_key(name): it for address, it in addresses.items() if (name := parse_host(address))
+        make_key(name): server
+        for address, server in addresses.items()
+        if (name := parse_host(address))
     }
 
 

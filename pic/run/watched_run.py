@@ -19,7 +19,9 @@ def format_start_line(doubted: Iterable[ResourceId] = ()) -> str:
 
     `doubted` are the resources in which the watcher's audit has found a difference.
     """
-    return " ".join([_FIRST_TOKEN, *(str(int(it)) for it in sorted(doubted))]) + "\n"
+    return (
+        " ".join([_FIRST_TOKEN, *(str(int(resource_id)) for resource_id in sorted(doubted))]) + "\n"
+    )
 
 
 def read_start_line(stream: TextIO) -> tuple[ResourceId, ...] | None:
@@ -30,4 +32,4 @@ def read_start_line(stream: TextIO) -> tuple[ResourceId, ...] | None:
     tokens = stream.readline().split()
     if not tokens or tokens[0] != _FIRST_TOKEN:
         return None
-    return tuple(ResourceId(int(it)) for it in tokens[1:])
+    return tuple(ResourceId(int(token)) for token in tokens[1:])

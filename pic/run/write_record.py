@@ -55,15 +55,17 @@ def record_unconfirmed_hosts(
     """
     memory = context.memory
     changes = context.changes
-    to_clear_by_host = {it.host: _find_access_to_clear(it, memory) for it in changes.written}
+    to_clear_by_host = {
+        resource.host: _find_access_to_clear(resource, memory) for resource in changes.written
+    }
     writes = memory.writes
     # A write can give a lock a new id, so the known ids of these resources are dropped.
-    rewritten = {it.live.pangolin_id for it in changes.rewritten}
+    rewritten = {change.live.pangolin_id for change in changes.rewritten}
     writes = replace(
         writes,
         unconfirmed={**writes.unconfirmed, **to_clear_by_host},
         credential_ids={
-            number: it for number, it in writes.credential_ids.items() if number not in rewritten
+            number: ids for number, ids in writes.credential_ids.items() if number not in rewritten
         },
     )
     reasons = _select_pending_failures(context, () if keeps_reasons else changes.names)
@@ -74,9 +76,9 @@ def record_unconfirmed_hosts(
     # but cannot say which access settings to clear.
     if_not_named = NO_ACCESS if stored.is_all else None
     unrecorded = {
-        host: it
-        for host, it in to_clear_by_host.items()
-        if not stored.is_stored or stored.unconfirmed.get(host, if_not_named) != it
+        host: to_clear
+        for host, to_clear in to_clear_by_host.items()
+        if not stored.is_stored or stored.unconfirmed.get(host, if_not_named) != to_clear
     }
     return _with_unconfirmed_marks(context, unrecorded)
 
@@ -91,7 +93,7 @@ def _find_access_to_clear(resource: Resource, memory: Memory) -> Access:
     deployed = access.as_json(entry.access if entry else NO_ACCESS)
     left_to_clear = access.as_json(memory.find_access_to_clear(resource.host))
     planned = access.as_json(resource.spec.access)
-    new_values = {it: planned[it] for it in planned if it in deployed or it in left_to_clear}
+    new_values = {key: planned[key] for key in planned if key in deployed or key in left_to_clear}
     return parse_removals(left_to_clear | new_values)
 
 
@@ -167,10 +169,16 @@ def _build_record_after_run(
     memory = context.memory
     writes = memory.writes
     changing = context.changes.names
-    planned = {it.host: it for it in context.plan.resources}
+    planned = {resource.host: resource for resource in context.plan.resources}
     # The live hosts that are ours, or that this run takes over.
-    lives = {it.host: it for it in context.snapshot.live if memory.classify_owner(it) in USABLE}
-    protected = [it for it in planned.values() if it.host in done and it.spec.access.credentials]
+    lives = {
+        live.host: live for live in context.snapshot.live if memory.classify_owner(live) in USABLE
+    }
+    protected = [
+        resource
+        for resource in planned.values()
+        if resource.host in done and resource.spec.access.credentials
+    ]
     new_ids = _read_credential_ids(context, protected, lives)
 
     def is_unconfirmed(host: str) -> bool:
@@ -207,12 +215,14 @@ def _build_record_after_run(
                 else live.policy.credentials
             )
             credential_ids[live.pangolin_id] = {
-                credential: it for credential, it in known.items() if credential in credentials
+                credential: credential_id
+                for credential, credential_id in known.items()
+                if credential in credentials
             }
     credential_ids.update(new_ids.values())
     return Writes(
         {host: memory.find_access_to_clear(host) for host in hosts if is_unconfirmed(host)},
-        credential_ids={key: it for key, it in credential_ids.items() if it},
+        credential_ids={key: ids for key, ids in credential_ids.items() if ids},
     )
 
 
@@ -226,10 +236,10 @@ def _read_credential_ids(
     Returns:
         For each host, the id of its resource and the id of each lock.
     """
-    credentials = {it.host: it.spec.access.credentials for it in protected}
+    credentials = {resource.host: resource.spec.access.credentials for resource in protected}
     # Another resource may have the same host name as one of ours.
     ids_of_others = {
-        it.pangolin_id for it in context.snapshot.live if it is not own_lives.get(it.host)
+        live.pangolin_id for live in context.snapshot.live if live is not own_lives.get(live.host)
     }
     found = {}
     # Without an answer the hosts stay unconfirmed, and the next run takes the ids from the state.
@@ -237,8 +247,8 @@ def _read_credential_ids(
         for row in fetch_published_resources(context) if credentials else ():
             if row.host in credentials and row.id not in ids_of_others:
                 ids = {
-                    credential: it
-                    for credential, it in row.credential_ids.items()
+                    credential: credential_id
+                    for credential, credential_id in row.credential_ids.items()
                     if credential in credentials[row.host]
                 }
                 found[row.host] = row.id, ids

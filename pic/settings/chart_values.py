@@ -121,7 +121,7 @@ def _apply_chart_defaults(values: Raw, pangolin: Raw, release: str) -> dict[str,
 
 def _choose_targets_without_address(given: Raw, *, has_pihole: bool) -> list[str]:
     if given.get("targets"):
-        return [as_str(it) for it in as_list(given["targets"], "settings.targets")]
+        return [as_str(target) for target in as_list(given["targets"], "settings.targets")]
     # Settings for Pi-hole do not prove that it is alone. A review that took them so would miss
     # every host of a release whose address is passed with --set.
     targets = ["pangolin" if given.get("tunnelNamespace") else "pangolin-api"]

@@ -199,7 +199,7 @@ def _parse_scheme(value: object) -> str:
 def _parse_digests(value: object) -> str:
     # Each place that approves something adds its own list.
     places = make_list_reader(make_list_reader(parse_text))(value)
-    return _DIGEST(",".join(dict.fromkeys(it for place in places for it in place)))
+    return _DIGEST(",".join(dict.fromkeys(digest for place in places for digest in place)))
 
 
 def _parse_unpublish(value: object) -> Unpublish:
@@ -827,7 +827,7 @@ class Settings:
     def has_proxies(self) -> bool:
         """Whether hosts may lead through an ingress controller or a Gateway."""
         return bool(self.controllers) or any(
-            it.target is GatewayDestination.GATEWAY for it in self.gateways
+            gateway.target is GatewayDestination.GATEWAY for gateway in self.gateways
         )
 
     @property

@@ -91,7 +91,10 @@ def list_tunnel_namespaces(settings: Settings) -> Sequence[str]:
     if settings.tunnel_namespace is None:
         return ("",)
     return _merge_namespaces(
-        *(build_tunnel_search_path(settings, it) for it in list_watched_namespaces(settings))
+        *(
+            build_tunnel_search_path(settings, namespace)
+            for namespace in list_watched_namespaces(settings)
+        )
     )
 
 
@@ -103,7 +106,9 @@ def _merge_namespaces(*searches: Sequence[str]) -> Sequence[str]:
 
 def list_gateway_namespaces(settings: Settings) -> Sequence[str]:
     """Return the namespaces in which pic reads Gateways, or all."""
-    places = tuple(dict.fromkeys(it.gateway.partition("/")[0] for it in settings.gateways))
+    places = tuple(
+        dict.fromkeys(gateway.gateway.partition("/")[0] for gateway in settings.gateways)
+    )
     return places if all(map(names.is_label_name, places)) else ("",)
 
 
@@ -117,7 +122,7 @@ def _has_gateways(settings: Settings) -> bool:
 
 def _bypasses_gateways(settings: Settings) -> bool:
     return _has_gateways(settings) and any(
-        it.target is GatewayDestination.ROUTES for it in settings.gateways
+        gateway.target is GatewayDestination.ROUTES for gateway in settings.gateways
     )
 
 
@@ -204,7 +209,7 @@ class Kind:
             return ()
         places = ("",) if self.wanted_everywhere else self.namespaces(settings)
         needed = self.list_needed_namespaces(settings)
-        return tuple(it for it in places if it not in needed)
+        return tuple(namespace for namespace in places if namespace not in needed)
 
     @property
     def path(self) -> str:

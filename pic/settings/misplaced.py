@@ -58,7 +58,7 @@ def find_keyless_lines(text: str) -> Iterator[tuple[int, str]]:
 def get_config(content: Raw) -> dict[str, object]:
     """Return what a stack file has below `config`."""
     config = content.get(_CONFIG)
-    return {str(key): it for key, it in config.items()} if isinstance(config, dict) else {}
+    return {str(key): value for key, value in config.items()} if isinstance(config, dict) else {}
 
 
 def _find_nested_settings(top: KeyPath, value: object) -> Iterator[tuple[KeyPath, str]]:

@@ -139,14 +139,14 @@ class _Parsing:
         self._refuse_ambiguous_classes()
 
     def _refuse_ambiguous_classes(self) -> None:
-        classes = [it.class_name for it in self.parsed.get("controllers", ())]
+        classes = [controller.class_name for controller in self.parsed.get("controllers", ())]
         patterns = self.parsed.get("ingress_classes", Settings().ingress_classes) if classes else ()
         for name in dict.fromkeys(classes):
             if classes.count(name) > 1:
                 self.problems.append(
                     f"{wording.name_setting('controllers')} has the class {name} twice. Remove one entry"
                 )
-            if any(fnmatchcase(name, it) for it in patterns):
+            if any(fnmatchcase(name, pattern) for pattern in patterns):
                 self.problems.append(
                     f"the class {name} is in {wording.name_setting('controllers')} and in"
                     f" {wording.name_setting('ingressClasses')}, which would expose all its Ingresses"
@@ -158,9 +158,12 @@ class _Parsing:
         tunnels = {
             "defaultTunnel": [self.parsed.get("default_tunnel", "")],
             "tunnelClassMapping": self.parsed.get("tunnel_class_mapping", {}).values(),
-            "gateways": [it.tunnel.rpartition("/")[2] for it in self.parsed.get("gateways", ())],
+            "gateways": [
+                gateway.tunnel.rpartition("/")[2] for gateway in self.parsed.get("gateways", ())
+            ],
             "controllers": [
-                it.tunnel.rpartition("/")[2] for it in self.parsed.get("controllers", ())
+                controller.tunnel.rpartition("/")[2]
+                for controller in self.parsed.get("controllers", ())
             ],
         }
         for key, names in tunnels.items():

@@ -98,7 +98,7 @@ def set_backend(root: Path, url: str) -> None:
     project: Any = yaml_text.read(file)
     # Appending keeps the comments, but needs a plain map that goes on to the end of the file.
     if "backend" in project or any(
-        it.startswith(("{", "...", " name")) for it in text.splitlines()
+        line.startswith(("{", "...", " name")) for line in text.splitlines()
     ):
         text = pulumi_yaml.dump({**project, "backend": {"url": url}})
     else:

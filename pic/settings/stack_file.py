@@ -218,7 +218,9 @@ def _extract_settings(where: str, content: Raw, lines: Mapping[KeyPath, int]) ->
     }
     if wrong := dict(misplaced.find_problems(content)):
         named = {path[:2] for path in wrong}
-        rest = {key: it for key, it in settings.items() if ("config", PREFIX + key) not in named}
+        rest = {
+            key: value for key, value in settings.items() if ("config", PREFIX + key) not in named
+        }
         raise SettingsError(
             [*_locate_problems(where, wrong.items(), lines), *find_value_problems(rest)]
         )
@@ -228,7 +230,10 @@ def _extract_settings(where: str, content: Raw, lines: Mapping[KeyPath, int]) ->
 def _locate_problems(
     where: str, problems: Iterable[tuple[KeyPath, str]], lines: Mapping[KeyPath, int]
 ) -> list[str]:
-    found = sorted(((_find_line(path, lines), it) for path, it in problems), key=lambda it: it[0])
+    found = sorted(
+        ((_find_line(path, lines), problem) for path, problem in problems),
+        key=lambda located: located[0],
+    )
     return [f"{where}:{line}: {problem}" for line, problem in found]
 
 

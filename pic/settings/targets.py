@@ -85,5 +85,5 @@ def select_active(listed: Collection[str]) -> tuple[str, ...]:
 def merge_capabilities(listed: tuple[str, ...]) -> Capabilities:
     """Return what at least one of the active targets can do."""
     rows = [CAPABILITIES[name] for name in select_active(listed)]
-    flags = (it.name for it in fields(Capabilities))
+    flags = (field.name for field in fields(Capabilities))
     return Capabilities(**{flag: any(getattr(row, flag) for row in rows) for flag in flags})

@@ -87,8 +87,10 @@ def from_manifests(read: "Manifests", schema: Schema) -> RawSnapshot:
     """Sort the objects of files by kind, and keep what was read and where."""
     raw = from_documents((document.body for document in read.documents), schema)
     # The Namespaces are for the labels that listeners select, and for misplaced logins.
-    if namespaces := [it.body for it in read.documents if it.body["kind"] == NAMESPACE]:
-        of_core = [it for it in namespaces if not get_api_group(it)]
+    if namespaces := [
+        document.body for document in read.documents if document.body["kind"] == NAMESPACE
+    ]:
+        of_core = [body for body in namespaces if not get_api_group(body)]
         raw = replace(raw, objects={**raw.objects, NAMESPACE: of_core})
     origins = {id(document.body): document.where for document in read.documents}
     return replace(raw, files=read.files, origins=origins)
@@ -119,7 +121,7 @@ def build_snapshot(raw: RawSnapshot) -> Snapshot:
     """Parse every object. A malformed object goes to `unreadable` and affects no other."""
     reader = ObjectReader(raw.objects, raw.origins)
     namespaces = reader.read(NAMESPACE, parse.parse_namespace)
-    going = {it.name: it.going for it in namespaces or () if it.going}
+    going = {namespace.name: namespace.going for namespace in namespaces or () if namespace.going}
     parsed = Snapshot(
         ingresses=reader.read_sources(INGRESS, parse.parse_ingress),
         services=reader.read(SERVICE, parse.parse_service),
@@ -176,19 +178,25 @@ def _with_optional_kinds(parsed: Snapshot, reader: ObjectReader) -> Snapshot:
 
 def _parse_port_sources(reader: ObjectReader) -> Iterator[Ingress]:
     listing = list(filter(parse.lists_ports, reader.objects.get(SERVICE, ())))
-    broken = {(it.namespace, it.name) for it in reader.unreadable if it.kind == SERVICE}
+    broken = {
+        (unreadable.namespace, unreadable.name)
+        for unreadable in reader.unreadable
+        if unreadable.kind == SERVICE
+    }
     sources = reader.read_sources(SERVICE, parse.parse_port_source, listing)
-    return (it for it in sources if (it.namespace, it.name) not in broken)
+    return (source for source in sources if (source.namespace, source.name) not in broken)
 
 
 def _count_unlisted_hosts(
     raw: RawSnapshot, registers: Mapping[str, Register], live: Iterable[LiveResource]
 ) -> int:
     # A stack that knows an organisation changes Pangolin itself, and has no objects.
-    stacks = {it for it in raw.neighbours if it in registers and not registers[it].known}
+    stacks = {
+        stack for stack in raw.neighbours if stack in registers and not registers[stack].known
+    }
     if not stacks:
         return 0
-    listed = sum(it.labels.get(names.STACK_LABEL) in stacks for it in live)
+    listed = sum(resource.labels.get(names.STACK_LABEL) in stacks for resource in live)
     return max(0, register.count_exposed_hosts(raw.objects[CONFIG_MAP], stacks) - listed)
 
 

@@ -70,7 +70,7 @@ def truncate_writes(writes: Writes) -> Writes:
     hosts = dict(writes.unconfirmed)
     is_all = writes.is_all
     if _compute_size(hosts) > MOST_HOST_BYTES:
-        hosts = {host: it for host, it in hosts.items() if it != NO_ACCESS}
+        hosts = {host: ended for host, ended in hosts.items() if ended != NO_ACCESS}
         is_all = True
     if _compute_size(hosts) > MOST_HOST_BYTES:
         hosts = {}

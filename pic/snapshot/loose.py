@@ -30,17 +30,19 @@ def get_bool(holder: Raw, key: str) -> bool | None:
 def get_maps(value: object, *path: str) -> Iterator[Raw]:
     """Yield the map at a path of keys, or the maps in the list there."""
     found = get_map(value, *path[:-1]).get(path[-1])
-    return (it for it in (found if isinstance(found, list) else [found]) if isinstance(it, dict))
+    return (
+        node for node in (found if isinstance(found, list) else [found]) if isinstance(node, dict)
+    )
 
 
 def walk_maps(value: object) -> Iterator[Raw]:
     """Yield each map in a value, at any depth, and once however many aliases name it."""
-    return (it for it in _walk_nodes(value) if isinstance(it, dict))
+    return (node for node in _walk_nodes(value) if isinstance(node, dict))
 
 
 def walk_strings(value: object) -> Iterator[str]:
     """Yield each key and each text in a value, at any depth, and once for all its aliases."""
-    return (it for it in _walk_nodes(value) if isinstance(it, str))
+    return (node for node in _walk_nodes(value) if isinstance(node, str))
 
 
 def _walk_nodes(value: object) -> Iterator[object]:

@@ -102,11 +102,14 @@ def with_misplaced_keys(
             found[make_object_key(GATEWAY, body)] = stray
     if not found:
         return sources
-    return [replace(it, misplaced=tuple(_select_misplaced_keys(it, found))) for it in sources]
+    return [
+        replace(source, misplaced=tuple(_select_misplaced_keys(source, found)))
+        for source in sources
+    ]
 
 
 def _select_misplaced_keys(source: Ingress, found: Mapping[_Key, Misplaced]) -> Iterator[Misplaced]:
-    for key in sorted(it for it in set(_list_used_objects(source)) if it in found):
+    for key in sorted(used for used in set(_list_used_objects(source)) if used in found):
         yield replace(found[key], on=Ref(*key))
 
 
@@ -117,7 +120,7 @@ def _list_used_objects(source: Ingress) -> Iterator[_Key]:
     if source.route:
         yield from (parent.key for parent in source.route.parents)
         paths += [path for rule in source.route.rules for path in rule.paths]
-    backends = (it for path in paths for it in (path.backend, *path.others))
+    backends = (backend for path in paths for backend in (path.backend, *path.others))
     for backend in (source.default_backend, *backends):
         if isinstance(backend, ServiceBackend):
             yield SERVICE, backend.namespace or source.namespace, backend.service

@@ -84,7 +84,7 @@ def _find_legible_hosts(kind: str, spec: Raw) -> tuple[str, ...]:
     has_default = spec.get("defaultBackend", spec.get("backend")) is not None
     if has_default or not isinstance(written, list):
         return ("",)
-    hosts = [get_map(it).get("host") for it in written] if kind == INGRESS else written
-    if not hosts or not all(isinstance(it, str) and it for it in hosts):
+    hosts = [get_map(rule).get("host") for rule in written] if kind == INGRESS else written
+    if not hosts or not all(isinstance(host, str) and host for host in hosts):
         return ("",)
     return tuple(dict.fromkeys(map(as_str, hosts)))

@@ -136,7 +136,9 @@ def _find_kubectl_edits(entries: Sequence[object]) -> dict[str, tuple[str, ...]]
     for entry in entries:
         if (manager := _get_manager_name(entry)).startswith(KUBECTL):
             owned = sorted(path for path in _list_owned_fields(entry) if not path.endswith("."))
-            paths = [it for it in owned if not any(other.startswith(f"{it}.") for other in owned)]
+            paths = [
+                path for path in owned if not any(other.startswith(f"{path}.") for other in owned)
+            ]
             edits[manager] = tuple(sorted({*edits.get(manager, ()), *paths}))
     return {manager: paths for manager, paths in sorted(edits.items()) if paths}
 
@@ -184,7 +186,10 @@ def is_terminating(crd: Raw) -> bool:
     status = parse_map(crd, "status")
     conditions = parse_list(status, "status.conditions")
     parsed = [as_map(condition, "status.conditions[]") for condition in conditions]
-    return any(it.get("type") == "Terminating" and it.get("status") == "True" for it in parsed)
+    return any(
+        condition.get("type") == "Terminating" and condition.get("status") == "True"
+        for condition in parsed
+    )
 
 
 def _parse_version_schema(version: Raw) -> Schema:

@@ -119,7 +119,7 @@ def parse_ingress(body: Raw) -> Ingress:
     return head(
         class_name=as_str(spec.get("ingressClassName")),
         rules=tuple(
-            [_parse_rule(it, f"spec.rules[{at}]", strict=strict) for at, it in enumerate(rules)]
+            [_parse_rule(rule, f"spec.rules[{at}]", strict=strict) for at, rule in enumerate(rules)]
         ),
         default_backend=default_backend,
         addresses=_parse_addresses(body),
@@ -161,7 +161,7 @@ def parse_source_metadata(body: Raw, kind: str) -> partial[Ingress]:
         labels=labels,
         # A null stays None: sso and block-access treat it differently from an absent annotation.
         annotations={
-            as_str(key): None if it is None else as_str(it) for key, it in written.items()
+            as_str(key): None if value is None else as_str(value) for key, value in written.items()
         },
         going=parse_deletion(metadata),
         mistakes=_find_annotation_mistakes(written) if "annotations" in metadata else _NO_SLIPS,
@@ -173,7 +173,7 @@ def _parse_addresses(body: Raw) -> tuple[str, ...]:
     balancer = status and parse_map(status, "loadBalancer")
     if not balancer:
         return ()
-    items = [as_map(it, "an address") for it in parse_list(balancer, "ingress")]
+    items = [as_map(address, "an address") for address in parse_list(balancer, "ingress")]
     return tuple(as_str(item[key]) for item in items for key in ("hostname", "ip") if item.get(key))
 
 
@@ -214,7 +214,8 @@ def _parse_rule(value: object, where: str, *, strict: bool) -> Rule:
     http = parse_map(body, f"{where}.http")
     paths = parse_list(http, f"{where}.http.paths")
     parsed = [
-        _parse_path(it, f"{where}.http.paths[{at}]", strict=strict) for at, it in enumerate(paths)
+        _parse_path(path, f"{where}.http.paths[{at}]", strict=strict)
+        for at, path in enumerate(paths)
     ]
     return Rule(as_str(body.get("host")), tuple(parsed))
 
@@ -300,7 +301,7 @@ def parse_service(body: Raw) -> Service:
         external=spec.get("type") == "ExternalName",
         external_name=as_str(spec.get("externalName")),
         gateway=as_str(labels.get(GATEWAY_LABEL)),
-        addresses=tuple([it for it in addresses if it not in ("", "None")]),
+        addresses=tuple([address for address in addresses if address not in ("", "None")]),
         foreign=_select_foreign_annotations(get_map(metadata, "annotations")),
         labels={key: as_str(labels[key]) for key in PROXY_LABELS if key in labels},
     )
@@ -308,8 +309,8 @@ def parse_service(body: Raw) -> Service:
 
 def _select_foreign_annotations(annotations: Raw) -> tuple[tuple[str, str], ...]:
     kept = (
-        (as_str(key), foreign.make_stored_backend_value(as_str(key), it))
-        for key, it in annotations.items()
+        (as_str(key), foreign.make_stored_backend_value(as_str(key), value))
+        for key, value in annotations.items()
     )
     return tuple(sorted((key, value) for key, value in kept if value))
 

@@ -57,10 +57,12 @@ def _without_defaults(value: object, depth: int = 0) -> object:
     if depth > _DEEPEST:
         return None
     if isinstance(value, list):
-        return [_without_defaults(it, depth + 1) for it in value]
+        return [_without_defaults(child, depth + 1) for child in value]
     if isinstance(value, dict):
-        given = ((key, it) for key, it in value.items() if it and (key, it) not in _DEFAULTS)
-        return {key: _without_defaults(it, depth + 1) for key, it in given}
+        given = (
+            (key, child) for key, child in value.items() if child and (key, child) not in _DEFAULTS
+        )
+        return {key: _without_defaults(child, depth + 1) for key, child in given}
     return as_str(value)
 
 
@@ -97,7 +99,7 @@ def _keep_list(item: Projection) -> Projection:
     """Return a projection of lists that projects each item."""
 
     def project(value: object) -> object:
-        return [item(it) for it in value] if isinstance(value, list) else _keep_type(value)
+        return [item(child) for child in value] if isinstance(value, list) else _keep_type(value)
 
     return project
 
@@ -160,7 +162,12 @@ def _choose_equivalent_value(key: str, value: object) -> str:
     candidates = ("false",) if is_off else ("", "true")
     protects = annotations.asks_for_protection(key, written)
     return next(
-        (it for it in candidates if annotations.asks_for_protection(key, it) == protects), written
+        (
+            candidate
+            for candidate in candidates
+            if annotations.asks_for_protection(key, candidate) == protects
+        ),
+        written,
     )
 
 

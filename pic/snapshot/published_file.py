@@ -49,10 +49,12 @@ def serialise_published(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, ob
         "silent": silent,
         "url": published.url,
         "org": published.org,
-        "sites": [_serialise_site(it) for it in published.sites],
-        "domains": [[it.id, it.base, it.verified, it.exact] for it in published.domains],
+        "sites": [_serialise_site(site) for site in published.sites],
+        "domains": [
+            [domain.id, domain.base, domain.verified, domain.exact] for domain in published.domains
+        ],
         "resources": [
-            _serialise_resource(row) for row in sorted(rows, key=lambda it: (it.host, it.id))
+            _serialise_resource(row) for row in sorted(rows, key=lambda row: (row.host, row.id))
         ],
         **(_serialise_members(published.members) if published.members else {}),
         **({"privateUnread": published.private_unread} if published.private_asked else {}),
@@ -78,8 +80,8 @@ def _format_missing_kind_key(rule_kind: str) -> str:
 
 def _serialise_members(members: Members) -> dict[str, object]:
     return {
-        "roles": [[it.id, it.name, it.admin] for it in members.roles],
-        "users": [[it.id, it.email, it.username] for it in members.users],
+        "roles": [[role.id, role.name, role.admin] for role in members.roles],
+        "users": [[user.id, user.email, user.username] for user in members.users],
         **({"unread": dict(members.unread)} if members.unread else {}),
     }
 
@@ -97,7 +99,10 @@ def _serialise_resource(row: PublicResource) -> dict[str, object]:
         **({} if row.http else {"http": False}),
         **({"certificate": True} if row.certificate else {}),
         **({} if row.blocked is None else {"block": row.blocked}),
-        "targets": [[it.ip, it.port, it.site, it.enabled, it.health] for it in row.targets],
+        "targets": [
+            [backend.ip, backend.port, backend.site, backend.enabled, backend.health]
+            for backend in row.targets
+        ],
     }
 
 
@@ -121,7 +126,7 @@ def _parse_unresponsive(value: object) -> UnresponsiveTarget | None:
 
 
 def _parse_published(body: Raw) -> Published:
-    providers = {key: as_str(it) for key, it in parse_map(body, "providers").items()}
+    providers = {key: as_str(value) for key, value in parse_map(body, "providers").items()}
     own_providers = tuple(map(as_str, parse_list(body, "ownProviders")))
     return Published(
         as_str(body.get("url")),
@@ -153,7 +158,7 @@ def _parse_members(body: Raw) -> Members:
 def _parse_rows(body: Raw, name: str, make: Callable[[Sequence[object]], T]) -> tuple[T, ...]:
     """Return what each row of a list is made into."""
     try:
-        return tuple(make(as_list(it, name)) for it in as_list(body.get(name), name))
+        return tuple(make(as_list(row, name)) for row in as_list(body.get(name), name))
     except IndexError as error:
         raise MalformedError(f"{name} has a row that is too short") from error
 
@@ -197,7 +202,9 @@ def _parse_resource(value: object) -> PublicResource:
         get_bool(body, "sso"),
         _parse_rows(body, "targets", _parse_backend),
         get_bool(body, "whitelist") if "whitelist" in body else False,
-        credentials=frozenset(it for it in CREDENTIALS if it in parse_list(body, "locks")),
+        credentials=frozenset(
+            credential for credential in CREDENTIALS if credential in parse_list(body, "locks")
+        ),
         http=body.get("http") is not False,
         certificate=body.get("certificate") is True,
         blocked=get_bool(body, "block"),

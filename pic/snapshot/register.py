@@ -66,7 +66,8 @@ def read(config_maps: Iterable[Raw], lazy: Collection[str] = ()) -> dict[str, Re
         elif digit in tuple(BUCKETS):
             registers[stack] = _with_bucket(register, digit, body)
     return registers | {
-        it: _Undecoded(undecoded[it]).with_lazy_entries(registers[it]) for it in undecoded
+        stack: _Undecoded(undecoded[stack]).with_lazy_entries(registers[stack])
+        for stack in undecoded
     }
 
 
@@ -180,7 +181,7 @@ class _Undecoded:
             hosts=_Entries(self._find_host_entry, lambda: self._keys),
             records=_Entries(
                 self._find_record_entry,
-                lambda: (f"{it}/{kind}" for it in self._keys for kind in _FAMILIES),
+                lambda: (f"{host}/{kind}" for host in self._keys for kind in _FAMILIES),
             ),
             buckets={digit: _parse_bucket_head(head) for digit, head in self._heads.items()},
         )
@@ -212,7 +213,7 @@ class _Undecoded:
             return None
         try:
             entries = _parse_record_entries(host, self._decode_entry(host))
-            return next((it for it in entries if it.record == record), None)
+            return next((entry for entry in entries if entry.record == record), None)
         except (MalformedError, ValueError):
             return RecordEntry(record, "", "")
 
@@ -245,9 +246,9 @@ def _with_bucket(register: Register, digit: str, body: Raw) -> Register:
             host: decode_value(data[keys[host]]) for host in keys if _belongs_to_bucket(host, digit)
         }
         hosts = {
-            host: it
+            host: entry
             for host in values
-            for it in _parse_host_entry(host, values[host], packed.get(host))
+            for entry in _parse_host_entry(host, values[host], packed.get(host))
         }
         records = {
             entry.record: entry
@@ -311,7 +312,7 @@ def _parse_host_entry(host: str, value: Raw, packed: object) -> Iterator[HostEnt
         tenants=_split_field(value, "tenants"),
         shared=_split_field(value, "shared"),
         moved_from=as_str(value.get("movedFrom")),
-        role_ids=tuple(as_int(it) or 0 for it in parse_list(value, "roleIds")),
+        role_ids=tuple(as_int(role_id) or 0 for role_id in parse_list(value, "roleIds")),
         former_members=access.from_json(parse_map(value, "formerMembers")),
         unmanaged=unmanaged.from_json(parse_map(value, "unmanaged")),
         withheld=value.get("withheld") is True,

@@ -71,9 +71,11 @@ def render(raw: RawSnapshot, settings: Settings) -> str:
         **({"servers": dict(sorted(raw.servers.items()))} if raw.servers else {}),
     }
     if raw.secrets:
-        head["secretWarnings"] = {"/".join(key): it.warnings for key, it in raw.secrets.items()}
+        head["secretWarnings"] = {
+            "/".join(key): secret.warnings for key, secret in raw.secrets.items()
+        }
     objects = privacy.redact_objects(
-        {**{it.name: () for it in select_optional_kinds(settings)}, **raw.objects}
+        {**{kind.name: () for kind in select_optional_kinds(settings)}, **raw.objects}
     )
     kinds = ",\n".join(_render_section(kind, objects[kind]) for kind in sorted(objects))
     pihole = _render_pihole(raw, settings) if settings.capabilities.records else ""
@@ -84,7 +86,7 @@ def render(raw: RawSnapshot, settings: Settings) -> str:
 def _render_pangolin(raw: RawSnapshot, settings: Settings) -> str:
     """Return what Pangolin has, or why it did not answer."""
     sources = with_sources_only(assemble.build_snapshot(raw), settings).ingresses
-    hosts = {rule.host.lower() for it in sources for rule in it.rules}
+    hosts = {rule.host.lower() for source in sources for rule in source.rules}
     return f'"pangolin": {json.dumps(published_file.serialise_published(raw, frozenset(hosts)))}, '
 
 
@@ -183,8 +185,8 @@ def _parse_content(content: Raw, settings: Settings) -> RawSnapshot:
     unread = {PANGOLIN_API: silent, PIHOLE: _parse_unresponsive(content.get("unanswered"))}
     # An earlier release, or a stack with other settings, has read fewer kinds.
     lacking = {
-        it.name: [assemble.make_unlisted_placeholder("not in the file")]
-        for it in select_optional_kinds(settings)
+        kind.name: [assemble.make_unlisted_placeholder("not in the file")]
+        for kind in select_optional_kinds(settings)
     }
     return RawSnapshot(
         {**lacking, **_parse_objects(content.get("objects"))},
@@ -301,17 +303,19 @@ def _parse_shadows(value: object) -> Mapping[str, str]:
 
 
 def _parse_servers(value: object) -> Mapping[str, Server]:
-    if not isinstance(value, dict) or not all(it in tuple(Server) for it in value.values()):
+    if not isinstance(value, dict) or not all(server in tuple(Server) for server in value.values()):
         raise MalformedError(f"servers is not a map of {', '.join(Server)}")
-    return {key: Server(it) for key, it in value.items()}
+    return {key: Server(server) for key, server in value.items()}
 
 
 def _parse_secrets(value: object) -> Mapping[tuple[str, str], Secret]:
-    if not isinstance(value, dict) or not all(isinstance(it, dict) for it in value.values()):
+    if not isinstance(value, dict) or not all(
+        isinstance(warnings, dict) for warnings in value.values()
+    ):
         raise MalformedError("secretWarnings is not a map of maps")
     return {
         Stamp.of(name)[:2]: Secret(
-            warnings={credential: as_str(it) for credential, it in warnings.items()}
+            warnings={credential: as_str(warning) for credential, warning in warnings.items()}
         )
         for name, warnings in value.items()
     }

@@ -97,7 +97,7 @@ def parse_unused_object(body: Raw, namespace: str = "", origin: str = "") -> Unu
     class_name = get_class_name(body) if kind == names.INGRESS or is_route or not is_known else ""
     if is_known and kind == names.SERVICE and any(map(names.is_port_list, keys)):
         # It is a source of ports, and gets the notices of one.
-        keys = tuple(it for it in keys if it.startswith(names.DNS_PREFIX))
+        keys = tuple(key for key in keys if key.startswith(names.DNS_PREFIX))
     if not (keys or class_name or is_route):
         return None
     is_namespaced = not is_known or BY_NAME[kind].namespaced
@@ -105,11 +105,11 @@ def parse_unused_object(body: Raw, namespace: str = "", origin: str = "") -> Unu
     enabled = as_str(get_map(body, "metadata", "annotations").get(_SWITCHES[0])).strip().lower()
     parents = tuple(
         ParentRef(
-            get_referent_kind(it, names.GATEWAY),
-            get_str(it, "namespace") or namespace,
-            get_str(it, "name"),
+            get_referent_kind(parent, names.GATEWAY),
+            get_str(parent, "namespace") or namespace,
+            get_str(parent, "name"),
         )
-        for it in get_maps(body, "spec", "parentRefs")
+        for parent in get_maps(body, "spec", "parentRefs")
     )
     # As kubectl does, name the group where another project uses the name of a kind of Kubernetes.
     shown = f"{kind}.{group}" if kind in BY_NAME and not is_known else kind

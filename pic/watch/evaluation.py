@@ -59,7 +59,7 @@ class TargetReading:
     @classmethod
     def of(cls, raw: RawSnapshot) -> "TargetReading":
         """Return the part of a reading that is of the targets."""
-        ids = tuple(it.credential_ids for it in raw.published.resources) if raw.published else ()
+        ids = tuple(row.credential_ids for row in raw.published.resources) if raw.published else ()
         return cls(raw.records, raw.unread, raw.shadows, raw.published, ids)
 
     def complete_snapshot(self, raw: RawSnapshot) -> RawSnapshot:
@@ -174,7 +174,9 @@ class Evaluator:
     def awaited_secrets(self) -> list[tuple[str, str]]:
         """The Secrets of the last plan that are missing, or that serve no lock."""
         known = self._secrets.items()
-        return [key for key, it in known if it.problem or len(it.flaws) == len(CREDENTIALS)]
+        return [
+            key for key, secret in known if secret.problem or len(secret.flaws) == len(CREDENTIALS)
+        ]
 
     def poll_secrets(self) -> bool:
         """Ask again for some of the awaited Secrets, in turns, and say whether one has changed."""
@@ -269,7 +271,7 @@ class Evaluator:
         unwatched = {kind: sorted(bodies) for kind, bodies in packed.items()}
         listed: dict[str, Sequence[Raw]] = {}
         for kind, bodies in unwatched.items():
-            followed = (pack_object(kind, it) for it in objects.get(kind, ()))
+            followed = (pack_object(kind, body) for body in objects.get(kind, ()))
             listed[kind] = UnpackedObjects([*followed, *bodies])
         # The register of the last plan says what a target need not read again.
         known = {**objects, **listed, **self._register}
@@ -303,7 +305,9 @@ class Evaluator:
         """
         bodies = listing.read_namespaces(self.transport, self.config.settings)
         return (
-            None if bodies is None else tuple(sorted(pack_object(NAMESPACE, it) for it in bodies))
+            None
+            if bodies is None
+            else tuple(sorted(pack_object(NAMESPACE, body) for body in bodies))
         )
 
     def _compare_with_deployed(self, evaluation: Evaluation) -> Evaluation:

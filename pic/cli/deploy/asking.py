@@ -82,7 +82,7 @@ class Dialogue:
             RefusedError: The user does not say yes. Nothing was deleted.
         """
         refusals = guard.list_refusals(removal, context.settings)
-        is_possible = refusals and all(it.acknowledgeable for it in refusals)
+        is_possible = refusals and all(refusal.acknowledgeable for refusal in refusals)
         is_unread = context.unread_targets.keys() - set(self.options.give_up)
         if not (self.has_user and is_possible) or is_unread or self.options.acknowledge:
             return context
@@ -97,10 +97,10 @@ class Dialogue:
             is_approved = self._ask_yes_or_no(f"Approve all {len(held):,} held changes?")
             return [format_approval_digests(held)] if is_approved else []
         return [
-            it.digest
-            for it in held
+            change.digest
+            for change in held
             if self._ask_yes_or_no(
-                f"{make_visible(it.host)} {notice_blocks.describe_effect(it)}. Approve?"
+                f"{make_visible(change.host)} {notice_blocks.describe_effect(change)}. Approve?"
             )
         ]
 
@@ -148,7 +148,8 @@ class Dialogue:
     def has_user(self) -> bool:
         """Whether a person can answer: at a terminal, in no pipeline, and without `--yes`."""
         flags = (
-            getattr(self.options, it, None) for it in ("yes", "report", "log_format", "log_only")
+            getattr(self.options, flag, None)
+            for flag in ("yes", "report", "log_format", "log_only")
         )
         is_unattended = any(flags) or self.environment.get("CI")
         return not is_unattended and all(map(screen.is_terminal, (sys.stdin, sys.stderr)))

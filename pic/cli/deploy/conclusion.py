@@ -204,8 +204,8 @@ def _print_changes(
     changes = select_completed_changes(result)
     # Without a register, only the engine knows what Kubernetes has deleted.
     deleted = set(outcome.list_hosts("delete")) & outcome.taken
-    deleted -= {*result.changes.names, *(it.host for it in changes.collected)}
-    deleted -= failed | {it.host for it in context.plan.resources}
+    deleted -= {*result.changes.names, *(live.host for live in changes.collected)}
+    deleted -= failed | {resource.host for resource in context.plan.resources}
     kind = context.settings.capabilities.host_kind
     is_left = not kind.unpublishes and bool(deleted or changes.collected or changes.removed)
     is_known = output.is_on_screen and changes.names == context.changes.names and not deleted
@@ -242,13 +242,19 @@ def _exclude_changes(changes: Changes, failed: Collection[str]) -> Changes:
     """Return the changes without those of some hosts and records."""
     records = replace(
         changes.records,
-        created=tuple(it for it in changes.records.created if make_record_id(it) not in failed),
-        updated=tuple(
-            it for it in changes.records.updated if make_record_id(it.record) not in failed
+        created=tuple(
+            record for record in changes.records.created if make_record_id(record) not in failed
         ),
-        removed=tuple(it for it in changes.records.removed if make_record_id(it) not in failed),
+        updated=tuple(
+            update
+            for update in changes.records.updated
+            if make_record_id(update.record) not in failed
+        ),
+        removed=tuple(
+            record for record in changes.records.removed if make_record_id(record) not in failed
+        ),
     )
-    removed = tuple(it for it in changes.removed if it.host not in failed)
+    removed = tuple(live for live in changes.removed if live.host not in failed)
     changes = changes.filter_writes(lambda host: host not in failed)
     return replace(changes, removed=removed, records=records)
 
@@ -291,7 +297,7 @@ def _print_held(output: Output, held: Sequence[Held]) -> None:
 def _print_deferred_deletions(output: Output, context: RunContext) -> None:
     """Print what finalizers keep from being deleted, since there may be nothing else to tell."""
     notices = context.plan.notices
-    for notice in [it for it in notices if it.reason is Reason.HELD_BY_FINALIZER]:
+    for notice in [notice for notice in notices if notice.reason is Reason.HELD_BY_FINALIZER]:
         output.print_line(text_report.format_notice_text(notice))
 
 
@@ -344,18 +350,24 @@ def _log_idle(output: Output, context: RunContext) -> None:
     # Any warning may be why a run takes no host, although its settings ask for that.
     is_taking = settings.take_over or settings.adopt_from
     notices = plan.notices if is_taking else deploying.select_idle_warnings(context)
-    going = [it for it in plan.notices if it.reason is Reason.HELD_BY_FINALIZER]
+    going = [notice for notice in plan.notices if notice.reason is Reason.HELD_BY_FINALIZER]
     # `_print_deferred_deletions` prints those.
-    others = [it for it in _select_warnings(plan, notices) if it not in going]
+    others = [notice for notice in _select_warnings(plan, notices) if notice not in going]
     if output.log_only:
-        held = [it for it in plan.notices if it.reason in (Reason.HELD, Reason.LEFT_OUTSIDE)]
+        held = [
+            notice for notice in plan.notices if notice.reason in (Reason.HELD, Reason.LEFT_OUTSIDE)
+        ]
         others += [*going, *held]
     _show_notices(output, context, others)
 
 
 def _select_warnings(plan: Plan, notices: Sequence[Notice]) -> list[Notice]:
     """Return the warnings among some notices of a plan, without those about held changes."""
-    return [it for it in groups.omit_hold_notices(plan.held, notices) if it.level is Level.WARNING]
+    return [
+        notice
+        for notice in groups.omit_hold_notices(plan.held, notices)
+        if notice.level is Level.WARNING
+    ]
 
 
 def _show_notices(output: Output, context: RunContext, notices: Sequence[Notice]) -> None:
@@ -376,10 +388,12 @@ def _show_notices(output: Output, context: RunContext, notices: Sequence[Notice]
 def _print_warnings(output: Output, context: RunContext, warnings: Sequence[Notice]) -> None:
     if context.unread_targets:
         # The error of the run has the same reason.
-        warnings = [it for it in warnings if it.reason is not Reason.PIHOLE_UNREADABLE]
+        warnings = [
+            warning for warning in warnings if warning.reason is not Reason.PIHOLE_UNREADABLE
+        ]
     if output.was_shown:
         # The question has shown those of the plan.
-        warnings = [it for it in warnings if it not in context.plan.notices]
+        warnings = [warning for warning in warnings if warning not in context.plan.notices]
     if not (logs.is_enabled(logs.WARN) or screen.is_terminal(sys.stderr)):
         return
     opened = find_newly_public_hosts(classify_changes(context.changes))
@@ -425,7 +439,7 @@ def _make_failure_error(result: DeployResult) -> FailedError:
                 *lines[1:],
             ]
         return FailedError("\n".join(lines))
-    if result.changes.names.difference(it.host for it in failures):
+    if result.changes.names.difference(failure.host for failure in failures):
         summary += "; the others are done"
     message = "\n".join([f"{summary}:", *describe_causes(failures)])
     # The engine never got a host that was withheld, so no line of the log names it.

@@ -60,8 +60,8 @@ def count_distinct_changes(result: DeployResult) -> dict[str, int]:
     imported = {urn for urn in outcome.find_succeeded_urns(_IMPORT) if not is_bookkeeping(urn)}
     deleted = imported.intersection(outcome.find_succeeded_urns(_DELETE))
     updated = sum(
-        parse_resource_name(it) in listed
-        for it in imported.intersection(outcome.find_succeeded_urns(_UPDATE))
+        parse_resource_name(urn) in listed
+        for urn in imported.intersection(outcome.find_succeeded_urns(_UPDATE))
     )
     return dict(
         Counter(count_run_steps(result)[0]) - Counter({_UPDATE: updated, _IMPORT: len(deleted)})

@@ -52,11 +52,13 @@ def select_idle_warnings(context: RunContext) -> list[Notice]:
     A terminal gets all of them. A log is spared those that an earlier deployment has reported.
     The stack outputs record only warnings that become Events, so any other warning may be new.
     """
-    warnings = [it for it in context.plan.notices if it.level is Level.WARNING]
+    warnings = [notice for notice in context.plan.notices if notice.level is Level.WARNING]
     if not warnings or sys.stderr.isatty():
         return warnings
-    recorded = {(it.ingress.about.key, it.reason) for it in context.warnings}
-    return [it for it in warnings if (it.about.key, it.reason.value) not in recorded]
+    recorded = {(warning.ingress.about.key, warning.reason) for warning in context.warnings}
+    return [
+        warning for warning in warnings if (warning.about.key, warning.reason.value) not in recorded
+    ]
 
 
 def describe_idle_run(warnings: int, held: int = 0, refused: int = 0) -> str:

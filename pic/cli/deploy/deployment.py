@@ -131,7 +131,7 @@ def _wait_for_hosts(context: RunContext, options: argparse.Namespace) -> None:
     """
     # No wait brings up a host that a hold keeps down, and the exit code reports the hold.
     kept_down = context.kept_down
-    keys = [it.key for it in context.plan.resources if it.host not in kept_down]
+    keys = [resource.key for resource in context.plan.resources if resource.host not in kept_down]
     # A probe is judged by the block and the rules that are in force.
     mode = ReadMode.REPORT if options.probe else ReadMode.PLAN
     read: https_probe.Read = published_status.Poller(context, mode).read

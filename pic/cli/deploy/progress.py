@@ -55,8 +55,8 @@ class Progress:
         count = f"{done:,} of {total:,} {'change' if total == 1 else 'changes'} {self.ended}"
         causes = list(outcome.waits.values())
         unexplained = {
-            urn: it
-            for urn, it in outcome.running.items()
+            urn: operation
+            for urn, operation in outcome.running.items()
             if parse_resource_name(urn) not in outcome.waits
         }
         self._print_new_lines(causes)

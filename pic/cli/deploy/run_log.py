@@ -88,7 +88,7 @@ def build_outcome_lines(outcome: Outcome, context: LogContext) -> tuple[LogLine,
 
 def _list_finished_steps(outcome: Outcome) -> Iterator[tuple[str, str]]:
     for op in RESULTS:
-        urns = sorted({it for it in outcome.steps.get(op, ()) if outcome.running.get(it) != op})
+        urns = sorted({urn for urn in outcome.steps.get(op, ()) if outcome.running.get(urn) != op})
         yield from ((op, urn) for urn in urns if _is_logged(urn))
 
 
@@ -103,8 +103,10 @@ class _OutcomeLog:
         self.failures = {failure.host: failure.message for failure in outcome.failures}
         self.resources = _describe_resources_by_host(context)
         described = () if context.has_report else context.changes.written
-        self.access = {it.host: str(it.policy.label) for it in described}
-        self.losses = {it.host: ", ".join(it.losses) for it in described if it.losses}
+        self.access = {resource.host: str(resource.policy.label) for resource in described}
+        self.losses = {
+            resource.host: ", ".join(resource.losses) for resource in described if resource.losses
+        }
         self.deletion_losses = context.changes.deletion_losses
         self.records = {make_record_id(record): record for record in context.plan.records}
         self.old_ips = {

@@ -55,7 +55,9 @@ def _run_all_checks(context: DoctorContext) -> Iterator[Finding]:
         yield make_failure(
             "self-test", "the self-test needs Pangolin's Integration API", remedy, USAGE
         )
-    has_project = not any(it.is_failure for it in of_project if it.name == project.NAME)
+    has_project = not any(
+        finding.is_failure for finding in of_project if finding.name == project.NAME
+    )
     yield from backend.examine(context, stack, has_project=has_project)
 
 

@@ -108,7 +108,7 @@ def _check_state(context: DoctorContext, stack: str, settings: Settings) -> Iter
     stored = state.parse(as_map(json.loads(result.stdout), "state"))
     found = stored.obstacles
     own = shorten_stack_name(stack), settings.adopt_from
-    labels = (stack_config.format_stack_label(it) for it in own if it)
+    labels = (stack_config.format_stack_label(stack_name) for stack_name in own if stack_name)
     if found.damage:
         yield make_failure(name, *obstacles.describe_damage(stack, found.damage))
     elif former := stored.find_former_label(*labels):
@@ -188,7 +188,10 @@ def _check_locks(context: DoctorContext, stack: str, settings: Settings) -> Iter
         yield make_skip(name, "pic can read locks only in a file:// backend")
     else:
         place = locks.get_stack_folder(stack)
-        files = [store.root / place / it for it in locks.select_lock_files(store.list_files(place))]
+        files = [
+            store.root / place / file_name
+            for file_name in locks.select_lock_files(store.list_files(place))
+        ]
         key = stores.make_stack_key(stores.make_absolute_url(url, context.root), stack)
         records = run_records.read(private_folder.locate(context.environment), key)
         judge = Judge(records, host=context.host)

@@ -82,7 +82,7 @@ def _run_dependent_checks(
     """Yield the findings of the checks that depend on each other."""
     crds = run_check("CRDs", lambda: _check_crds(transport, settings))
     yield from crds
-    reason = "the check of the CRDs failed" if any(it.is_failure for it in crds) else ""
+    reason = "the check of the CRDs failed" if any(finding.is_failure for finding in crds) else ""
     connected = replace(context, transport=transport)
     for name, target in OF_TARGETS.items():
         if reason:
@@ -91,7 +91,7 @@ def _run_dependent_checks(
             yield from run_check(name, partial(target.examine, connected, settings))
     permissions = run_check("permissions", lambda: _check_permissions(transport, settings))
     yield from permissions
-    if not reason and any(it.is_failure for it in permissions):
+    if not reason and any(finding.is_failure for finding in permissions):
         reason = "the check of the permissions failed"
     yield from run_check(register.NAME, lambda: _check_register(transport, settings))
     yield from contents.examine(
@@ -191,9 +191,9 @@ def _check_permissions(transport: Transport, settings: Settings) -> Iterator[Fin
         if not discovery.has_kind(replace(kind, group=group))
     }
     permissions = [
-        it
-        for it in list_up_permissions(settings)
-        if not it.optional or (it.group, it.resource) not in absent
+        permission
+        for permission in list_up_permissions(settings)
+        if not permission.optional or (permission.group, permission.resource) not in absent
     ]
     denied = [
         permission

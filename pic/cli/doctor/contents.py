@@ -94,7 +94,7 @@ def _check_ingresses(plan: Plan) -> Finding:
 
 
 def _check_gateways(snapshot: Snapshot, plan: Plan, settings: Settings) -> Iterator[Finding]:
-    names = [str(it.source.about) for it in snapshot.gateways if it.parent is None]
+    names = [str(gateway.source.about) for gateway in snapshot.gateways if gateway.parent is None]
     entries = settings.gateways
     if not entries and settings.capabilities.records:
         yield make_pass(
@@ -128,7 +128,10 @@ def _check_tunnels(snapshot: Snapshot, plan: Plan, settings: Settings) -> Iterat
     elif problems:
         yield from problems
     else:
-        names = (f"{it.namespace}/{it.name} ({it.status or 'no status yet'})" for it in tunnels)
+        names = (
+            f"{tunnel.namespace}/{tunnel.name} ({tunnel.status or 'no status yet'})"
+            for tunnel in tunnels
+        )
         yield make_pass(TUNNELS, groups.format_first_names(list(names)))
 
 
@@ -137,7 +140,9 @@ def _check_domains(snapshot: Snapshot, plan: Plan) -> Iterator[Finding]:
     if not organizations:
         yield make_skip(DOMAINS, "the namespaces that pic reads have no PangolinOrganization")
         return
-    verified = sorted({domain for it in organizations for domain in it.verified})
+    verified = sorted(
+        {domain for organization in organizations for domain in organization.verified}
+    )
     problems = list(_check_notices(DOMAINS, plan, _DOMAIN_REASONS))
     if not verified:
         yield make_failure(DOMAINS, "no organisation has a verified base domain", NO_DOMAIN)
@@ -149,7 +154,9 @@ def _check_domains(snapshot: Snapshot, plan: Plan) -> Iterator[Finding]:
 
 def _check_notices(name: str, plan: Plan, reasons: Sequence[Reason]) -> Iterator[Finding]:
     """Yield a failure for each reason, with the first notice in full."""
-    for group in groups.group_by_reason([it for it in plan.notices if it.reason in reasons]):
+    for group in groups.group_by_reason(
+        [notice for notice in plan.notices if notice.reason in reasons]
+    ):
         first = group.notices[0]
         more = len(group.notices) - 1
         rest = f" (and {more} more like this)" if more else ""

@@ -27,8 +27,14 @@ _INTERNAL = ("localhost", "svc", "cluster.local")
 
 def examine(plan: Plan, settings: Settings, resolve: Resolver) -> Iterator[Finding]:
     """Yield the findings; none without a public host, or if no setting says where Pangolin is."""
-    public = (it.host for it in plan.resources if not it.port and not it.spec.access.private)
-    hosts = [it for it in public if not it.startswith("*") and not _is_within(it, _EXAMPLES)]
+    public = (
+        resource.host
+        for resource in plan.resources
+        if not resource.port and not resource.spec.access.private
+    )
+    hosts = [
+        host for host in public if not host.startswith("*") and not _is_within(host, _EXAMPLES)
+    ]
     pangolin = settings.ingress_status or urlsplit(settings.pangolin_url).hostname or ""
     if not hosts or not pangolin:
         return
@@ -69,7 +75,7 @@ def _check_addresses(
     plan: Plan,
     where: str,
 ) -> Iterator[Finding]:
-    records = {(it.host, it.ip) for it in plan.records}
+    records = {(record.host, record.ip) for record in plan.records}
     right = 0
     wrong = []
     local = []
@@ -100,9 +106,9 @@ def _check_addresses(
         "the resolver did not answer for": without_response,
     }
     yield from (
-        make_skip(NAME, f"{why} {groups.format_first_names(it)}")
-        for why, it in reasons.items()
-        if it
+        make_skip(NAME, f"{why} {groups.format_first_names(hosts)}")
+        for why, hosts in reasons.items()
+        if hosts
     )
 
 

@@ -84,7 +84,9 @@ def _check_overlaps(stacks: Stacks) -> Iterator[Finding]:
     for (one, first), (other, second) in combinations(sorted(stacks.items()), 2):
         listed = first.namespaces or second.namespaces
         common = [
-            it for it in listed if _covers_namespace(first, it) and _covers_namespace(second, it)
+            namespace
+            for namespace in listed
+            if _covers_namespace(first, namespace) and _covers_namespace(second, namespace)
         ]
         if (common or not listed) and (shared := _describe_shared_selector(first, second)):
             where = groups.format_first_names(common) if common else "all namespaces"
@@ -101,7 +103,7 @@ def _describe_shared_selector(first: Settings, second: Settings) -> str:
     if classes and first.reads_kind(INGRESS) and second.reads_kind(INGRESS):
         return f"class {classes[0]}" if classes[0] else "the default class"
     gateways = _find_common_patterns(
-        *([it.gateway for it in each.gateways] for each in (first, second))
+        *([gateway.gateway for gateway in each.gateways] for each in (first, second))
     )
     if gateways and first.reads_kind(HTTP_ROUTE) and second.reads_kind(HTTP_ROUTE):
         return f"Gateway {gateways[0]}"
@@ -111,7 +113,11 @@ def _describe_shared_selector(first: Settings, second: Settings) -> str:
 def _find_common_patterns(first: Sequence[str], second: Sequence[str]) -> list[str]:
     """Return the patterns of either list that one of the other list includes."""
     pairs = (*product(first, second), *product(second, first))
-    return [it for it, wider in pairs if fnmatchcase(it, wider) and bool(it) == bool(wider)]
+    return [
+        pattern
+        for pattern, wider in pairs
+        if fnmatchcase(pattern, wider) and bool(pattern) == bool(wider)
+    ]
 
 
 def _check_registers(stacks: Stacks) -> Iterator[Finding]:
@@ -132,21 +138,31 @@ def _check_gaps(transport: Transport, stacks: Stacks) -> Iterator[Finding]:
     registers: dict[str, Register] = {}
     # Stacks by namespaces mostly select alike, and each reading is of the whole cluster.
     selected: dict[object, set[Ref]] = {}
-    for name, it in stacks.items():
-        key = it.ingress_classes, it.sources, it.gateways, it.targets, choose_register_namespace(it)
+    for name, settings in stacks.items():
+        key = (
+            settings.ingress_classes,
+            settings.sources,
+            settings.gateways,
+            settings.targets,
+            choose_register_namespace(settings),
+        )
         if key not in selected:
-            selected[key], read = _read_all_namespaces(transport, name, it)
+            selected[key], read = _read_all_namespaces(transport, name, settings)
             registers.update(read)
         asking |= selected[key]
-        covered |= {source for source in selected[key] if _covers_namespace(it, source.namespace)}
+        covered |= {
+            source for source in selected[key] if _covers_namespace(settings, source.namespace)
+        }
     left = {source.namespace for source in asking - covered}
     if not left:
         names = groups.format_first_names(sorted(stacks))
         yield make_pass(NAME, f"each namespace that asks for hosts has a stack: {names}")
     here = set(map(stack_config.format_stack_label, stacks))
     for label in sorted(registers.keys() - here):
-        entries = (it for it in registers[label].hosts.values() if not it.gone)
-        if theirs := left & {place for it in entries for place in (it.namespace, *it.tenants)}:
+        entries = (entry for entry in registers[label].hosts.values() if not entry.gone)
+        if theirs := left & {
+            place for entry in entries for place in (entry.namespace, *entry.tenants)
+        }:
             left -= theirs
             names = groups.format_first_names(sorted(theirs))
             yield make_pass(NAME, f"another stack, {label}, owns the hosts of {names}")
@@ -166,5 +182,5 @@ def _read_all_namespaces(
     plan = gather_context(
         stack_config.build(name, wide), Reading(snapshot, transport), FullDecisionLog
     ).plan
-    sources = {it.about for it in plan.sources if it.ending is not Ending.IGNORED}
+    sources = {source.about for source in plan.sources if source.ending is not Ending.IGNORED}
     return sources, snapshot.registers or {}

@@ -41,12 +41,16 @@ def find_entry_folder(root: Path) -> str:
         return ""
     # One that applies no other may be part of a component, which is outside every such folder.
     parents = [
-        it for it in found if any(_applies_kustomization(it, other) for other in found)
+        kustomization
+        for kustomization in found
+        if any(_applies_kustomization(kustomization, other) for other in found)
     ] or found
     tops = [
-        it for it in parents if not any(_applies_kustomization(other, it) for other in parents)
+        parent
+        for parent in parents
+        if not any(_applies_kustomization(other, parent) for other in parents)
     ] or parents
-    folder = os.path.commonpath([_choose_start_folder(*it) for it in tops]) or "."
+    folder = os.path.commonpath([_choose_start_folder(*top) for top in tops]) or "."
     return folder if _PLAIN_PATH.fullmatch(folder) else "."
 
 
@@ -68,7 +72,7 @@ def _read_kustomizations(root: Path) -> Iterator[_Kustomization]:
             if not (isinstance(content, bytes) and OF_FLUX.encode() in content):
                 continue
             with suppress(ManifestError):
-                for body in (it.body for it in manifests.parse_objects(content, where)):
+                for body in (document.body for document in manifests.parse_objects(content, where)):
                     path = get_str(body, "spec", "path").lstrip("/")
                     if get_api_group(body) == OF_FLUX and path and (root / path).is_dir():
                         file = PurePosixPath(os.path.relpath(where, root))

@@ -43,7 +43,7 @@ def find_workflow_folder(root: Path, forge: str) -> str:
 
 def _has_files(path: Path) -> bool:
     # Git keeps no empty folder, so the forge never sees one.
-    return any(it.is_file() for it in path.rglob("*"))
+    return any(file.is_file() for file in path.rglob("*"))
 
 
 def adapt_workflow(text: str, forge: str) -> str:
@@ -69,7 +69,9 @@ def describe_workflow_obstacles(root: Path, forge: str) -> Iterator[str]:
         )
     if forge != GITHUB:
         return
-    hidden = [it for it in LIKE_GITEA if _has_files(root / _FOLDERS[it][0])]
+    hidden = [
+        other_forge for other_forge in LIKE_GITEA if _has_files(root / _FOLDERS[other_forge][0])
+    ]
     if hidden:
         readers = "Gitea and Forgejo ignore" if GITEA in hidden else "Forgejo ignores"
         yield (

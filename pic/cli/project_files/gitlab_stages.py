@@ -12,7 +12,7 @@ _OUTER = (".pre", ".post")
 
 def choose(root: Path, usual: str) -> str:
     """Return the usual stage if the project has it, and else its last one, as a value in YAML."""
-    stages = [it for it in _read_stages(root, root / MAIN, set()) if it not in _OUTER]
+    stages = [stage for stage in _read_stages(root, root / MAIN, set()) if stage not in _OUTER]
     if not stages or usual in stages:
         return usual
     return json.dumps(stages[-1])
@@ -41,5 +41,5 @@ def _read_stages(root: Path, file: Path, seen: set[Path]) -> list[object]:
 def _flatten_values(value: object) -> list[object]:
     """Return one value or a list of them as a flat list. An anchor can put a list into another."""
     if isinstance(value, list):
-        return [it for item in value for it in _flatten_values(item)]
+        return [leaf for item in value for leaf in _flatten_values(item)]
     return [value]

@@ -67,12 +67,12 @@ def refuse_duplicates(root: Path, stack: str, forge: str, only: str | None) -> N
             if forge != forges.GITLAB:
                 full = f"{forges.find_workflow_folder(root, forge)}/{_FULL_WORKFLOWS[only]}"
             paths = [Path(full), Path(full).with_name(_make_file_name(Path(full).name, name))]
-            found = [str(it) for it in paths if name in _STACK.findall(_read_text(root / it))]
+            found = [str(path) for path in paths if name in _STACK.findall(_read_text(root / path))]
         else:
             singles = (
                 find_single_workflow_path(forge, part, name, root) for part in _FULL_WORKFLOWS
             )
-            found = [it for it in singles if (root / it).exists()]
+            found = [path for path in singles if (root / path).exists()]
     if found:
         problem = f"stack {name} already has such a job, and would run it twice"
         raise SettingsError([f"{problem}. To replace it, first delete {' and '.join(found)}"])
@@ -159,7 +159,7 @@ def is_second_stack(root: Path, stack: str, forge: str) -> bool:
         ]
     if any((path.parent / _make_file_name(path.name, stack)).exists() for path in plain):
         return True
-    stacks = {it for path in plain for it in _STACK.findall(_read_text(path))}
+    stacks = {name for path in plain for name in _STACK.findall(_read_text(path))}
     if stacks:
         return stack not in stacks
     return any(root.glob(find_single_workflow_path(forge, "schedule", "*", root)))
@@ -167,7 +167,7 @@ def is_second_stack(root: Path, stack: str, forge: str) -> bool:
 
 def _list_workflow_templates(forge: str) -> list[Path]:
     sources = sorted((shipped.ROOT / "deploy/ci/github").glob("*.yml"))
-    return [it for it in sources if it.name not in _LEFT_OUT.get(forge, ())]
+    return [source for source in sources if source.name not in _LEFT_OUT.get(forge, ())]
 
 
 def _make_file_name(file: str, second: str) -> str:

@@ -202,7 +202,7 @@ def check_schedules(
         if reasons:
             renew = wording.format_stack_command("init", f"--ci {forge} --only {SCHEDULE}")
             yield f"Warning: {path} no longer fits the settings."
-            yield from (f"  {it}" for it in reasons)
+            yield from (f"  {reason}" for reason in reasons)
             yield "  To renew the workflow, delete the file and run:"
             yield f"    {renew}"
 
@@ -310,7 +310,10 @@ def _select_install_lines(text: str, root: Path, backend: str) -> str:
 
 
 def _with_secrets(text: str, secrets: list[str], ending: str) -> str:
-    lines = [f"{it}: ${{{{ secrets.{it}{ending} }}}}" for it in ("KUBECONFIG_WRITE", *secrets)]
+    lines = [
+        f"{secret}: ${{{{ secrets.{secret}{ending} }}}}"
+        for secret in ("KUBECONFIG_WRITE", *secrets)
+    ]
     return text.replace("# __SECRETS__", "\n          ".join(lines))
 
 
@@ -321,7 +324,7 @@ def _format_gitlab_variables(secrets: list[str]) -> str:
 def _fill_template(forge: str, part: str, **values: str) -> str:
     template = shipped.ROOT / f"deploy/ci/{part}/{forges.choose_template_forge(forge)}.yml"
     text = template.read_text(encoding="utf-8")
-    return re.sub(r"__([A-Z]+)__", lambda it: values.get(it[1], it[0]), text)
+    return re.sub(r"__([A-Z]+)__", lambda match: values.get(match[1], match[0]), text)
 
 
 def _write_workflow(root: Path, name: str, forge: str, part: str, text: str) -> Iterator[str]:

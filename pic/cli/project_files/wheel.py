@@ -31,7 +31,9 @@ def pack(site: Path = _SITE) -> bytes:
     if installed is None:
         raise metadata.PackageNotFoundError(DISTRIBUTION)
     info = f"{_format_stem(installed)}.dist-info"
-    paths = sorted(it.as_posix() for it in installed.files or () if _is_packed(it.parts, info))
+    paths = sorted(
+        file.as_posix() for file in installed.files or () if _is_packed(file.parts, info)
+    )
     files = {path: (site / path).read_bytes() for path in paths}
     rows = [f"{path},sha256={_compute_digest(data)},{len(data)}\n" for path, data in files.items()]
     files[f"{info}/RECORD"] = f"{''.join(rows)}{info}/RECORD,,\n".encode()

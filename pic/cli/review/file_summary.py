@@ -93,7 +93,10 @@ def _may_count_without_class(
 
 def _has_own_class(snapshot: Snapshot, files: FilesRead, settings: Settings) -> bool:
     # An Ingress that cannot be read counts as well: its notice says what is wrong.
-    classes = {*files.classes, *(it.class_name for it in snapshot.ingresses if it.origin)}
+    classes = {
+        *files.classes,
+        *(ingress.class_name for ingress in snapshot.ingresses if ingress.origin),
+    }
     named = any(selection.may_be_ours(name, settings) for name in classes if name)
     if named or snapshot.cluster_id:
         return named

@@ -64,7 +64,7 @@ def read(
         return _read_objects_and_settings(options, environment, both, old, new)
     with tempfile.TemporaryDirectory(prefix="pic-") as scratch:
         base, head = (
-            _render_side(options.render_command, it, both, Path(scratch)) for it in (old, new)
+            _render_side(options.render_command, side, both, Path(scratch)) for side in (old, new)
         )
         result, settings = _read_objects_and_settings(
             options, environment, both, base.side, head.side

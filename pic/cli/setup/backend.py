@@ -72,7 +72,7 @@ def choose(
 def _find_url_problem(url: str) -> str:
     scheme, _, place = url.partition("://")
     if scheme not in SCHEMES or not place:
-        schemes = ", ".join(f"{it}://" for it in SCHEMES)
+        schemes = ", ".join(f"{supported}://" for supported in SCHEMES)
         return f"the URL of a state backend needs a path, and starts with one of {schemes}"
     if _CREDENTIAL.search(url):
         problem = "the URL has a credential, which would be committed with Pulumi.yaml"
@@ -93,7 +93,9 @@ def _ask_for_folder_or_url(root: Path, ask: Ask) -> str:
     is_new = not (root / project_file.NAME).exists()
     question = QUESTION.format(_describe_shared_backend()) + ("[Y/n] " if is_new else "[y/N] ")
     answer = ask_until_valid(
-        ask, question, lambda it: (_find_url_problem if "://" in it else find_yes_no_problem)(it)
+        ask,
+        question,
+        lambda typed: (_find_url_problem if "://" in typed else find_yes_no_problem)(typed),
     )
     if is_yes(answer) or (is_new and not answer):
         return IN_FOLDER

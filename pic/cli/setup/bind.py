@@ -94,7 +94,7 @@ def bind_stack(  # noqa: PLR0913 - the last five are optional
     stored = file.read_settings() if file.path.exists() else {}
     given = {**stored, **overrides}
     # Which names a site or a tunnel may have depends on the target, which may still be open.
-    known = {key: it for key, it in given.items() if key != _SITE or "targets" in given}
+    known = {key: value for key, value in given.items() if key != _SITE or "targets" in given}
     settings, _ = parse(known, environment)
     transport = listing.connect(settings, environment)
     if "targets" not in given:
@@ -165,17 +165,17 @@ def _review_targets(
     file: StackFile, environment: Mapping[str, str], ask: Ask, settings: Settings, *, has_site: bool
 ) -> SetupResult:
     reviews = (
-        it.review_setup(
+        active_target.review_setup(
             file, settings, environment, partial(ask_for_setting, ask, key=_SITE), has_site=has_site
         )
-        for it in registry.load_active_targets(settings)
+        for active_target in registry.load_active_targets(settings)
     )
     first, *others = [*filter(None, reviews), SetupResult()]
     # Only the first target asks questions.
     return replace(
         first,
-        notes=[*first.notes, *(line for it in others for line in it.notes)],
-        unchecked=[*first.unchecked, *(line for it in others for line in it.unchecked)],
+        notes=[*first.notes, *(line for review in others for line in review.notes)],
+        unchecked=[*first.unchecked, *(line for review in others for line in review.unchecked)],
     )
 
 
@@ -330,8 +330,10 @@ def _check_deployable(
         )
     if not found:
         return None
-    lines = [*_format_section(f"{up} would refuse to deploy:", [it.message for it in found])]
-    if all(it.acknowledgeable for it in found):
+    lines = [
+        *_format_section(f"{up} would refuse to deploy:", [refusal.message for refusal in found])
+    ]
+    if all(refusal.acknowledgeable for refusal in found):
         return BindResult(
             "\n".join([*lines, format_sentence(readiness.describe_how_to_approve())]), 0
         )
@@ -426,8 +428,8 @@ def _describe_missing_target() -> Sequence[Line]:
 def _make_unwritten_result(answers: Mapping[str, object], why: Sequence[Line]) -> BindResult:
     """Say why there is no stack. Each command in the text carries the answers so far."""
     renderer = wording.get_renderer()
-    values = (shlex.quote(f"{key}={_format_flag_value(it)}") for key, it in answers.items())
-    flags = " ".join([renderer.stack_flags, *(f"--config {it}" for it in values)]).strip()
+    values = (shlex.quote(f"{key}={_format_flag_value(value)}") for key, value in answers.items())
+    flags = " ".join([renderer.stack_flags, *(f"--config {pair}" for pair in values)]).strip()
     lines = ["", "pic wrote no stack, because the stack would not expose your hosts.", *why]
     with wording.use_renderer(replace(renderer, stack_flags=flags)):
         return BindResult("\n".join(map(str, lines)), ClusterError.exit_code)
@@ -438,7 +440,9 @@ def _format_flag_value(value: object) -> object:
         return json.dumps(value, default=str)
     if not isinstance(value, list):
         return value
-    return ",".join(value) if all(isinstance(it, str) for it in value) else json.dumps(value)
+    return (
+        ",".join(value) if all(isinstance(member, str) for member in value) else json.dumps(value)
+    )
 
 
 def _with_chosen_settings(settings: Settings, chosen: Mapping[str, str]) -> Settings:
@@ -459,9 +463,11 @@ def _find_missing_crds(transport: Transport) -> Iterator[str]:
 
 
 def _find_missing_permissions(transport: Transport, settings: Settings) -> Iterator[str]:
-    required = (it for it in list_up_permissions(settings) if not it.optional)
-    if denied := [it for it in required if not is_allowed(transport, it)]:
-        yield from (f"the permission to {it} ({it.why})" for it in denied)
+    required = (
+        permission for permission in list_up_permissions(settings) if not permission.optional
+    )
+    if denied := [permission for permission in required if not is_allowed(transport, permission)]:
+        yield from (f"the permission to {permission} ({permission.why})" for permission in denied)
         yield (
             f"Grant the permissions ({wording.format_command('help')} permissions), and run"
             f" {wording.format_stack_command('init')}"
@@ -509,4 +515,4 @@ def _build_result(
 
 
 def _format_section(title: str, lines: Sequence[Line]) -> Sequence[str]:
-    return [title, *(f"  {it}" for it in lines)] if lines else []
+    return [title, *(f"  {line}" for line in lines)] if lines else []

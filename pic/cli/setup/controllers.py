@@ -66,32 +66,38 @@ def find_controllers(transport: Transport, settings: Settings) -> Iterator[Entry
     # The offer is only a convenience, so an account without these permissions does without it.
     with suppress(ClusterError):
         classes = listing.list_objects(transport, Listing(BY_NAME[INGRESS_CLASS]))
-        others = [it for it in classes if not selection.is_ours(_get_name(it), settings)]
+        others = [
+            ingress_class
+            for ingress_class in classes
+            if not selection.is_ours(_get_name(ingress_class), settings)
+        ]
         labelled = Listing(BY_NAME[SERVICE], label=_NAME)
         services = listing.list_objects(transport, labelled) if others else []
-        for it in others:
-            serving = [service for service in services if _serves_class(service, it)]
+        for ingress_class in others:
+            serving = [service for service in services if _serves_class(service, ingress_class)]
             if len(serving) == 1:
                 place = f"{get_str(serving[0], 'metadata', 'namespace')}/{_get_name(serving[0])}"
-                yield {"class": _get_name(it), "service": f"{place}:{_HTTPS}"}
+                yield {"class": _get_name(ingress_class), "service": f"{place}:{_HTTPS}"}
 
 
 def _serves_class(service: Raw, ingress_class: Raw) -> bool:
     """Say whether a Service has the labels that the controller's chart gives to its class too."""
     name = get_str(service, "metadata", "labels", _NAME)
     releases = [
-        get_str(it, "metadata", "labels", "app.kubernetes.io/instance")
-        for it in (service, ingress_class)
+        get_str(body, "metadata", "labels", "app.kubernetes.io/instance")
+        for body in (service, ingress_class)
     ]
     is_named = name in get_str(ingress_class, "spec", "controller") or (
         name == get_str(ingress_class, "metadata", "labels", _NAME)
     )
     # The webhook of ingress-nginx has the same labels and the same port.
     ports = (
-        it for it in get_maps(service, "spec", "ports") if "webhook" not in get_str(it, "name")
+        port
+        for port in get_maps(service, "spec", "ports")
+        if "webhook" not in get_str(port, "name")
     )
     is_same = releases[1] in ("", releases[0])
-    return bool(name) and is_named and is_same and any(it.get("port") == _HTTPS for it in ports)
+    return bool(name) and is_named and is_same and any(port.get("port") == _HTTPS for port in ports)
 
 
 def _get_name(body: Raw) -> str:

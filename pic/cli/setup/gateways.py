@@ -34,7 +34,7 @@ def offer(
     objects.update({kind: _fetch_objects(transport, kind) for kind in (GATEWAY_CLASS, SERVICE)})
     snapshot = assemble.build_snapshot(assemble.RawSnapshot(objects))
     services = GatewayServices(snapshot)
-    gateways = [it for it in snapshot.gateways if _is_usable(it, settings)]
+    gateways = [gateway for gateway in snapshot.gateways if _is_usable(gateway, settings)]
     chosen = []
     lines = []
     warning: Sequence[str] = WARNING
@@ -62,7 +62,7 @@ def offer(
     sources = list(dict.fromkeys([*map(str, settings.sources), "httproute"]))
     if chosen:
         return {"sources": sources, "gateways": chosen}, lines
-    if any(it.has_status or services.find_services(it) for it in gateways):
+    if any(gateway.has_status or services.find_services(gateway) for gateway in gateways):
         # The command names no Gateway, because pic cannot tell which of them are internal.
         entries = json.dumps([_make_gateway_entry("NAMESPACE/NAME")])
         flags = f"--config sources={','.join(sources)} --config 'gateways={entries}'"
@@ -81,7 +81,7 @@ def _make_gateway_entry(name: str) -> dict[str, str]:
 def _is_usable(gateway: Gateway, settings: Settings) -> bool:
     if settings.namespaces and gateway.source.namespace not in settings.namespaces:
         return False
-    return any(it.protocol in ("HTTP", "HTTPS") for it in gateway.listeners)
+    return any(listener.protocol in ("HTTP", "HTTPS") for listener in gateway.listeners)
 
 
 def _fetch_objects(transport: Transport, kind: str) -> Sequence[Raw]:

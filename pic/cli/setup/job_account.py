@@ -154,14 +154,14 @@ def _describe_steps(job: _Job, steps: Sequence[JobStep], file: Path) -> Iterator
         yield f"  {step}"
         if "rules" in step.subject.fields and step.action is not JobAction.DELETE:
             rules = job_objects.describe_rules(job.granted, step.subject.namespace)
-            yield from (f"      {it}" for it in rules)
+            yield from (f"      {rule}" for rule in rules)
     yield f"  {'replace' if file.exists() else 'write'} {file}, which only you can read"
     yield f"The token works until you delete the {job.secret}."
     yield from _list_warnings(job)
 
 
 def _list_warnings(job: _Job) -> Iterator[str]:
-    places = {(it.resource, it.namespace) for it in job.granted}
+    places = {(permission.resource, permission.namespace) for permission in job.granted}
     if ("secrets", "") in places:
         yield (
             f"Warning: with {wording.name_setting('readSecrets')}, the job can read every Secret whose"

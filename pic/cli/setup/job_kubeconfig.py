@@ -78,7 +78,7 @@ def render(access: ServerAccess, account: str, token: str, context: str) -> str:
     cluster = {"server": format_server_url(access)}
     # The file of an authority may hold a private key too.
     if certificates := _CERTIFICATE.findall(access.authority):
-        pem = "".join(f"{it}\n" for it in certificates)
+        pem = "".join(f"{certificate}\n" for certificate in certificates)
         cluster["certificate-authority-data"] = base64.b64encode(pem.encode()).decode()
     if access.server_name:
         cluster["tls-server-name"] = access.server_name

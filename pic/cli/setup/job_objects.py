@@ -91,7 +91,7 @@ def build_objects(name: str, home: str, granted: Sequence[Permission]) -> Iterat
     """Yield the objects of an account in the namespace `home`, in the order of their creation."""
     yield JobObject(ACCOUNT, name, home, {"automountServiceAccountToken": False})
     subjects = [{"kind": ACCOUNT, "name": name, "namespace": home}]
-    for namespace in sorted({it.namespace for it in granted}):
+    for namespace in sorted({permission.namespace for permission in granted}):
         role, binding = (ROLE, BINDING) if namespace else (CLUSTER_ROLE, CLUSTER_BINDING)
         yield JobObject(role, name, namespace, {"rules": _build_rules(granted, namespace)})
         reference = {"apiGroup": RBAC, "kind": role, "name": name}
@@ -110,9 +110,11 @@ def _group_verbs(
 ) -> Mapping[tuple[str, str, str], Sequence[str]]:
     """Return the verbs in a namespace, by API group, resource and the name of the only object."""
     verbs: dict[tuple[str, str, str], set[str]] = {}
-    for it in granted:
-        if it.namespace == namespace:
-            verbs.setdefault((it.group, it.resource, it.name), set()).add(it.verb)
+    for permission in granted:
+        if permission.namespace == namespace:
+            verbs.setdefault((permission.group, permission.resource, permission.name), set()).add(
+                permission.verb
+            )
     return {key: sorted(verbs[key]) for key in sorted(verbs)}
 
 

@@ -65,7 +65,7 @@ def read_account_namespace(transport: Transport, name: str) -> str:
     binding = read_object(transport, JobObject(CLUSTER_BINDING, name, "", {}))
     if not _is_own(binding, name):
         return ""
-    own = (it for it in get_maps(binding, "subjects") if it.get("name") == name)
+    own = (subject for subject in get_maps(binding, "subjects") if subject.get("name") == name)
     return get_str(next(own, {}), "namespace")
 
 
@@ -102,9 +102,13 @@ def plan(transport: Transport, wanted: Sequence[JobObject], register: str) -> li
 def _plan_namespace_steps(
     transport: Transport, wanted: Sequence[JobObject], register: str
 ) -> Iterator[JobStep]:
-    used = sorted({it.namespace for it in wanted} - {""})
-    missing = [it for it in used if not read_object(transport, JobObject(NAMESPACE, it, "", {}))]
-    if others := [it for it in missing if it != register]:
+    used = sorted({subject.namespace for subject in wanted} - {""})
+    missing = [
+        namespace
+        for namespace in used
+        if not read_object(transport, JobObject(NAMESPACE, namespace, "", {}))
+    ]
+    if others := [namespace for namespace in missing if namespace != register]:
         raise ClusterError(
             f"the job needs a role in the namespace {' and in '.join(others)}, which the cluster"
             " lacks, so pic changed nothing there. Create what is missing, or correct the settings,"
@@ -117,7 +121,7 @@ def _plan_namespace_steps(
 def _plan_role_deletions(transport: Transport, wanted: Sequence[JobObject]) -> Iterator[JobStep]:
     """Yield the deletion of each role in a namespace that the settings no longer name."""
     name = wanted[0].name
-    kept = {it.path for it in wanted}
+    kept = {subject.path for subject in wanted}
     for kind in (BINDING, ROLE):
         everywhere = JobObject(kind, name, "", {}).collection
         listed = _fetch_if_present(

@@ -18,7 +18,7 @@ from pic.snapshot.loose import get_str
 
 Pause = Callable[[float], None]
 # In seconds, and about 25 in all. A controller writes the token, and caches learn of new roles.
-_PAUSES = tuple(0.1 * 2**it for it in range(8))
+_PAUSES = tuple(0.1 * 2**attempt for attempt in range(8))
 
 
 def read(transport: Transport, secret: JobObject) -> str:
@@ -68,7 +68,9 @@ def wait_for_permissions(
 
 def _find_permission_problem(as_job: Transport, granted: Sequence[Permission]) -> str:
     try:
-        denied = next((it for it in granted if not is_allowed(as_job, it)), None)
+        denied = next(
+            (permission for permission in granted if not is_allowed(as_job, permission)), None
+        )
     except ClusterError as error:
         return str(error)
     return f"it may not {denied}" if denied else ""

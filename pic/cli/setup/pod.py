@@ -99,7 +99,7 @@ def set_up(file: StackFile, path: Path, environment: Mapping[str, str]) -> None:
 def _format_in_one_line(error: PicError) -> str:
     """Join the problems of an error, since an Event and the status of a container show one line."""
     *first, last = str(error).split("\n")
-    return ". ".join([*(it.removesuffix(".") for it in first), last])
+    return ". ".join([*(line.removesuffix(".") for line in first), last])
 
 
 def _read_chart_values(path: Path) -> ChartValues:
@@ -108,7 +108,7 @@ def _read_chart_values(path: Path) -> ChartValues:
         return ChartValues(
             as_map(content.get("settings"), "settings"),
             as_str(content.get("endpoint")),
-            [as_str(it) for it in as_list(content.get("sites"), "sites")],
+            [as_str(site) for site in as_list(content.get("sites"), "sites")],
             as_str(content.get("keySecret")),
         )
     except (OSError, YamlError, MalformedError) as error:

@@ -189,7 +189,7 @@ def _fetch_register_namespaces(transport: Transport) -> list[str]:
         found = listing.list_objects(transport, listing.Listing(listing.REGISTER, "", BUCKET_LABEL))
     except listing.ForbiddenError:
         return []
-    return sorted({get_str(it, "metadata", "namespace") for it in found})
+    return sorted({get_str(config_map, "metadata", "namespace") for config_map in found})
 
 
 def _has_accounts(transport: Transport) -> bool:
@@ -198,9 +198,11 @@ def _has_accounts(transport: Transport) -> bool:
     A tenant might create a namespace with the usual name, but cannot create such a binding.
     """
     subjects = (
-        it for binding in _fetch_bindings(transport) for it in get_maps(binding, "subjects")
+        subject
+        for binding in _fetch_bindings(transport)
+        for subject in get_maps(binding, "subjects")
     )
-    return any(it.get("namespace") == USUAL_NAMESPACE for it in subjects)
+    return any(subject.get("namespace") == USUAL_NAMESPACE for subject in subjects)
 
 
 def _fetch_bindings(transport: Transport) -> Iterator[object]:

@@ -77,7 +77,7 @@ def ask_for_corrections(settings: Settings, problems: Sequence[str], ask: Ask) -
     said = "\n".join(["pic cannot read Pangolin:", f"  {problems[0]}", _AGAIN])
     url = ask_for_setting(ask, f"{said}\nURL [{settings.pangolin_url}]: ", "pangolinUrl")
     org = ask_for_setting(ask, f"Organisation [{settings.pangolin_org}]: ", "pangolinOrg")
-    return {key: it for key, it in (("pangolinUrl", url), ("pangolinOrg", org)) if it}
+    return {key: answer for key, answer in (("pangolinUrl", url), ("pangolinOrg", org)) if answer}
 
 
 def format_operator_warning(settings: Settings) -> Sequence[str]:

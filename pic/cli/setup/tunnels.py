@@ -67,7 +67,9 @@ def _choose_namespace(namespaces: Sequence[str], settings: Settings, ask: Ask) -
 
 def _ask_for_choice(names: Sequence[str], question: str, ask: Ask) -> str:
     problem = f"Answer one of {', '.join(names)}."
-    return ask_until_valid(ask, question, lambda it: "" if it in names else problem, needed=NEEDED)
+    return ask_until_valid(
+        ask, question, lambda answer: "" if answer in names else problem, needed=NEEDED
+    )
 
 
 def describe_open_choice(tunnels: Tunnels, settings: Settings) -> Sequence[Line]:
@@ -97,7 +99,11 @@ def describe_open_choice(tunnels: Tunnels, settings: Settings) -> Sequence[Line]
 
 def describe_missing_tunnel(tunnels: Tunnels, settings: Settings) -> Sequence[Line]:
     """Return what to do if none of the namespaces that the stack names has a tunnel yet."""
-    named = [it for it in (settings.tunnel_namespace, *settings.tunnel_namespaces) if it]
+    named = [
+        namespace
+        for namespace in (settings.tunnel_namespace, *settings.tunnel_namespaces)
+        if namespace
+    ]
     is_anywhere = "." in named
     if not named or (tunnels and is_anywhere) or tunnels.keys() & set(named):
         return ()

@@ -98,7 +98,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     planned = stack_status.context
     stack_status = explanation_inputs.read_all_access(stack_status, explanations)
     explainer = explanation_inputs.build_explainer(stack_status.context, planned)
-    explanations = [explainer.explain(it.host) for it in explanations]
+    explanations = [explainer.explain(explanation.host) for explanation in explanations]
     as_json = options.output == "json"
     refusal = find_guard_refusal(planned) if explainer.is_run_refused else None
     text = _render_report(
@@ -135,13 +135,15 @@ def _print_published_explanations(
             raise SettingsError([str(error), found.heading]) from error
     explained = [published.explanations[name] for name in names]
     if as_json:
-        document = report.build_document([it.json for it in explained], source)
+        document = report.build_document([explanation.json for explanation in explained], source)
         document = {**document, **serialise_read_failures(shown.unread), **found.as_json}
         print(format_json(document))
     else:
         parts = [found.heading, text_report.render_read_failures(shown.unread)]
         parts += [report.render_source(source, shown.absent)] if source else []
-        parts += [report.join_visible_lines(it.text.split("\n")) for it in explained]
+        parts += [
+            report.join_visible_lines(explanation.text.split("\n")) for explanation in explained
+        ]
         print("\n\n".join(filter(None, parts)))
     # First, because no remedy for a target helps while the watcher is gone.
     found.raise_if_stale()
@@ -151,7 +153,7 @@ def _print_published_explanations(
 
 def _suggest_similar_sources(wanted: Ref, known: Iterable[Ref]) -> str:
     """Return a hint that names similar objects of the same kind; empty if there are none."""
-    names = [str(it) for it in known if it.kind == wanted.kind]
+    names = [str(ref) for ref in known if ref.kind == wanted.kind]
     near = get_close_matches(str(wanted), names, n=MOST_NEAR)
     return f" (did you mean {' or '.join(near)}?)" if near else ""
 
@@ -271,9 +273,9 @@ def _resolve_source(explainer: Explainer, about: Ref) -> SourceAccount:
 
 
 def _require_source_account(sources: Sequence[SourceAccount], about: Ref) -> SourceAccount:
-    if source := next((it for it in sources if it.about == about), None):
+    if source := next((account for account in sources if account.about == about), None):
         return source
-    hint = _suggest_similar_sources(about, (it.about for it in sources))
+    hint = _suggest_similar_sources(about, (account.about for account in sources))
     which = " with tcp-ports or udp-ports" if about.kind == SERVICE else ""
     raise SettingsError(
         [
@@ -295,8 +297,12 @@ def _render_report(  # noqa: PLR0913 - the parts of the report, and its format
     plan = explainer.plan
     if as_json:
         hosts = [
-            report.as_json(it, stack_status.serialise_state(it), stack_status.trace_request(it))
-            for it in explanations
+            report.as_json(
+                explanation,
+                stack_status.serialise_state(explanation),
+                stack_status.trace_request(explanation),
+            )
+            for explanation in explanations
         ]
         document = {**report.build_document(hosts, source), **serialise_read_failures(plan.unread)}
         if refusal:
@@ -304,7 +310,10 @@ def _render_report(  # noqa: PLR0913 - the parts of the report, and its format
         return format_json(document) + "\n"
     absent = accounts.find_absent_hosts(plan, explainer.changes)
     parts = [report.render_source(source, absent)] if source else []
-    parts += [report.render(it, stack_status.trace_request(it)) for it in explanations]
+    parts += [
+        report.render(explanation, stack_status.trace_request(explanation))
+        for explanation in explanations
+    ]
     if refusal:
         lines = f"The guard refuses the next run: {refusal}".split("\n")
         parts.insert(0, report.join_visible_lines(lines))
@@ -315,11 +324,11 @@ def _list_help_pages(explanations: Sequence[Explanation]) -> list[str]:
     """Return the pages that explain what stopped the hosts, what is held, and the notices."""
     reasons = [
         reason
-        for it in explanations
+        for explanation in explanations
         for reason in (
-            it.stop.name,
-            *(held.verdict.value for held in it.held),
-            *(notice.reason.value for notice in it.notices),
+            explanation.stop.name,
+            *(held.verdict.value for held in explanation.held),
+            *(notice.reason.value for notice in explanation.notices),
         )
     ]
     return pages.list_reason_pages(filter(None, reasons))

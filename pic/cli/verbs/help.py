@@ -126,7 +126,9 @@ def _render_section(page: Path, anchor: str = "") -> str:
 
     # The cells of a table need their final width first. In prose, a link may span two lines.
     shown = list(
-        help_tables.lay_out_tables([strip_markup(it) if it.startswith("|") else it for it in lines])
+        help_tables.lay_out_tables(
+            [strip_markup(line) if line.startswith("|") else line for line in lines]
+        )
     )
     return strip_markup("".join(shown[start : _find_section_end(lines, start)]))
 
@@ -169,7 +171,7 @@ def _format_link(page: Path, link: re.Match[str]) -> str:
 def _find_anchors(line: str) -> list[str]:
     headings = re.findall(r"^#+ (.+)", line.lower())
     own = re.findall(r'<a id="([^"]+)">', line)
-    return [*own, *(re.sub(r"[^\w\- ]", "", it).replace(" ", "-") for it in headings)]
+    return [*own, *(re.sub(r"[^\w\- ]", "", heading).replace(" ", "-") for heading in headings)]
 
 
 def _read_title(page: Path) -> str:

@@ -104,7 +104,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     known = read_history(stack, register, environment, options.last, remarks)
     if options.host:
         known = _select_host_history(known, options.host)
-    recent = tuple(it for it in known.happenings if it.time >= options.since)
+    recent = tuple(happening for happening in known.happenings if happening.time >= options.since)
     if options.output == "text" and not config.settings.capabilities.host_kind.object_kind:
         recent = tuple(map(report.without_object, recent))
     sys.stdout.write(FORMATS[options.output](replace(known, happenings=recent)))

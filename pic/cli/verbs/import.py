@@ -122,4 +122,4 @@ def _choose_file_name() -> str:
 
 def _find_controller_entries(transport: Transport, settings: Settings) -> list[ControllerEntry]:
     entries = controllers.find_controllers(transport, settings)
-    return [ControllerEntry(it["class"], it["service"]) for it in entries]
+    return [ControllerEntry(controller["class"], controller["service"]) for controller in entries]

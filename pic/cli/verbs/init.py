@@ -364,7 +364,7 @@ def _warn_if_not_ready(stack: str, result: bind.BindResult) -> None:
 
 def _refuse_flags(options: argparse.Namespace, why: str, *more: str) -> None:
     flags = (*SETTINGS, "tenants", "backend", "install_pulumi", "config", *more)
-    if given := [f"--{it.replace('_', '-')}" for it in flags if getattr(options, it)]:
+    if given := [f"--{flag.replace('_', '-')}" for flag in flags if getattr(options, flag)]:
         raise SettingsError([f"{why}. Leave out {given[0]}"])
 
 
@@ -419,8 +419,12 @@ def _collect_overrides(options: argparse.Namespace, file: StackFile, ask: Ask) -
     """Return the settings that the flags give, and who uses the cluster."""
     stored = file.read_settings() if file.path.exists() else {}
     # `pic import` prints a long value in several lines, which would be hard to edit in the file.
-    overrides = stack_config.parse_overrides([re.sub(r",\n\s*", ", ", it) for it in options.config])
-    overrides.update({key: it for flag, key in SETTINGS.items() if (it := getattr(options, flag))})
+    overrides = stack_config.parse_overrides(
+        [re.sub(r",\n\s*", ", ", pair) for pair in options.config]
+    )
+    overrides.update(
+        {key: value for flag, key in SETTINGS.items() if (value := getattr(options, flag))}
+    )
     if options.tenants:
         overrides["tenants"] = options.tenants
     overrides.update(tenants.choose({**stored, **overrides}, ask))

@@ -98,7 +98,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         options, explainer.snapshot, explainer.plan, config.settings
     )
     rows = exposure.build_rows(
-        explainer, lambda it: _find_readiness_and_chain(it, stack_status), everything=options.all
+        explainer,
+        lambda explanation: _find_readiness_and_chain(explanation, stack_status),
+        everything=options.all,
     )
     notices = [*explainer.plan.notices, *config.remarks]
     known = _read_host_history(stack, stack_status, options, environment)

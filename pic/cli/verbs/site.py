@@ -93,7 +93,7 @@ def _load_settings(options: argparse.Namespace, environment: Mapping[str, str]) 
         stack_config.find_only_stack(root, environment) if list_stacks(root) else None
     )
     flags = {"pangolinUrl": options.pangolin_url, "pangolinOrg": options.pangolin_org}
-    pairs = [*options.config, *(f"{key}={it}" for key, it in flags.items() if it)]
+    pairs = [*options.config, *(f"{key}={value}" for key, value in flags.items() if value)]
     return stack_config.load(root, stack, pairs, environment).settings
 
 

@@ -51,7 +51,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     raw = readers.read_ingress_classes(raw, transport)
     snapshot = readers.assemble_snapshot(raw)
     secrets = readers.Reading(snapshot, transport).read_secrets(snapshot, config.settings).secrets
-    warned = {key: it for key, it in secrets.items() if it.warnings}
+    warned = {key: secret for key, secret in secrets.items() if secret.warnings}
     raw = replace(raw, servers=servers.find_server_names(transport, environment), secrets=warned)
     text = snapshot_file.render(raw, config.settings)
     if options.out == STDOUT:

@@ -155,7 +155,7 @@ def plan_and_deploy(
         record.context = context
         record.result = result
         logs.end_progress()
-        warnings = sum(it.level is Level.WARNING for it in context.plan.notices)
+        warnings = sum(notice.level is Level.WARNING for notice in context.plan.notices)
         line = deploying.describe_idle_run(warnings, refused=context.refused_count)
         if options.log_only:
             logs.log(logs.INFO, line)

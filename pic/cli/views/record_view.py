@@ -16,22 +16,22 @@ def format_records(rows: Sequence[RecordRow], width: int) -> str:
         return ""
     cells = [
         {
-            "STATE": it.state,
-            "HOST": format_one_line(it.host),
-            "TYPE": it.family,
-            "OBSERVED": "?" if it.state == UNKNOWN else ", ".join(it.observed) or "-",
-            "PLANNED": it.planned or "-",
-            "NAMESPACE": ", ".join(it.namespaces) or "-",
-            "MESSAGE": format_one_line(it.message),
+            "STATE": row.state,
+            "HOST": format_one_line(row.host),
+            "TYPE": row.family,
+            "OBSERVED": "?" if row.state == UNKNOWN else ", ".join(row.observed) or "-",
+            "PLANNED": row.planned or "-",
+            "NAMESPACE": ", ".join(row.namespaces) or "-",
+            "MESSAGE": format_one_line(row.message),
         }
-        for it in rows
+        for row in rows
     ]
     return f"DNS records in Pi-hole:\n{render_table(cells, width)}"
 
 
 def format_counts(rows: Sequence[RecordRow]) -> str:
     """Return the counts as one line."""
-    counts = Counter(it.state for it in rows)
+    counts = Counter(row.state for row in rows)
     if counts[UNKNOWN]:
         return f"{counts[UNKNOWN]} of {len(rows)} DNS records not read"
     return (
@@ -45,14 +45,14 @@ def as_json(rows: Sequence[RecordRow], dns_only: Iterable[str]) -> list[Json]:
     unexposed = set(dns_only)
     return [
         {
-            "host": it.host,
-            "type": it.family,
-            "namespaces": it.namespaces,
-            "state": it.state,
-            "observed": None if it.state == UNKNOWN else it.observed,
-            "planned": it.planned or None,
-            "dnsOnly": it.host in unexposed,
-            "message": it.message,
+            "host": row.host,
+            "type": row.family,
+            "namespaces": row.namespaces,
+            "state": row.state,
+            "observed": None if row.state == UNKNOWN else row.observed,
+            "planned": row.planned or None,
+            "dnsOnly": row.host in unexposed,
+            "message": row.message,
         }
-        for it in rows
+        for row in rows
     ]

@@ -72,7 +72,11 @@ class Shown:
             accounts.find_absent_hosts(plan, changes),
             plan.unread,
             context.settings.capabilities.direct,
-            [_serialise_warning(it) for it in plan.notices if _concerns_the_status(it, plan)],
+            [
+                _serialise_warning(notice)
+                for notice in plan.notices
+                if _concerns_the_status(notice, plan)
+            ],
             list_offers(plan.notices),
             records.build_rows(context),
             _list_dns_only_hosts(context),
@@ -87,22 +91,22 @@ class Shown:
     @property
     def kept_down(self) -> list[str]:
         """The hosts that a hold keeps from visitors, although their sources want them up."""
-        return sorted({str(it["host"]) for it in self.asked if it.get("down")})
+        return sorted({str(host["host"]) for host in self.asked if host.get("down")})
 
     @property
     def is_well(self) -> bool:
         """Whether a pipeline may go on."""
-        has_failed = any(it["state"] in (accounts.FAILED, accounts.SHARED) for it in self.asked)
+        has_failed = any(host["state"] in (accounts.FAILED, accounts.SHARED) for host in self.asked)
         outages = (*NO_BACKEND, Reason.RULE_CONFLICT)
-        is_down = any(it["reason"] in outages or it.get("lost") for it in self.asked)
-        has_broken_record = any(it.state == ReadyState.ERROR for it in self.records)
+        is_down = any(host["reason"] in outages or host.get("lost") for host in self.asked)
+        has_broken_record = any(record.state == ReadyState.ERROR for record in self.records)
         if has_failed or is_down or self.kept_down or has_broken_record or self.none_exposed:
             return False
         return self.report.is_ready
 
     def with_added_age(self, seconds: int) -> "Shown":
         """Return the same for a later reader, to whom each earlier reading is older still."""
-        rows = (replace(it, age=it.age + seconds) if it.age else it for it in self.report.rows)
+        rows = (replace(row, age=row.age + seconds) if row.age else row for row in self.report.rows)
         return replace(self, report=StatusReport(tuple(rows)))
 
     def select_hosts(self, namespace: str, access: str) -> "Shown":
@@ -126,15 +130,19 @@ class Shown:
         hosts = {row.host for row in rows}
         return Shown(
             StatusReport(rows),
-            [it for it in self.held if namespace in ("", it.namespace) or it.host in hosts],
-            [it for it in self.sources if namespace in ("", it.about.namespace)],
-            [it for it in self.asked if namespace in ("", it["namespace"])],
+            [
+                change
+                for change in self.held
+                if namespace in ("", change.namespace) or change.host in hosts
+            ],
+            [source for source in self.sources if namespace in ("", source.about.namespace)],
+            [host for host in self.asked if namespace in ("", host["namespace"])],
             self.absent,
             self.unread,
             self.is_direct,
-            [it for it in self.warnings if namespace in ("", it["namespace"])],
-            [it for it in self.offers if namespace in ("", it.namespace)],
-            [it for it in self.records if namespace in ("", *it.namespaces)],
+            [warning for warning in self.warnings if namespace in ("", warning["namespace"])],
+            [offer for offer in self.offers if namespace in ("", offer.namespace)],
+            [record for record in self.records if namespace in ("", *record.namespaces)],
             self.dns_only,
             self.doubts,
         )
@@ -147,13 +155,19 @@ class Shown:
             view: How much a reader wants to see.
         """
         # A hold has its own lines below, with its digest.
-        holds = {(Ending.HELD, it.host, it.verdict) for it in self.held}
-        asked = [it for it in self.asked if (it["state"], it["host"], it["reason"]) not in holds]
+        holds = {(Ending.HELD, change.host, change.verdict) for change in self.held}
+        asked = [
+            host
+            for host in self.asked
+            if (host["state"], host["host"], host["reason"]) not in holds
+        ]
         outcomes = [outcome for source in self.sources for outcome in source.hosts]
         kept = {outcome.host for outcome in outcomes if outcome.is_kept}
         # The rows of their records say that already.
         asked = [
-            it for it in asked if it["host"] not in self.dns_only or it["state"] not in _UNSEEN
+            host
+            for host in asked
+            if host["host"] not in self.dns_only or host["state"] not in _UNSEEN
         ]
         down = ", ".join(self.kept_down)
         counts = (
@@ -164,8 +178,8 @@ class Shown:
         parts = (
             text.render_read_failures(self.unread),
             *(
-                wrapping.wrap_message(f"Warning: {make_visible(it)}", view.width)
-                for it in self.doubts
+                wrapping.wrap_message(f"Warning: {make_visible(doubt)}", view.width)
+                for doubt in self.doubts
             ),
             status.format_report(
                 self.report,
@@ -179,10 +193,10 @@ class Shown:
             _format_offers(self.offers),
             *(
                 wrapping.wrap_message(
-                    f"Warning about {_format_source(it)}: {make_visible(str(it['message']))}",
+                    f"Warning about {_format_source(warning)}: {make_visible(str(warning['message']))}",
                     view.width,
                 )
-                for it in self.warnings
+                for warning in self.warnings
             ),
             text.render_sources(self.sources, view),
             text.render_held(self.held),
@@ -242,8 +256,8 @@ def _list_unexposed_hosts(context: RunContext) -> list[Json]:
     A host is marked as `lost` if its resource has gone, and as `down` if a hold keeps it down.
     """
     entries = context.memory.stored.hosts.values()
-    deployed = {it.host for it in entries if not it.gone and not it.withheld}
-    lost = deployed & {it.host for it in context.changes.created}
+    deployed = {entry.host for entry in entries if not entry.gone and not entry.withheld}
+    lost = deployed & {resource.host for resource in context.changes.created}
     message = (
         f"the register has it, but its resource is missing. {wording.format_sentence(Deploy())}"
     )
@@ -271,13 +285,13 @@ def _list_register_warnings(context: RunContext) -> list[str]:
     if context.memory.stored.status is RegisterStatus.UNSET:
         return []
     reasons = (Reason.REGISTER_MISSING, Reason.REGISTER_STALE)
-    return [it.message for it in context.plan.notices if it.reason in reasons]
+    return [notice.message for notice in context.plan.notices if notice.reason in reasons]
 
 
 def _concerns_the_status(notice: Notice, plan: Plan) -> bool:
     if notice.reason in (Reason.ALLOW_LIST_BYPASSED, Reason.UNKNOWN_FILTER, Reason.TUNNEL_FILTERED):
         # A refused host has a row with its reason already.
-        is_planned = any(it.host in notice.named_hosts for it in plan.resources)
+        is_planned = any(resource.host in notice.named_hosts for resource in plan.resources)
         return is_planned and notice.level is Level.WARNING
     return notice.reason in (
         Reason.STACK_REBUILT,
@@ -300,7 +314,8 @@ def _serialise_warning(notice: Notice) -> Json:
 def _format_offers(offers: Sequence[Offer]) -> str:
     """Return the commands that take the offers, each in one line: a table may wrap them."""
     return "\n".join(
-        make_visible(f"To approve {it.what}: {wording.advise_approval(it.digest)}") for it in offers
+        make_visible(f"To approve {offer.what}: {wording.advise_approval(offer.digest)}")
+        for offer in offers
     )
 
 

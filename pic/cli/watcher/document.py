@@ -62,18 +62,18 @@ def dump(status: Status, largest: int = mailbox.LARGEST) -> bytes:
     """Return the stored form, without the explanations if they do not fit."""
     read_failures = [
         {
-            "target": it.target,
-            "error": str(it.error),
-            "kind": it.error.kind.value,
-            "partly": it.partly,
+            "target": failure.target,
+            "error": str(failure.error),
+            "kind": failure.error.kind.value,
+            "partly": failure.partly,
         }
-        for it in status.shown.unread
+        for failure in status.shown.unread
     ]
     plain = asdict(
         replace(status, shown=replace(status.shown, unread=())), dict_factory=_select_stored_fields
     )
     # Earlier releases show no age for a row. With this key, they print a general caveat.
-    plain["is_quick"] = any(it.age or it.is_remembered for it in status.shown.report.rows)
+    plain["is_quick"] = any(row.age or row.is_remembered for row in status.shown.report.rows)
     document = {"version": VERSION, "status": plain, "unread": read_failures}
     # A higher preset needs a hundred megabytes, and gains little.
     content = lzma.compress(json.dumps(document).encode(), preset=1)
@@ -115,7 +115,10 @@ def load(content: bytes) -> Status:
 
 def _derive_legacy_offers(status: Status) -> list[Offer]:
     """Return the offers of a release whose messages name only `pic up` as the way to approve."""
-    held = {format_approval_digests(status.shown.held), *(it.digest for it in status.shown.held)}
+    held = {
+        format_approval_digests(status.shown.held),
+        *(change.digest for change in status.shown.held),
+    }
     return [Offer(digest, what) for digest, what in status.offers.items() if digest not in held]
 
 

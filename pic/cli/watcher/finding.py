@@ -91,7 +91,9 @@ class FoundStatus:
     def fetch_again(self) -> "FoundStatus":
         """Return the status that the same watcher has published by now."""
         found = read_statuses(self.mailbox.transport, self.mailbox.namespace)
-        return next((it for it in found if it.mailbox.stack == self.mailbox.stack), self)
+        return next(
+            (watcher for watcher in found if watcher.mailbox.stack == self.mailbox.stack), self
+        )
 
     def raise_if_stale(self) -> None:
         """End a verb that has shown a status which is out of date.
@@ -159,7 +161,9 @@ def fetch_matching_statuses(
     transport = listing.connect(parse(given, {})[0], environment)
     found = read_statuses(transport, namespace, with_unpublished=with_unpublished)
     wanted = shorten_stack_name(options.stack or "")
-    if chosen := [it for it in found if wanted in ("", shorten_stack_name(it.status.stack))]:
+    if chosen := [
+        watcher for watcher in found if wanted in ("", shorten_stack_name(watcher.status.stack))
+    ]:
         wording.set_renderer(Pod(program=wording.get_renderer().program, watcher=namespace))
         return chosen
     if found:
@@ -215,7 +219,7 @@ def _require_single_status(found: list[FoundStatus]) -> FoundStatus:
 
 
 def _format_stack_names(found: list[FoundStatus]) -> str:
-    return make_visible(", ".join(it.status.stack for it in found))
+    return make_visible(", ".join(watcher.status.stack for watcher in found))
 
 
 def _explain_missing_project(
@@ -225,7 +229,9 @@ def _explain_missing_project(
     try:
         common.load_stack(options, environment)
     except SettingsError as error:
-        return tuple(f"If you meant a project in this folder, {it}" for it in error.problems)
+        return tuple(
+            f"If you meant a project in this folder, {problem}" for problem in error.problems
+        )
     return ()
 
 

@@ -100,10 +100,10 @@ def build_status(
     """Return the status of a stack. Holds come from `planned`, whose digests a run accepts."""
     explainer = explanation_inputs.build_explainer(stack_status.context, planned)
     explanations = {}
-    for it in map(explainer.explain, sorted(explainer.hosts)):
-        steps = stack_status.trace_request(it)
-        as_json = report.as_json(it, stack_status.serialise_state(it), steps)
-        explanations[it.host] = Explained(report.render(it, steps), as_json)
+    for explanation in map(explainer.explain, sorted(explainer.hosts)):
+        steps = stack_status.trace_request(explanation)
+        as_json = report.as_json(explanation, stack_status.serialise_state(explanation), steps)
+        explanations[explanation.host] = Explained(report.render(explanation, steps), as_json)
     shown = Shown.of(planned, sort_rows(stack_status.rows.values()))
     for read_failure in shown.unread:
         if last_error == str(read_failure.error):
@@ -122,7 +122,7 @@ def build_status(
         format_time(parse_time(now) + valid),
         shown,
         explanations,
-        {it.about.title: explainer.list_source_hosts(it) for it in shown.sources},
+        {source.about.title: explainer.list_source_hosts(source) for source in shown.sources},
         dict(_list_approvable_digests(shown, refused)),
         trouble,
     )
@@ -132,7 +132,10 @@ def _list_approvable_digests(shown: Shown, refused: str) -> Iterator[tuple[str, 
     """Yield each digest that a user may approve, with what it is for."""
     offers = [(refused, "the run that the guard has refused")]
     offers.append((format_approval_digests(shown.held), f"all {len(shown.held):,} held changes"))
-    offers += [(it.digest, it.what) for it in shown.offers]
+    offers += [(offer.digest, offer.what) for offer in shown.offers]
     for digests, what in offers:
         yield from ((digest, what) for digest in digests.split(",") if digest)
-    yield from ((it.digest, f"the held change of {it.host} ({it.verdict})") for it in shown.held)
+    yield from (
+        (change.digest, f"the held change of {change.host} ({change.verdict})")
+        for change in shown.held
+    )

@@ -53,5 +53,7 @@ class Batch:
 
     def select_by_name(self, has: Callable[[str], bool]) -> "Batch":
         """Return a batch of the resources with a name that fulfils a condition."""
-        selected = [it for it in self.declarations.resources if has(it.name)]
+        selected = [
+            declaration for declaration in self.declarations.resources if has(declaration.name)
+        ]
         return replace(self, declarations=replace(self.declarations, resources=selected))

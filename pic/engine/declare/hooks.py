@@ -105,7 +105,9 @@ class Hooks:
         `deletions`, the engine can delete the resources without running the program.
         """
         usual, adopting, replacing = (ResourceHookBinding() for _ in range(3))
-        entry = next((it for it in targets.ENTRIES.values() if it.token == token), None)
+        entry = next(
+            (candidate for candidate in targets.ENTRIES.values() if candidate.token == token), None
+        )
         if entry is None or not entry.hook_prefix:
             return Bindings(usual, usual, usual)
 

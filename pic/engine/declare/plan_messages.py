@@ -112,13 +112,13 @@ def _without_untracked(final: FinalPlan, changes: Changes) -> Changes:
     if not final.has_state:
         return changes
     untracked = Untracked.from_changes(changes, final.state, final.context.settings)
-    hosts = {it.identity for it in untracked.resources}
+    hosts = {live.identity for live in untracked.resources}
     records = set(map(make_record_id, untracked.records))
     removed_records = tuple(
-        it for it in changes.records.removed if make_record_id(it) not in records
+        record for record in changes.records.removed if make_record_id(record) not in records
     )
     return replace(
         changes,
-        removed=tuple(it for it in changes.removed if it.identity not in hosts),
+        removed=tuple(live for live in changes.removed if live.identity not in hosts),
         records=replace(changes.records, removed=removed_records),
     )

@@ -26,7 +26,7 @@ async def register(batch: Batch) -> frozenset[str]:
             return await _register_resource(batch, declaration)
 
     declarations = batch.declarations.resources
-    tasks = [asyncio.ensure_future(register_in_turn(it)) for it in declarations]
+    tasks = [asyncio.ensure_future(register_in_turn(declaration)) for declaration in declarations]
     try:
         results = zip(declarations, await asyncio.gather(*tasks), strict=True)
     finally:

@@ -98,7 +98,7 @@ async def register(batch: Batch) -> frozenset[str]:
     Raises:
         Exception: The engine refuses a registration or ends.
     """
-    if any(it.ignored for it in batch.declarations.resources):
+    if any(declaration.ignored for declaration in batch.declarations.resources):
         # Only the public way has that option, and no large batch needs it.
         return await public_registration.register(batch)
     return await choose_register_function(os.environ.get(SWITCH) or "true")(batch)

@@ -30,11 +30,14 @@ def describe_hosts_left_open(context: RunContext) -> str:
         return ""
     # Without members, planning takes each name for granted, as it does for files.
     whole = replace(snapshot, published=replace(published, members=None, private_unread=""))
-    asked = {it.host: it.spec for it in plan_steps.build_plan(context.config, whole).resources}
+    asked = {
+        resource.host: resource.spec
+        for resource in plan_steps.build_plan(context.config, whole).resources
+    }
     lines = [
-        f"{it.host} still {what}"
-        for it in context.plan.resources
-        if (what := next(_describe_remaining_access(it.spec, asked.get(it.host)), ""))
+        f"{resource.host} still {what}"
+        for resource in context.plan.resources
+        if (what := next(_describe_remaining_access(resource.spec, asked.get(resource.host)), ""))
     ]
     if not lines:
         return ""
@@ -49,7 +52,7 @@ def _describe_remaining_access(kept: Spec, asked: Spec | None) -> Iterator[str]:
     # What is kept is more open than what is asked if going back from there would open the host.
     wanted = asked.policy
     policy = kept.policy
-    parts = {it.part for it in find_widenings(wanted, policy)}
+    parts = {widening.part for widening in find_widenings(wanted, policy)}
     yield from (description for part, description in _LEFT.items() if part in parts)
     for part in sorted(parts.intersection((*MEMBERS, Part.EMAILS))):
         dropped = sorted({*getattr(policy, part)} - {*(getattr(wanted, part) or ())})

@@ -63,9 +63,12 @@ def build_declarations(context: RunContext) -> list[Declarations]:
         kept = context.kept.get(str(target.name), ())
         resources = (
             _with_repair_count(
-                replace(it, creates_first=True) if it.name in moved else it, context.repairs
+                replace(declaration, creates_first=True)
+                if declaration.name in moved
+                else declaration,
+                context.repairs,
             )
-            for it in planned.resources
+            for declaration in planned.resources
         )
         declared.append(replace(planned, resources=[*resources, *kept]))
     return declared
@@ -84,10 +87,10 @@ def compute_shared_digest(context: RunContext) -> str:
     """Return a digest of what all resources share: the inputs of the providers, and the hooks."""
     settings = context.settings
     empty = (
-        it.declare(Plan(), context.snapshot, settings)
-        for it in targets.load_active_targets(settings)
+        target.declare(Plan(), context.snapshot, settings)
+        for target in targets.load_active_targets(settings)
     )
-    shared = [settings.events, settings.context, *(it.provider.inputs for it in empty)]
+    shared = [settings.events, settings.context, *(group.provider.inputs for group in empty)]
     return hashlib.sha256(json.dumps(shared, sort_keys=True).encode()).hexdigest()[:16]
 
 
@@ -116,20 +119,22 @@ def compute_scope(
     head = stack.partition(STACK_TYPE)[0]
     every = build_declarations(context)
     inputs = {
-        f"{head}{group.token}::{it.name}": it.inputs for group in every for it in group.resources
+        f"{head}{group.token}::{declaration.name}": declaration.inputs
+        for group in every
+        for declaration in group.resources
     }
     providers = {
-        f"{head}pulumi:providers:{it.provider.package}::{it.provider.name}" for it in every
+        f"{head}pulumi:providers:{group.provider.package}::{group.provider.name}" for group in every
     }
     # A provider may see a change that the inputs do not show, such as the marker of a record.
     named = {
         *map(parse_resource_name, refreshed),
-        *(make_record_id(it.record) for it in context.changes.records.updated),
+        *(make_record_id(change.record) for change in context.changes.records.updated),
     }
     differing = {
         urn
-        for urn, it in inputs.items()
-        if it != state.inputs.get(urn) or parse_resource_name(urn) in named
+        for urn, declared_inputs in inputs.items()
+        if declared_inputs != state.inputs.get(urn) or parse_resource_name(urn) in named
     }
     differing |= state.unfinished & inputs.keys()
     # The engine takes a target for one that may go, with all that depends on it. So neither the
@@ -145,7 +150,11 @@ def compute_scope(
     declared = [
         replace(
             group,
-            resources=[it for it in group.resources if f"{head}{group.token}::{it.name}" in urns],
+            resources=[
+                declaration
+                for declaration in group.resources
+                if f"{head}{group.token}::{declaration.name}" in urns
+            ],
         )
         for group in every
     ]

@@ -56,8 +56,8 @@ def build_hosts_output(context: RunContext, failed: Collection[str] | None) -> M
         return {} if last is None else {hosts_output.NAME: last}
     changes = context.changes
     entries = hosts_output.serialise_hosts(context.plan.resources)
-    lives = [it.live for it in changes.rewritten]
-    before = hosts_output.serialise_hosts(it for it in lives if not it.is_bare)
+    lives = [change.live for change in changes.rewritten]
+    before = hosts_output.serialise_hosts(resource for resource in lives if not resource.is_bare)
     is_as_before = failed is not None and not context.settings.capabilities.partial_writes
     for host in (
         collect_written_hosts(changes)
@@ -70,7 +70,10 @@ def build_hosts_output(context: RunContext, failed: Collection[str] | None) -> M
             is_known = is_as_before or planned["access"] == live["access"]
             entries[host] = live if is_known else {**live, "access": hosts_output.UNKNOWN}
     if failed is None:
-        entries = hosts_output.serialise_hosts(it for it in changes.removed if it.host) | entries
+        entries = (
+            hosts_output.serialise_hosts(resource for resource in changes.removed if resource.host)
+            | entries
+        )
     return {hosts_output.NAME: entries}
 
 

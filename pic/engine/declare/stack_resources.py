@@ -215,11 +215,13 @@ def declare_providers(
     declared: Sequence[Declarations], hooks: Hooks, place: ResourcePlace, *, events: bool
 ) -> list[Batch]:
     """Declare one provider for each package, and return the resources with theirs."""
-    wanted = {it.provider.package: it.provider for it in declared}
-    providers = {name: registration.declare_provider(it, place) for name, it in wanted.items()}
+    wanted = {group.provider.package: group.provider for group in declared}
+    providers = {
+        name: registration.declare_provider(provider, place) for name, provider in wanted.items()
+    }
     return [
-        _build_batch(it, hooks, providers[it.provider.package], place, events=events)
-        for it in declared
+        _build_batch(group, hooks, providers[group.provider.package], place, events=events)
+        for group in declared
     ]
 
 
@@ -381,7 +383,7 @@ def _order_batches(batches: Sequence[Batch], context: RunContext) -> Order:
     """
     changes = context.changes
     # Only the register can say of a host in the state that its owner is unknown.
-    unowned = (it.host for it in context.plan.resources if not it.owners)
+    unowned = (resource.host for resource in context.plan.resources if not resource.owners)
     changing = stack_outputs.collect_written_hosts(changes).union(unowned)
     moving = changes.replaced
     first = list[Batch]()

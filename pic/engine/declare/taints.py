@@ -25,7 +25,12 @@ def find_tainted_urns(context: RunContext, state: StackState) -> list[str]:
 
 
 def _select_tainted_urns(declared: Iterable[Declarations], state: StackState) -> list[str]:
-    live = {it.name for group in declared for it in group.resources if it.import_id}
+    live = {
+        declaration.name
+        for group in declared
+        for declaration in group.resources
+        if declaration.import_id
+    }
     return sorted(urn for urn in state.tainted if parse_resource_name(urn) in live)
 
 

@@ -42,12 +42,12 @@ def delete_objects(
     engine: Engine, transport: Transport, removal: Changes, state: StackState
 ) -> tuple[Outcome, Changes]:
     """Delete the objects that the state has; return that, and what is left for the engine."""
-    urns = {it.key: it.urn for it in state.resources.values()}
+    urns = {resource.key: resource.urn for resource in state.resources.values()}
     listed = dict(_fetch_metadata(transport, {live.namespace for live in removal.removed}))
     objects = [
-        it
-        for it in removal.removed
-        if it.key in urns and _is_same_object(it, listed.get(it.uid, {}))
+        live
+        for live in removal.removed
+        if live.key in urns and _is_same_object(live, listed.get(live.uid, {}))
     ]
     try:
         engine.forget_resources({urns[live.key] for live in objects})
@@ -55,8 +55,10 @@ def delete_objects(
         # A pass of the engine knows what to do about a lock.
         return Outcome(), removal
     with ThreadPoolExecutor(WORKERS) as pool:
-        results = pool.map(lambda it: _delete_object(transport, it, listed[it.uid]), objects)
-        gone = {it.key: urns[it.key] for it, done in zip(objects, results, strict=True) if done}
+        results = pool.map(lambda live: _delete_object(transport, live, listed[live.uid]), objects)
+        gone = {
+            live.key: urns[live.key] for live, done in zip(objects, results, strict=True) if done
+        }
     left = tuple(live for live in removal.removed if live.key not in gone)
     waits = any(listed[live.uid].get("finalizers") for live in objects)
     outcome = Outcome({"delete": list(gone.values())}, warnings=[FINALIZERS] if waits else [])

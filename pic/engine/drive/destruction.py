@@ -42,8 +42,8 @@ def plan_full_removal(context: RunContext) -> Changes:
     memory = context.memory
     if memory.stored.status is RegisterStatus.READ and snapshot.records:
         inferred = _select_inferred_records(memory)
-        known = (it for it in snapshot.records if make_record_id(it) not in inferred)
-        proven = tuple(it for it in known if it.doubt != markers.UNPROVEN)
+        known = (record for record in snapshot.records if make_record_id(record) not in inferred)
+        proven = tuple(record for record in known if record.doubt != markers.UNPROVEN)
         snapshot = replace(snapshot, records=proven)
     changes = comparing.compute_changes(snapshot, Plan(), config.label, memory)
     unclear = tuple(filter(markers.has_unclear_maker, snapshot.records or ()))
@@ -143,7 +143,7 @@ class Destruction:
             warning = f"pic did not delete the records that {shared[min(shared)].doubt}"
             yield (
                 f"{warning}: {markers.format_name_list(shared)}",
-                [state.records[it].urn for it in shared],
+                [state.records[record_name].urn for record_name in shared],
             )
         if names := (_select_inferred_records(self.context.memory) & state.records.keys()) - {
             *shared
@@ -151,7 +151,7 @@ class Destruction:
             warning = "pic did not delete the records that only have the marker of this stack"
             yield (
                 f"{warning}: {markers.format_name_list(names)}",
-                [state.records[it].urn for it in names],
+                [state.records[record_name].urn for record_name in names],
             )
 
     def _find_stored_register(self, state: StackState) -> Register | None:
@@ -188,7 +188,7 @@ class Destruction:
         left = {live.key for live in removal.removed}
         detailed = tuple(live for live in plan_full_removal(context).removed if live.key in left)
         lacking = {live.key for live in untracked.resources}
-        if blind := [it for it in detailed if it.key in lacking and it.routing.why]:
+        if blind := [live for live in detailed if live.key in lacking and live.routing.why]:
             raise PangolinError(f"host {blind[0].host} cannot be imported: {blind[0].access.why}")
         plan = repair.plan_removals_as_live(replace(removal, removed=detailed), state)
         # What the state has stays declared, or this pass would already delete it.

@@ -28,4 +28,4 @@ def find_proxy_variable(environment: Mapping[str, str]) -> str:
 
 def _list_exempt_hosts(environment: Mapping[str, str]) -> list[str]:
     listed = environment.get(_OWN, environment.get(_GENERAL, ""))
-    return [it.strip() for it in listed.split(",") if it.strip()]
+    return [host.strip() for host in listed.split(",") if host.strip()]

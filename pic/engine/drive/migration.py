@@ -58,7 +58,7 @@ def forget_operator_resources(
     if error := context.unread_targets.get(targets.load_host_target(context.settings).name):
         raise error
     _require_stopped_operator(context.transport)
-    urns = [it.urn for it in state.objects.values()]
+    urns = [resource.urn for resource in state.objects.values()]
     if not urns:
         return state
     tell(f"forgetting {len(urns)} objects of the operator, which stay in the cluster")
@@ -70,13 +70,17 @@ def _require_stopped_operator(transport: Transport) -> None:
     bodies = operator.fetch_deployments(transport)
     if bodies is None:
         raise RefusedError(_FORBIDDEN)
-    active = [it for it in map(operator.parse_deployment, bodies) if it.wanted or it.running]
+    active = [
+        deployment
+        for deployment in map(operator.parse_deployment, bodies)
+        if deployment.wanted or deployment.running
+    ]
     if not active:
         return
-    names = ", ".join(f"{it.namespace}/{it.name}" for it in active)
+    names = ", ".join(f"{deployment.namespace}/{deployment.name}" for deployment in active)
     commands = "\n".join(
-        f"kubectl scale deployment {it.name} --namespace {it.namespace} --replicas=0"
-        for it in active
+        f"kubectl scale deployment {deployment.name} --namespace {deployment.namespace} --replicas=0"
+        for deployment in active
     )
     raise RefusedError(
         f"the operator still runs ({names}), and would change the resources that pic takes over."

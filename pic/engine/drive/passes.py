@@ -169,8 +169,11 @@ class Passes:
 def _without_unadopted(context: RunContext, state: StackState, adopted: Outcome) -> RunContext:
     """Leave out each host whose old resource was not imported, so that it gets no second one."""
     untracked = {live.host for live in repair.find_untracked_hosts(context.changes, state)}
-    waiting = untracked.intersection(it.host for it in adopted.failures) - state.resources.keys()
-    others = tuple(it for it in context.plan.resources if it.host not in waiting)
+    waiting = (
+        untracked.intersection(failure.host for failure in adopted.failures)
+        - state.resources.keys()
+    )
+    others = tuple(resource for resource in context.plan.resources if resource.host not in waiting)
     return replace(context, plan=replace(context.plan, resources=others))
 
 

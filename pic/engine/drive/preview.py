@@ -85,7 +85,7 @@ class _Attempts:
                 break
             if self.left_out.issuperset(map(_parse_type_and_name, failed)):
                 # A provider, for example, is declared in any case.
-                raise EngineError("\n".join(it.message for it in outcome.failures))
+                raise EngineError("\n".join(failure.message for failure in outcome.failures))
             self._record_outcome(outcome, failed)
             if attempts == ATTEMPTS_WITH_NEW_HOSTS:
                 self.skip_resources(self._find_new_hosts())
@@ -106,7 +106,10 @@ class _Attempts:
         new = context.plan.hosts - self.whole.state.resources.keys()
         groups = scope.build_declarations(context)
         return {
-            (group.token, it.name) for group in groups for it in group.resources if it.name in new
+            (group.token, declaration.name)
+            for group in groups
+            for declaration in group.resources
+            if declaration.name in new
         }
 
     def _run_engine(self, stale: Collection[str] = ()) -> Outcome:
@@ -117,10 +120,16 @@ class _Attempts:
         groups = []
         for group in scope.build_declarations(self.whole.context):
             if stale_keys:
-                chosen = [it for it in group.resources if (group.token, it.name) in stale_keys]
+                chosen = [
+                    declaration
+                    for declaration in group.resources
+                    if (group.token, declaration.name) in stale_keys
+                ]
             else:
                 chosen = [
-                    it for it in group.resources if (group.token, it.name) not in self.left_out
+                    declaration
+                    for declaration in group.resources
+                    if (group.token, declaration.name) not in self.left_out
                 ]
             groups.append(replace(group, resources=chosen))
         only = scope.Scope(frozenset(stale), groups, since="")

@@ -61,7 +61,7 @@ def compare_with_plan(context: RunContext, preview: Preview, later: Collection[s
 
     # Other steps only bring the state up to date: an import, an update of a host that is as
     # planned already, and the deletion of something that is gone.
-    live = {it.host for it in context.snapshot.live}
+    live = {resource.host for resource in context.snapshot.live}
     live.update(map(make_record_id, context.snapshot.records or ()))
     unplanned = (_collect_step_names(outcome, "create") - live) | (deleted & live)
     unplanned |= _collect_step_names(outcome, "create-replacement")

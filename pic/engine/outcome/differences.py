@@ -28,15 +28,15 @@ def compare_host(old: Side, new: Side) -> tuple[FieldChange, ...]:
     # Both comparisons must give a backend the same number.
     before = replace(before, targets=align_backends(after.targets, before.targets))
     # A comparison covers only the fields of its first side, so what was removed needs a second.
-    found = {it.path: it for it in find_spec_changes(after, before)}
-    for it in find_spec_changes(before, after):
-        found.setdefault(it.path, FieldChange(it.path, it.new, it.old))
+    found = {change.path: change for change in find_spec_changes(after, before)}
+    for change in find_spec_changes(before, after):
+        found.setdefault(change.path, FieldChange(change.path, change.new, change.old))
     return tuple(found.values()) or _compare_backends(old, new)
 
 
 def _compare_backends(old: Side, new: Side) -> tuple[FieldChange, ...]:
     """Return what a spec of the history leaves out of a backend, such as its site."""
-    before, after = (it.state.resources[it.host].inputs.get("targets") for it in (old, new))
+    before, after = (side.state.resources[side.host].inputs.get("targets") for side in (old, new))
     found = {
         path: (was, now)
         for path, (was, now) in find_unequal_fields(before, after, field_paths.BACKENDS)
@@ -53,7 +53,7 @@ def _make_readable_spec(side: Side) -> Spec:
     access = side.spec.access.in_force
     if access.roles:
         names = _find_role_names(side)
-        roles = (names.get(it) or _format_member_id(it) for it in access.roles)
+        roles = (names.get(role) or _format_member_id(role) for role in access.roles)
         access = replace(access, roles=tuple(sorted(roles)))
     if access.users:
         access = replace(access, users=tuple(map(_format_member_id, access.users)))
@@ -69,17 +69,19 @@ def _find_role_names(side: Side) -> dict[str, str]:
     # To decode the entries of all hosts would take long for a large stack.
     own = (
         {
-            **it,
+            **config_map,
             "data": {
                 key: data[key]
                 for key in data
                 if key == side.host or key not in side.state.resources
             },
         }
-        for it in side.state.config_maps
-        if (data := as_map(it.get("data"), "data"))
+        for config_map in side.state.config_maps
+        if (data := as_map(config_map.get("data"), "data"))
     )
-    entries = (it.hosts.get(side.host) for it in register.read(own).values())
+    entries = (
+        stack_register.hosts.get(side.host) for stack_register in register.read(own).values()
+    )
     return {
         f"{_BY_ID}{number}": name
         for entry in filter(None, entries)

@@ -75,9 +75,9 @@ class Failure:
     @classmethod
     def from_engine(cls, host: str, errors: Iterable[str], target: str = "pangolin") -> "Failure":
         """Return the failure of a resource from the errors that the engine has reported for it."""
-        unpacked = [envelope.unpack(it) for it in errors]
-        message = "\n".join(it for it, _ in unpacked) or "the engine gave no reason"
-        fields = {key: value for _, it in unpacked for key, value in it.items()}
+        unpacked = [envelope.unpack(error) for error in errors]
+        message = "\n".join(error_text for error_text, _ in unpacked) or "the engine gave no reason"
+        fields = {key: value for _, error_fields in unpacked for key, value in error_fields.items()}
         try:
             kind = FailureClass(fields.get(envelope.CLASS))
             seconds = int(fields.get(envelope.RETRY_AFTER, 0))
@@ -158,12 +158,20 @@ class Outcome:
     @property
     def failures(self) -> tuple[Failure, ...]:
         """The resources that failed, by host, without those in `pardoned`."""
-        return tuple(it for urn, it in self._list_failures_with_urns() if not _is_pardoned(urn, it))
+        return tuple(
+            failure
+            for urn, failure in self._list_failures_with_urns()
+            if not _is_pardoned(urn, failure)
+        )
 
     @property
     def pardoned(self) -> tuple[Failure, ...]:
         """The resources that failed because Kubernetes is deleting their namespace, by host."""
-        return tuple(it for urn, it in self._list_failures_with_urns() if _is_pardoned(urn, it))
+        return tuple(
+            failure
+            for urn, failure in self._list_failures_with_urns()
+            if _is_pardoned(urn, failure)
+        )
 
     @property
     def is_unregistered(self) -> bool:
@@ -182,7 +190,7 @@ class Outcome:
             errors = messages.get(name, [])
             wait = self.waits.get(name)
             # The Kubernetes plugin names neither the object nor its finalizers when it gives up.
-            if wait and any(_TIMED_OUT in it for it in errors):
+            if wait and any(_TIMED_OUT in error for error in errors):
                 yield urn, Failure(name, _GAVE_UP.format(wait), find_target_name(urn))
             else:
                 yield urn, Failure.from_engine(name, errors, find_target_name(urn))
@@ -218,8 +226,8 @@ class Outcome:
         urns = (urn for op in operations for urn in self.find_succeeded_urns(op))
         # The name of an untracked host has its object after the host.
         return frozenset(
-            parse_resource_name(it).partition("/")[0] if is_host(it) else parse_resource_name(it)
-            for it in urns
+            parse_resource_name(urn).partition("/")[0] if is_host(urn) else parse_resource_name(urn)
+            for urn in urns
         )
 
     def find_succeeded_urns(self, operation: str) -> set[str]:
@@ -277,9 +285,9 @@ class Outcome:
     def select_resources(self, urns: Container[str]) -> "Outcome":
         """Return the steps and failures of some resources."""
         return Outcome(
-            steps={op: [it for it in begun if it in urns] for op, begun in self.steps.items()},
-            failed_urns=[it for it in self.failed_urns if it in urns],
-            errors={urn: it for urn, it in self.errors.items() if urn in urns},
+            steps={op: [urn for urn in begun if urn in urns] for op, begun in self.steps.items()},
+            failed_urns=[urn for urn in self.failed_urns if urn in urns],
+            errors={urn: messages for urn, messages in self.errors.items() if urn in urns},
         )
 
     def merge_earlier(self, earlier: "Outcome") -> "Outcome":
@@ -306,7 +314,7 @@ class Outcome:
         failed = {parse_resource_name(urn) for urn in self.failed_urns}
         for urn, messages in self.errors.items():
             if not urn or parse_resource_name(urn) not in failed:
-                yield from (envelope.unpack(it)[0] for it in messages)
+                yield from (envelope.unpack(message)[0] for message in messages)
 
     @property
     def abort_reasons(self) -> list[str]:
@@ -430,7 +438,10 @@ class DeployResult:
     @property
     def reasons(self) -> dict[str, str]:
         """Why the engine could not write resources, by their names."""
-        return {it.host: it.message for it in (self.outcome.failures if self.outcome else ())}
+        return {
+            failure.host: failure.message
+            for failure in (self.outcome.failures if self.outcome else ())
+        }
 
     @property
     def all_failures(self) -> tuple[Failure, ...]:

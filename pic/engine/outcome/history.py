@@ -120,13 +120,18 @@ def _add_deployments(
             reading.older += before is None
             is_after_gap = before is not None
             continue
-        did = [_with_explanation(it, absent.get(it.host), is_after_gap=is_after_gap) for it in did]
+        did = [
+            _with_explanation(happening, absent.get(happening.host), is_after_gap=is_after_gap)
+            for happening in did
+        ]
         reading.unmade |= {host for host, entry in absent.items() if not entry.gone}
         reading.deployments.append(deployment)
         reading.happenings += did
         before = after
         is_after_gap = False
-    reading.unmade -= {it.host for it in reading.happenings if not it.is_record}
+    reading.unmade -= {
+        happening.host for happening in reading.happenings if not happening.is_record
+    }
     if unread:
         reading.remarks.append(
             _describe_unread_deployments(unread, is_newest=unread[-1] is entries[max(entries)])
@@ -153,14 +158,14 @@ def _find_absent_hosts(after: StackState) -> dict[str, HostEntry]:
     """Return what the register of a state says of the hosts that the state does not have."""
     # To decode all entries would double the time for a large stack.
     rests = (
-        {**it, "data": {key: data[key] for key in data.keys() - after.resources.keys()}}
-        for it in after.config_maps
-        if (data := as_map(it.get("data"), "data"))
+        {**config_map, "data": {key: data[key] for key in data.keys() - after.resources.keys()}}
+        for config_map in after.config_maps
+        if (data := as_map(config_map.get("data"), "data"))
     )
     return {
-        host: it
+        host: entry
         for stack_register in register.read(rests).values()
-        for host, it in stack_register.hosts.items()
+        for host, entry in stack_register.hosts.items()
     }
 
 
@@ -313,7 +318,9 @@ def _find_host_change(
 def _select_declared_content(resource: StateResource) -> object:
     """Return what a deployment declared, without what belongs to Kubernetes only."""
     inputs = resource.inputs
-    return inputs.get("spec", {name: it for name, it in inputs.items() if name != WAS_PRIVATE})
+    return inputs.get(
+        "spec", {name: value for name, value in inputs.items() if name != WAS_PRIVATE}
+    )
 
 
 def _parse_spec(resource: StateResource) -> Spec:

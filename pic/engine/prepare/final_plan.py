@@ -158,7 +158,7 @@ def _fit_to_state(context: RunContext, state: StackState | None, mode: RunMode) 
     if context.settings.migrates:
         # The engine forgets the operator's objects before its first pass.
         objects = state.objects
-        others = {name: it for name, it in state.resources.items() if name not in objects}
+        others = {name: stored for name, stored in state.resources.items() if name not in objects}
         state = replace(state, resources=others)
     # This plans again, so it has to come before the steps that edit the plan.
     untracked = repair.find_untracked_hosts(context.changes, state)
@@ -205,7 +205,13 @@ def _find_hosts_that_may_lose_block(
     An import or a refresh brings a block from outside pic into the state. The engine would then
     lift it, unless the guard has seen it too.
     """
-    unblocked = {it.identity for it in state.resources.values() if not it.inputs.get("blockAccess")}
-    planned = {it.key for it in context.plan.resources if not it.spec.http.block_access}
+    unblocked = {
+        stored.identity
+        for stored in state.resources.values()
+        if not stored.inputs.get("blockAccess")
+    }
+    planned = {
+        resource.key for resource in context.plan.resources if not resource.spec.http.block_access
+    }
     lives = context.snapshot.live
-    return (it for it in lives if it.key in planned and it.identity not in unblocked)
+    return (live for live in lives if live.key in planned and live.identity not in unblocked)

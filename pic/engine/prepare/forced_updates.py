@@ -19,7 +19,9 @@ from pic.targets import registry as targets
 
 def _list_hosts_with_credentials(context: RunContext) -> Iterator[tuple[Resource, LiveResource]]:
     lives = {
-        it.key: it for it in context.snapshot.live if it.credential_ids and not it.policy.shared
+        live.key: live
+        for live in context.snapshot.live
+        if live.credential_ids and not live.policy.shared
     }
     for resource in context.plan.resources:
         if resource.spec.access.credentials and resource.key in lives:
@@ -77,17 +79,23 @@ def _find_written_credential_ids(resource: Resource, entry: StateResource) -> Ma
 def with_repairs(context: RunContext, state: StackState) -> RunContext:
     """Count a repair for each host that the plan updates, where the engine sees no change."""
     # The object of an operator needs no count, because a refresh shows the engine what differs.
-    updated = {it.resource.host for it in context.changes.updated if it.live.is_observed}
+    updated = {
+        change.resource.host for change in context.changes.updated if change.live.is_observed
+    }
     updated &= state.resources.keys()
     if not updated:
         return context
     target = targets.load_host_target(context.settings)
     plan = context.plan
-    only = replace(plan, resources=tuple(it for it in plan.resources if it.host in updated))
+    only = replace(
+        plan, resources=tuple(resource for resource in plan.resources if resource.host in updated)
+    )
     repairs = {
-        it.name: increment_count(last.repairs)
-        for it in target.declare(only, context.snapshot, context.settings).resources
-        if not target.has_changed_inputs((last := state.resources[it.name]).inputs, it.inputs)
+        declaration.name: increment_count(last.repairs)
+        for declaration in target.declare(only, context.snapshot, context.settings).resources
+        if not target.has_changed_inputs(
+            (last := state.resources[declaration.name]).inputs, declaration.inputs
+        )
     }
     return replace(context, repairs=repairs)
 

@@ -47,9 +47,11 @@ def with_kept_resources(
     }
     # The engine would report these as deleted, although their lines wait for pic:piholeTakeOver.
     of_old_cluster = (
-        make_record_id(it)
-        for it in context.snapshot.records or ()
-        if not it.ours and it.stack_id and context.settings.stack_id.startswith(it.stack_id)
+        make_record_id(record)
+        for record in context.snapshot.records or ()
+        if not record.ours
+        and record.stack_id
+        and context.settings.stack_id.startswith(record.stack_id)
     )
     staying = {*shared, *of_old_cluster}.difference(map(make_record_id, context.plan.records))
     return _with_stored_declarations(
@@ -105,8 +107,14 @@ def drop_old_names(context: RunContext, state: StackState) -> StackState:
 
 def find_shared_records(context: RunContext, state: StackState) -> dict[str, LiveRecord]:
     """Return the records of the state that a stack with the same id has too, by their id."""
-    doubted = (it for it in context.snapshot.records or () if it.doubt not in ("", UNPROVEN))
-    return {make_record_id(it): it for it in doubted if make_record_id(it) in state.records}
+    doubted = (
+        record for record in context.snapshot.records or () if record.doubt not in ("", UNPROVEN)
+    )
+    return {
+        make_record_id(record): record
+        for record in doubted
+        if make_record_id(record) in state.records
+    }
 
 
 def _with_kept_hosts(context: RunContext, state: StackState, *, refreshes: bool) -> RunContext:
@@ -123,9 +131,9 @@ def _with_kept_hosts(context: RunContext, state: StackState, *, refreshes: bool)
     config = waiting.config
     # The plan reports what the stack in pic:adoptFrom has left behind.
     lost = (
-        it
-        for it in disowned.values()
-        if config.ownership.classify_by_labels(it) is not OwnerKind.EARLIER
+        live
+        for live in disowned.values()
+        if config.ownership.classify_by_labels(live) is not OwnerKind.EARLIER
     )
     config = replace(config, remarks=(*config.remarks, *map(_make_disowned_notice, lost)))
     return _with_stored_declarations(replace(waiting, config=config), state, disowned)
@@ -152,7 +160,9 @@ def _without_private(context: RunContext, state: StackState) -> RunContext:
     names = {name for name, resource in state.resources.items() if resource.pangolin_id.private}
     # The declaration leaves out those that are planned as private. No other may take their place.
     planned = (
-        it for it in context.plan.resources if it.spec.access.private or it.host not in names
+        resource
+        for resource in context.plan.resources
+        if resource.spec.access.private or resource.host not in names
     )
     plan = replace(context.plan, resources=tuple(planned))
     return _with_stored_declarations(replace(context, plan=plan), state, names)
@@ -233,7 +243,7 @@ def _with_stored_declarations(
 ) -> RunContext:
     """Declare some hosts and records as the state has them."""
     kept = {target: list(declarations) for target, declarations in context.kept.items()}
-    declared = {it.name for declarations in kept.values() for it in declarations}
+    declared = {declaration.name for declarations in kept.values() for declaration in declarations}
     for name in set(names) - declared:
         if entry := state.resources.get(name):
             kept.setdefault(find_target_name(entry.urn), []).append(Declaration(name, entry.inputs))
@@ -241,7 +251,7 @@ def _with_stored_declarations(
             inputs = {"host": record.host, "ip": record.ip}
             kept.setdefault(find_target_name(record.urn), []).append(Declaration(name, inputs))
     by_name = attrgetter("name")
-    return replace(context, kept={it: sorted(kept[it], key=by_name) for it in kept})
+    return replace(context, kept={target: sorted(kept[target], key=by_name) for target in kept})
 
 
 def make_deferral_failures(deferred: Mapping[str, LiveResource]) -> tuple[Failure, ...]:

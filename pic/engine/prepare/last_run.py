@@ -54,7 +54,7 @@ def is_register_incomplete(context: RunContext, outputs: Raw) -> bool:
         for digit, serial in written.items()
     ):
         return True
-    if any(stored.is_from_elsewhere(it, snapshot.cluster_id) for it in stored.buckets):
+    if any(stored.is_from_elsewhere(digit, snapshot.cluster_id) for digit in stored.buckets):
         return True
     entries = stored.records
     for record in snapshot.records or ():

@@ -23,24 +23,29 @@ from pic.snapshot import failures, register
 def find_moving_buckets(context: RunContext, state: StackState) -> dict[str, str]:
     """Return the former namespace of each ConfigMap that another one replaces, by its digit."""
     namespaces = (
-        as_map(it.get("metadata"), "metadata").get("namespace") for it in state.config_maps
+        as_map(config_map.get("metadata"), "metadata").get("namespace")
+        for config_map in state.config_maps
     )
     found = dict(zip(state.buckets, map(as_str, namespaces), strict=True))
     now = choose_register_namespace(context.settings)
     label = context.config.label
     # A ConfigMap is named after its stack.
     renamed = {
-        it for it, urn in state.buckets.items() if state.get_stack_label(urn) not in ("", label)
+        digit
+        for digit, urn in state.buckets.items()
+        if state.get_stack_label(urn) not in ("", label)
     }
     return {
-        digit: it for digit, it in found.items() if now and it and (it != now or digit in renamed)
+        digit: namespace
+        for digit, namespace in found.items()
+        if now and namespace and (namespace != now or digit in renamed)
     }
 
 
 def find_old_cluster_buckets(context: RunContext, state: StackState) -> frozenset[str]:
     """Return the digits of the ConfigMaps in the state, if it was deployed to another cluster."""
     copy = register.read(state.config_maps).get(context.config.label, Register())
-    if any(copy.is_from_elsewhere(it, context.snapshot.cluster_id) for it in copy.buckets):
+    if any(copy.is_from_elsewhere(digit, context.snapshot.cluster_id) for digit in copy.buckets):
         return frozenset(state.buckets)
     return frozenset()
 
@@ -56,19 +61,23 @@ def recover_entries(context: RunContext, state: StackState) -> tuple[RunContext,
     newest = context.memory.stored
     former = [*_read_former_config_maps(context, state)]
     entries = Register()
-    for copy in (register.read(it).get(label) for it in (state.config_maps, former)):
+    for copy in (
+        register.read(config_maps).get(label) for config_maps in (state.config_maps, former)
+    ):
         # A stack with the same name may have its register in the former namespace by now.
         if copy and all(
-            it.stack_id in ("", context.settings.stack_id) for it in copy.buckets.values()
+            bucket.stack_id in ("", context.settings.stack_id) for bucket in copy.buckets.values()
         ):
             entries = _with_newer_buckets(entries, copy, newest)
     before = context.snapshot.writes.get(label, NO_WRITES)
     noted = failures.read_writes(former).get(label, NO_WRITES)
     noted = noted.with_failed(failures.read(former).get(label, ()))
     # Kubernetes deletes the record with a register. The state knows which writes have ended.
-    made = {host for host, it in state.resources.items() if it.urn not in state.unfinished}
+    made = {
+        host for host, resource in state.resources.items() if resource.urn not in state.unfinished
+    }
     unconfirmed = {
-        host: NO_ACCESS for host, it in entries.hosts.items() if not (it.gone or host in made)
+        host: NO_ACCESS for host, entry in entries.hosts.items() if not (entry.gone or host in made)
     }
     writes = replace(
         before,
@@ -109,11 +118,19 @@ def _with_newer_buckets(entries: Register, copy: Register, stored: Register) -> 
     return Register(
         hosts={
             **entries.hosts,
-            **{key: it for key, it in copy.hosts.items() if choose_bucket(it.host) in newer},
+            **{
+                key: entry
+                for key, entry in copy.hosts.items()
+                if choose_bucket(entry.host) in newer
+            },
         },
         records={
             **entries.records,
-            **{key: it for key, it in copy.records.items() if choose_bucket(it.host) in newer},
+            **{
+                key: entry
+                for key, entry in copy.records.items()
+                if choose_bucket(entry.host) in newer
+            },
         },
         buckets={**entries.buckets, **newer},
     )

@@ -53,9 +53,11 @@ def build_pangolin_inputs(context: RunContext) -> Mapping[str, Raw]:
         return {}
     changing = context.changes.names
     asked = (
-        it
-        for it in context.plan.resources
-        if it.host in changing or it.spec.access.private or it.spec.access.credentials
+        resource
+        for resource in context.plan.resources
+        if resource.host in changing
+        or resource.spec.access.private
+        or resource.spec.access.credentials
     )
     plan = replace(context.plan, resources=tuple(asked))
     declared = targets.load_host_target(settings).declare(plan, context.snapshot, settings)
@@ -137,11 +139,11 @@ def find_overwritten_credentials(
     found = {
         name: [
             credential
-            for credential, now in live[it.pangolin_id].items()
-            if it.credential_ids.get(credential, now) != now
+            for credential, now in live[resource.pangolin_id].items()
+            if resource.credential_ids.get(credential, now) != now
         ]
-        for name, it in state.resources.items()
-        if it.credential_ids and it.pangolin_id in live
+        for name, resource in state.resources.items()
+        if resource.credential_ids and resource.pangolin_id in live
     }
     return {name: credentials for name, credentials in found.items() if credentials}
 
@@ -168,7 +170,9 @@ def _find_stale_records(snapshot: Snapshot, plan: Plan, state: StackState) -> It
         last = state.records.get(make_record_id(record))
         found = lives.get(make_record_id(record), ())
         # An interrupted change leaves a second line next to the recorded one.
-        is_as_declared = found and not any(it.is_outdated(record.ip) for it in found)
+        is_as_declared = found and not any(
+            live_record.is_outdated(record.ip) for live_record in found
+        )
         if last and last.ip == record.ip and not is_as_declared:
             yield last.urn
 
@@ -213,7 +217,9 @@ class Untracked:
     @property
     def hosts(self) -> list[str]:
         """Their hosts, sorted."""
-        return sorted({*(it.host for it in self.resources), *(it.host for it in self.records)})
+        return sorted(
+            {*(live.host for live in self.resources), *(record.host for record in self.records)}
+        )
 
     def plan_imports(self, plan: Plan, state: StackState) -> Plan:
         """Return a plan that also imports them, so that the next pass can delete them."""
@@ -283,8 +289,8 @@ def _without_credentials(resource: Resource) -> Resource:
 def plan_removals_as_live(removal: Changes, state: StackState) -> Plan:
     """Return a plan that keeps all that is to be removed, and imports what the state lacks."""
     names = {resource.identity: name for name, resource in state.resources.items()}
-    known = (it for it in removal.removed if it.identity in names)
-    plan = Plan(tuple(replace(make_live_form(it), host=names[it.identity]) for it in known))
+    known = (live for live in removal.removed if live.identity in names)
+    plan = Plan(tuple(replace(make_live_form(live), host=names[live.identity]) for live in known))
     return with_imported_hosts(plan, find_untracked_hosts(removal, state), state)
 
 
@@ -302,7 +308,7 @@ def find_unplanned_removals(
     """Return the objects that the engine would delete although the plan keeps them."""
     hosts = set(outcome.list_hosts(*REMOVING_STEPS))
     # A change of visibility is a replacement that the plan has.
-    planned = {(it.key, bool(it.spec.access.private)) for it in plan.resources}
+    planned = {(resource.key, bool(resource.spec.access.private)) for resource in plan.resources}
     return tuple(
         live
         for live in snapshot.live

@@ -64,7 +64,9 @@ def _find_written_serials(outputs: Raw, state: StackState, label: str) -> Mappin
         return planned
     copy = register.read(state.config_maps).get(label)
     buckets = copy.buckets if copy else {}
-    return {it: min(planned[it], buckets[it].serial) for it in planned if it in buckets}
+    return {
+        digit: min(planned[digit], buckets[digit].serial) for digit in planned if digit in buckets
+    }
 
 
 def _build_host_entries(state: StackState, published: Published) -> Iterator[HostEntry]:

@@ -38,7 +38,7 @@ def check_private_hosts_read(context: RunContext) -> None:
     """
     entries = context.memory.register.hosts.values()
     why = context.snapshot.private_unread
-    if why and any(it.access.private and not it.gone for it in entries):
+    if why and any(entry.access.private and not entry.gone for entry in entries):
         raise TargetError(
             f"the private resources were not read: {why}\nNothing was deleted. Correct that, and"
             " run again",
@@ -59,7 +59,9 @@ def find_unlisted_targets(settings: Settings, state: StackState) -> dict[str, Ta
 
 def list_target_urns(state: StackState, names: Collection[str]) -> list[str]:
     """Return the hosts and records that the state has of some targets."""
-    every = [it.urn for it in state.resources.values()] + [it.urn for it in state.records.values()]
+    every = [resource.urn for resource in state.resources.values()] + [
+        record.urn for record in state.records.values()
+    ]
     return [urn for urn in every if find_target_name(urn) in names]
 
 

@@ -49,14 +49,18 @@ def without_inferred(context: RunContext, state: StackState) -> RunContext:
     memory = context.memory
     changes = context.changes
     # Such a host may still need a block. Such a record would only get this cluster's marker.
-    needed = {*state.resources, *state.records, *(it.host for it in changes.written)}
+    needed = {*state.resources, *state.records, *(resource.host for resource in changes.written)}
 
     def is_left_out(name: str, owners: Sequence[Owner]) -> bool:
         return not owners and name not in needed and memory.is_inferred(name)
 
-    resources = tuple(it for it in plan.resources if not is_left_out(it.host, it.owners))
-    records = tuple(it for it in plan.records if not is_left_out(make_record_id(it), it.owners))
-    updated = tuple(it for it in changes.records.updated if it.record in records)
+    resources = tuple(
+        resource for resource in plan.resources if not is_left_out(resource.host, resource.owners)
+    )
+    records = tuple(
+        record for record in plan.records if not is_left_out(make_record_id(record), record.owners)
+    )
+    updated = tuple(change for change in changes.records.updated if change.record in records)
     return replace(
         context,
         plan=replace(plan, resources=resources, records=records),
@@ -70,8 +74,8 @@ def compute_due_serials(declarations: Sequence[Declaration]) -> dict[str, int]:
     With these in the outputs, the first run that may list the register again finds it stale, and
     adds from the state what was deployed meanwhile.
     """
-    copies = register.read([it.inputs for it in declarations]).values()
-    return {digit: it.serial + 1 for copy in copies for digit, it in copy.buckets.items()}
+    copies = register.read([declaration.inputs for declaration in declarations]).values()
+    return {digit: bucket.serial + 1 for copy in copies for digit, bucket in copy.buckets.items()}
 
 
 def make_refusal_error(settings: Settings) -> RefusedError:

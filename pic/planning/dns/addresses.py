@@ -59,7 +59,7 @@ class Statuses:
         Raises:
             NoAddressError: pic cannot tell which listeners those are.
         """
-        return sorted({it.host for it in self._find_attachments(route)})
+        return sorted({attachment.host for attachment in self._find_attachments(route)})
 
     def _find_ingress_addresses(self, ingress: Ingress) -> ProxyAddresses:
         """Return the addresses that the ingress controller has written into an Ingress's status.
@@ -81,7 +81,9 @@ class Statuses:
         # A controller writes the same addresses into all its Ingresses. So a tenant that may write
         # statuses cannot pass an address off as the controller's.
         own = {ingress.namespace}
-        confirmed = frozenset(it for it, namespaces in reported.items() if namespaces != own)
+        confirmed = frozenset(
+            address for address, namespaces in reported.items() if namespaces != own
+        )
         trusted = confirmed or frozenset(listed)
         return ProxyAddresses(listed, "the status", f"IngressClass {class_name}".strip(), trusted)
 
@@ -112,10 +114,12 @@ class Statuses:
             if not gateway.addresses:
                 raise NoAddressError(f"{title} has no address in its status")
         titles = " and ".join(sorted(gateways))
-        common = frozenset.intersection(*(frozenset(it.addresses) for it in gateways.values()))
+        common = frozenset.intersection(
+            *(frozenset(gateway.addresses) for gateway in gateways.values())
+        )
         if not common:
             raise NoAddressError(f"{titles} serve {host} at different addresses")
-        is_trusted = any(self._belongs_to_platform(it, route) for it in gateways.values())
+        is_trusted = any(self._belongs_to_platform(gateway, route) for gateway in gateways.values())
         trusted = common if is_trusted else frozenset()
         return ProxyAddresses(tuple(sorted(common)), f"the status of {titles}", titles, trusted)
 
@@ -127,14 +131,22 @@ class Statuses:
         from pic.planning.hosts.gateway.attachment import covers  # noqa: PLC0415 - for routes
 
         attachments = self._find_attachments(route)
-        serving = [it.listener.gateway for it in attachments if covers(it.host, host)]
+        serving = [
+            attachment.listener.gateway
+            for attachment in attachments
+            if covers(attachment.host, host)
+        ]
         if not serving and host in map(normalise_or_keep, route.hosts):
             raise NoAddressError(f"no listener of the route's Gateways takes {host}")
         # A name that only the annotation `pihole.io/hosts` lists gets all Gateways of the route.
-        serving = serving or [it.listener.gateway for it in attachments]
+        serving = serving or [attachment.listener.gateway for attachment in attachments]
         # A Gateway in `pic:gateways` may have no address, because only the tunnel leads to it.
-        local = [it for it in serving if it.addresses or not self._is_named_in_settings(it)]
-        return {it.source.about.title: it for it in local or serving}
+        local = [
+            gateway
+            for gateway in serving
+            if gateway.addresses or not self._is_named_in_settings(gateway)
+        ]
+        return {gateway.source.about.title: gateway for gateway in local or serving}
 
     def _belongs_to_platform(self, gateway: Gateway, route: Ingress) -> bool:
         """Say whether a Gateway belongs to the platform. A tenant's own could claim any address.
@@ -151,7 +163,7 @@ class Statuses:
 
         A pattern does not count, because it could also match a tenant's Gateway.
         """
-        return any(it.gateway == str(gateway.source.about) for it in self._settings.gateways)
+        return any(entry.gateway == str(gateway.source.about) for entry in self._settings.gateways)
 
     def _find_attachments(self, source: Ingress) -> Sequence["Attachment"]:
         """Return the listeners to which a route is attached, or raise a `NoAddressError`."""
@@ -165,7 +177,7 @@ class Statuses:
                     f" {parent.kind.lower()}s in all namespaces)"
                 )
         # A route without hostnames takes any host, which is written as "".
-        hostnames = [normalise_or_keep(it) for it in source.hosts] or [""]
+        hostnames = [normalise_or_keep(host) for host in source.hosts] or [""]
         attachments, exclusions = self._parents.find_attachments(route, source.namespace, hostnames)
         if not attachments:
             why = f" ({exclusions[0].why})" if exclusions else ""
@@ -175,8 +187,8 @@ class Statuses:
     @cached_property
     def _known_parents(self) -> frozenset[tuple[str, str, str]]:
         """Kind, namespace and name of each Gateway and ListenerSet that pic has read."""
-        gateways = (it.source for it in self._snapshot.gateways)
-        return frozenset((it.kind, it.namespace, it.name) for it in gateways)
+        gateways = (gateway.source for gateway in self._snapshot.gateways)
+        return frozenset((parent.kind, parent.namespace, parent.name) for parent in gateways)
 
     @cached_property
     def _parents(self) -> "Parents":

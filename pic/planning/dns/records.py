@@ -156,7 +156,9 @@ def find_perhaps_wanted_records(snapshot: Snapshot, memory: Memory) -> Iterator[
     statuses = Statuses(snapshot, memory.limits.settings)
     # Each route is spelt as in the register, such as `("apps", "HTTPRoute/web")`.
     routes = {
-        (it.namespace, it.owner.entry) for it in snapshot.ingresses if lacks_listeners(it, statuses)
+        (source.namespace, source.owner.entry)
+        for source in snapshot.ingresses
+        if lacks_listeners(source, statuses)
     }
     if not (namespaces or routes):
         return
@@ -226,7 +228,7 @@ class _RecordPlanner:
                 if make_record_id(live) in perhaps_wanted_ids and not live.doubt:
                     records.append(Record(host, live.ip, (), held=True))
         conflicting_hosts = (
-            it.host for it in self._refused if it.problem.reason is Reason.HOST_CONFLICT
+            claim.host for claim in self._refused if claim.problem.reason is Reason.HOST_CONFLICT
         )
         return Desired(
             records=tuple(sorted(records, key=RECORD_ORDER)),
@@ -244,13 +246,18 @@ class _RecordPlanner:
         stay as they are. A source that is being deleted gets no new record.
         """
         host = requests[0].host
-        live_addresses = [it.ip for it in self._ours.get(host, {}).values()]
+        live_addresses = [live.ip for live in self._ours.get(host, {}).values()]
         if self._is_read and not live_addresses:
             requests = list(self._refuse_sources_being_deleted(requests))
         self._refused += (
-            RefusedClaim(it.ingress, host, it.problem) for it in requests if it.problem
+            RefusedClaim(request.ingress, host, request.problem)
+            for request in requests
+            if request.problem
         )
-        winner = next((it for it in requests if it.addresses is not None or live_addresses), None)
+        winner = next(
+            (request for request in requests if request.addresses is not None or live_addresses),
+            None,
+        )
         if winner is None:
             return
         # A record keeps its address while the proxy has it, so a node that returns changes nothing.
@@ -261,7 +268,9 @@ class _RecordPlanner:
         addresses = tuple(live_addresses) if winner.addresses is None else winner.addresses
         requests = [request.with_preferred_addresses(addresses) for request in requests]
         # Several Ingresses own a record together if they request the same addresses.
-        agreeing = [it for it in requests if it.addresses in (winner.addresses, addresses)]
+        agreeing = [
+            request for request in requests if request.addresses in (winner.addresses, addresses)
+        ]
         owners = tuple(dict.fromkeys(request.ingress.owner for request in agreeing))
         for request in requests:
             if request.addresses is not None and request not in agreeing:
@@ -363,7 +372,7 @@ def _are_from_former_id(record: Record, others: Sequence[LiveRecord], memory: Me
         or memory.is_inferred(make_record_id(record))
     ):
         return False
-    return all(it.maker is Maker.OTHER_STACK and it.alone for it in others)
+    return all(other.maker is Maker.OTHER_STACK and other.alone for other in others)
 
 
 def report_lost_records(
@@ -404,13 +413,19 @@ def _report_edited_lines(
 
     A line has one address and its names. After such an edit, pic no longer manages the record.
     """
-    ours = {make_record_id(it) for it in live if it.ours}
+    ours = {make_record_id(record) for record in live if record.ours}
     registered = {
-        (it.record, it.ip) for it in request.memory.stored.records.values() if not it.gone
+        (entry.record, entry.ip)
+        for entry in request.memory.stored.records.values()
+        if not entry.gone
     }
-    shared = (it for it in live if not it.alone and it.maker is Maker.UNKNOWN)
+    shared = (record for record in live if not record.alone and record.maker is Maker.UNKNOWN)
     if (
-        edited := {make_record_id(it) for it in shared if (make_record_id(it), it.ip) in registered}
+        edited := {
+            make_record_id(record)
+            for record in shared
+            if (make_record_id(record), record.ip) in registered
+        }
         - ours
     ):
         message = (

@@ -136,7 +136,7 @@ def _find_nearest_name(name: str) -> str:
         return "target-ip"
     if simple_name.startswith(_HOST_SYNONYMS):
         return "hosts"
-    known = {simplify_name(it): it for it in NAMES}
+    known = {simplify_name(known_name): known_name for known_name in NAMES}
     near = get_close_matches(simple_name, known, n=1)
     return known[near[0]] if near else ""
 
@@ -213,8 +213,10 @@ class DnsRequest:
         """
         if self.status is None or self.addresses is None:
             return self
-        by_family = {Family.of(it): it for it in preferred if it in self.status.listed}
-        addresses = tuple(by_family.get(Family.of(it), it) for it in self.addresses)
+        by_family = {
+            Family.of(address): address for address in preferred if address in self.status.listed
+        }
+        addresses = tuple(by_family.get(Family.of(address), address) for address in self.addresses)
         return replace(self, addresses=addresses)
 
     def get_trusted_proxy(self, address: str) -> str:
@@ -247,7 +249,9 @@ class AnnotatedRequests(NamedTuple):
         An unreadable request (None) accepts any address. Without a request, the answer is False.
         """
         requests = self.addresses.get(record.host, ())
-        return bool(requests) and all(it is None or record.ip in it for it in requests)
+        return bool(requests) and all(
+            accepted is None or record.ip in accepted for accepted in requests
+        )
 
 
 def find_annotated_requests(snapshot: Snapshot, settings: Settings) -> AnnotatedRequests:
@@ -504,8 +508,12 @@ def _make_request_from_status(
         problem = Problem(Reason.INVALID_TARGET_IP, message)
         notices.add(ingress, problem)
         return DnsRequest(host, None, ingress, problem)
-    v4 = [it for it in status.listed if Family.of(it) is Family.A]
-    v6 = [it for it in status.listed if Family.of(it) is Family.AAAA and settings.pihole_has_ipv6]
+    v4 = [address for address in status.listed if Family.of(address) is Family.A]
+    v6 = [
+        address
+        for address in status.listed
+        if Family.of(address) is Family.AAAA and settings.pihole_has_ipv6
+    ]
     return DnsRequest(host, (v4[0], *v6[:1]), ingress, status=status)
 
 

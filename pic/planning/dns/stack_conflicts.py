@@ -53,7 +53,11 @@ def _check_created_twice(
     if own and not own.gone and not foreign:
         # Only our record is left. Another stack's entry may also stem from a takeover, so count
         # only the stacks that removed their record because they lost a conflict.
-        losers = (it for it in memory.list_other_stack_records(name) if has_lost_conflict(it.entry))
+        losers = (
+            candidate
+            for candidate in memory.list_other_stack_records(name)
+            if has_lost_conflict(candidate.entry)
+        )
         conflict = conflicts.find_recent_conflict(own, losers, memory)
     if conflict is None:
         return None

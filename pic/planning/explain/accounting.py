@@ -63,14 +63,18 @@ def count_refused_hosts(plan: Plan, desired: Desired) -> int:
     """Return how many hosts are asked for and get nothing. Unlike `sources`, it needs no log."""
     # A rule without a usable host counts for its source.
     refused = {
-        it.host or it.ingress.key
-        for it in desired.refused_hosts
-        if it.problem.reason not in _SOLVER_OR_CANARY
+        refusal.host or refusal.ingress.key
+        for refusal in desired.refused_hosts
+        if refusal.problem.reason not in _SOLVER_OR_CANARY
     }
     refused.update(desired.obstacles)
-    with_record = {it.host for it in plan.records}
-    refused.update(it.host for it in desired.refused_records if it.host not in with_record)
-    return len(refused - {it.host for it in plan.resources} - {it.host for it in plan.held})
+    with_record = {record.host for record in plan.records}
+    refused.update(
+        refusal.host for refusal in desired.refused_records if refusal.host not in with_record
+    )
+    return len(
+        refused - {resource.host for resource in plan.resources} - {held.host for held in plan.held}
+    )
 
 
 class Accountant:
@@ -81,8 +85,10 @@ class Accountant:
         self._desired = log.desired
         self._refused_hosts = group_refusals_by_source(log.desired.refused_hosts)
         self._refused_records = group_refusals_by_source(log.desired.refused_records)
-        self._resources: Mapping[str, Resource] = {it.host: it for it in plan.resources}
-        self._held: Mapping[str, Held] = {it.host: it for it in plan.held}
+        self._resources: Mapping[str, Resource] = {
+            resource.host: resource for resource in plan.resources
+        }
+        self._held: Mapping[str, Held] = {held.host: held for held in plan.held}
         self._records: dict[str, list[Record]] = defaultdict(list)
         for record in plan.records:
             self._records[record.host].append(record)
@@ -152,7 +158,9 @@ class Accountant:
             is_held = any(record.held for record in records)
             stop = refused.get(host, NO_STOP)
             # Kept means that the record stays because of a problem, and waits for no approval.
-            is_kept = is_held and not any(make_record_id(it) in self._held for it in records)
+            is_kept = is_held and not any(
+                make_record_id(record) in self._held for record in records
+            )
             yield HostOutcome(host, Ending.HELD if is_held else Ending.REFUSED, stop, is_kept)
 
     def _compute_host_outcome(self, host: str, ingress: Ingress) -> HostOutcome:

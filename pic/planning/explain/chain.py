@@ -50,11 +50,15 @@ class Chains:
     def __init__(self, snapshot: Snapshot, settings: Settings, endpoints: Endpoints) -> None:
         self._snapshot = snapshot
         self._services = Services(snapshot, settings, endpoints)
-        self._tunnels = {(it.namespace, it.name): it for it in snapshot.tunnels or ()}
+        self._tunnels = {
+            (tunnel.namespace, tunnel.name): tunnel for tunnel in snapshot.tunnels or ()
+        }
         published = snapshot.published or Published()
 
-        self._sites = {it.id: it for it in published.sites}
-        self._backends_by_resource = {it.id: it.targets for it in published.resources}
+        self._sites = {site.id: site for site in published.sites}
+        self._backends_by_resource = {
+            resource.id: resource.targets for resource in published.resources
+        }
 
     @cached_property
     def _routes(self) -> "ProxyRoutes":
@@ -83,7 +87,7 @@ class Chains:
             steps = _make_unchecked_steps("this stack does not manage the live host yet")
         else:
             steps = self._trace_live_host(explained, explained.live, problems)
-        return sorted(dict.fromkeys(steps), key=lambda it: list(Link).index(it.link))
+        return sorted(dict.fromkeys(steps), key=lambda step: list(Link).index(step.link))
 
     def _trace_without_pangolin(self, host: str) -> Iterator[Step]:
         """Yield the state of each link to a host while Pangolin cannot be read.
@@ -95,7 +99,7 @@ class Chains:
 
         for link in (Link.RESOURCE, Link.SITE):
             yield Step(link, State.NOT_CHECKED, "pic could not read Pangolin")
-        routes = [it for it in self._routes.find_routes(host) if it.host == host]
+        routes = [route for route in self._routes.find_routes(host) if route.host == host]
         steps = list(proxy_steps.check_route_backends(routes, self._services))
         unknown = Step(Link.SERVICE, State.NOT_CHECKED, "pic does not know where the host leads")
         yield from steps or [unknown]
@@ -108,8 +112,12 @@ class Chains:
         `problems` are those of the host's row in `pic status`. They come first, and steps follow
         for what they do not cover.
         """
-        steps: list[LinkResult] = [_with_advice_if_unfinished(it, live) for it in problems]
-        failing_links = {it.link for it in problems if it.readiness is not ReadyState.READY}
+        steps: list[LinkResult] = [
+            _with_advice_if_unfinished(problem, live) for problem in problems
+        ]
+        failing_links = {
+            problem.link for problem in problems if problem.readiness is not ReadyState.READY
+        }
         if live.policy.private and self._snapshot.private_unread:
             return [*steps, *_make_unchecked_steps("pic cannot list the private resources")]
         if Link.RESOURCE not in failing_links:
@@ -119,11 +127,13 @@ class Chains:
         # `is_observed`: pic read the host from Pangolin's API. Otherwise it is an operator's host.
         if live.is_observed:
             steps += self._check_online_sites(live)
-        elif all(it.link is not Link.SITE for it in steps):
+        elif all(step.link is not Link.SITE for step in steps):
             steps.append(self._check_tunnel(live))
         backends = self._check_backends(explained, live)
         # Skip a step that only repeats a notice which an earlier step shows.
-        for step in [it for it in backends if not (it.repeats and is_shown(it.repeats, steps))]:
+        for step in [
+            step for step in backends if not (step.repeats and is_shown(step.repeats, steps))
+        ]:
             if step.state is not State.BROKEN:
                 steps.append(step)
             elif step.link not in failing_links:
@@ -135,7 +145,7 @@ class Chains:
     def _check_online_sites(self, live: LiveResource) -> Iterator[Step]:
         """Yield a step for each online site of a host. `pic status` reports the offline sites."""
         for number in sorted(
-            {it.site for it in self._backends_by_resource.get(live.pangolin_id, ())}
+            {backend.site for backend in self._backends_by_resource.get(live.pangolin_id, ())}
         ):
             site = self._sites.get(number)
             if site is None or not site.online:
@@ -226,7 +236,7 @@ def _make_unchecked_steps(why: str) -> list[Step]:
     All have the message `why`. `repeats` marks them as one statement, so that reports show it once.
     """
     links = (Link.RESOURCE, Link.SITE, Link.SERVICE, Link.ENDPOINTS)
-    return [Step(it, State.NOT_CHECKED, why, repeats=Stop(message=why)) for it in links]
+    return [Step(link, State.NOT_CHECKED, why, repeats=Stop(message=why)) for link in links]
 
 
 def _with_advice_if_unfinished(problem: HostProblem, live: LiveResource) -> HostProblem:
@@ -254,10 +264,10 @@ def _check_resource(explained: Explanation, live: LiveResource) -> Iterator[Step
     by_part = readings.map_access_knowledge(live)
     knowledge_of_parts = [
         live.routing,
-        *(by_part[it] for it in by_part if it not in (Part.LINKS, Part.CLIENTS)),
+        *(by_part[part] for part in by_part if part not in (Part.LINKS, Part.CLIENTS)),
     ]
     needs_no_change = explained.ending is Ending.EXPOSED and not explained.change.action
-    if needs_no_change and all(it.is_read for it in knowledge_of_parts):
+    if needs_no_change and all(knowledge.is_read for knowledge in knowledge_of_parts):
         when = readings.describe_age(knowledge_of_parts, explained.now)
         message += f", and was as planned {when}" if when else ", as planned"
     yield Step(Link.RESOURCE, State.OK, message)
@@ -270,7 +280,7 @@ def _check_resource(explained: Explanation, live: LiveResource) -> Iterator[Step
         when = readings.describe_age([routing], explained.now)
         message = f"its paths were last compared {when}" if when else "pic has not read its paths"
         yield Step(Link.RESOURCE, State.NOT_CHECKED, message)
-    elif live.spec.targets and all(it.path for it in live.spec.targets):
+    elif live.spec.targets and all(backend.path for backend in live.spec.targets):
         message = "it serves only the paths below, and answers 404 for any other"
         yield Step(Link.RESOURCE, State.REMARK, message)
 
@@ -298,7 +308,7 @@ def _check_block(explained: Explanation, live: LiveResource) -> Iterator[Step]:
 
     The step says who has set the block, if pic knows, and how to lift it.
     """
-    reasons = {it.reason for it in explained.notices}
+    reasons = {notice.reason for notice in explained.notices}
     if not live.get_knowledge(Part.BLOCKED).is_read:
         yield Step(Link.PROTECTION, State.NOT_CHECKED, "pic has not read whether it is blocked")
         return

@@ -58,7 +58,7 @@ CREATED = PlannedAction(Action.CREATE, "the next deployment creates it")
 MOVED = PlannedAction(Action.MOVE, "the next deployment moves it")
 REMOVED = PlannedAction(Action.REMOVE, "the next deployment removes it")
 UNREAD = PlannedAction(None, "Pi-hole was not read")
-_PLANNED_ACTIONS = {it.action: it for it in (CREATED, MOVED, REMOVED)}
+_PLANNED_ACTIONS = {planned.action: planned for planned in (CREATED, MOVED, REMOVED)}
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,19 +99,23 @@ class HostIndex:
 
     def __init__(self, snapshot: Snapshot, plan: Plan, changes: Changes) -> None:
         self.ingresses: Mapping[Key, Ingress] = snapshot.index_sources()
-        self.sources: Mapping[Key, SourceAccount] = {it.about.key: it for it in plan.sources}
+        self.sources: Mapping[Key, SourceAccount] = {
+            source.about.key: source for source in plan.sources
+        }
         self.spellings: Mapping[Key, Mapping[str, str]] = {
-            it.key: _map_host_spellings(it) for it in snapshot.ingresses
+            ingress.key: _map_host_spellings(ingress) for ingress in snapshot.ingresses
         }
         self.outcomes = group_by_host(self._list_host_outcomes(plan.sources))
-        self.resources: Mapping[str, Resource] = {it.host: it for it in plan.resources}
+        self.resources: Mapping[str, Resource] = {
+            resource.host: resource for resource in plan.resources
+        }
         # For a DNS record, holds and failures name an id such as `app.example.com/A`, not a host.
-        self.held = group_by_host((it.host.partition("/")[0], it) for it in plan.held)
-        self.live_by_key: Mapping[Key, LiveResource] = {it.key: it for it in snapshot.live}
+        self.held = group_by_host((held.host.partition("/")[0], held) for held in plan.held)
+        self.live_by_key: Mapping[Key, LiveResource] = {live.key: live for live in snapshot.live}
         self.failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
-        self.changes = {it.host: it for it in classify_changes(changes)}
+        self.changes = {change.host: change for change in classify_changes(changes)}
         self.notices = group_by_host(
-            (host, it) for it in plan.notices for host in set(it.named_hosts) if host
+            (host, notice) for notice in plan.notices for host in set(notice.named_hosts) if host
         )
         self.records = group_by_host(_list_record_facts(plan, changes))
 
@@ -151,7 +155,7 @@ def make_planned_action(change: HostChange | None) -> PlannedAction:
     if change is None:
         return NO_CHANGE
     if change.update:
-        fields = tuple(it.path for it in change.update.fields)
+        fields = tuple(field_change.path for field_change in change.update.fields)
         text = f"the next deployment changes {', '.join(fields)}"
         return PlannedAction(Action.UPDATE, text, fields)
     return _PLANNED_ACTIONS.get(change.action, NO_CHANGE)
@@ -162,7 +166,7 @@ def _list_record_facts(plan: Plan, changes: Changes) -> Iterator[tuple[str, Reco
 
     The second half of a record's `key` is its address family.
     """
-    actions = {it.key: CREATED for it in changes.records.created}
+    actions = {record.key: CREATED for record in changes.records.created}
     for update in changes.records.updated:
         text = f"the next deployment changes it from {update.live.ip}"
         actions[update.record.key] = PlannedAction(Action.UPDATE, text)
@@ -178,8 +182,8 @@ def _list_record_facts(plan: Plan, changes: Changes) -> Iterator[tuple[str, Reco
 def group_by_host(pairs: Iterable[tuple[str, T]]) -> Mapping[str, Sequence[T]]:
     """Return the values of (host, value) pairs as one list for each host."""
     groups: dict[str, list[T]] = defaultdict(list)
-    for host, it in pairs:
-        groups[host].append(it)
+    for host, value in pairs:
+        groups[host].append(value)
     return groups
 
 
@@ -297,7 +301,7 @@ class Explanation(HostOrPort):
     @property
     def is_unknown(self) -> bool:
         """Whether the host has only DNS records, and pic could not read them from Pi-hole."""
-        is_unread = any(it.change == UNREAD for it in self.records)
+        is_unread = any(record.change == UNREAD for record in self.records)
         # `observed` is false if pic has read only files.
         return self.observed and is_unread and not (self.resource or self.live)
 
@@ -341,7 +345,7 @@ class Explainer:
             return {}
         sources = self.snapshot.ingresses
         return group_by_host(
-            (host, it.about) for it in sources for host in self._list_record_hosts(it)
+            (host, source.about) for source in sources for host in self._list_record_hosts(source)
         )
 
     def _list_record_hosts(self, source: Ingress) -> list[str]:
@@ -355,7 +359,7 @@ class Explainer:
             return []
         if listed := source.annotations.get(f"{DNS_PREFIX}hosts"):
             return sorted(set(map(normalise_or_keep, lists.split_items(listed))))
-        claimed = (it.host for it in self.log.get_decisions(Claim, source.key))
+        claimed = (claim.host for claim in self.log.get_decisions(Claim, source.key))
         return sorted({*self._index.spellings[source.key], *claimed})
 
     @cached_property
@@ -369,7 +373,7 @@ class Explainer:
     @cached_property
     def foreign_hosts(self) -> set[str]:
         """The hosts of the resources in Pangolin that no stack of pic manages."""
-        return {it.host for it in self.snapshot.live if it.is_foreign}
+        return {live.host for live in self.snapshot.live if live.is_foreign}
 
     def get_source_account(self, key: Key) -> SourceAccount | None:
         """Return what became of an Ingress; None if it was not read."""
@@ -383,7 +387,7 @@ class Explainer:
         hosts_with_outcome = [outcome.host for outcome in source.hosts if outcome.host]
         hosts = hosts_with_outcome or list(self._index.spellings.get(source.about.key, ()))
         if self._unserved_dns_sources and (ingress := self._index.ingresses.get(source.about.key)):
-            hosts += [it for it in self._list_record_hosts(ingress) if it not in hosts]
+            hosts += [host for host in self._list_record_hosts(ingress) if host not in hosts]
         return hosts
 
     def explain(self, host: str) -> Explanation:
@@ -391,7 +395,10 @@ class Explainer:
         index = self._index
         # The sources that ask for the host, beginning with the one that gets it.
         claimants = tuple(
-            sorted(self._list_claimants(host), key=lambda it: _BEST_FIRST.index(it.outcome.ending))
+            sorted(
+                self._list_claimants(host),
+                key=lambda claimant: _BEST_FIRST.index(claimant.outcome.ending),
+            )
         )
         resource = index.resources.get(host)
         change = index.changes.get(host)
@@ -432,8 +439,8 @@ class Explainer:
             self.register.get(host),
             tuple(index.notices.get(host, ())),
             tuple(
-                replace(it, error=self.record_errors.get((host, it.family), ""))
-                for it in index.records.get(host, ())
+                replace(record, error=self.record_errors.get((host, record.family), ""))
+                for record in index.records.get(host, ())
             ),
             index.failures.get(host, ""),
             bool(self.snapshot.cluster_id),
@@ -454,7 +461,9 @@ class Explainer:
             if self.snapshot.hosts_unread and outcome.ending is Ending.IGNORED:
                 continue  # without an answer of Pangolin, planning has not looked at it
             key = source.about.key
-            claim = next((it for it in self.log.get_decisions(Claim, key) if it.host == host), None)
+            claim = next(
+                (claim for claim in self.log.get_decisions(Claim, key) if claim.host == host), None
+            )
             rule = claim.rule_host if claim else self._index.spellings.get(key, {}).get(host, host)
             yield Claimant(source, rule, tuple(self._list_class_facts(key)), outcome)
 
@@ -591,7 +600,7 @@ def _describe_misspelling(name: str, claim: Claim) -> str:
     # The correct name of each annotation that looks like one of pic's.
     meant = {annotations.LOOK_ALIKES.resolve_typo(key) for key in claim.ingress.annotations}
     candidates = (name, *annotations.IMPLY_SSO) if name == "sso" else ()
-    correct_name = next((it for it in candidates if it in meant), name)
+    correct_name = next((candidate for candidate in candidates if candidate in meant), name)
     return f"another spelling of {annotations.PREFIX}{correct_name} at {claim.ingress.about.short}"
 
 

@@ -62,7 +62,7 @@ class Migration:
         That is so if a protection of the other controller is lost, and nothing in pic replaces it.
         """
         return not self.safeguard and any(
-            it.effect is AnnotationEffect.PROTECTS for it in self.found
+            annotation.effect is AnnotationEffect.PROTECTS for annotation in self.found
         )
 
     def describe_replacement(self, found: ForeignAnnotation) -> str:
@@ -94,7 +94,7 @@ class Moves:
 
 def find_controller(name: str) -> Controller:
     """Return a controller by what `pic plan --from` calls it."""
-    return next(it for it in ORIGINS if it.name == name)
+    return next(controller for controller in ORIGINS if controller.name == name)
 
 
 def with_controller_sources(controller: Controller, settings: Settings) -> Settings:
@@ -102,7 +102,7 @@ def with_controller_sources(controller: Controller, settings: Settings) -> Setti
 
     If that adds a kind and the settings list no Gateway, every Gateway counts.
     """
-    kinds = (SourceName(it.lower()) for it in controller.kinds if it in names.SOURCE_KINDS)
+    kinds = (SourceName(kind.lower()) for kind in controller.kinds if kind in names.SOURCE_KINDS)
     sources = tuple(dict.fromkeys((*settings.sources, *kinds)))
     if sources == settings.sources:
         return settings
@@ -118,18 +118,22 @@ def plan_migrations(snapshot: Snapshot, controller: Controller, settings: Settin
     mover = _Mover(snapshot, controller, settings)
     # Each source comes with the protections that are set on its backend Services.
     sources = backends.with_protections(snapshot).ingresses
-    parsed_sources = [mover.parse_source(it) for it in sources if mover.is_moving(it)]
+    parsed_sources = [mover.parse_source(source) for source in sources if mover.is_moving(source)]
     # One source with a login protects a host for all sources of its namespace.
     protected_hosts = {
-        (it.source.namespace, host)
-        for it in parsed_sources
-        if it.options.restricts
-        for host in it.source.hosts
+        (parsed.source.namespace, host)
+        for parsed in parsed_sources
+        if parsed.options.restricts
+        for host in parsed.source.hosts
     }
-    migrations = [mover.build_migration(it, protected_hosts) for it in parsed_sources]
+    migrations = [mover.build_migration(parsed, protected_hosts) for parsed in parsed_sources]
     migrations += _list_service_migrations(snapshot, controller)
-    ordered = sorted(migrations, key=lambda it: (it.namespace, it.name, it.kind))
-    others = [it for it in sources if it.kind != names.SERVICE and not mover.is_moving(it)]
+    ordered = sorted(
+        migrations, key=lambda migration: (migration.namespace, migration.name, migration.kind)
+    )
+    others = [
+        source for source in sources if source.kind != names.SERVICE and not mover.is_moving(source)
+    ]
     return Moves(controller, tuple(ordered), len(others), _choose_class_for_pic(settings))
 
 
@@ -158,7 +162,7 @@ def _belongs_to_controller(source: Ingress, controller: Controller) -> bool:
     name = selection.get_class_name(source)
     has_class = any(fnmatchcase(name, pattern) for pattern in controller.classes)
     # The annotations of the source, and the protections in its fields and on its backends.
-    keys = (*source.annotations, *(it.key for it in source.foreign_protections))
+    keys = (*source.annotations, *(protection.key for protection in source.foreign_protections))
     return (has_class and source.kind in controller.kinds) or _has_controller_annotation(
         keys, controller
     )
@@ -195,10 +199,10 @@ class _Mover:
         # source already comes with those of its backends.
         self._service_annotations = {
             (service.namespace, service.name): {
-                it.key: it
-                for it in foreign_annotations.read(dict(service.foreign))
-                if it.effect is not AnnotationEffect.PROTECTS
-                and _has_controller_annotation([it.key], controller)
+                annotation.key: annotation
+                for annotation in foreign_annotations.read(dict(service.foreign))
+                if annotation.effect is not AnnotationEffect.PROTECTS
+                and _has_controller_annotation([annotation.key], controller)
             }
             for service in snapshot.services or ()
             if service.foreign
@@ -245,7 +249,7 @@ class _Mover:
         return min(
             self._parse_at_each_listener(source),
             # Riskiest first: another controller's protection is lost, then everyone gets in.
-            key=lambda it: (not it.options.foreign_protection, it.options.restricts),
+            key=lambda parsed: (not parsed.options.foreign_protection, parsed.options.restricts),
             default=without_gateway,
         )
 
@@ -259,7 +263,7 @@ class _Mover:
             return
         hostnames = [names.normalise_or_keep(host) for host in route.hosts] or [""]
         attached, _ = self._parents.find_attachments(route.route, route.namespace, hostnames)
-        for listener in (it.listener for it in attached):
+        for listener in (attachment.listener for attachment in attached):
             gateway = listener.gateway.source
             inherited = annotations.read(gateway.annotations, gateway.labels, gateway.namespace)
             merged_annotations = {**claiming.select_gateway_defaults(gateway), **route.annotations}
@@ -291,7 +295,11 @@ class _Mover:
             _make_gateway_protection(key) for key in _list_further_protections(options, found)
         )
         problems = (*options.problems, *annotations.find_yaml_problems(source))
-        messages = [it.message for it in problems if it.reason is not Reason.FOREIGN_ANNOTATION]
+        messages = [
+            problem.message
+            for problem in problems
+            if problem.reason is not Reason.FOREIGN_ANNOTATION
+        ]
         hosts = () if source.kind == names.SERVICE else source.hosts
         return Migration(
             source.kind,
@@ -303,7 +311,7 @@ class _Mover:
             safeguard=self._describe_safeguard(parsed, found, protected_hosts),
             patterns=() if options.path_regex else tuple(_list_pattern_paths(source)),
             doubts=(
-                *filter(None, (_describe_host_problem(it, self._settings) for it in hosts)),
+                *filter(None, (_describe_host_problem(host, self._settings) for host in hosts)),
                 *dict.fromkeys(messages),
             ),
         )
@@ -345,7 +353,7 @@ def _list_further_protections(
 
     These are the protections that a route has at its Gateway.
     """
-    known = {it.key for it in found}
+    known = {annotation.key for annotation in found}
     return [key for key in map(str, options.foreign_protection) if key not in known]
 
 
@@ -362,10 +370,14 @@ def _list_service_migrations(snapshot: Snapshot, controller: Controller) -> Iter
     Nothing is yielded for a controller that reads Ingresses. Its annotations on a Service only
     configure a backend.
     """
-    pic_sources = {(it.namespace, it.name) for it in snapshot.ingresses if it.kind == names.SERVICE}
-    for it in () if names.INGRESS in controller.kinds else snapshot.services or ():
-        on_service = dict(it.foreign)
-        is_pic_source = (it.namespace, it.name) in pic_sources
+    pic_sources = {
+        (source.namespace, source.name)
+        for source in snapshot.ingresses
+        if source.kind == names.SERVICE
+    }
+    for service in () if names.INGRESS in controller.kinds else snapshot.services or ():
+        on_service = dict(service.foreign)
+        is_pic_source = (service.namespace, service.name) in pic_sources
         if not is_pic_source and _has_controller_annotation(on_service, controller):
             found = _sort_by_effect(foreign_annotations.read(on_service))
             safeguard = (
@@ -374,13 +386,21 @@ def _list_service_migrations(snapshot: Snapshot, controller: Controller) -> Iter
             )
             # Such a Service has no class, no hosts and no paths.
             yield Migration(
-                names.SERVICE, it.namespace, it.name, "", (), found, safeguard, (), (_NO_SOURCE,)
+                names.SERVICE,
+                service.namespace,
+                service.name,
+                "",
+                (),
+                found,
+                safeguard,
+                (),
+                (_NO_SOURCE,),
             )
 
 
 def _sort_by_effect(found: Iterable[ForeignAnnotation]) -> tuple[ForeignAnnotation, ...]:
     """Return annotations by their effect under pic: protections, other losses, then the rest."""
-    return tuple(sorted(found, key=lambda it: (_ORDER[it.effect], it.key)))
+    return tuple(sorted(found, key=lambda annotation: (_ORDER[annotation.effect], annotation.key)))
 
 
 def _describe_host_problem(written: str, settings: Settings) -> str:

@@ -116,7 +116,7 @@ class HostHistory:
     @property
     def hosts(self) -> frozenset[str]:
         """Every host that something happened to."""
-        return frozenset(it.host for it in self.happenings)
+        return frozenset(event.host for event in self.happenings)
 
 
 # The remark on what no deployment shows.
@@ -151,27 +151,33 @@ def build_history(
         never_created: The hosts that got a register entry, but that no deployment created.
     """
     register_events = [
-        it for it in _list_register_events(register) if it.is_record or it.host not in never_created
+        event
+        for event in _list_register_events(register)
+        if event.is_record or event.host not in never_created
     ]
-    creations = {it.subject: it for it in register_events if it.what is What.EXPOSED}
+    creations = {event.subject: event for event in register_events if event.what is What.EXPOSED}
     # An event without a time is older than the deployments, so the register's creation replaces it.
-    events = [creations.get(it.subject, it) if not it.time else it for it in happenings]
+    events = [
+        creations.get(event.subject, event) if not event.time else event for event in happenings
+    ]
     # The register adds each creation or removal for which no deployment has an event.
-    in_deployments = {(it.subject, it.what is What.REMOVED) for it in events}
+    in_deployments = {(event.subject, event.what is What.REMOVED) for event in events}
     events += [
-        it for it in register_events if (it.subject, it.what is What.REMOVED) not in in_deployments
+        event
+        for event in register_events
+        if (event.subject, event.what is What.REMOVED) not in in_deployments
     ]
     return HostHistory(
         # The sort is stable, so what one deployment did stays together, in its order.
-        tuple(sorted(events, key=lambda it: it.time, reverse=True)),
+        tuple(sorted(events, key=lambda event: event.time, reverse=True)),
         len(deployments),
-        next((it.time for it in deployments if it.time), ""),
+        next((deployment.time for deployment in deployments if deployment.time), ""),
         (
             *remarks,
             *map(describe_uncreated_host, sorted(never_created)),
             *_check_clock_order(deployments),
         ),
-        failed=sum(it.has_failed for it in deployments),
+        failed=sum(deployment.has_failed for deployment in deployments),
     )
 
 
@@ -194,7 +200,7 @@ def describe_uncreated_host(host: str) -> str:
 
 def select_host_history(past: HostHistory, host: str) -> HostHistory:
     """Return a history with only the events of one host."""
-    return replace(past, happenings=tuple(it for it in past.happenings if it.host == host))
+    return replace(past, happenings=tuple(event for event in past.happenings if event.host == host))
 
 
 def _list_register_events(register: Register) -> Iterator[Happening]:
@@ -232,7 +238,7 @@ def _list_creation_and_removal(creation: Happening, entry: AnyEntry) -> Iterator
 
 def _check_clock_order(deployments: Sequence[Deployment]) -> Iterator[str]:
     """Yield a remark if the times of the deployments contradict their order."""
-    times = [it.time for it in deployments if it.time]
+    times = [deployment.time for deployment in deployments if deployment.time]
     if times != sorted(times):
         yield (
             "the clocks of the machines that deployed differ, so the lines may be in the wrong"

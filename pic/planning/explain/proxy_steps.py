@@ -32,20 +32,26 @@ def trace_through_proxy(
         yield replace(last, link=Link.PROXY, message=f"at the {noun}, {last.message}")
     # The sources that ask pic for this host. The proxy may also serve other objects under it.
     own_sources = {
-        it.source.about for it in explained.claimants if it.outcome.ending is not Ending.IGNORED
+        claimant.source.about
+        for claimant in explained.claimants
+        if claimant.outcome.ending is not Ending.IGNORED
     }
     yield from map(
         virtual_host.make_outage_problem, sorted(own_sources & virtual_host.outages.keys())
     )
     # A bare route names a host, but no backend.
-    routes = [it for served in virtual_host.served for it in served.routes if not it.is_bare]
+    routes = [
+        route for served in virtual_host.served for route in served.routes if not route.is_bare
+    ]
     # Of default backends, only those of the host's own sources are shown.
-    routes = [it for it in routes if it.about in own_sources or not it.is_default]
+    routes = [route for route in routes if route.about in own_sources or not route.is_default]
     if not routes and not virtual_host.outages:
         message = f"pic finds no route for {virtual_host.host} at the {noun}"
         yield make_suspect_step(Link.PROXY, message, "Add a route with this host and a path")
     for route in routes:
-        backends = ", ".join(f"{it.namespace}/{it.name}" for it in route.rule.backends)
+        backends = ", ".join(
+            f"{backend.namespace}/{backend.name}" for backend in route.rule.backends
+        )
         message = (
             f"{route.about.title} has {', '.join(route.shown_paths)} → {backends or 'no backend'}"
         )

@@ -17,7 +17,7 @@ def map_access_knowledge(live: LiveResource) -> dict[Part, Knowledge]:
     Roles and users are left out unless SSO is on.
     """
     has_sso = live.policy.sso
-    return {it: live.get_knowledge(it) for it in Part if has_sso or it not in MEMBERS}
+    return {part: live.get_knowledge(part) for part in Part if has_sso or part not in MEMBERS}
 
 
 def describe_age(parts: Iterable[Knowledge], now: str) -> str:
@@ -25,7 +25,7 @@ def describe_age(parts: Iterable[Knowledge], now: str) -> str:
 
     The text is empty if that reading is at most a minute old, or if the times are unknown.
     """
-    times = [parse_time(it.at) for it in parts if it.at]
+    times = [parse_time(knowledge.at) for knowledge in parts if knowledge.at]
     if not (times and now):
         return ""
     seconds = int((parse_time(now) - min(times)).total_seconds())

@@ -23,7 +23,9 @@ class Services:
         self._endpoints = endpoints
         self._services = snapshot.index_services()
         self._unreadable = {
-            (it.namespace, it.name): it.problem for it in snapshot.unreadable if it.kind == SERVICE
+            (unreadable.namespace, unreadable.name): unreadable.problem
+            for unreadable in snapshot.unreadable
+            if unreadable.kind == SERVICE
         }
 
     def check_address(self, backend: Backend, protocol: str = "TCP") -> Iterator[Step]:
@@ -42,7 +44,14 @@ class Services:
         if service and service.headless:
             # A headless Service resolves to its pods, so the backend has the pods' port. Find the
             # Service port with that targetPort.
-            number = next((it.port for it in service.ports if it.target == number), number)
+            number = next(
+                (
+                    service_port.port
+                    for service_port in service.ports
+                    if service_port.target == number
+                ),
+                number,
+            )
         yield from self.check_service(
             ServiceBackend(found.service, number, found.namespace), protocol
         )
@@ -70,7 +79,12 @@ class Services:
             yield Step(Link.SERVICE, State.OK, f"{title} has port {backend.port}")
             yield self._check_endpoints(service, port)
         else:
-            ports = ", ".join(f"{it.port}/{it.protocol}" for it in service.ports) or "none"
+            ports = (
+                ", ".join(
+                    f"{service_port.port}/{service_port.protocol}" for service_port in service.ports
+                )
+                or "none"
+            )
             message = f"{title} has no {protocol} port {backend.port} (its ports: {ports})"
             yield Step(Link.SERVICE, State.BROKEN, message, "Name a port that the Service has")
 
@@ -97,7 +111,7 @@ class Services:
         title = f"Service {'/'.join(key)}"
         selector = self._endpoints.selectors.get(key, "")
         endpoints = self._endpoints.of_service.get(key, ())
-        ready = [it for it in endpoints if it.is_ready]
+        ready = [endpoint for endpoint in endpoints if endpoint.is_ready]
         if not endpoints:
             return _make_no_endpoints_step(service, selector)
         if not ready:
@@ -108,10 +122,10 @@ class Services:
             return make_suspect_step(Link.ENDPOINTS, message, fix)
         where = ""
         if port:
-            ready = [it for it in ready if port.name in it.ports]
+            ready = [endpoint for endpoint in ready if port.name in endpoint.ports]
             if not ready:
                 return _make_missing_port_step(title, port, selector)
-            numbers = sorted({it.ports[port.name] for it in ready})
+            numbers = sorted({endpoint.ports[port.name] for endpoint in ready})
             where = f", on port {', '.join(map(str, numbers))}"
         count = (
             f"{len(_collect_endpoint_names(ready))} of {len(_collect_endpoint_names(endpoints))}"
@@ -157,4 +171,4 @@ def _make_missing_port_step(title: str, port: ServicePort, selector: str) -> Ste
 
 def _collect_endpoint_names(endpoints: Sequence[Endpoint]) -> set[str]:
     """Return the distinct names of endpoints."""
-    return {it.name for it in endpoints}
+    return {endpoint.name for endpoint in endpoints}

@@ -49,8 +49,8 @@ def is_down(chain: Sequence[LinkResult]) -> bool:
     `chain` has the state of each link on the way to one host. The host is down if a site or
     endpoints are broken, or if all of its Services are.
     """
-    broken = {it.link for it in chain if it.state is State.BROKEN}
-    services = {it.state for it in chain if it.link is Link.SERVICE}
+    broken = {step.link for step in chain if step.state is State.BROKEN}
+    services = {step.state for step in chain if step.link is Link.SERVICE}
     return Link.SITE in broken or Link.ENDPOINTS in broken or services == {State.BROKEN}
 
 
@@ -61,8 +61,8 @@ def is_shown(stop: Stop, chain: Sequence[LinkResult]) -> bool:
     ready, any step at the site counts, unless its state is OK.
     """
     if stop.reason == Reason.TUNNEL_NOT_READY:
-        return any(it.link is Link.SITE and it.state is not State.OK for it in chain)
-    return any(it.repeats == stop for it in chain)
+        return any(step.link is Link.SITE and step.state is not State.OK for step in chain)
+    return any(step.repeats == stop for step in chain)
 
 
 def find_failure_cause(chain: Sequence[LinkResult]) -> LinkResult | None:
@@ -70,9 +70,9 @@ def find_failure_cause(chain: Sequence[LinkResult]) -> LinkResult | None:
 
     That is the first broken step, or else the first possible cause, or else the first pending step.
     """
-    broken = [it for it in chain if it.state is State.BROKEN]
+    broken = [step for step in chain if step.state is State.BROKEN]
     # A protection that is not in force stops no request, so any other broken link comes first.
-    broken.sort(key=lambda it: it.link is Link.PROTECTION)
-    suspects = [it for it in chain if it.may_stop]
-    pending = [it for it in chain if it.state is State.PENDING]
+    broken.sort(key=lambda step: step.link is Link.PROTECTION)
+    suspects = [step for step in chain if step.may_stop]
+    pending = [step for step in chain if step.state is State.PENDING]
     return next(iter(broken or suspects or pending), None)

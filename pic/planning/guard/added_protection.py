@@ -50,7 +50,9 @@ def protect_kept_hosts(
         desired: The desired state. It also lists the hosts that planning refused to each source.
     """
     protectors = Protectors(request, desired)
-    for kept in [it for it in builder.resources.values() if it.held and not it.port]:
+    for kept in [
+        resource for resource in builder.resources.values() if resource.held and not resource.port
+    ]:
         host = hosts.find_live(kept.host)
         if host is None or host.live is None or host.id in builder.withheld:
             continue
@@ -61,7 +63,9 @@ def protect_kept_hosts(
         is_protected_by_plan = is_planned_by_owner and not host.find_foreign_secrets()
         sources = protectors.find_sources(host)
         if is_protected_by_plan:
-            sources = [it for it in sources if host.id in protectors.refused.get(it.key, ())]
+            sources = [
+                source for source in sources if host.id in protectors.refused.get(source.key, ())
+            ]
         for source in (*protectors.find_gateways(host), *sources):
             requested = _compute_requested_protection(
                 source, host, request, may_use_admin_login=not is_planned_by_owner
@@ -146,8 +150,8 @@ class Protectors:
         self._memory = request.memory
         self.refused = group_refusals_by_source(desired.refused_hosts)
         # The list also has ListenerSets. Only those have a parent.
-        gateways = (it.source for it in request.snapshot.gateways if not it.parent)
-        self._gateways = {str(it.about): it for it in gateways}
+        gateways = (gateway.source for gateway in request.snapshot.gateways if not gateway.parent)
+        self._gateways = {str(gateway.about): gateway for gateway in gateways}
 
     def find_sources(self, host: HostSubject) -> list[Ingress]:
         """Return the sources that may add protection to a host.
@@ -155,9 +159,13 @@ class Protectors:
         Those are the sources that its live object came from, and each source that names the host
         and may own it.
         """
-        naming = (it for it in self._sources_by_host.get(host.id, ()) if self._may_own(it, host))
+        naming = (
+            source
+            for source in self._sources_by_host.get(host.id, ())
+            if self._may_own(source, host)
+        )
         owners = host.live.sources if host.live else ()
-        recorded = (self._sources.get(it.about.key) for it in owners)
+        recorded = (self._sources.get(owner.about.key) for owner in owners)
         return [*filter(None, recorded), *naming]
 
     def _may_own(self, source: Ingress, host: HostSubject) -> bool:
@@ -180,7 +188,8 @@ class Protectors:
         # through its class.
         if source.route:
             return any(
-                Ref(it.kind, it.namespace, it.name) in proxy.listed for it in source.route.parents
+                Ref(parent.kind, parent.namespace, parent.name) in proxy.listed
+                for parent in source.route.parents
             )
         return selection.get_class_name(source) in proxy.classes
 
@@ -212,14 +221,16 @@ class Protectors:
         owners = host.live.sources if host.live else ()
         named = {
             *host.entry.gateways,
-            *(str(it.about) for it in owners if it.kind == names.GATEWAY),
+            *(str(owner.about) for owner in owners if owner.kind == names.GATEWAY),
         }
         for source in self.find_sources(host):
             if not source.route:
                 continue
             for parent in source.route.parents:
                 name = f"{parent.namespace}/{parent.name}"
-                is_listed = any(fnmatchcase(name, it.gateway) for it in self._settings.gateways)
+                is_listed = any(
+                    fnmatchcase(name, listed.gateway) for listed in self._settings.gateways
+                )
                 if is_listed and parent.kind == names.GATEWAY:
                     named.add(name)
         return [self._gateways[name] for name in sorted(named) if name in self._gateways]
@@ -228,7 +239,7 @@ class Protectors:
     def _sources(self) -> Mapping[Key, Ingress]:
         """All Ingresses and routes by key, oldest first, even those that pic does not deploy."""
         every = (*self._snapshot.ingresses, *self._snapshot.unchosen)
-        return {it.key: it for it in sorted(every, key=lambda it: it.age)}
+        return {source.key: source for source in sorted(every, key=lambda source: source.age)}
 
     @cached_property
     def _sources_by_host(self) -> Mapping[str, list[Ingress]]:

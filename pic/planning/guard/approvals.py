@@ -36,7 +36,9 @@ class Approvals:
         self._approved_moves = desired.approved_moves
         self._given = set(request.settings.acknowledge.split(",")) - {""}
         # Planning has already used the digests that approve a move or a further owner.
-        co_owner_digests = (it.values() for it in desired.approved_owners.values())
+        co_owner_digests = (
+            by_namespace.values() for by_namespace in desired.approved_owners.values()
+        )
         self._unused = self._given.difference(desired.approved_moves.values(), *co_owner_digests)
 
     def approve_changes(self, changes: Sequence[GuardedChange]) -> list[GuardedChange]:
@@ -48,15 +50,15 @@ class Approvals:
         if not self._given:
             return []
         # Planning has accepted the digests of these already, so no report has shown them as held.
-        approved = [it for it in changes if self.is_offered_move(it)]
-        others = [it for it in changes if not self.is_offered_move(it)]
+        approved = [change for change in changes if self.is_offered_move(change)]
+        others = [change for change in changes if not self.is_offered_move(change)]
         # Each change has one digest in each format: the current one, and those of earlier releases.
         digests_by_change = [
-            (self._digests.compute_digest(it), *self._digests.compute_earlier_formats(it))
-            for it in others
+            (self._digests.compute_digest(change), *self._digests.compute_earlier_formats(change))
+            for change in others
         ]
         digests_by_format = zip(*digests_by_change, strict=True)
-        digests_for_all = [combine_digests(set(it)) for it in digests_by_format]
+        digests_for_all = [combine_digests(set(digests)) for digests in digests_by_format]
         approves_all = self._is_any_given(*digests_for_all)
         self._mark_used(*digests_for_all)
         for change, digests in zip(others, digests_by_change, strict=True):
@@ -110,18 +112,22 @@ class Approvals:
         if not self._unused:
             return []
         run = self._compute_run_changes(Plan(desired.resources, desired.records))
-        removed = {it.host for it in run.removed} | set(map(make_record_id, run.records.removed))
+        removed = {live.host for live in run.removed} | set(
+            map(make_record_id, run.records.removed)
+        )
         subjects_by_verdict = {
             Verdict.REMOVED: removed,
             Verdict.OUTSIDE: removed,
-            Verdict.MOVED: {it.live.host for it in run.moved},
-            Verdict.WEAKENED: {it.host for it in run.weakened},
+            Verdict.MOVED: {move.live.host for move in run.moved},
+            Verdict.WEAKENED: {weakening.host for weakening in run.weakened},
         }
         # That release had no register. A serial above 1 means that the register entry has changed
         # since the upgrade, so a digest from before the upgrade cannot have covered the change.
-        unchanged = [it for it in changes if it.subject.entry.serial <= 1]
+        unchanged = [change for change in changes if change.subject.entry.serial <= 1]
         approved = [
-            it for it in unchanged if it.subject.id in subjects_by_verdict.get(it.verdict, ())
+            change
+            for change in unchanged
+            if change.subject.id in subjects_by_verdict.get(change.verdict, ())
         ]
         if not approved:
             return []

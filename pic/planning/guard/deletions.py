@@ -105,7 +105,7 @@ class Deletions:
         by_id: dict[str, list[GuardedChange]] = defaultdict(list)
         for change in changes:
             by_id[change.subject.id].append(self._with_inheritance_named(change))
-        removed = {it.id for it in verdicts.removed}
+        removed = {host.id for host in verdicts.removed}
         for host in verdicts.removed:
             if isinstance(host, HostSubject):
                 by_id[host.id] = self._judge_removal(host, by_id[host.id])
@@ -155,8 +155,8 @@ class Deletions:
         If the removal would pass, but would lose something, its deletion is held. A move to
         another namespace is offered beside it, unless that needs a new resource anyway.
         """
-        if any(it.verdict in REMOVALS for it in changes):
-            return [self._with_removal_loss(it, host) for it in changes]
+        if any(change.verdict in REMOVALS for change in changes):
+            return [self._with_removal_loss(change, host) for change in changes]
         if host.live is None or self._verdicts.is_deleted_on_purpose(host):
             return changes
         loss = self._assess_loss(host)
@@ -198,18 +198,20 @@ class Deletions:
             # A host that leaves the private network lets more visitors in. Because of the loss,
             # that needs an approval even if it is within the limit on such changes.
             within_limit = [
-                it for it in self._verdicts.unapproved_widenings if it.subject.id == host.id
+                change
+                for change in self._verdicts.unapproved_widenings
+                if change.subject.id == host.id
             ]
             return [
-                replace(_with_loss_named(it, loss), ignores_limit=True)
-                for it in changes + within_limit
+                replace(_with_loss_named(change, loss), ignores_limit=True)
+                for change in changes + within_limit
             ]
         # One approval covers all changes of the host. The entry of a closed host stays as it is, so
         # it could not keep the approval of only some.
         reason = f"a private host needs a new resource. Deleting the public one {loss}"
-        reason = ". Besides, ".join((reason, *(it.reason for it in changes)))
+        reason = ". Besides, ".join((reason, *(change.reason for change in changes)))
         # `tokens` are what the register notes once a change at the host's proxy is approved.
-        tokens = tuple(token for it in changes for token in it.tokens)
+        tokens = tuple(token for change in changes for token in change.tokens)
         deletion = self._make_held_deletion(host, f"{reason}. {_UNDO_PRIVATE}", loss)
         return [replace(deletion, tokens=tokens)]
 

@@ -48,7 +48,9 @@ class Digests:
         if register is None or not approved_ids:
             return self
         entries: dict[str, AnyEntry] = {**register.hosts, **register.records}
-        return replace(self, next_entries={it: entries[it] for it in approved_ids if it in entries})
+        return replace(
+            self, next_entries={name: entries[name] for name in approved_ids if name in entries}
+        )
 
     def compute_digest(self, change: GuardedChange) -> str:
         """Return the digest of a change: the hash with which a user approves exactly that change.
@@ -156,7 +158,7 @@ class Digests:
         if planned is None:
             return []
         if not isinstance(planned, Resource):
-            first_namespace = [it.namespace for it in planned.owners[:1]]
+            first_namespace = [owner.namespace for owner in planned.owners[:1]]
             return [first_namespace, planned.ip]
         return [
             planned.namespace,
@@ -172,7 +174,7 @@ class Digests:
         """
         sharers = set(planned.tenants)
         if len(planned.owners) > 1:
-            sharers.update(it.about.title for it in planned.owners)
+            sharers.update(owner.about.title for owner in planned.owners)
         if self.routes_at_proxy:
             sharers.update(self.routes_at_proxy(planned))
         return sorted(sharers)

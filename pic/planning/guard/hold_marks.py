@@ -38,7 +38,7 @@ def is_marked(change: GuardedChange, memory: Memory) -> bool:
     current_mark = _format_mark(change.verdict, memory.limits.settings)
     if entry is None or not current_mark:
         return False
-    old_marks = (it for it in entry.held if it.startswith(f"{change.verdict}:"))
+    old_marks = (mark for mark in entry.held if mark.startswith(f"{change.verdict}:"))
     return any(not _is_limit_raised(old_mark, current_mark) for old_mark in old_marks)
 
 
@@ -89,8 +89,12 @@ def _find_inferred_ids(
     owner is known.
     """
     without_source = (
-        *(hosts.find_live(name) for name, it in builder.resources.items() if not it.owners),
-        *(records.find_live(name) for name, it in builder.records.items() if not it.owners),
+        *(
+            hosts.find_live(name)
+            for name, resource in builder.resources.items()
+            if not resource.owners
+        ),
+        *(records.find_live(name) for name, record in builder.records.items() if not record.owners),
     )
     for subject in without_source:
         if subject and subject.is_awaited and AWAITED not in subject.entry.held:

@@ -109,7 +109,7 @@ class PlanBuilder:
         by_host: dict[str, list[GuardedChange]] = {}
         # A record that its owner has given up can have two held changes. The move drops the record,
         # and the removal puts it back. So such moves must come first.
-        for change in sorted(held_changes, key=lambda it: not it.is_given_up):
+        for change in sorted(held_changes, key=lambda change: not change.is_given_up):
             if isinstance(change.subject, HostSubject):
                 by_host.setdefault(change.subject.id, []).append(change)
             else:
@@ -137,7 +137,9 @@ class PlanBuilder:
         Such a host may have the backend of one namespace and the password of the other. It is
         blocked if it has a lock or still leads to the old backend.
         """
-        kept_hosts = [it for it in self.resources.values() if it.held and not it.port]
+        kept_hosts = [
+            resource for resource in self.resources.values() if resource.held and not resource.port
+        ]
         for resource in kept_hosts:
             host = hosts.find_live(resource.host)
             if host is None or not host.is_moving:
@@ -178,7 +180,11 @@ def make_hold(changes: Sequence[GuardedChange]) -> Hold:
     that takes the name of a server such as Pangolin (`SHADOWING`), for a host that its owner has
     given up, or for a held take-over. Any other host gets the planned changes that are not held.
     """
-    by_verdict = {it.verdict: it.subject for it in changes if isinstance(it.subject, HostSubject)}
+    by_verdict = {
+        change.verdict: change.subject
+        for change in changes
+        if isinstance(change.subject, HostSubject)
+    }
     for verdict in REMOVALS:
         if verdict in by_verdict:
             return make_live_form_hold(by_verdict[verdict])
@@ -186,13 +192,13 @@ def make_hold(changes: Sequence[GuardedChange]) -> Hold:
     resource = host.planned
     if resource is None or Verdict.SHADOWING in by_verdict:
         return Hold(None)
-    if any(it.is_given_up or it.is_take_over for it in changes):
+    if any(change.is_given_up or change.is_take_over for change in changes):
         return Hold(None)
     # If any held change is about more than access, the host's move cannot go ahead.
-    if host.is_moved_by(resource) and not all(it.is_about_access for it in changes):
+    if host.is_moved_by(resource) and not all(change.is_about_access for change in changes):
         # If a lock would come from the Secret of another namespace, the planned access contains
         # it. So none of that access is deployed.
-        if any(it.credentials_from_other_namespace for it in changes):
+        if any(change.credentials_from_other_namespace for change in changes):
             return make_live_form_hold(host)
         return _make_move_hold(resource, host)
     return _make_partial_hold(resource, host, changes)
@@ -208,9 +214,9 @@ def _make_partial_hold(
     """
     # These locks would come from the Secret of another namespace.
     credentials_from_other_namespace = [
-        credential for it in changes for credential in it.credentials_from_other_namespace
+        credential for change in changes for credential in change.credentials_from_other_namespace
     ]
-    held_parts = frozenset(part for it in changes for part in it.parts)
+    held_parts = frozenset(part for change in changes for part in change.parts)
     wanted = effective_access.compute_policy_after(resource, host.current)
     if credentials_from_other_namespace:
         # The guard judged the access with these locks in place. Without them, any other part could
@@ -221,7 +227,7 @@ def _make_partial_hold(
         )
     may_open = host.approved.blocked or (host.approved.has_login and not wanted.has_login)
     # `tokens` name the routes or filters at a proxy, such as Traefik, that a change is about.
-    has_change_at_proxy = any(it.tokens for it in changes)
+    has_change_at_proxy = any(change.tokens for change in changes)
     if may_open and host.entry.proxy and has_change_at_proxy:
         # The hold keeps the host at its old proxy, but the guard has judged only the routes at the
         # planned one. So the host must not lose its block or login, and all of its access is held.
@@ -230,12 +236,12 @@ def _make_partial_hold(
     allowed = wanted.with_parts_from(host.approved, held_parts)
     # A widening has `ignores_limit` if it ends protection that someone has set outside pic.
     if host.current is None and (
-        credentials_from_other_namespace or any(it.ignores_limit for it in changes)
+        credentials_from_other_namespace or any(change.ignores_limit for change in changes)
     ):
         # A new resource would get a copy of the protection that others had set. pic would count the
         # copy as its own, and the settings may let pic remove that without an approval.
         return Hold(None, Withheld(resource, allowed))
-    if not all(it.is_about_access for it in changes):
+    if not all(change.is_about_access for change in changes):
         if host.live is None:
             return Hold(None)
         resource = _with_live_backends(resource, host.live, is_private=wanted.private)
@@ -315,7 +321,7 @@ def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: b
     if is_private and (not spec.targets or private.find_backend_problem(spec.access, spec.targets)):
         return kept
     access = Access(private=True) if is_private else NO_ACCESS
-    backends = tuple(replace(it, health=None) for it in spec.targets)
+    backends = tuple(replace(backend, health=None) for backend in spec.targets)
     return replace(kept, spec=replace(spec, access=access, targets=backends))
 
 

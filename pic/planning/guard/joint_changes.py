@@ -34,7 +34,7 @@ def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
     `held` has the changes of its host from `group_by_host`. It may contain `change` itself.
     """
     host = change.subject
-    others = [it for it in held if it is not change]
+    others = [other for other in held if other is not change]
     if not others or not isinstance(host, HostSubject) or change.verdict in REMOVALS:
         return True
     # A new tunnel, or a password from another namespace's Secret, also has the verdict `MOVED`.

@@ -154,7 +154,7 @@ class _Guard:
             # A subject that its owner has given up counts as removed until its move is approved.
             # An approved move is no removal, so it must not count against the other removals.
             approved_moves = offered_moves | collect_subject_ids(
-                it for it in approved if it.is_given_up
+                change for change in approved if change.is_given_up
             )
             findings = first_findings
             if approved_moves != offered_moves:
@@ -162,17 +162,21 @@ class _Guard:
             changes = findings.deletions.changes
             approved_digests = set(map(self._digests.compute_digest, approved))
             held = [
-                it for it in changes if self._digests.compute_digest(it) not in approved_digests
+                change
+                for change in changes
+                if self._digests.compute_digest(change) not in approved_digests
             ]
             # A change that this run would not declare stays held, and its digest stays unused. That
             # may in turn stop another change of its host.
             held_by_host = joint_changes.group_by_host(held)
             stuck_moves = self._find_stuck_moves(held_by_host)
-            passing = [it for it in approved if self._can_deploy(it, held_by_host, stuck_moves)]
+            passing = [
+                change for change in approved if self._can_deploy(change, held_by_host, stuck_moves)
+            ]
             if len(passing) == len(approved):
                 break
             approved = passing
-        held = [self._with_joint_note(it, given_digests) for it in held]
+        held = [self._with_joint_note(change, given_digests) for change in held]
         held = findings.deletions.update_moves(held, approved)
         approved_ids = (
             collect_subject_ids(approved).union(self._desired.approved_owners) - stuck_moves.keys()
@@ -287,7 +291,8 @@ class _Guard:
             self._shared_host_guard.add_approvals_and_blocks(builder, decision.approved)
         deletions.close_hosts(builder, request, hosts, decision.held, decision.of_hosts)
         resources = {
-            host: self._with_unmanaged_protection(it) for host, it in builder.resources.items()
+            host: self._with_unmanaged_protection(resource)
+            for host, resource in builder.resources.items()
         }
         # The register entry of a withheld host is made from `withheld.resource`. So that resource
         # must also say which rules come from Pangolin's dashboard (`unmanaged`), and not from pic.
@@ -331,7 +336,7 @@ class _Guard:
             if is_from_dashboard and declared.sso and not asked.sso:
                 set_by_others = replace(set_by_others, sso=True)
             copied_rules = [
-                it for it in by_hand.rules if it in declared.rules and it not in asked.rules
+                rule for rule in by_hand.rules if rule in declared.rules and rule not in asked.rules
             ]
             if copied_rules:
                 set_by_others = replace(set_by_others, rules=tuple(copied_rules[: unmanaged.MOST]))
@@ -349,7 +354,7 @@ class _Guard:
         members = snapshot.published.members if snapshot.published else None
         removed_by = self._find_removal_causes(decision, builder)
         # These hosts are removed because another stack had them first.
-        lost_to_other_stack = [it.id for it in of_hosts.removed if hosts.loses_conflict(it)]
+        lost_to_other_stack = [host.id for host in of_hosts.removed if hosts.loses_conflict(host)]
         memory = request.memory.copy_for_next_register(
             builder.resources.keys() | builder.withheld.keys(), lost_to_other_stack
         )
@@ -404,7 +409,9 @@ class _Guard:
                 removed_by[record.id] = GoneBy.OWNER
             elif self._records.is_disabled(record, self._desired):
                 removed_by[record.id] = GoneBy.RENAMED
-        for name in collect_subject_ids(it for it in decision.approved if it.verdict in REMOVALS):
+        for name in collect_subject_ids(
+            change for change in decision.approved if change.verdict in REMOVALS
+        ):
             removed_by[name] = GoneBy.ACKNOWLEDGED
         return removed_by
 
@@ -421,7 +428,7 @@ class _Guard:
         resources = builder.resources
         # An approval raises the subject's serial, and so changes its other digests.
         digests = self._digests.with_next_register(register, decision.approved_ids)
-        held_changes = [_with_notes(it, builder) for it in decision.held]
+        held_changes = [_with_notes(change, builder) for change in decision.held]
         if any(change.closes for change in held_changes):
             from pic.planning.guard.rename_advice import advise_renames  # noqa: PLC0415 - few runs need it
 
@@ -439,15 +446,15 @@ class _Guard:
         judged = Plan(
             resources=tuple(resources[host] for host in sorted(resources)),
             records=tuple(builder.records[name] for name in sorted(builder.records)),
-            held=tuple(sorted(reported, key=lambda it: (it.host, it.verdict))),
+            held=tuple(sorted(reported, key=lambda change: (change.host, change.verdict))),
             register=register,
             no_host_survives=decision.of_hosts.nothing_survives and not request.protects_only,
             no_record_survives=decision.of_records.nothing_survives and not request.protects_only,
             next_change=_compute_next_change_time(request, held_changes),
             # The access that the sources ask for, for each host with a held change.
             asked={
-                it: planned[it].spec.access
-                for it in planned.keys() & collect_subject_ids(held_changes)
+                host: planned[host].spec.access
+                for host in planned.keys() & collect_subject_ids(held_changes)
             },
             # The same changes, with the digests that earlier releases printed for them.
             held_earlier=tuple(
@@ -471,7 +478,9 @@ def _with_renamed_hosts(
     new name lacks the login of the old one. The same goes for a second name of a host that has a
     login from Pangolin's dashboard.
     """
-    removed = request.memory.register.hosts.keys() - {it.host for it in desired.resources}
+    removed = request.memory.register.hosts.keys() - {
+        resource.host for resource in desired.resources
+    }
     if all(resource.adopts for resource in desired.resources):
         return request
     if not removed and not request.snapshot.schema.access:
@@ -488,7 +497,7 @@ def _make_shared_host_guard(
 ) -> "SharedHostGuard | None":
     """Return the guard for hosts that lead to a proxy; None if the stack has no such hosts."""
     # The settings may just have lost the proxy that a host still leads to.
-    had_proxies = any(it.proxy or it.tenants for it in hosts.entries)
+    had_proxies = any(entry.proxy or entry.tenants for entry in hosts.entries)
     if not (request.settings.has_proxies or had_proxies):
         return None
     from pic.planning.guard.proxies.sharing import SharedHostGuard  # noqa: PLC0415 - few runs need it
@@ -510,7 +519,9 @@ def _list_held_for_reports(
         of_host = by_host.get(host, [])
         together_with = []
         if host in stuck_moves or not joint_changes.can_pass(change, of_host):
-            together_with = [digests.compute_digest(it) for it in of_host if it is not change]
+            together_with = [
+                digests.compute_digest(other) for other in of_host if other is not change
+            ]
         if host in stuck_moves:
             together_with.append(stuck_moves[host])
         yield replace(
@@ -635,13 +646,13 @@ def _compute_next_change_time(request: PlanRequest, held: Sequence[GuardedChange
     """
     memory = request.memory
     moments = []
-    for name in collect_subject_ids(it for it in held if it.verdict is Verdict.MOVED):
+    for name in collect_subject_ids(change for change in held if change.verdict is Verdict.MOVED):
         entry = memory.find_entry(name) or memory.find_last_record_entry(name)
         if entry and entry.gone:
             moments.append(parse_time(entry.gone) + memory.limits.move_after)
-    if any(it.verdict is Verdict.REMOVED for it in held):
+    if any(change.verdict is Verdict.REMOVED for change in held):
         for entries in (memory.register.hosts, memory.register.records):
             counted = removals.select_counted_removals(entries.values(), memory)
             window = request.settings.removal_window
-            moments += (parse_time(removals.get_removal_time(it)) + window for it in counted)
+            moments += (parse_time(removals.get_removal_time(entry)) + window for entry in counted)
     return format_time(min(moments)) if moments else ""

@@ -60,8 +60,8 @@ def check_run(
     refusals = list_refusals(changes, settings)
     if not refusals:
         return
-    reasons = [it.message for it in refusals]
-    if all(it.acknowledgeable for it in refusals):
+    reasons = [refusal.message for refusal in refusals]
+    if all(refusal.acknowledgeable for refusal in refusals):
         text = _format_approvable_refusals(reasons, settings, approval(changes.digest), closed)
         raise RefusedError(text, digest=changes.digest, remedy=Approve(changes.digest))
     raise RefusedError("\n".join([*reasons, "Nothing was changed."]))
@@ -75,7 +75,7 @@ def list_refusals(changes: Changes, settings: Settings) -> list[Refusal]:
         *_check_total_removal(changes),
     ]
     is_approved = _is_approved(changes, settings)
-    return [it for it in refusals if not (is_approved and it.acknowledgeable)]
+    return [refusal for refusal in refusals if not (is_approved and refusal.acknowledgeable)]
 
 
 def may_add_protection(changes: Changes, settings: Settings) -> bool:
@@ -85,7 +85,7 @@ def may_add_protection(changes: Changes, settings: Settings) -> bool:
     """
     refusals = list_refusals(changes, settings)
     # That reason is the only one of these refusals that a user can approve (`acknowledgeable`).
-    return bool(refusals) and all(it.acknowledgeable for it in refusals)
+    return bool(refusals) and all(refusal.acknowledgeable for refusal in refusals)
 
 
 def check_unplanned_removals(
@@ -118,7 +118,7 @@ def check_unplanned_removals(
     changes = replace(changes, no_host_survives=False, no_record_survives=False)
     if not _is_approved(changes, settings):
         # The next run needs the digests that this run was given, and the new one.
-        needed_digests = [it for it in (settings.acknowledge, changes.digest) if it]
+        needed_digests = [digest for digest in (settings.acknowledge, changes.digest) if digest]
         remedy = Approve(",".join(needed_digests))
         text = _format_approvable_refusals([text], settings, wording.advise_approval(remedy.digest))
         raise RefusedError(text, digest=changes.digest, remedy=remedy)
@@ -228,12 +228,12 @@ def _check_stack_identity(changes: Changes) -> Iterator[Refusal]:
 def _check_total_removal(changes: Changes) -> Iterator[Refusal]:
     """Yield a refusal if the run would remove all hosts, and another for all DNS records."""
     # A wrong class, namespace or cluster usually causes such a plan, so no limit allows it.
-    hosts = [it.host for it in changes.removed] + [it.live.host for it in changes.moved]
+    hosts = [live.host for live in changes.removed] + [move.live.host for move in changes.moved]
     # `closing` has the hosts that this run would close, and `closed_count` counts earlier ones.
     hosts += sorted(changes.closing.keys() - set(hosts))
     # A host that is closed already counts only if the run removes it, as `pic destroy` does.
     host_count = max(changes.live_count - changes.closed_count, len(hosts))
-    records = [f"{it.host} ({it.ip})" for it in changes.records.removed]
+    records = [f"{record.host} ({record.ip})" for record in changes.records.removed]
     if changes.no_host_survives:
         yield _make_total_removal_refusal(
             "host", hosts, live_count=host_count, has_holds=bool(changes.held)

@@ -58,7 +58,8 @@ def restrict_to_protection(
                 builder.resources[name] = replace(builder.resources[name], keeps_rename=True)
     records = markers.select_managed_records(request.snapshot.records or (), builder.records)
     builder.records = {
-        make_record_id(it): Record(it.host, it.ip, owners=(), held=True) for it in records
+        make_record_id(record): Record(record.host, record.ip, owners=(), held=True)
+        for record in records
     }
     builder.untouched.update(register.records)
 

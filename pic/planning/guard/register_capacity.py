@@ -48,8 +48,8 @@ def fit_into_register(request: PlanRequest, desired: Desired, notices: NoticeLog
         return desired
     memory = request.memory
     inventory = Inventory(request.snapshot.live, memory)
-    resources = {it.host: it for it in desired.resources}
-    records = {make_record_id(it): it for it in desired.records}
+    resources = {resource.host: resource for resource in desired.resources}
+    records = {make_record_id(record): record for record in desired.records}
     edits = ExplicitEdits(request, HostSubjects(request, inventory, resources), desired)
     builder = RegisterBuilder(
         memory=memory,
@@ -81,7 +81,7 @@ def fit_into_register(request: PlanRequest, desired: Desired, notices: NoticeLog
                 readable_sources.pop(entry.host, None)  # The entry keeps its old annotations.
             else:
                 owners = _revert_record(records, entry.record, old).owners
-            for ingress in filter(None, (ingresses.get(it.about.key) for it in owners)):
+            for ingress in filter(None, (ingresses.get(owner.about.key) for owner in owners)):
                 notices.add(ingress, problem)
                 if isinstance(entry, RecordEntry):
                     refused.append(RefusedClaim(ingress, entry.host, problem))
@@ -109,7 +109,7 @@ def _revert_host(
         # An owner's `entry` is its kind and name, such as `Ingress/web`.
         old_source = (stored_entry.namespace, stored_entry.source) if stored_entry else None
         owners = kept.owners or tuple(
-            it for it in wanted.owners if (it.namespace, it.entry) == old_source
+            owner for owner in wanted.owners if (owner.namespace, owner.entry) == old_source
         )
         live = kept.spec.http
         requested = wanted.spec.http
@@ -141,8 +141,13 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
     extra_bytes: Counter[str] = Counter()
     # An entry lists the namespaces that own a host behind a Gateway (`tenants`), and the approvals
     # at its proxy (`shared`).
-    stored = [(it.host, it.access, (*it.tenants, *it.shared)) for it in register.hosts.values()]
-    planned = [(it.host, it.spec.access, it.tenants) for it in desired.resources]
+    stored = [
+        (entry.host, entry.access, (*entry.tenants, *entry.shared))
+        for entry in register.hosts.values()
+    ]
+    planned = [
+        (resource.host, resource.spec.access, resource.tenants) for resource in desired.resources
+    ]
     for host, access, list_items in (*stored, *planned):
         if access is not NO_ACCESS or list_items:
             more = len(bucket_data.encode_value(as_json(access))) + _LIST_ITEM_BYTES * len(
@@ -155,7 +160,7 @@ def _may_be_full(request: PlanRequest, desired: Desired) -> bool:
     for host, sources in desired.readable_sources.items():
         extra_bytes[host] += _SOURCE_BYTES * len(sources)
     bucket_bytes: Counter[str] = Counter()
-    for host in {*register.hosts, *(it.host for it in desired.resources)}:
+    for host in {*register.hosts, *(resource.host for resource in desired.resources)}:
         bucket_bytes[choose_bucket(host)] += _PLAIN_ENTRY_BYTES + extra_bytes[host]
     for name in {*register.records, *map(make_record_id, desired.records)}:
         bucket_bytes[choose_bucket(name.rpartition("/")[0])] += _PLAIN_ENTRY_BYTES // 2
@@ -263,7 +268,7 @@ def _measure_bucket(fixed: list[AnyEntry], changes: list[EntryChange], count: in
     left_out = changes[count:]
     entries = [*fixed, *(new for new, _ in made), *(old for _, old in left_out if old)]
     # Each present entry keeps spare room for a later login, block or removal.
-    reserved = _SPARE_BYTES * sum(not it.gone for it in entries)
+    reserved = _SPARE_BYTES * sum(not entry.gone for entry in entries)
     return bucket_data.count_bytes(bucket_data.serialise(Bucket(), entries)) + reserved
 
 

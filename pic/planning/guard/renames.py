@@ -43,22 +43,27 @@ def with_inherited_entries(
     """
     memory = request.memory
     hosts = dict(request.memory.register.hosts)
-    added = [it for it in desired.resources if not it.adopts and _is_new(it, request)]
+    added = [
+        resource
+        for resource in desired.resources
+        if not resource.adopts and _is_new(resource, request)
+    ]
     if not added:
         return request
     old_hosts = list(_find_protected_entries(removed, memory, inventory))
     for new in added:
         routes = desired.behind_proxy.get(new.host, ())
         old_names = [
-            it
-            for it in old_hosts
-            if _has_source(new, routes, it)
-            and _has_backend(new, inventory.get_own_objects(it.host), request.snapshot)
+            entry
+            for entry in old_hosts
+            if _has_source(new, routes, entry)
+            and _has_backend(new, inventory.get_own_objects(entry.host), request.snapshot)
         ]
         if old_names and not _have_successors(old_names, request, desired, inventory):
             # Protection from the dashboard comes first, since no annotation brings it along.
             old = max(
-                old_names, key=lambda it: (it.unmanaged != OPEN, _estimate_removal_time(it, memory))
+                old_names,
+                key=lambda entry: (entry.unmanaged != OPEN, _estimate_removal_time(entry, memory)),
             )
             hosts[new.host] = _make_inherited_entry(old, new, memory)
     return _with_entries(request, hosts)
@@ -149,7 +154,7 @@ def _have_successors(
     """
     memory = request.memory
     old = old_names[0]
-    first_removal = min(_estimate_removal_time(it, memory) for it in old_names)
+    first_removal = min(_estimate_removal_time(entry, memory) for entry in old_names)
     successors = 0
     for resource in desired.resources:
         if not _has_source(resource, desired.behind_proxy.get(resource.host, ()), old):
@@ -184,10 +189,10 @@ def _has_source(new: Resource, routes: Sequence[Ref], old: HostEntry) -> bool:
     """
     if moves.is_move(old, new):
         return False
-    if old.proxy and any(compute_route_mark(it) in old.proxy.sources for it in routes):
+    if old.proxy and any(compute_route_mark(route) in old.proxy.sources for route in routes):
         return True
     # Behind a Gateway, `source` is the Gateway, which all of its hosts share.
-    return not old.tenants and any(it.entry == old.source for it in new.owners)
+    return not old.tenants and any(owner.entry == old.source for owner in new.owners)
 
 
 def _has_backend(new: Resource, live_objects: Sequence[LiveResource], snapshot: Snapshot) -> bool:

@@ -87,7 +87,7 @@ class HostSubject:
 
         That is the first of its objects that is not `going`, which means being deleted.
         """
-        return next((it for it in self.objects if not it.going), None)
+        return next((live for live in self.objects if not live.going), None)
 
     @property
     def is_closed(self) -> bool:
@@ -236,14 +236,14 @@ class HostSubject:
         if self.entry.withheld:
             live_credentials = self.live.policy.credentials if self.live else {}
             credentials_in_force = {
-                credential: it
-                for credential, it in credentials_in_force.items()
+                credential: stamp
+                for credential, stamp in credentials_in_force.items()
                 if credential in live_credentials
             }
-        secrets_in_use = {Stamp.of(it).secret for it in credentials_in_force.values()}
+        secrets_in_use = {Stamp.of(stamp).secret for stamp in credentials_in_force.values()}
         stamps = {
-            Part(credential): Stamp.of(it)
-            for credential, it in planned.spec.access.credentials.items()
+            Part(credential): Stamp.of(stamp)
+            for credential, stamp in planned.spec.access.credentials.items()
         }
         return {
             credential: stamp.secret
@@ -344,7 +344,7 @@ class RecordSubject:
     @property
     def about(self) -> Ref:
         """The reference to the record in notices. It lists the planned and the old sources."""
-        sources = [it.about for it in self.planned.owners] if self.planned else []
+        sources = [owner.about for owner in self.planned.owners] if self.planned else []
         # The register has the old source as `Ingress/web`, or has none.
         kind, _, name = self.entry.source.partition("/")
         if name:
@@ -499,23 +499,27 @@ class HostSubjects:
         self._ours = inventory.ours
         self.planned = planned
         # The planned hosts that are live or registered.
-        self.known = {it.id: it for it in map(self._find_known_host, planned.values()) if it}
+        self.known = {
+            host.id: host for host in map(self._find_known_host, planned.values()) if host
+        }
         self.entries = self._memory.register.hosts.values()
         self.live_ids = {live.host for live in self._ours}
-        self.closed = {it.host for it in self.entries if it.closed} & self.live_ids
-        self.live_counts = Counter(it.namespace for it in self._ours if it.host not in self.closed)
+        self.closed = {entry.host for entry in self.entries if entry.closed} & self.live_ids
+        self.live_counts = Counter(
+            live.namespace for live in self._ours if live.host not in self.closed
+        )
         # A limit may allow a share of this number of hosts.
-        self.count = max(sum(not it.gone for it in self.entries), len(self._ours))
+        self.count = max(sum(not entry.gone for entry in self.entries), len(self._ours))
 
     @cached_property
     def _sources_by_uid(self) -> Mapping[str, Ingress]:
         """The sources in the snapshot, by uid. Each uid is in the form of a label value."""
-        return {names.make_label_value(it.uid): it for it in self._snapshot.ingresses}
+        return {names.make_label_value(source.uid): source for source in self._snapshot.ingresses}
 
     @cached_property
     def _existing_uids(self) -> frozenset[str]:
         """The uids of all sources that exist, including those that pic cannot parse."""
-        unreadable = (names.make_label_value(it.uid) for it in self._snapshot.unreadable)
+        unreadable = (names.make_label_value(source.uid) for source in self._snapshot.unreadable)
         return frozenset((*self._sources_by_uid, *unreadable))
 
     def find_removed(self, staying: Collection[str]) -> Iterator[HostSubject]:
@@ -564,8 +568,8 @@ class HostSubjects:
         means being deleted, does not count.
         """
         objects = self._list_live_objects(resource.host, resource)
-        same_name = (it for it in objects if it.key == resource.key)
-        return next((it for it in (*same_name, *objects) if not it.going), None)
+        same_name = (live for live in objects if live.key == resource.key)
+        return next((live for live in (*same_name, *objects) if not live.going), None)
 
     def collect_removed_access(self, staying: Collection[str]) -> dict[str, AccessPolicy]:
         """Return the access of each live host that the run removes, for the register to keep.
@@ -575,9 +579,9 @@ class HostSubjects:
         not trusted then, because tenants can edit them.
         """
         return {
-            it.id: it.approved
-            for it in self.find_removed(staying)
-            if not self._memory.register.hosts or (it.live and it.live.is_observed)
+            host.id: host.approved
+            for host in self.find_removed(staying)
+            if not self._memory.register.hosts or (host.live and host.live.is_observed)
         }
 
     def any_source_stays(self, staying: Collection[str]) -> bool:
@@ -624,10 +628,10 @@ class HostSubjects:
         sources = self._find_remaining_sources(subject, desired)
         if not isinstance(subject, HostSubject):
             return False
-        if subject.is_awaited and not any(_has_asked(it, subject.entry) for it in sources):
+        if subject.is_awaited and not any(_has_asked(source, subject.entry) for source in sources):
             return False
         switches = (annotations.read(source.annotations).enabled for source in sources)
-        return bool(sources) and all(it is Switch.OFF for it in switches)
+        return bool(sources) and all(switch is Switch.OFF for switch in switches)
 
     def _find_remaining_sources(self, subject: Subject, desired: Desired) -> list[Ingress]:
         """Return the sources of a live host that still exist; empty for any other subject.
@@ -641,7 +645,9 @@ class HostSubjects:
         uids = _collect_source_uids(subject.live) & self._sources_by_uid.keys()
         sources = [self._sources_by_uid[uid] for uid in uids]
         naming_the_host = desired.named_by.get(subject.id, ())
-        sources.extend(it for it in naming_the_host if _counts_as_source(it, subject, desired))
+        sources.extend(
+            source for source in naming_the_host if _counts_as_source(source, subject, desired)
+        )
         return sources
 
     def loses_conflict(self, subject: Subject) -> bool:
@@ -668,7 +674,11 @@ class HostSubjects:
             # Of several objects, take the registered one, else the planned one, else the first.
             registered_key = entry.key if entry else None
             live = max(
-                live_objects, key=lambda it: (it.key == registered_key, it.key == resource.key)
+                live_objects,
+                key=lambda candidate: (
+                    candidate.key == registered_key,
+                    candidate.key == resource.key,
+                ),
             )
         # If the register disagrees with the live object about the namespace, the object counts.
         if live and (entry is None or entry.namespace != live.namespace):
@@ -685,16 +695,17 @@ class HostSubjects:
     ) -> HostSubject:
         """Return the subject for an entry, completed by the host's objects and last write."""
         host = entry.host
-        others = (it for it in self._list_live_objects(host, planned) if it is not live)
+        others = (other for other in self._list_live_objects(host, planned) if other is not live)
         objects = (live, *others) if live else tuple(others)
         is_confirmed = self._memory.is_confirmed(host)
         to_clear = self._memory.find_access_to_clear(host)
         # `to_clear` has a value for each part that an unconfirmed write was meant to remove. A lock
         # that the entry has is wanted again, so it does not count.
         credentials_to_clear = frozenset(
-            it
-            for it in CREDENTIALS
-            if it not in entry.access.credentials and getattr(to_clear, it) is not None
+            credential
+            for credential in CREDENTIALS
+            if credential not in entry.access.credentials
+            and getattr(to_clear, credential) is not None
         )
         # In a rebuilt cluster, the source of a resource in Pangolin may still arrive. An operator's
         # object (not `is_observed`) names its own source, so pic need not wait for that source.
@@ -736,7 +747,7 @@ class HostSubjects:
             return False
         if not _collect_source_uids(live).isdisjoint(self._existing_uids):
             return False
-        return all(self._has_listed(it.kind) for it in live.owners)
+        return all(self._has_listed(owner.kind) for owner in live.owners)
 
     def _has_listed(self, kind: str) -> bool:
         """Say whether the run has listed the sources of a kind, such as HTTPRoute.
@@ -763,11 +774,12 @@ class RecordSubjects:
         self._memory = request.memory
         records = request.snapshot.records
         self._live = {
-            make_record_id(it): it for it in markers.select_managed_records(records or (), planned)
+            make_record_id(record): record
+            for record in markers.select_managed_records(records or (), planned)
         }
         self.planned = planned
         # Records that were not read cannot be judged, and no run deploys them.
-        self.known = {} if records is None else {it: self._make_subject(it) for it in planned}
+        self.known = {} if records is None else {name: self._make_subject(name) for name in planned}
         self.entries = self._memory.register.records.values()
         self.live_ids = set(self._live)
         self.closed: set[str] = set()
@@ -786,7 +798,11 @@ class RecordSubjects:
     def any_source_stays(self, staying: Collection[str]) -> bool:
         """Say whether the source of some live record is also a source of a record that stays."""
         # An owner's `entry` is its kind and name as the register has them, such as `Ingress/web`.
-        owners = {(it.namespace, it.entry) for name in staying for it in self.planned[name].owners}
+        owners = {
+            (owner.namespace, owner.entry)
+            for name in staying
+            for owner in self.planned[name].owners
+        }
         entries = filter(None, map(self._memory.find_record_entry, self._live))
         return any((entry.namespace, entry.source) in owners for entry in entries)
 

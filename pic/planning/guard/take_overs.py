@@ -35,7 +35,7 @@ def with_reach_changes(
     """
     snapshot = request.snapshot
     found = list(changes)
-    if not any(it.offered for it in snapshot.live):
+    if not any(live.offered for live in snapshot.live):
         return found
     virtual_hosts = VirtualHosts(snapshot, request.settings)
     cluster_sites = cluster_addresses.find_resolving_sites(snapshot, request.settings.cluster_sites)
@@ -55,7 +55,7 @@ def with_reach_changes(
         reason = _describe_hold_reason(gained, dropped, is_read=detail is not None)
         # The old targets may only seem to differ, because pic does not know that their site
         # resolves the cluster's names. So compare again, as if every site did.
-        every_site = [it.id for it in snapshot.published.sites]
+        every_site = [site.id for site in snapshot.published.sites]
         if_all_resolve = reached.compare_routes(detail, planned, snapshot, virtual_host, every_site)
         if not if_all_resolve.gained and not if_all_resolve.dropped:
             reason += (
@@ -65,21 +65,21 @@ def with_reach_changes(
         # The held change has no other row, and its approval deploys the take-over at once.
         if planned.losses:
             reason += f". The host would lose {', '.join(planned.losses)}"
-        others = [it for it in found if it.subject.id == host.id]
-        found = [it for it in found if it.subject.id != host.id]
-        new_values = (new_backends, *(it.difference[1] for it in others))
-        hashed_values = (new_backends, *(it.digest_difference[1] for it in others))
+        others = [change for change in found if change.subject.id == host.id]
+        found = [change for change in found if change.subject.id != host.id]
+        new_values = (new_backends, *(change.difference[1] for change in others))
+        hashed_values = (new_backends, *(change.digest_difference[1] for change in others))
         found.append(
             GuardedChange(
                 verdict=Verdict.WEAKENED,
                 subject=host,
                 difference=("backends", "; ".join(new_values)),
                 hashed_difference=("backends", "; ".join(hashed_values)),
-                reason=". Besides, ".join((reason, *(it.reason for it in others))),
-                tokens=tuple(token for it in others for token in it.tokens),
-                cause="".join(it.cause for it in others),
+                reason=". Besides, ".join((reason, *(change.reason for change in others))),
+                tokens=tuple(token for change in others for token in change.tokens),
+                cause="".join(change.cause for change in others),
                 meanwhile="is not taken over, and stays as it is",
-                opens=any(it.opens for it in others),
+                opens=any(change.opens for change in others),
                 is_take_over=True,
                 only_drops_paths=not gained and not others,
             )
@@ -101,7 +101,10 @@ def _describe_hold_reason(gained: str, dropped: str, *, is_read: bool) -> str:
 
 def _format_routes(routes: Iterable[PathRoute], planned: Resource) -> str:
     """Return routes as a reason names them, such as `/api to web.shop:80`."""
-    named = {f"{planned.host if planned.port else it.match.path} to {it.backend}" for it in routes}
+    named = {
+        f"{planned.host if planned.port else route.match.path} to {route.backend}"
+        for route in routes
+    }
     return ", ".join(sorted(named))
 
 

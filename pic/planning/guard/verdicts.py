@@ -83,7 +83,7 @@ class Verdicts:
         )
 
         # A subject that its owner has given up is removed while its move waits for an approval.
-        given_up = collect_subject_ids(it for it in self._moves if it.is_given_up)
+        given_up = collect_subject_ids(move for move in self._moves if move.is_given_up)
         staying = subjects.planned.keys() - given_up.difference(approved_moves)
         self.removed: list[Subject] = list(subjects.find_removed(staying))
         self._hosts_survive = hosts_survive
@@ -116,10 +116,13 @@ class Verdicts:
         the ids of the subjects that exist after the run.
         """
         subjects = self._subjects
-        if all(it.is_awaited or it.is_closed or self.is_exempt(it) for it in self.removed):
+        if all(
+            subject.is_awaited or subject.is_closed or self.is_exempt(subject)
+            for subject in self.removed
+        ):
             return False
         # A closed host does not count as surviving while it is planned in its live form (`held`).
-        still_closed = {it for it in subjects.closed & staying if subjects.planned[it].held}
+        still_closed = {name for name in subjects.closed & staying if subjects.planned[name].held}
         surviving = staying - still_closed
         if not subjects.live_ids.isdisjoint(surviving):
             return False
@@ -153,7 +156,7 @@ class Verdicts:
         snapshot = self._request.snapshot
         asked = {host for source in snapshot.ingresses for host in source.hosts}
         # The id of a record is its host with a suffix, such as `/A`.
-        removed_hosts = (it.id.partition("/")[0] for it in self.removed)
+        removed_hosts = (subject.id.partition("/")[0] for subject in self.removed)
         # `is_chosen` says that a user's program has named the sources.
         return snapshot.is_chosen and asked.isdisjoint(removed_hosts)
 
@@ -271,9 +274,9 @@ class Verdicts:
             return []
         # These hosts themselves move, unlike those with only a new tunnel or a foreign lock.
         moving = collect_subject_ids(
-            it
-            for it in self._moves
-            if it.subject.find_planned_move() and not it.credentials_from_other_namespace
+            move
+            for move in self._moves
+            if move.subject.find_planned_move() and not move.credentials_from_other_namespace
         )
         changes = list(
             widened_hosts.find_widening_changes(self._request, hosts, moving, self._desired)
@@ -287,14 +290,16 @@ class Verdicts:
         # The limit is a share of the protected hosts: those that the policy without any protection,
         # `OPEN`, would widen.
         protected_count = sum(
-            bool(find_widenings(it.policy, OPEN)) for it in hosts.entries if not it.gone
+            bool(find_widenings(entry.policy, OPEN)) for entry in hosts.entries if not entry.gone
         )
         held = self._select_held_by_limit(
             changes, self._limits.compute_max_weakened(protected_count), "maxWeakened"
         )
         # The approval of a move also covers the host's access in the new namespace.
         held_or_approved = collect_subject_ids(held) | self._desired.approved_moves.keys()
-        self.unapproved_widenings = [it for it in changes if it.subject.id not in held_or_approved]
+        self.unapproved_widenings = [
+            change for change in changes if change.subject.id not in held_or_approved
+        ]
         hint = f"With {wording.name_setting('autoApprove')} set to explicit, pic would deploy this edit"
         return [
             replace(change, reason=f"{change.reason}. {hint}")
@@ -352,7 +357,7 @@ class Verdicts:
         # change with `locks_from_other_namespace` is only about the Secret of a password, PIN or
         # basic authentication, so its approval covers no backend.
         moving = collect_subject_ids(
-            it for it in self._moves if not it.credentials_from_other_namespace
+            move for move in self._moves if not move.credentials_from_other_namespace
         )
         moving |= self._desired.approved_moves.keys()
         for subject in self._subjects.known.values():
@@ -377,7 +382,11 @@ class Verdicts:
             if subject.is_closed:
                 continue
             namespaces = subject.namespace, *subject.owners
-            outside = [it for it in namespaces if is_outside_namespaces(it, self._request.settings)]
+            outside = [
+                namespace
+                for namespace in namespaces
+                if is_outside_namespaces(namespace, self._request.settings)
+            ]
             if outside:
                 reason = f"{wording.name_setting('namespaces')} does not list {outside[0]}"
                 yield make_removal(Verdict.OUTSIDE, subject, reason)
@@ -403,16 +412,18 @@ class Verdicts:
         """
         subjects = self._subjects
         memory = self._request.memory
-        new_removals = [Removal(it.id, min(it.owners, default="")) for it in to_remove.values()]
+        new_removals = [
+            Removal(subject.id, min(subject.owners, default="")) for subject in to_remove.values()
+        ]
         # An earlier removal stops counting once its subject is planned again (`returning`). That is
         # not so if another namespace asks for the subject, because that move may be held.
-        moving = {it.id for it in subjects.known.values() if it.find_planned_move()}
+        moving = {subject.id for subject in subjects.known.values() if subject.find_planned_move()}
         returning = subjects.planned.keys() - moving
         over_limit = removals.find_excess_removals(
             new_removals, subjects.entries, memory, subjects.live_counts, returning
         )
         # Count again without the earlier removals, to find what waiting would not let through.
-        not_removed = [it for it in subjects.entries if not removals.get_removal_time(it)]
+        not_removed = [entry for entry in subjects.entries if not removals.get_removal_time(entry)]
         over_limit_alone = set(
             removals.find_excess_removals(new_removals, not_removed, memory, subjects.live_counts)
         )
@@ -485,7 +496,7 @@ def _make_foreign_secrets_change(host: HostSubject, secrets: Mapping[Part, str])
     `secrets` has that Secret, as `namespace/name`, for each password, PIN or basic authentication.
     The change counts as a move, because another namespace gains control of the host.
     """
-    secret_names = " and ".join(f"Secret {it}" for it in sorted(set(secrets.values())))
+    secret_names = " and ".join(f"Secret {secret}" for secret in sorted(set(secrets.values())))
     reason = f"a route of another namespace asks that {secret_names} decides who gets in"
     difference = host.place, secret_names
     return GuardedChange(

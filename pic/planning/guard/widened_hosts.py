@@ -128,11 +128,11 @@ def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress
 
     Those annotations are `sso` and those that imply it.
     """
-    keys = {f"{annotations.PREFIX}{it}" for it in (change_reasons.SSO, *annotations.IMPLY_SSO)}
+    keys = {f"{annotations.PREFIX}{name}" for name in (change_reasons.SSO, *annotations.IMPLY_SSO)}
     sources = [ingresses.get(owner.about.key) for owner in resource.owners]
     # An HTTPRoute (`it.route`) does not count, since it may inherit a login from its Gateway.
     return bool(sources) and all(
-        it and not it.route and keys.isdisjoint(it.annotations) for it in sources
+        source and not source.route and keys.isdisjoint(source.annotations) for source in sources
     )
 
 
@@ -169,7 +169,7 @@ def _with_allow_list_reason(
         f"neither {change_reasons.BLOCK} nor an address allow list keeps the host blocked any more"
     )
     # This name stands for all objects of a kind that pic has no permission to list.
-    if any(it.name == UNLISTED for it in request.snapshot.all_unreadable):
+    if any(unreadable.name == UNLISTED for unreadable in request.snapshot.all_unreadable):
         reason = (
             "pic sees no cause for the block any more, but an address allow list may be among the"
             " objects that it may not list"
@@ -218,7 +218,8 @@ class _WidenedHost:
         # Up to the first release of 0.2.0, pic measured from `before`, and those digests must still
         # approve a change. There are at most two changes, which `ends_login_or_block` tells apart.
         older_differences = {
-            it.ends_login_or_block: it.legacy_difference for it in self._make_changes(before)
+            change.ends_login_or_block: change.legacy_difference
+            for change in self._make_changes(before)
         }
         # Losing protection that someone has set outside pic needs an approval whatever the limit.
         loses_unmanaged = self._loses_unmanaged(before)
@@ -228,7 +229,9 @@ class _WidenedHost:
         opens = before.level is not AccessLevel.PUBLIC and self.wanted.label == AccessLevel.PUBLIC
         own_credentials = self.host.entry.access.credentials
         unmanaged_credentials = [
-            CREDENTIALS[it] for it in before.credentials if it not in own_credentials
+            CREDENTIALS[credential]
+            for credential in before.credentials
+            if credential not in own_credentials
         ]
         example = f", such as its {unmanaged_credentials[0]}" if unmanaged_credentials else ""
         note = _UNMANAGED_NOTE.format(example)
@@ -260,7 +263,8 @@ class _WidenedHost:
         # explain is the loss of someone else's protection.
         by_annotations = find_widenings_to_approve(self.host.entry.declared, self.wanted)
         return any(
-            it not in by_annotations for it in find_widenings_to_approve(before, self.wanted)
+            widening not in by_annotations
+            for widening in find_widenings_to_approve(before, self.wanted)
         )
 
     def _make_changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
@@ -270,9 +274,9 @@ class _WidenedHost:
         """
         # These are the widenings that need an approval. A `token` names each in words.
         found = find_widenings_to_approve(before, self.wanted)
-        lost = [it.token for it in found if it.token in _LOGIN_AND_BLOCK_PARTS]
-        others = [it for it in found if it.token not in _LOGIN_AND_BLOCK_PARTS]
-        lost_parts = frozenset(part for it in lost for part in _LOGIN_AND_BLOCK_PARTS[it])
+        lost = [widening.token for widening in found if widening.token in _LOGIN_AND_BLOCK_PARTS]
+        others = [widening for widening in found if widening.token not in _LOGIN_AND_BLOCK_PARTS]
+        lost_parts = frozenset(part for token in lost for part in _LOGIN_AND_BLOCK_PARTS[token])
         if others and before.private != self.wanted.private:
             # With another visibility it is another resource, so no part can pass on its own.
             yield self._make_visibility_change(others, lost)
@@ -305,7 +309,7 @@ class _WidenedHost:
         details = change_reasons.explain_missing_annotations(
             self.resource, self.ingresses, lost_annotations
         ).text
-        kinds = " or ".join(sorted({it.about.kind for it in self.resource.owners})) or INGRESS
+        kinds = " or ".join(sorted({owner.about.kind for owner in self.resource.owners})) or INGRESS
         # `dropped` is empty if pic is not sure that an annotation was removed.
         reason = change_reasons.describe_dropped_annotations(
             self.resource, self.ingresses, lost_annotations, host.entry
@@ -319,7 +323,9 @@ class _WidenedHost:
         # If the login consists of locks alone, the report names them: "keeps its password".
         meanwhile = ""
         if lost == [LOGIN] and credentials and change_reasons.SSO not in lost_annotations:
-            meanwhile = f"keeps its {' and '.join(CREDENTIALS[it] for it in credentials)}"
+            meanwhile = (
+                f"keeps its {' and '.join(CREDENTIALS[credential] for credential in credentials)}"
+            )
         if self.resource.held and lost == [LOGIN] and host.live and host.live.is_observed:
             # A held host is planned in its live form, so its Ingress may still ask for the login.
             reason = "the login was removed in Pangolin, and the host would be public without it"
@@ -349,7 +355,7 @@ class _WidenedHost:
             keys.append(change_reasons.BLOCK)
         if LOGIN in lost:
             credentials = entry.access.credentials
-            keys += [SECRET_REFS[it] for it in credentials]
+            keys += [SECRET_REFS[credential] for credential in credentials]
             drops_requirement = entry.requires_login and not self.resource.requires_login
             if drops_requirement:
                 keys.append(REQUIRE_LOGIN)
@@ -400,15 +406,15 @@ class _WidenedHost:
         `difference_0_2` is the same for the digests of release 0.2. `parts` are the parts of the
         policy that must not widen during the hold.
         """
-        remarks = dict.fromkeys(it.remark for it in found if it.remark)
+        remarks = dict.fromkeys(widening.remark for widening in found if widening.remark)
         reason = "; ".join((f"more visitors would get in: {difference[1]}", *remarks))
-        if any(it.part is Part.RULES for it in found):
+        if any(widening.part is Part.RULES for widening in found):
             reason += _describe_waiting_rules(self.host.approved.rules, self.wanted.rules)
         # `meanwhile` tells the user what the host does until the approval.
         meanwhile = ""
-        if all(it.part in MEMBERS for it in found):
+        if all(widening.part in MEMBERS for widening in found):
             # A login for administrators has no roles or users that it could keep.
-            members = " or ".join(dict.fromkeys(_STAYS[it.part] for it in found))
+            members = " or ".join(dict.fromkeys(_STAYS[widening.part] for widening in found))
             meanwhile = f"lets in no further {members}"
         return GuardedChange(
             verdict=Verdict.WEAKENED,
@@ -445,9 +451,9 @@ def _describe_waiting_rules(kept: Sequence[AccessRule], wanted: Sequence[AccessR
     A user would expect a new `deny`, or the removal of an `allow`, to take effect at once. The
     result is empty if the wanted list has no such edit.
     """
-    edits = [f"adding {it}" for it in wanted if it.action == DENY and it not in kept]
+    edits = [f"adding {rule}" for rule in wanted if rule.action == DENY and rule not in kept]
     for old in kept:
-        is_still_allowed = any(it.action == ALLOW and it.covers(old) for it in wanted)
+        is_still_allowed = any(rule.action == ALLOW and rule.covers(old) for rule in wanted)
         if old.action == ALLOW and not is_still_allowed:
             edits.append(f"removing {old}")
     if not edits:
@@ -463,8 +469,8 @@ def _describe_difference(found: Sequence[Widening]) -> Difference:
 
     Both are text, such as `("roles", "role Devs added")`.
     """
-    kept_while_held = " and ".join(dict.fromkeys(_STAYS[it.part] for it in found))
-    return kept_while_held, ", ".join(it.token for it in found)
+    kept_while_held = " and ".join(dict.fromkeys(_STAYS[widening.part] for widening in found))
+    return kept_while_held, ", ".join(widening.token for widening in found)
 
 
 def report_unapproved(

@@ -40,7 +40,7 @@ def merge_access(claims: Sequence[Claim]) -> Access:
     auth) is an empty string if one claim names it and another claim asks for a different login.
     """
     access = [claim.options.access for claim in claims]
-    if all(it is NO_ACCESS for it in access):
+    if all(requested is NO_ACCESS for requested in access):
         return NO_ACCESS
     return Access(
         _intersect_lists(_list_requested_values(claims, "roles")),
@@ -50,12 +50,12 @@ def merge_access(claims: Sequence[Claim]) -> Access:
         OptionValues(
             {option: next(iter(_list_option_values(claims, option)), None) for option in OPTIONS}
         ),
-        headers=_find_first_value(it.headers for it in access),
-        response_headers=_find_first_value(it.response_headers for it in access),
+        headers=_find_first_value(requested.headers for requested in access),
+        response_headers=_find_first_value(requested.response_headers for requested in access),
         password=_find_common_stamp(_list_requested_values(claims, "password")),
         pincode=_find_common_stamp(_list_requested_values(claims, "pincode")),
         basic_auth=_find_common_stamp(_list_requested_values(claims, "basic_auth")),
-        private=_find_first_value(it.private for it in access),
+        private=_find_first_value(requested.private for requested in access),
     )
 
 
@@ -63,14 +63,18 @@ def merge_policy(claims: Sequence[Claim]) -> AccessPolicy:
     """Return the access policy that the claims on a host ask for together."""
     options = [claim.options for claim in claims]
     return make_declared_policy(
-        merge_access(claims), sso=has_sso(options), blocked=any(it.block_access for it in options)
+        merge_access(claims),
+        sso=has_sso(options),
+        blocked=any(source_options.block_access for source_options in options),
     )
 
 
 def names_credential(options: IngressOptions) -> bool:
     """Say whether a source names a password, a PIN or basic auth, even with an unusable Secret."""
     access = options.access
-    return access is not NO_ACCESS and any(getattr(access, it) is not None for it in CREDENTIALS)
+    return access is not NO_ACCESS and any(
+        getattr(access, credential) is not None for credential in CREDENTIALS
+    )
 
 
 def has_other_login(options: IngressOptions) -> bool:
@@ -90,10 +94,12 @@ def has_sso(options: Sequence[IngressOptions]) -> bool:
     PIN or basic auth. So if any source names such a lock, every source that asks for a login must
     also ask for `sso`.
     """
-    if not any(it.sso for it in options):
+    if not any(source_options.sso for source_options in options):
         return False
     if any(map(names_credential, options)):
-        return all(it.sso or not has_other_login(it) for it in options)
+        return all(
+            source_options.sso or not has_other_login(source_options) for source_options in options
+        )
     return True
 
 
@@ -110,17 +116,19 @@ def _list_requested_values(claims: Sequence[Claim], part: str) -> list[Any]:
     The caller keeps what all values have in common. So `()`, which means nobody, is added if a
     claim or a namespace asks for a login that does not include this part.
     """
-    setters = [it for it in claims if getattr(it.options.access, part) is not None]
-    values = [getattr(it.options.access, part) for it in setters]
+    setters = [claim for claim in claims if getattr(claim.options.access, part) is not None]
+    values = [getattr(claim.options.access, part) for claim in setters]
     if not values:
         return values
     # Namespaces may share a host through a Gateway. If one asks for a login and does not set this
     # part, the others must not use the part to let in more visitors.
     login_namespaces = {
-        it.ingress.namespace for it in claims if it.options.sso or names_credential(it.options)
+        claim.ingress.namespace
+        for claim in claims
+        if claim.options.sso or names_credential(claim.options)
     }
-    without_part = login_namespaces - {it.ingress.namespace for it in setters}
-    if without_part or any(_has_login_without(it.options, part) for it in claims):
+    without_part = login_namespaces - {claim.ingress.namespace for claim in setters}
+    if without_part or any(_has_login_without(claim.options, part) for claim in claims):
         return [*values, ()]
     return values
 
@@ -152,7 +160,7 @@ def _merge_claim_rules(claims: Sequence[Claim]) -> tuple[AccessRule, ...] | None
 
 def _collect_rule_lists(claims: Sequence[Claim]) -> list[tuple[AccessRule, ...]]:
     """Return the list of rules of each claim that has one."""
-    return [rules for it in claims if (rules := it.options.access.rules) is not None]
+    return [rules for claim in claims if (rules := claim.options.access.rules) is not None]
 
 
 def _keep_rules_behind_login(
@@ -164,7 +172,7 @@ def _keep_rules_behind_login(
     becomes `pass`, which asks for it. Otherwise the rules are unchanged.
     """
     with_login = (claim.options for claim in claims if asks_for_login(claim.options))
-    if not any(has_only_denials(it.access.rules or ()) for it in with_login):
+    if not any(has_only_denials(options.access.rules or ()) for options in with_login):
         return rules
     # An `allow` may be an exception from a `deny` below it, so it cannot just go.
     return tuple(dict.fromkeys(rule.behind_login for rule in rules))
@@ -172,7 +180,7 @@ def _keep_rules_behind_login(
 
 def has_rule_conflict(claims: Sequence[Claim]) -> bool:
     """Say whether the merged rules refuse everyone, although no source or Gateway asks for that."""
-    for options in (it.options for it in claims):
+    for options in (claim.options for claim in claims):
         if refuses_everyone(options.access.rules or ()) and not options.has_rule_conflict:
             return False
     return refuses_everyone(_merge_claim_rules(claims) or ())
@@ -201,7 +209,9 @@ def _merge_rule_lists(lists: Sequence[tuple[AccessRule, ...]]) -> tuple[AccessRu
     if len(set(rests)) <= 1:
         return (*first, *rests[0]) if rests else first
     denied = dict.fromkeys(rule for listed in lists for rule in listed if rule.action == DENY)
-    others = [it for it in rests[0] if it not in denied and all(it in rest for rest in rests)]
+    others = [
+        rule for rule in rests[0] if rule not in denied and all(rule in rest for rest in rests)
+    ]
     return (*denied, *others)
 
 
@@ -210,7 +220,7 @@ def _split_at_denials(
 ) -> tuple[tuple[AccessRule, ...], list[tuple[AccessRule, ...]]]:
     """Return the denials with which the lists begin, and the rest of each list that has more."""
     first = dict.fromkeys(
-        rule for listed in lists for rule in takewhile(lambda it: it.action == DENY, listed)
+        rule for listed in lists for rule in takewhile(lambda rule: rule.action == DENY, listed)
     )
     rests = (tuple(rule for rule in listed if rule not in first) for listed in lists)
     return tuple(first), [rest for rest in rests if rest]
@@ -224,13 +234,15 @@ def find_conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
     oldest_decides = f"{claims[0].ingress.precedence} decides"
     options = [claim.options for claim in claims]
     # A private host implies `sso`, and a disagreement on privacy has a notice of its own.
-    sso_values = {it.sso for it in options if not it.access.private}
+    sso_values = {
+        source_options.sso for source_options in options if not source_options.access.private
+    }
     for name, values, outcome in (
         ("sso", sso_values, "true wins" if has_sso(options) else _ONLY_COMMON_METHODS),
-        (VISIBILITY, {it.access.private for it in options}, "private wins"),
-        ("block-access", {it.block_access for it in options}, "true wins"),
+        (VISIBILITY, {source_options.access.private for source_options in options}, "private wins"),
+        ("block-access", {source_options.block_access for source_options in options}, "true wins"),
         ("tunnel", set(map(_make_tunnel_key, claims)), oldest_decides),
-        ("domain", {(it.domain, it.subdomain) for it in claims}, oldest_decides),
+        ("domain", {(claim.domain, claim.subdomain) for claim in claims}, oldest_decides),
     ):
         if len(values) > 1:
             yield name, outcome
@@ -260,7 +272,9 @@ def _has_disagreement(claims: Sequence[Claim], part: str) -> bool:
     # Denials that go first are no disagreement. A source without further rules disagrees only if
     # another source's `allow` would skip its login.
     _, rests = _split_at_denials(_collect_rule_lists(claims))
-    return len(set(rests)) > 1 or any(_keep_rules_behind_login(it, claims) != it for it in rests)
+    return len(set(rests)) > 1 or any(
+        _keep_rules_behind_login(rest, claims) != rest for rest in rests
+    )
 
 
 def without_unshared_credentials(access: Access) -> Access:
@@ -268,7 +282,9 @@ def without_unshared_credentials(access: Access) -> Access:
 
     `merged` marks such a lock with an empty string, which becomes None here.
     """
-    unshared: dict[str, Any] = {it: None for it in CREDENTIALS if getattr(access, it) == ""}
+    unshared: dict[str, Any] = {
+        credential: None for credential in CREDENTIALS if getattr(access, credential) == ""
+    }
     return replace(access, **unshared) if unshared else access
 
 
@@ -286,8 +302,11 @@ def with_unused_switched_off(
         backends: The backends of the host.
         before: What pic has set so far.
     """
-    if any(it.health for it in backends):
+    if any(backend.health for backend in backends):
         access = replace(access, checked=True)
     if before.checked:
-        backends = [it if it.health else replace(it, health=CHECK_OFF) for it in backends]
+        backends = [
+            backend if backend.health else replace(backend, health=CHECK_OFF)
+            for backend in backends
+        ]
     return access.with_cleared_parts(before), tuple(backends)

@@ -46,7 +46,7 @@ def check_published(request: PlanRequest) -> Iterator[Notice]:
     if not host:
         return
     entry = memory.register.hosts.get(host)
-    live_resources = (it for it in request.snapshot.live if it.host == host)
+    live_resources = (live for live in request.snapshot.live if live.host == host)
     if any(memory.classify_owner(live) in OWN_KINDS for live in live_resources):
         advice = (
             f"{wording.name_deployer()} deletes the resource. Check in Pangolin's dashboard that the"
@@ -87,10 +87,12 @@ def with_likely_cause(error: TargetError, snapshot: Snapshot, settings: Settings
     show whether the host is published. If it is not, the same error is returned.
     """
     host = parse_api_host(settings)
-    entries = [it.hosts.get(host) for it in (snapshot.registers or {}).values()]
-    entries += [it for it in snapshot.state.hosts if it.host == host] if snapshot.state else []
+    entries = [register.hosts.get(host) for register in (snapshot.registers or {}).values()]
+    entries += (
+        [entry for entry in snapshot.state.hosts if entry.host == host] if snapshot.state else []
+    )
     # A run may plan several times, so the error may have the cause already.
-    if not any(it and not it.gone for it in entries) or isinstance(error, _PublishedError):
+    if not any(entry and not entry.gone for entry in entries) or isinstance(error, _PublishedError):
         return error
     return _PublishedError(
         f"{_describe_key_leak(host)}. Delete the resource {host} in the dashboard of Pangolin. Then replace"

@@ -22,7 +22,7 @@ def collect_claims(
     for source in snapshot.ingresses:
         for rule in source.rules:
             reader.named_by[names.normalise_or_keep(rule.host)].append(source)
-    ingresses = (it for it in snapshot.ingresses if it.kind != names.SERVICE)
+    ingresses = (source for source in snapshot.ingresses if source.kind != names.SERVICE)
     selected, ignored = select_ingresses(
         ingresses, snapshot.classes, settings, notices, rules.absences
     )
@@ -36,7 +36,7 @@ def collect_claims(
     for planner in reversed(load_optional_planners(settings)):
         of_hosts += planner.collect_claims(snapshot, reader)
     of_ports: list[Claim] = []
-    if names.SERVICE in {it.kind for it in snapshot.ingresses + snapshot.unreadable}:
+    if names.SERVICE in {source.kind for source in snapshot.ingresses + snapshot.unreadable}:
         from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - few runs need it
 
         of_ports = ports.PortClaims(snapshot, reader).collect()

@@ -88,7 +88,7 @@ def _find_base_domain(
     if organization:
         # An *exact* domain covers no subdomain, so it counts only if it is the host.
         exact = set(organization.exact) - {host}
-        usable = tuple(it for it in organization.verified if it not in exact)
+        usable = tuple(domain for domain in organization.verified if domain not in exact)
         if verified := names.find_longest_domain(host, usable):
             return verified, DomainBasis.VERIFIED
     if listed := names.find_longest_domain(host, settings.domains):
@@ -220,7 +220,7 @@ class ClaimedHost(HostOrPort):
     @property
     def is_private(self) -> bool:
         """Whether a claim asks for a private host."""
-        return any(it.access.private for it in self.options)
+        return any(options.access.private for options in self.options)
 
     @property
     def is_plain(self) -> bool:
@@ -229,12 +229,12 @@ class ClaimedHost(HostOrPort):
         Most hosts are plain, so planning skips the checks of all other options for them.
         """
         return not any(
-            it.access is not NO_ACCESS
-            or it.health
-            or it.rewrite
-            or it.credential_unreadable
-            or it.foreign_protection
-            for it in self.options
+            options.access is not NO_ACCESS
+            or options.health
+            or options.rewrite
+            or options.credential_unreadable
+            or options.foreign_protection
+            for options in self.options
         )
 
     def is_new(self, inventory: Inventory) -> bool:
@@ -259,10 +259,14 @@ class ClaimedHost(HostOrPort):
         refused = {}
         for claim in losers:
             problem = Problem(Reason.HOST_CONFLICT, message, self.host)
-            if it := advice.get(claim.ingress.home):
-                problem = replace(problem, message=f"{message}. {it.text}", remedy=it.remedy)
+            if namespace_advice := advice.get(claim.ingress.home):
+                problem = replace(
+                    problem,
+                    message=f"{message}. {namespace_advice.text}",
+                    remedy=namespace_advice.remedy,
+                )
             refused[id(claim)] = RefusedClaim(claim.ingress, self.host, problem)
-        claims = tuple(it for it in self.claims if id(it) not in refused)
+        claims = tuple(claim for claim in self.claims if id(claim) not in refused)
         return replace(self, claims=claims, refused=(*self.refused, *refused.values()))
 
     def with_error(self, problem: Problem, notices: NoticeLog) -> "ClaimedHost":
@@ -271,7 +275,7 @@ class ClaimedHost(HostOrPort):
         for claim in self.claims:
             if not claim.error:
                 notices.add(claim.ingress, problem)
-        claims = (replace(it, error=it.error or problem) for it in self.claims)
+        claims = (replace(claim, error=claim.error or problem) for claim in self.claims)
         return replace(self, claims=tuple(claims))
 
 

@@ -94,9 +94,9 @@ def compute_approved_policy(
         set_by_pic.with_unmanaged_from(in_force),
         enabled=in_force.enabled,
         private=set_by_pic.private or in_force.private,
-        sso=set_by_pic.sso or (not is_stand_in and any(it.sso for it in live_specs)),
+        sso=set_by_pic.sso or (not is_stand_in and any(policy.sso for policy in live_specs)),
         blocked=set_by_pic.blocked
-        or (not is_guards_block and any(it.blocked for it in live_specs)),
+        or (not is_guards_block and any(policy.blocked for policy in live_specs)),
     )
     # The roles, users and addresses that have access now count as approved.
     for part in set_by_pic.managed.intersection((*MEMBERS, Part.EMAILS)):
@@ -106,7 +106,7 @@ def compute_approved_policy(
     # After an unconfirmed write, a live `deny` rule may be left over, and not added on purpose.
     if Part.RULES in set_by_pic.managed and is_confirmed:
         # A denial from the dashboard counts only as long as the dashboard has it.
-        own_rules = [it for it in entry.own_rules or () if it in set_by_pic.rules]
+        own_rules = [rule for rule in entry.own_rules or () if rule in set_by_pic.rules]
         widest = replace(widest, rules=_with_denials(own_rules, in_force.rules))
     # `offered` means that someone else made the resource, and `pic:takeOver` names its host.
     return _compute_takeover_policy(in_force, widest) if objects[0].offered else widest
@@ -161,10 +161,12 @@ def list_lost_protections(resource: Resource, objects: Sequence[LiveResource]) -
     it, such as "sso" or "blockAccess". Widenings that need no approval are left out.
     """
     widenings = (
-        it
+        widening
         for live in objects
-        for it in find_widenings_to_approve(
+        for widening in find_widenings_to_approve(
             compute_live_policy(live), compute_policy_after(resource, live)
         )
     )
-    yield from dict.fromkeys(_JSON_NAMES.get(it.token, it.token) for it in widenings)
+    yield from dict.fromkeys(
+        _JSON_NAMES.get(widening.token, widening.token) for widening in widenings
+    )

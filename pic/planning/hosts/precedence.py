@@ -78,7 +78,7 @@ def _make_move_offer(
     `entry` is the register's entry for the present owner. The result is None if every claim has an
     error or is being deleted, or if the host is closed.
     """
-    usable = [it for it in claims if not it.error and it.ingress.going is None]
+    usable = [claim for claim in claims if not claim.error and claim.ingress.going is None]
     if not usable or (entry.closed and live):
         return None
     settings = memory.limits.settings
@@ -86,14 +86,14 @@ def _make_move_offer(
     home = usable[0].ingress.home
     before = effective_access.compute_approved_policy(entry, [live] if live else [])
     access = access_merge.merge_access(usable)
-    options = [it.options for it in usable]
+    options = [claim.options for claim in usable]
     declines_default = any(asked.no_sso or asked.require_login for asked in options)
     by_default = settings.default_login and not entry.port and not declines_default
     # Which login methods the claims share is decided later, so `sso` stands for any of them.
-    has_login = any(it.sso or access_merge.has_other_login(it) for it in options)
+    has_login = any(asked.sso or access_merge.has_other_login(asked) for asked in options)
     sso = by_default or has_login or access.emails is not None
     requested = make_declared_policy(
-        access, sso=sso, blocked=any(it.block_access for it in options)
+        access, sso=sso, blocked=any(asked.block_access for asked in options)
     )
     # What someone has set in Pangolin's dashboard stays, unless the move replaces the resource.
     after = requested.with_unmanaged_from(OPEN)
@@ -102,7 +102,7 @@ def _make_move_offer(
 
     old_owners = entry.namespace
     new_owners = home
-    new_namespaces = sorted({it.ingress.namespace for it in usable if not it.by_wildcard})
+    new_namespaces = sorted({claim.ingress.namespace for claim in usable if not claim.by_wildcard})
     # If the host would lose all its owners, name them, and not the namespace of its object.
     if entry.is_owned_outside(new_namespaces):
         old_owners = entry.owners_text
@@ -136,7 +136,7 @@ def _make_move_offer(
     )
     entry_version = entry.serial, entry.since
     has_sso = access_merge.has_sso(options)
-    sources = sorted({it.ingress.about.title for it in usable})
+    sources = sorted({claim.ingress.about.title for claim in usable})
     digest = make_digest(
         *move_identity,
         hashed_change,
@@ -239,7 +239,7 @@ class _Settler:
         live = live_by_namespace.get(claimed.claims[0].ingress.home)
         if live and not live.going:
             claimed = replace(claimed, live=live)
-        if (entry and entry.tenants) or any(it.gateway for it in sources):
+        if (entry and entry.tenants) or any(source.gateway for source in sources):
             from pic.planning.hosts.gateway import tenancy  # noqa: PLC0415 - few runs need it
 
             claimed = tenancy.with_tenants(
@@ -265,8 +265,8 @@ def _with_one_namespace(
     if entry is None:
         return _choose_by_precedence(claimed, live_by_namespace, "", {})
     claims = claimed.claims
-    if entry.tenants or any(it.ingress.gateway for it in claims):
-        homes_of_owners = [it.ingress.home for it in claims if it.is_from(entry.owners)]
+    if entry.tenants or any(claim.ingress.gateway for claim in claims):
+        homes_of_owners = [claim.ingress.home for claim in claims if claim.is_from(entry.owners)]
         if entry.owners and entry.namespace not in homes_of_owners:
             # No owner needs the object in its present namespace any more, as after a change of the
             # Gateway. So an owner's claim wins, and the live object gives no precedence.
@@ -279,13 +279,13 @@ def _with_one_namespace(
     # Offer moves only while the owner still claims the host. Otherwise the guard holds the move.
     if by_home.pop(entry.namespace, None):
         offers = [
-            it
+            new_offer
             for rivals in by_home.values()
-            if (it := _make_move_offer(entry, rivals, memory, live))
+            if (new_offer := _make_move_offer(entry, rivals, memory, live))
         ]
-    advice = {it.namespace: it.advice for it in offers}
+    advice = {offer.namespace: offer.advice for offer in offers}
     # Each move has two valid digests: the present one, and that of releases before 0.3.
-    for offer in (*offers, *(replace(it, digest=it.earlier) for it in offers)):
+    for offer in (*offers, *(replace(offer, digest=offer.earlier) for offer in offers)):
         if _is_approved(offer, memory):
             winners = by_home[offer.namespace]
             return replace(
@@ -317,9 +317,11 @@ def _protect_gateway_tenants(
     entry = memory.find_entry(claimed.host)
     if entry is None or not entry.tenants or entry.namespace in entry.tenants:
         return claimed
-    owner = next((it.ingress for it in claims if it.is_from(entry.tenants)), None)
+    owner = next((claim.ingress for claim in claims if claim.is_from(entry.tenants)), None)
     direct = [
-        it for it in claims if not it.ingress.gateway and it.ingress.namespace == entry.namespace
+        claim
+        for claim in claims
+        if not claim.ingress.gateway and claim.ingress.namespace == entry.namespace
     ]
     if owner is None or not direct:
         return claimed
@@ -341,10 +343,12 @@ def _without_foreign_routes(claimed: ClaimedHost) -> ClaimedHost:
     Gateway. Then a route in `apps` that claims the host through that Gateway is refused.
     """
     direct_by_namespace = {
-        it.ingress.namespace: it.ingress for it in claimed.claims if not it.ingress.gateway
+        claim.ingress.namespace: claim.ingress
+        for claim in claimed.claims
+        if not claim.ingress.gateway
     }
     for home, claims in _group_by_home(claimed.claims).items():
-        from_elsewhere = [it for it in claims if it.ingress.namespace != home]
+        from_elsewhere = [claim for claim in claims if claim.ingress.namespace != home]
         if from_elsewhere and home in direct_by_namespace:
             message = _describe_ownership(
                 claimed.host, direct_by_namespace[home], "the Gateway is in that namespace"
@@ -365,7 +369,7 @@ def _apply_approved_move(
     claimed: ClaimedHost, winners: Sequence[Claim], offer: MoveOffer
 ) -> ClaimedHost:
     """Return a host with only the claims to which an approved offer moves it."""
-    losers = [it for it in claimed.claims if it not in winners]
+    losers = [claim for claim in claimed.claims if claim not in winners]
     message = _describe_ownership(
         claimed.host, winners[0].ingress, f"the move was approved with {offer.digest}"
     )
@@ -402,7 +406,7 @@ def _choose_by_precedence(
         )
 
     # Of several claims with the best rank, `min` returns the first, which is the oldest.
-    winner = min((it.ingress for it in claims), key=rank_ingress)
+    winner = min((claim.ingress for claim in claims), key=rank_ingress)
     if winner.home in owning_namespaces:
         why = _ALREADY_OWNS
     elif winner.age > min(claim.ingress.age for claim in claims):
@@ -411,7 +415,7 @@ def _choose_by_precedence(
         why = f"that {winner.kind} is older"
     else:
         why = "its name sorts first"  # Ingresses in files have no age.
-    losers = [it for it in claims if it.ingress.home != winner.home]
+    losers = [claim for claim in claims if claim.ingress.home != winner.home]
     if winner.home not in owning_namespaces:
         advice = {claim.ingress.home: ConflictAdvice(_CHOOSE) for claim in losers} | dict(advice)
     return claimed.with_refused_claims(

@@ -24,7 +24,9 @@ def find_flaws(claims: Sequence[Claim]) -> Iterator[tuple[Claim, Problem]]:
         return
     access = access_merge.merge_access(claims)
     # `PASSING` maps each field of `Access` that restricts visitors to its annotation.
-    if annotation_names := [PASSING[it] for it in _PUBLIC_ONLY if getattr(access, it) is not None]:
+    if annotation_names := [
+        PASSING[part] for part in _PUBLIC_ONLY if getattr(access, part) is not None
+    ]:
         problem = _make_unsupported_problem(
             f"cannot have {', '.join(annotation_names)}", "remove what is not supported"
         )

@@ -28,7 +28,7 @@ def serialise_policy(policy: AccessPolicy) -> list[object]:
     secrets = [
         (credential, Stamp.of(stamp).secret) for credential, stamp in policy.credentials.items()
     ]
-    visitors = [sorted(it or ()) for it in (policy.roles, policy.users, policy.emails)]
+    visitors = [sorted(listed or ()) for listed in (policy.roles, policy.users, policy.emails)]
     switches = [policy.enabled, policy.blocked, policy.private, policy.sso]
     return [switches, visitors, secrets, [rule.written for rule in policy.rules]]
 

@@ -65,8 +65,10 @@ def compare_routes(
     """
     published = snapshot.published or Published()
     tunnel = planned.spec.tunnel
-    sites = [it.id for it in published.resolve_sites(tunnel.sites if tunnel else ())]
-    backends = [replace(it, site=site) for site in sites or [0] for it in planned.spec.targets]
+    sites = [site.id for site in published.resolve_sites(tunnel.sites if tunnel else ())]
+    backends = [
+        replace(backend, site=site) for site in sites or [0] for backend in planned.spec.targets
+    ]
     before = build_path_routes(live.targets if live else (), snapshot, cluster_sites, planned.port)
     after = build_path_routes(backends, snapshot, cluster_sites, planned.port)
     dropped = _find_dropped_routes(before, after)
@@ -75,9 +77,9 @@ def compare_routes(
 
     served = list(_list_proxy_routes(virtual_host, snapshot))
     # The proxy takes every path, so only its own routes say whether it has the old ones.
-    proxies = {it.backend for it in after}
-    direct = [it for it in align_prefixes(before, served) if it.backend not in proxies]
-    dropped = [it for it in _find_dropped_routes(before, served) if it in direct]
+    proxies = {route.backend for route in after}
+    direct = [route for route in align_prefixes(before, served) if route.backend not in proxies]
+    dropped = [route for route in _find_dropped_routes(before, served) if route in direct]
     # With another Host header, the proxy has served other routes than those of this host.
     if live and live.access.pass_through.get(HOST_HEADER) not in ("", planned.host):
         before = []
@@ -96,12 +98,14 @@ def _find_gained_through_proxy(
         return found
     proxy = found[0].backend
     # The proxy may have routes that pic cannot read.
-    if not any(it.kind in KINDS for it in snapshot.all_unreadable):
+    if not any(unreadable.kind in KINDS for unreadable in snapshot.all_unreadable):
         found = []
-    for backend in dict.fromkeys(it.backend for it in served):
+    for backend in dict.fromkeys(route.backend for route in served):
         # A request that went to the proxy before had the same backend that it has now.
-        known = [replace(it, backend=backend) if it.backend == proxy else it for it in before]
-        found += [it for it in _find_gained_routes(known, served) if it.backend == backend]
+        known = [
+            replace(route, backend=backend) if route.backend == proxy else route for route in before
+        ]
+        found += [route for route in _find_gained_routes(known, served) if route.backend == backend]
     return found
 
 
@@ -109,9 +113,9 @@ def _find_dropped_routes(
     before: Iterable[PathRoute], after: Collection[PathRoute]
 ) -> list[PathRoute]:
     """Return the old routes whose path `after` lacks, unless another path has their backend."""
-    kept = {_make_path_key(it.match) for it in after}
+    kept = {_make_path_key(route.match) for route in after}
     lost = reach.find_gained_routes(after, align_prefixes(before, after))
-    return [it for it in lost if _make_path_key(it.match) not in kept]
+    return [route for route in lost if _make_path_key(route.match) not in kept]
 
 
 def _make_path_key(match: PathMatch) -> tuple[MatchKind, str]:
@@ -127,7 +131,9 @@ def align_prefixes(before: Iterable[PathRoute], after: Collection[PathRoute]) ->
     Pangolin's prefix `/api` also matches `/apiary`, which the Prefix of an Ingress leaves to `/`.
     Whoever writes the same paths means the same routes, so that is no reason for a hold.
     """
-    elements = {it.match.path.rstrip("/") for it in after if it.match.kind is MatchKind.ELEMENTS}
+    elements = {
+        route.match.path.rstrip("/") for route in after if route.match.kind is MatchKind.ELEMENTS
+    }
     meant = []
     for route in before:
         match = route.match
@@ -159,11 +165,13 @@ def build_path_routes(
     """
     # The targets of one path share a router, which has the highest of their priorities.
     routers: dict[object, list[Backend]] = {}
-    for it in filter(is_served, backends):
-        routers.setdefault((it.path, it.match, it.rewrite, it.rewrite_type), []).append(it)
+    for served in filter(is_served, backends):
+        routers.setdefault(
+            (served.path, served.match, served.rewrite, served.rewrite_type), []
+        ).append(served)
     routes = []
     published = snapshot.published or Published()
-    site_names = {it.id: it.nice_id for it in published.sites}
+    site_names = {site.id: site.nice_id for site in published.sites}
     for same in routers.values():
         match = make_path_match(same[0])
         priority = max(map(_compute_priority, same))
@@ -282,10 +290,10 @@ def _list_proxy_routes(virtual_host: VirtualHost, snapshot: Snapshot) -> Iterato
     # The longest path need not win among priorities or wildcards. No route is then sure to get a
     # request, which is what `conditional` says.
     is_unordered = any(
-        it.rule.priority
-        or parse_traefik_annotation(it.annotations, "router.priority")
-        or (it.host != virtual_host.host and not it.is_default)
-        for it in routes
+        route.rule.priority
+        or parse_traefik_annotation(route.annotations, "router.priority")
+        or (route.host != virtual_host.host and not route.is_default)
+        for route in routes
     )
     for route in routes:
         for backend in route.rule.backends:
@@ -301,7 +309,11 @@ def _format_backend_name(backend: Reference, port: int | str | None, snapshot: S
         return f"{backend.kind} {backend.namespace}/{backend.name}"
     service = snapshot.index_services().get((backend.namespace, backend.name))
     # pic does not read the port of an IngressRoute, but a Service with one port leaves no choice.
-    numbers = [it.port for it in service.ports if port in (it.name, None)] if service else []
+    numbers = (
+        [service_port.port for service_port in service.ports if port in (service_port.name, None)]
+        if service
+        else []
+    )
     return _format_service_name(
         backend.namespace, backend.name, numbers[0] if len(numbers) == 1 else port
     )

@@ -54,7 +54,7 @@ def build_desired_state(
         from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - few runs need it
 
         # `PortMerger` is a subclass of `Merger`, and gets the same attributes.
-        shared = {it.name: getattr(merger, it.name) for it in fields(merger)}
+        shared = {field.name: getattr(merger, field.name) for field in fields(merger)}
         hosts += ports.PortMerger(**shared).merge_ports(claims.of_ports, request.memory)
     collected = _collect_results(claims, hosts)
     resources = collected.resources
@@ -65,10 +65,10 @@ def build_desired_state(
         *rules.absences.make_notices(),
     )
     without_resource = (
-        RefusedClaim(claim.ingress, claim.host, it.obstacles[0])
-        for it in hosts
-        if it.obstacles
-        for claim in it.claimed.claims
+        RefusedClaim(claim.ingress, claim.host, merged.obstacles[0])
+        for merged in hosts
+        if merged.obstacles
+        for claim in merged.claimed.claims
     )
     refusals = group_refusals_by_source((*collected.refused_hosts, *without_resource))
     return replace(
@@ -96,15 +96,15 @@ def _merge_hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterat
     notices = merger.notices
     # Namespace and host of each HTTPRoute that its Gateway does not accept.
     detached = {
-        (it.ingress.namespace, it.host)
-        for it in claims.refused
-        if it.problem.reason is Reason.ROUTE_NOT_ATTACHED
+        (refusal.ingress.namespace, refusal.host)
+        for refusal in claims.refused
+        if refusal.problem.reason is Reason.ROUTE_NOT_ATTACHED
     }
     claimed_hosts = list(
         settle_hosts(claims.of_hosts, merger.inventory, request.memory, notices, detached)
     )
-    yield from (MergedHost(it) for it in claimed_hosts if not it.claims)
-    won: Iterable[ClaimedHost] = (it for it in claimed_hosts if it.claims)
+    yield from (MergedHost(claimed) for claimed in claimed_hosts if not claimed.claims)
+    won: Iterable[ClaimedHost] = (claimed for claimed in claimed_hosts if claimed.claims)
     # A host gets an error if its Gateway or ingress controller cannot serve all of it.
     for planner in load_optional_planners(request.settings):
         won = planner.require_whole_hosts(won, claims.of_hosts, request.snapshot, notices)
@@ -117,46 +117,59 @@ def _merge_hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterat
 
 def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
     """Return the results of all hosts as one desired state."""
-    claimed_hosts = [it.claimed for it in hosts]
+    claimed_hosts = [merged.claimed for merged in hosts]
     # A guest has a route for a host that other namespaces own.
-    conflicts = {it.host for it in claimed_hosts if it.refused or it.has_guests}
+    conflicts = {claimed.host for claimed in claimed_hosts if claimed.refused or claimed.has_guests}
     obstacles: dict[str, Stop] = {}
     unread_causes = []
-    for it in hosts:
-        for problem in it.obstacles:
-            obstacles.setdefault(it.claimed.host, Stop(problem.reason, problem.message))
+    for merged in hosts:
+        for problem in merged.obstacles:
+            obstacles.setdefault(merged.claimed.host, Stop(problem.reason, problem.message))
             if problem.reason is Reason.HOST_CONFLICT:
-                conflicts.add(it.claimed.host)
+                conflicts.add(merged.claimed.host)
             if problem.unread:
                 # `problem.unread` says why pic could not read a list from Pangolin. The other items
                 # only sort these causes in the order of their notices.
-                source = it.claimed.claims[0].ingress.about
+                source = merged.claimed.claims[0].ingress.about
                 unread_causes.append((source, problem.host, problem.message, problem.unread))
-    refused_gateways = {it.host: it.refused_gateways for it in claimed_hosts if it.refused_gateways}
+    refused_gateways = {
+        claimed.host: claimed.refused_gateways
+        for claimed in claimed_hosts
+        if claimed.refused_gateways
+    }
     return Desired(
         resources=tuple(
-            sorted((it.resource for it in hosts if it.resource), key=lambda it: it.host)
+            sorted(
+                (merged.resource for merged in hosts if merged.resource),
+                key=lambda resource: resource.host,
+            )
         ),
         ignored=claims.ignored,
         refused_hosts=claims.refused
-        + tuple(refusal for it in claimed_hosts for refusal in it.refused),
+        + tuple(refusal for claimed in claimed_hosts for refusal in claimed.refused),
         obstacles=obstacles,
         conflicts=frozenset(conflicts),
         unread_lists=tuple(why for *_, why in sorted(unread_causes)),
-        approved_moves={it.host: it.move_digest for it in claimed_hosts if it.move_digest},
-        moved_from={it.host: it.moved_from for it in claimed_hosts if it.moved_from},
-        approved_owners={
-            it.host: dict(it.approved_owners) for it in claimed_hosts if it.approved_owners
+        approved_moves={
+            claimed.host: claimed.move_digest for claimed in claimed_hosts if claimed.move_digest
         },
-        rerouted=frozenset(it.host for it in claimed_hosts if it.is_rerouted),
+        moved_from={
+            claimed.host: claimed.moved_from for claimed in claimed_hosts if claimed.moved_from
+        },
+        approved_owners={
+            claimed.host: dict(claimed.approved_owners)
+            for claimed in claimed_hosts
+            if claimed.approved_owners
+        },
+        rerouted=frozenset(claimed.host for claimed in claimed_hosts if claimed.is_rerouted),
         gateways={
             (namespace, host): gateways - refused_gateways.get(host, set())
             for (namespace, host), gateways in claims.gateways.items()
         },
         behind_proxy={
-            it.claimed.host: [claim.ingress.about for claim in it.claimed.claims]
-            for it in hosts
-            if it.is_behind_proxy
+            merged.claimed.host: [claim.ingress.about for claim in merged.claimed.claims]
+            for merged in hosts
+            if merged.is_behind_proxy
         },
         closed_ports=claims.closed_ports,
         named_by=claims.named_by,
@@ -169,6 +182,8 @@ def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
             if not claimed.has_error
         },
         requested_access={
-            it.claimed.live.key: it.requested for it in hosts if it.claimed.live and it.requested
+            merged.claimed.live.key: merged.requested
+            for merged in hosts
+            if merged.claimed.live and merged.requested
         },
     )

@@ -548,8 +548,8 @@ class Routes:
         # Resolve the path in a scratch copy, so that it adds no route and no notice.
         alone = Routes(self.host, self.resolver, NoticeLog())
         alone._add_routes(path, match, "", claim)
-        same_path = (it for it in self.routes if it.match.path == match.path)
-        return {it.backend for it in alone.routes} == {it.backend for it in same_path}
+        same_path = (route for route in self.routes if route.match.path == match.path)
+        return {route.backend for route in alone.routes} == {route.backend for route in same_path}
 
     def _add_routes(
         self, path: IngressPath, match: PangolinMatch, where: str, claim: Claim
@@ -562,7 +562,9 @@ class Routes:
         namespace = claim.ingress.namespace
         backends = (path.backend, *path.others)
         try:
-            resolved = [self.resolver.resolve(it, namespace, options.scheme) for it in backends]
+            resolved = [
+                self.resolver.resolve(written, namespace, options.scheme) for written in backends
+            ]
             self.resolver.check_probes(backends, namespace, options.health)
         except BackendError as error:
             message = f"{where}: {error}"
@@ -719,7 +721,7 @@ def _report_collisions(routes: Routes) -> None:
             continue
         for route in colliding:
             own_path = as_written[route.backend.path]
-            named = [it for it in first_few if it != own_path][:_MOST_PATHS_NAMED]
+            named = [path for path in first_few if path != own_path][:_MOST_PATHS_NAMED]
             others = ", ".join(named) + (f" and {unlisted} more" if unlisted > 0 else "")
             message = (
                 f"Pangolin may confuse {route.written} with {others}, and serve only one of them."

@@ -55,14 +55,14 @@ def refuse_conflicting_claims(
         owner_entries.append(own_entry)
     allowed_homes = set()
     for entry in owner_entries:
-        claims_there = [it for it in claims if it.ingress.home == entry.namespace]
-        if not entry.owners or any(it.is_from(entry.owners) for it in claims_there):
+        claims_there = [claim for claim in claims if claim.ingress.home == entry.namespace]
+        if not entry.owners or any(claim.is_from(entry.owners) for claim in claims_there):
             allowed_homes.add(entry.namespace)
     message = (
         f"stack {holder.stack} owns {host}. Remove the host from that stack, or use another host"
     )
     return claimed.with_refused_claims(
-        [it for it in claims if it.ingress.home not in allowed_homes], message
+        [claim for claim in claims if claim.ingress.home not in allowed_homes], message
     )
 
 
@@ -76,14 +76,16 @@ def find_conflict(
         return None
     their_resources = inventory.list_other_stack_objects(host)
 
-    def is_live(it: OtherStackEntry[HostEntry]) -> bool:
+    def is_live(other: OtherStackEntry[HostEntry]) -> bool:
         # `lists` says whether this stack could see the other stack's resource. If not, assume that
         # it exists. The exception is one object in both entries, as after one stack has replaced
         # the other.
-        may_exist_unseen = not other_stacks.can_see_resource(it) and it.entry.key != own_entry.key
+        may_exist_unseen = (
+            not other_stacks.can_see_resource(other) and other.entry.key != own_entry.key
+        )
         # A resource in Pangolin itself (`moves_in_place`) has no namespace to compare.
         return may_exist_unseen or any(
-            live.kind.moves_in_place or live.key == it.entry.key for live in their_resources
+            live.kind.moves_in_place or live.key == other.entry.key for live in their_resources
         )
 
     return conflicts.find_current_conflict(
@@ -129,7 +131,9 @@ def _describe_double_creation(conflict: conflicts.Conflict[HostEntry]) -> str:
         f" {conflict.resolution}"
     )
     # Say so if the copy that stays lacks the login or the block of the copy that goes.
-    if any(it.token in (LOGIN, BLOCK) for it in find_widenings(goes.policy, stays.policy)):
+    if any(
+        widening.token in (LOGIN, BLOCK) for widening in find_widenings(goes.policy, stays.policy)
+    ):
         message += (
             f". The host does not have the {describe_policy(goes.policy)} that {goes.namespace} asks for. If"
             f" that is wrong, remove the host from {stays.namespace}"

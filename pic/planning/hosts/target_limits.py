@@ -56,17 +56,17 @@ def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan
     skipped_login_notices = list(_check_skipped_logins(plan.resources, desired))
     notices.put(*_check_evadable_rules(plan.resources, desired), *skipped_login_notices)
     notices.put(*_check_allow_only_lists(plan.resources, desired))
-    hosts_with_skipped_login = {it.host for it in skipped_login_notices}
+    hosts_with_skipped_login = {notice.host for notice in skipped_login_notices}
     # pic's own rules get no warning, but may let everyone past the login too.
-    held_hosts = {it.host for it in plan.held}
-    for resource in (it for it in plan.resources if it.host in held_hosts):
+    held_hosts = {change.host for change in plan.held}
+    for resource in (resource for resource in plan.resources if resource.host in held_hosts):
         if resource.policy.has_login and resource.policy.level is AccessLevel.PUBLIC:
             hosts_with_skipped_login.add(resource.host)
     held = (
-        replace(it, meanwhile="stays as it is, and a rule skips its login")
-        if it.host in hosts_with_skipped_login and it.verdict is Verdict.WEAKENED
-        else it
-        for it in plan.held
+        replace(change, meanwhile="stays as it is, and a rule skips its login")
+        if change.host in hosts_with_skipped_login and change.verdict is Verdict.WEAKENED
+        else change
+        for change in plan.held
     )
     return replace(plan, held=tuple(held))
 
@@ -77,16 +77,21 @@ def _check_evadable_rules(resources: Sequence[Resource], desired: Desired) -> It
     That rule is `deny path /*`. It may come from an annotation, or from Pangolin's dashboard
     (`unmanaged`).
     """
-    for it in resources:
-        if (it.spec.access.rules or it.unmanaged.rules) and is_evadable(it.policy):
-            add = "Add" if it.spec.access.rules else "If the rule is intended, add"
+    for resource in resources:
+        if (resource.spec.access.rules or resource.unmanaged.rules) and is_evadable(
+            resource.policy
+        ):
+            add = "Add" if resource.spec.access.rules else "If the rule is intended, add"
             message = (
-                f"only deny path /* keeps strangers from {it.host}. Pangolin skips that rule for"
+                f"only deny path /* keeps strangers from {resource.host}. Pangolin skips that rule for"
                 f" a very long path. {add} the rules deny cidr 0.0.0.0/0 and deny cidr ::/0"
                 " below it"
             )
             yield Notice(
-                Reason.PATH_RULE_EVADABLE, _choose_notice_source(it, desired), message, it.host
+                Reason.PATH_RULE_EVADABLE,
+                _choose_notice_source(resource, desired),
+                message,
+                resource.host,
             )
 
 
@@ -115,29 +120,36 @@ def _check_allow_only_lists(resources: Sequence[Resource], desired: Desired) -> 
 
 def _check_skipped_logins(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
     """Yield a warning for each host whose login a rule from the dashboard skips."""
-    for it in resources:
+    for resource in resources:
         # `unmanaged` is what was set outside pic. Rules from one of Pangolin's shared policies get
         # a warning elsewhere.
-        if not it.unmanaged.rules or it.unmanaged.shared:
+        if not resource.unmanaged.rules or resource.unmanaged.shared:
             continue
-        planned = it.spec.policy
+        planned = resource.spec.policy
         # `reached` drops the rules that follow one which matches every request.
         allow_rules = [
-            rule for rule in select_reachable_rules(it.unmanaged.rules) if rule.action == ALLOW
+            rule
+            for rule in select_reachable_rules(resource.unmanaged.rules)
+            if rule.action == ALLOW
         ]
         if allow_rules and planned.has_login and planned.enabled and not planned.blocked:
             message = (
                 f"a rule that pic did not set skips the login ({', '.join(map(str, allow_rules))})."
                 f" {describe_skipped_login_remedy(allow_rules)}"
             )
-            yield Notice(Reason.LOGIN_SKIPPED, _choose_notice_source(it, desired), message, it.host)
+            yield Notice(
+                Reason.LOGIN_SKIPPED,
+                _choose_notice_source(resource, desired),
+                message,
+                resource.host,
+            )
 
 
 def describe_skipped_login_remedy(rules: Sequence[AccessRule]) -> str:
     """Return what to do about rules from the dashboard that skip a login."""
     advice = "Delete the rule in Pangolin's dashboard"
     # A rule that allows everyone cancels the login, so keeping it is no option.
-    if any(it.concerns_everyone for it in rules):
+    if any(rule.concerns_everyone for rule in rules):
         return advice
     return f"{advice}, or add it to the annotation {PREFIX}rules"
 
@@ -147,7 +159,10 @@ def _choose_notice_source(resource: Resource, desired: Desired) -> Ref:
 
     That is its first source behind a proxy, else its first owner, else the host itself.
     """
-    sources = [*desired.behind_proxy.get(resource.host, ()), *(it.about for it in resource.owners)]
+    sources = [
+        *desired.behind_proxy.get(resource.host, ()),
+        *(owner.about for owner in resource.owners),
+    ]
     return sources[0] if sources else Ref("Host", "", resource.host)
 
 
@@ -186,13 +201,13 @@ def _drop_unsupported_options(
     """
     options = claim.options
     left_out: list[Option | str] = [*options.access.pass_through]
-    left_out += (it for it in _PATH_OPTIONS if getattr(options, it) is not None)
+    left_out += (option for option in _PATH_OPTIONS if getattr(options, option) is not None)
     what_lacks_them = "the Pangolin operator"
     if schema.access and is_private:
         # Leave out only what annotations set. An option that a route's filter or a Gateway
         # needs must stay, so that the host is refused later (`private.py`).
         what_lacks_them = "a private host"
-        left_out = [it for it in left_out if _list_option_annotations(claim, it)]
+        left_out = [option for option in left_out if _list_option_annotations(claim, option)]
     elif schema.access:
         what_lacks_them = "a site that is not of the kind newt"
         left_out = ["health"] if "health" in left_out and not has_newt else []
@@ -209,9 +224,9 @@ def _drop_unsupported_options(
         message += f". {wording.advise_api(begins_sentence=True)}"
     notices.add(claim.ingress, Problem(Reason.TARGET_CANNOT, message, claim.host))
     values = options.access.pass_through.with_values(
-        {it: None for it in left_out if isinstance(it, Option)}
+        {option: None for option in left_out if isinstance(option, Option)}
     )
-    unset: dict[str, Any] = {it: None for it in left_out if isinstance(it, str)}
+    unset: dict[str, Any] = {option: None for option in left_out if isinstance(option, str)}
     options = replace(options, access=replace(options.access, pass_through=values), **unset)
     return replace(claim, options=options)
 

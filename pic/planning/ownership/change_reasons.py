@@ -69,14 +69,18 @@ def explain_lost_protection(
         if http.block_access and not (is_for_hold or resource.spec.http.block_access):
             lost[live.host].add(BLOCK)
     new_behind_gateway = [
-        it for it in hosts.values() if it.tenants and not inventory.get_own_objects(it.host)
+        resource
+        for resource in hosts.values()
+        if resource.tenants and not inventory.get_own_objects(resource.host)
     ]
     if not lost and not new_behind_gateway:
         return {}
     sources = request.snapshot.index_sources()
     causes = {}
     for resource in new_behind_gateway:
-        routes = (it.about.title for it in with_routes_as_owners(resource, desired, sources).owners)
+        routes = (
+            owner.about.title for owner in with_routes_as_owners(resource, desired, sources).owners
+        )
         causes[resource.host] = Cause(f"the host comes from {' and '.join(routes)}")
     for host, lost_names in lost.items():
         causes[host] = explain_missing_annotations(
@@ -92,19 +96,19 @@ def explain_record_removals(request: PlanRequest, desired: Desired) -> dict[Key,
         request, ignored={}, refusals=group_refusals_by_source(desired.refused_records)
     )
     return {
-        it.key: reasons.explain_record(
-            it.host, request.memory.find_record_entry(make_record_id(it))
+        record.key: reasons.explain_record(
+            record.host, request.memory.find_record_entry(make_record_id(record))
         )
-        for it in select_managed_records(request.snapshot.records or (), ids)
-        if make_record_id(it) not in ids
+        for record in select_managed_records(request.snapshot.records or (), ids)
+        if make_record_id(record) not in ids
     }
 
 
 def _join_causes(causes: Iterable[Cause]) -> Cause:
     """Return several causes as one, without repetitions."""
     unique = list(dict.fromkeys(causes))
-    origins = dict.fromkeys(it.origin for it in unique if it.origin)
-    return Cause("; ".join(it.text for it in unique), ", ".join(origins))
+    origins = dict.fromkeys(cause.origin for cause in unique if cause.origin)
+    return Cause("; ".join(cause.text for cause in unique), ", ".join(origins))
 
 
 def find_garbage_collected_hosts(
@@ -117,10 +121,12 @@ def find_garbage_collected_hosts(
     """
     after = plan.register.hosts if plan.register else {}
     gone = sorted(
-        host for host, it in after.items() if it.gone_by is GoneBy.KUBERNETES and not it.has_left
+        host
+        for host, entry in after.items()
+        if entry.gone_by is GoneBy.KUBERNETES and not entry.has_left
     )
     # An object that a finalizer keeps, or that someone has taken over, still exists.
-    existing = {it.host for it in live} if gone else set()
+    existing = {resource.host for resource in live} if gone else set()
     entries = (before.hosts.get(host) for host in gone if host not in existing)
     return tuple(entry for entry in entries if entry and not entry.gone)
 
@@ -143,8 +149,10 @@ class _RemovalReasons:
         if outside := self._explain_unlisted_namespace(live.namespace):
             return outside
         reasons = [
-            self._explain_source_change(it.about, self._describe_host_loss(it.about.key, live))
-            for it in live.sources
+            self._explain_source_change(
+                owner.about, self._describe_host_loss(owner.about.key, live)
+            )
+            for owner in live.sources
         ]
         kind = names.SERVICE if live.port else names.INGRESS
         return _join_causes(reasons) if reasons else Cause(f"no {kind} asks for the host")
@@ -198,7 +206,9 @@ class _RemovalReasons:
         if about.kind != names.SERVICE or (files and about in files.absent):
             return "was deleted"
         place = about.namespace, about.name
-        if any((it.namespace, it.name) == place for it in self._snapshot.services or ()):
+        if any(
+            (service.namespace, service.name) == place for service in self._snapshot.services or ()
+        ):
             return "no longer lists any ports"
         return "was deleted, or no longer lists any ports"
 
@@ -220,10 +230,10 @@ def with_routes_as_owners(
     The plan names the Gateway as the owner of such a host, but users edit the HTTPRoutes. Any other
     host is returned as it is.
     """
-    if all(it.kind != names.GATEWAY for it in resource.owners):
+    if all(owner.kind != names.GATEWAY for owner in resource.owners):
         return resource
     named = desired.behind_proxy.get(resource.host, ())
-    routes = tuple(sources[it.key].owner for it in named if it.key in sources)
+    routes = tuple(sources[route.key].owner for route in named if route.key in sources)
     return replace(resource, owners=routes or resource.owners)
 
 
@@ -239,7 +249,7 @@ def explain_missing_annotations(
         ingresses: All sources, by namespace and name.
         lost_names: The annotations that would ask for that protection, such as `SSO` and `BLOCK`.
     """
-    sources = [source for it in resource.owners if (source := ingresses.get(it.about.key))]
+    sources = [source for owner in resource.owners if (source := ingresses.get(owner.about.key))]
     cause = _join_causes(
         _explain_annotation(ingress, name)
         for name in sorted(lost_names, reverse=True)
@@ -248,7 +258,7 @@ def explain_missing_annotations(
     # pic does not remember whether a route or its Gateway had asked, so it names both.
     gateways: list[str] = []
     for source in sources:
-        if source.route and not all(_has_annotation(source, it) for it in lost_names):
+        if source.route and not all(_has_annotation(source, name) for name in lost_names):
             gateways.extend(map(str, source.route.parents))
     if not gateways:
         return cause
@@ -283,14 +293,14 @@ def describe_dropped_annotations(
     is_implied = entry.login_by_default or access.pass_through.provider or not entry.sso
     if SSO in lost_names and (is_implied or entry.unmanaged.sso):
         return ""
-    if any(_has_annotation(ingress, it) for it in lost_names):
+    if any(_has_annotation(ingress, name) for name in lost_names):
         return ""
     # Roles or users in the entry prove that the Ingress had `sso-roles` or `sso-users`.
     members_by_annotation = zip(annotations.MEMBERS, (access.roles, access.users), strict=True)
     members = [name for name, listed in members_by_annotation if listed]
     if SSO in lost_names and members:
-        lost_names = [*members, *(it for it in lost_names if it != SSO)]
-    keys = [f"{annotations.PREFIX}{it}" for it in lost_names]
+        lost_names = [*members, *(name for name in lost_names if name != SSO)]
+    keys = [f"{annotations.PREFIX}{name}" for name in lost_names]
     noun = "annotation" if len(lost_names) == 1 else "annotations"
     return f"{ingress.about.title} no longer has the {noun} {' and '.join(keys)}"
 
@@ -332,7 +342,7 @@ def _explain_annotation(ingress: Ingress, name: str) -> Cause:
     """
     key = f"{annotations.PREFIX}{name}"
     says = f"has no annotation {key}"
-    members = [f"{annotations.PREFIX}{it}" for it in annotations.MEMBERS]
+    members = [f"{annotations.PREFIX}{member_name}" for member_name in annotations.MEMBERS]
     if key in ingress.annotations:
         says = f"sets {key} to {str(ingress.annotations[key])[:20]}"
     elif name == SSO and ingress.annotations.keys().isdisjoint(members):

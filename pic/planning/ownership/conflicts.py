@@ -44,7 +44,7 @@ class Conflict(Generic[Entry]):
 
 def find_holder(others: Iterable[OtherStackEntry[Entry]]) -> OtherStackEntry[Entry] | None:
     """Return the first of the other stacks' entries that is not gone; None if all are gone."""
-    return next((it for it in others if not it.entry.gone), None)
+    return next((other for other in others if not other.entry.gone), None)
 
 
 def was_first(own: Entry | None, other: OtherStackEntry[Entry], memory: Memory) -> bool:
@@ -71,7 +71,9 @@ def find_current_conflict(
         return None
     # A damaged entry has no time, so it cannot win. Nor can the entry of a stack that may deploy to
     # another Pangolin (`is_same_target`).
-    other = find_holder(it for it in others if it.is_same_target and it.entry.since and is_live(it))
+    other = find_holder(
+        rival for rival in others if rival.is_same_target and rival.entry.since and is_live(rival)
+    )
     if other is None:
         return None
     is_lost = other.precedes(own, memory.ownership.stack)
@@ -86,8 +88,8 @@ def find_recent_conflict(
     `own` is this stack's entry of a host or record, and `others` are the other stacks' entries for
     the same name.
     """
-    lately_removed = (it for it in others if memory.is_recent(it.entry.gone))
-    other = next((it for it in lately_removed if _was_in_conflict(it.entry, own)), None)
+    lately_removed = (rival for rival in others if memory.is_recent(rival.entry.gone))
+    other = next((rival for rival in lately_removed if _was_in_conflict(rival.entry, own)), None)
     return Conflict(own, other, Resolution.OVER) if other else None
 
 
@@ -117,8 +119,10 @@ def find_record_conflict(
         foreign: The live records with that id that are not this stack's.
         memory: Has the registers.
     """
-    addresses = {it.ip for it in foreign}
+    addresses = {record.ip for record in foreign}
     others = memory.list_other_stack_records(name) if foreign else ()
     own = memory.stored.records.get(name)
     # Another stack's entry counts as live if Pi-hole has a foreign record with its address.
-    return find_current_conflict(own, others, memory, is_live=lambda it: it.entry.ip in addresses)
+    return find_current_conflict(
+        own, others, memory, is_live=lambda rival: rival.entry.ip in addresses
+    )

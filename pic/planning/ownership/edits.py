@@ -32,13 +32,13 @@ def has_edited_backends(live: LiveResource, entry: HostEntry) -> bool:
     # This needs a stored hash, and backends that pic has read in full from Pangolin itself.
     if not (deployed_hash and live.is_observed and live.routing.is_read):
         return False
-    live_checks = list({it.health for it in live.spec.targets if it.health})
+    live_checks = list({backend.health for backend in live.spec.targets if backend.health})
     if len(live_checks) > _MOST_CHECKS:
         return False
     live_backends = live.spec.targets
     without_default_priority = [
-        replace(it, priority=None) if it.priority == _DEFAULT_PRIORITY else it
-        for it in live_backends
+        replace(backend, priority=None) if backend.priority == _DEFAULT_PRIORITY else backend
+        for backend in live_backends
     ]
     # Each combination has one possible declaration for each live health check.
     check_combinations = product(*map(_list_possible_declarations, live_checks))
@@ -46,8 +46,10 @@ def has_edited_backends(live: LiveResource, entry: HostEntry) -> bool:
     for candidates, declared_checks in product(backend_lists, check_combinations):
         declared_by_live_check = dict(zip(live_checks, declared_checks, strict=True))
         backends = [
-            replace(it, health=declared_by_live_check[it.health] if it.health else None)
-            for it in candidates
+            replace(
+                backend, health=declared_by_live_check[backend.health] if backend.health else None
+            )
+            for backend in candidates
         ]
         spec = replace(live.spec, targets=tuple(backends), access=entry.access)
         if serialise.hash_spec(spec) == deployed_hash:
@@ -71,7 +73,7 @@ def without_added_members(access: Access, deployed: Access) -> Access:
         live_members = getattr(access, part)
         deployed_members = getattr(deployed, part)
         if live_members and deployed_members:
-            still_live = tuple(it for it in live_members if it in deployed_members)
+            still_live = tuple(member for member in live_members if member in deployed_members)
             # If no deployed member is live any more, keep the deployed list. In the register, an
             # empty list would mean that pic does not manage the list.
             lists[part.value] = still_live or deployed_members

@@ -111,7 +111,7 @@ def _find_or_make_entry(live: LiveResource, memory: Memory) -> HostEntry:
 
 def _exclude_own_values(values: Iterable[object], own: Sequence[object]) -> tuple[object, ...]:
     """Return the values that are not among pic's own."""
-    return tuple(it for it in values if it not in own)
+    return tuple(value for value in values if value not in own)
 
 
 def _describe_headers(live: HeaderNames, own: Access) -> list[str]:
@@ -128,7 +128,7 @@ def _describe_headers(live: HeaderNames, own: Access) -> list[str]:
         if own_lines == ():
             continue
         own_names = list_header_names(own_lines or ())
-        if by_hand := [it for it in names if it not in own_names]:
+        if by_hand := [name for name in names if name not in own_names]:
             phrases.append(f"its {noun} ({', '.join(by_hand)})")
     if live.host and HOST_HEADER not in own.pass_through:
         phrases.append("its Host header")

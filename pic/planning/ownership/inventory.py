@@ -203,7 +203,7 @@ class Inventory:
     def list_other_stack_objects(self, host: str) -> list[LiveResource]:
         """Return the objects for a host that bear the label of another stack."""
         lives = self._foreign.get(host, ())
-        return [it for it in lives if self.owner_kinds[it.key] is OwnerKind.OTHER_STACK]
+        return [live for live in lives if self.owner_kinds[live.key] is OwnerKind.OTHER_STACK]
 
     def get_predecessor_objects(self, host: str) -> list[LiveResource]:
         """Return the objects for a host that were made by the Go controller, which pic replaces."""

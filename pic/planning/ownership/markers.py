@@ -50,12 +50,14 @@ def list_records_with_doubts(
     state = snapshot.state
     stacks_with_same_id = find_records_with_same_stack_id(registers, memory.ownership, settings)
     adopted = registers.get(memory.ownership.earlier, Register()).records
-    own_record_ids = {it.record for it in (*entries.values(), *adopted.values()) if not it.gone}
+    own_record_ids = {
+        entry.record for entry in (*entries.values(), *adopted.values()) if not entry.gone
+    }
     # pic marks an entry as gone before it deletes the record, and the deletion may fail. The state
     # shows which records remain. Without it, a gone entry counts unless another stack has the
     # record.
     if state:
-        own_record_ids |= {it.record for it in state.records}
+        own_record_ids |= {entry.record for entry in state.records}
     else:
         own_record_ids |= entries.keys() - stacks_with_same_id.keys()
 
@@ -73,7 +75,8 @@ def list_records_with_doubts(
 
     # A `legacy` marker, which the first release wrote, has no stack id that could be in doubt.
     return tuple(
-        with_doubt(it) if it.doubt or (it.ours and not it.legacy) else it for it in records
+        with_doubt(record) if record.doubt or (record.ours and not record.legacy) else record
+        for record in records
     )
 
 
@@ -90,7 +93,9 @@ def find_records_with_same_stack_id(
     stack_by_record = {}
     for stack, register in _list_other_registers(registers, ownership.stack):
         # The entries of a stack with another id are not even parsed.
-        if not any(it.stack_id[:_ID_LENGTH] == short_id for it in register.buckets.values()):
+        if not any(
+            bucket.stack_id[:_ID_LENGTH] == short_id for bucket in register.buckets.values()
+        ):
             continue
         for name, entry in register.records.items():
             if entry.gone:

@@ -162,7 +162,8 @@ class Ownership:
             and bool(uid_label)
             and (owner is None or names.make_label_value(owner.uid) == uid_label)
             and any(
-                live.name == names.make_object_name(live.namespace, it, live.host) for it in sources
+                live.name == names.make_object_name(live.namespace, source, live.host)
+                for source in sources
             )
         )
 
@@ -354,11 +355,13 @@ class Memory:
         if entry := self.find_entry(host):
             return entry
         of_other_stacks = self.other_stacks.list_host_entries(host) if self.other_stacks else ()
-        entries = (self.register.hosts.get(host), *(it.entry for it in of_other_stacks))
+        entries = (self.register.hosts.get(host), *(other.entry for other in of_other_stacks))
         protected = (
-            it
-            for it in entries
-            if it and not has_lost_conflict(it) and self.remembers_protection(it)
+            candidate
+            for candidate in entries
+            if candidate
+            and not has_lost_conflict(candidate)
+            and self.remembers_protection(candidate)
         )
         return max(protected, key=_rank_by_recency, default=None)
 
@@ -409,9 +412,11 @@ class Memory:
         if own and not own.gone:
             return None
         owners = (
-            it for it in others if self.is_unexpired(it.entry) and not has_lost_conflict(it.entry)
+            other
+            for other in others
+            if self.is_unexpired(other.entry) and not has_lost_conflict(other.entry)
         )
-        last = max(owners, key=lambda it: _rank_by_recency(it.entry), default=None)
+        last = max(owners, key=lambda other: _rank_by_recency(other.entry), default=None)
         if (
             last
             and own
@@ -430,9 +435,9 @@ class Memory:
         if self.other_stacks is None:
             return []
         found = [
-            it
-            for it in self.other_stacks.list_host_entries(host)
-            if self.is_unexpired(it.entry) or has_lost_conflict(it.entry)
+            other
+            for other in self.other_stacks.list_host_entries(host)
+            if self.is_unexpired(other.entry) or has_lost_conflict(other.entry)
         ]
         own = self.register.hosts.get(host)
         if not own or not self.is_unexpired(own):
@@ -440,7 +445,9 @@ class Memory:
         # After `pic:adoptFrom`, the old stack still has copies of the entries. A copy is dropped
         # only if this stack would see the old stack's resource, in case that exists.
         would_see = self.other_stacks.can_see_resource
-        return [it for it in found if not (would_see(it) and _is_stale_copy(own, it.entry))]
+        return [
+            other for other in found if not (would_see(other) and _is_stale_copy(own, other.entry))
+        ]
 
     def copy_for_next_register(self, kept: Iterable[str], lost: Iterable[str]) -> "Memory":
         """Return a copy of this memory, prepared as the start of the next register.
@@ -642,7 +649,7 @@ def assemble_memory(snapshot: Snapshot, ownership: Ownership, settings: Settings
     # Register and state can disagree on the host of an object, for example if the register is from
     # an old backup. The state comes last, so it wins.
     deployed = snapshot.state.hosts if snapshot.state else ()
-    host_by_object = {it.key: it.host for it in (*complete.hosts.values(), *deployed)}
+    host_by_object = {entry.key: entry.host for entry in (*complete.hosts.values(), *deployed)}
     if adopted:
         # The stack in `pic:adoptFrom` supplies the entries that this stack lacks.
         complete = replace(
@@ -703,7 +710,9 @@ def _with_awaited_entries(register: Register, snapshot: Snapshot) -> Register:
     cluster was then not deleted, and may still arrive.
     """
     restored_buckets = {
-        it for it in register.buckets if register.is_from_elsewhere(it, snapshot.cluster_id)
+        digit
+        for digit in register.buckets
+        if register.is_from_elsewhere(digit, snapshot.cluster_id)
     }
     if not restored_buckets:
         return register
@@ -711,8 +720,10 @@ def _with_awaited_entries(register: Register, snapshot: Snapshot) -> Register:
     def with_awaited_flags(entries: Mapping[str, Entry]) -> dict[str, Entry]:
         """Return the entries, with `AWAITED` on those in a bucket from another cluster."""
         return {
-            name: _with_awaited_flag(it) if choose_bucket(it.host) in restored_buckets else it
-            for name, it in entries.items()
+            name: _with_awaited_flag(entry)
+            if choose_bucket(entry.host) in restored_buckets
+            else entry
+            for name, entry in entries.items()
         }
 
     return replace(
@@ -769,7 +780,9 @@ def _with_state(
     had_register = bool(state.serials) or snapshot.schema.partial_list
     is_lost = register.status is RegisterStatus.ABSENT and had_register
     has_register = register.status is RegisterStatus.READ or is_lost
-    outdated = {digit for digit, it in buckets.items() if it.serial < state.serials.get(digit, 0)}
+    outdated = {
+        digit for digit, bucket in buckets.items() if bucket.serial < state.serials.get(digit, 0)
+    }
     for deployed in state.hosts:
         registered = hosts.get(deployed.host)
         if registered is None:
@@ -794,7 +807,7 @@ def _with_state(
                 access=registered.access.with_defaults(deployed.access),
             )
     records = {**register.records, **carried.records}
-    only_in_state = [it for it in state.records if it.record not in records]
+    only_in_state = [entry for entry in state.records if entry.record not in records]
     known_here = _find_records_stored_here(snapshot, ownership.stack_id) if only_in_state else set()
     for record in only_in_state:
         is_awaited = has_register and record.record not in known_here
@@ -814,9 +827,9 @@ def _with_public_hosts_corrected(
     to_correct = {host for host, entry in register.hosts.items() if entry.access.private}
     if not to_correct or snapshot.published is None or snapshot.published.private_unread:
         return register
-    lives = [it for it in snapshot.live if it.host in to_correct]
+    lives = [live for live in snapshot.live if live.host in to_correct]
     # These were planned as private. Those that have become private need no correction.
-    to_correct -= {it.host for it in lives if it.pangolin_id.private}
+    to_correct -= {live.host for live in lives if live.pangolin_id.private}
     hosts = dict(register.hosts)
     for live in lives:
         if (

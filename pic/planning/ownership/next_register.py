@@ -60,7 +60,11 @@ _UNVERSIONED = (
 # Returns the fields of an entry whose change raises its serial.
 _CONTENT_GETTERS = {
     kind: attrgetter(
-        *(it.name for it in fields(kind) if it.name not in ("since", "serial", *_UNVERSIONED))
+        *(
+            entry_field.name
+            for entry_field in fields(kind)
+            if entry_field.name not in ("since", "serial", *_UNVERSIONED)
+        )
     )
     for kind in (HostEntry, RecordEntry)
 }
@@ -258,7 +262,9 @@ class RegisterBuilder:
             former_annotations=self.former_annotations.get(host, {}),
         )
         # If both entries have a hash and no placeholder, pic can detect edits of the held host.
-        if old and all(serialise.parse_deployed_hash(it.spec_hash) for it in (old, entry)):
+        if old and all(
+            serialise.parse_deployed_hash(version.spec_hash) for version in (old, entry)
+        ):
             return self._without_edits(entry, old, resource)
         return entry
 
@@ -307,9 +313,11 @@ class RegisterBuilder:
         if not resource.owners:
             access = edits.without_added_members(access, old.access)
         lives = [
-            it for it in self.inventory.get_own_objects(resource.host) if it.key == resource.key
+            live
+            for live in self.inventory.get_own_objects(resource.host)
+            if live.key == resource.key
         ]
-        if any(edits.has_edited_backends(it, old) for it in lives):
+        if any(edits.has_edited_backends(live, old) for live in lives):
             spec_hash = serialise.parse_deployed_hash(old.spec_hash)
         elif access != entry.access:
             spec_hash = serialise.hash_spec(replace(resource.spec, access=access))
@@ -333,7 +341,7 @@ class RegisterBuilder:
             return resource.tenants
         # The host was not behind a Gateway, and is not about to be. During a held change to a
         # Gateway, that Gateway would already be among the sources.
-        if not old.tenants and not any(it.kind == GATEWAY for it in resource.owners):
+        if not old.tenants and not any(owner.kind == GATEWAY for owner in resource.owners):
             return ()
         return tuple(sorted({*old.owners, *self.approved_owners.get(resource.host, ())}))
 
@@ -542,13 +550,13 @@ class RegisterBuilder:
         """
         memory = self.memory
         return {
-            name: it
-            for name, it in entries.items()
-            if not it.gone
+            name: entry
+            for name, entry in entries.items()
+            if not entry.gone
             or name in self.held
-            or memory.is_recent(it.gone)
-            or memory.remembers_protection(it)
-            or memory.remembers_approvals(it)
+            or memory.is_recent(entry.gone)
+            or memory.remembers_protection(entry)
+            or memory.remembers_approvals(entry)
         }
 
 
@@ -599,7 +607,7 @@ def with_protection_by_others(entry: HostEntry, policy: AccessPolicy) -> HostEnt
         set_by_others = replace(set_by_others, sso=True)
     # If pic has set rules, store the live ones, since someone may have added a `deny`.
     if access.rules:
-        added = (it for it in policy.rules if it not in access.rules or it in copied.rules)
+        added = (rule for rule in policy.rules if rule not in access.rules or rule in copied.rules)
         set_by_others = replace(set_by_others, rules=tuple(added)[: unmanaged.MOST])
         access = replace(access, rules=policy.rules)
     return replace(entry, access=access, unmanaged=OPEN if set_by_others == OPEN else set_by_others)
@@ -651,7 +659,9 @@ def list_changed_buckets(planned: Register | None, stored: Register) -> tuple[st
     """
     if planned is None:
         return ()
-    changed = [it for it in BUCKETS if planned.buckets.get(it) != stored.buckets.get(it)]
+    changed = [
+        digit for digit in BUCKETS if planned.buckets.get(digit) != stored.buckets.get(digit)
+    ]
     if planned.known != stored.known:
         changed.append(ORGANISATION)
     return tuple(changed)

@@ -88,7 +88,7 @@ class OtherStacks:
             other_uses_api = bool(organisation or entry.spec_hash)
             is_same_target = other_uses_api == uses_api
             found.append(OtherStackEntry(stack, entry, is_same_target))
-        return sorted(found, key=lambda it: it.rank)
+        return sorted(found, key=lambda other: other.rank)
 
     def list_record_entries(self, record: str) -> list[OtherStackEntry[RecordEntry]]:
         """Return the other stacks' entries of a DNS record in our Pi-hole, the oldest first."""
@@ -101,7 +101,7 @@ class OtherStacks:
             # Releases before 0.2.0 did not store the URL, so an empty one may mean this Pi-hole.
             if bucket and bucket.pihole in ("", self.settings.pihole_url):
                 found.append(OtherStackEntry(stack, entry))
-        return sorted(found, key=lambda it: it.rank)
+        return sorted(found, key=lambda other: other.rank)
 
     def find_label_by_id(self, stack_id: str, host: str) -> str:
         """Return the label of another stack that has a stack id and a host; empty if none has.

@@ -47,19 +47,26 @@ def report_rebuilt_cluster(
     settings = request.settings
     # Sources ask for these hosts, but someone else has the host or its DNS record.
     taken_hosts = desired.conflicts | desired.foreign_records
-    foreign_records = [it for it in snapshot.records or () if it.stack_id and not it.ours]
-    lives = (it for it in snapshot.live if it.is_observed and it.host in taken_hosts)
-    ids_in_the_way = [it.labels.get(STACK_ID_LABEL, "")[:_ID_LENGTH] for it in lives]
-    ids_in_the_way += [it.stack_id for it in foreign_records if it.host in taken_hosts]
+    foreign_records = [
+        record for record in snapshot.records or () if record.stack_id and not record.ours
+    ]
+    lives = (live for live in snapshot.live if live.is_observed and live.host in taken_hosts)
+    ids_in_the_way = [live.labels.get(STACK_ID_LABEL, "")[:_ID_LENGTH] for live in lives]
+    ids_in_the_way += [record.stack_id for record in foreign_records if record.host in taken_hosts]
     # A stack with a register in this cluster is not gone, so its id cannot be a former one of ours.
     buckets = (
-        it for register in (snapshot.registers or {}).values() for it in register.buckets.values()
+        bucket
+        for register in (snapshot.registers or {}).values()
+        for bucket in register.buckets.values()
     )
     own_id = settings.stack_id[:_ID_LENGTH]
-    present_ids = {"", own_id, *(it.stack_id[:_ID_LENGTH] for it in buckets)}
-    former_id = next((it for it in ids_in_the_way if it not in present_ids), own_id)
+    present_ids = {"", own_id, *(bucket.stack_id[:_ID_LENGTH] for bucket in buckets)}
+    former_id = next(
+        (stack_id for stack_id in ids_in_the_way if stack_id not in present_ids), own_id
+    )
     has_old_records = any(
-        it.stack_id == former_id and it.maker is Maker.OTHER_CLUSTER for it in foreign_records
+        record.stack_id == former_id and record.maker is Maker.OTHER_CLUSTER
+        for record in foreign_records
     )
     needs_take_over = has_old_records and settings.pihole_take_over is TakeOver.NONE
     # Nothing to advise: no former id was found, and no old record needs `pic:piholeTakeOver`.

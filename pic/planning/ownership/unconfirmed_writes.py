@@ -46,7 +46,7 @@ def with_access_cleared(
     what a resource does not mention, so the password has to be declared as empty.
     """
     # Only hosts that were read from Pangolin itself can have such writes.
-    lives = {it.key: it for it in snapshot.live if it.is_observed}
+    lives = {live.key: live for live in snapshot.live if live.is_observed}
     for resource in resources:
         live = lives.get(resource.key)
         to_clear = find_uncleared_access(resource, live, memory) if live else NO_ACCESS
@@ -57,7 +57,10 @@ def with_access_cleared(
         # `checked` is set if the write was to remove health checks. Switch them off on each backend
         # for which the plan has none.
         if to_clear.checked is not None:
-            backends = tuple(it if it.health else replace(it, health=CHECK_OFF) for it in backends)
+            backends = tuple(
+                backend if backend.health else replace(backend, health=CHECK_OFF)
+                for backend in backends
+            )
         access = resource.spec.access.with_defaults(to_clear)
         yield replace(resource, spec=replace(resource.spec, access=access, targets=backends))
 

@@ -268,7 +268,7 @@ def with_misplaced_keys(
     )
     problem = Problem(Reason.UNKNOWN_ANNOTATION, message, misplaced=shown)
     problems = (*options.problems, problem)
-    meant = {LOOK_ALIKES.resolve_key(it.key) for it in keys}
+    meant = {LOOK_ALIKES.resolve_key(misplaced.key) for misplaced in keys}
     return replace(
         options,
         holds=True,
@@ -333,7 +333,9 @@ class _Reader:
             no_sso=parse_switch(self.values, "sso") is Switch.OFF,
         )
         # The calls above have put the problem of each bad value into `self.unreadable`.
-        name_errors = [it for name, it in self.unreadable.items() if name in _HOST_NAME_KEYS]
+        name_errors = [
+            problem for name, problem in self.unreadable.items() if name in _HOST_NAME_KEYS
+        ]
         return replace(
             options,
             holds=bool(self.unreadable),
@@ -363,7 +365,7 @@ class _Reader:
                 " known"
             )
             self.problems.append(Problem(Reason.UNKNOWN_ANNOTATION, message))
-        for name in (it[:MOST_SHOWN] for it in unknown[:MOST_KEYS]):
+        for name in (full_name[:MOST_SHOWN] for full_name in unknown[:MOST_KEYS]):
             near = get_close_matches(name, NAMES, n=1)
             hint = f"after that prefix, pic knows {', '.join(NAMES)}"
             if near:

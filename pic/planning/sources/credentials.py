@@ -34,7 +34,7 @@ def list_needed_secrets(snapshot: Snapshot, settings: Settings) -> tuple[tuple[s
     for source in _select_sources(snapshot, settings):
         options = annotations.read(source.annotations, namespace=source.namespace)
         # The first two fields of a stamp are the Secret's namespace and name.
-        found |= {Stamp.of(it)[:2] for it in options.access.credentials.values()}
+        found |= {Stamp.of(name)[:2] for name in options.access.credentials.values()}
     return tuple(sorted(found))
 
 
@@ -46,7 +46,9 @@ def _select_sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]
     ListenerSets, which are the items of `snapshot.gateways` with a `parent`.
     """
     with_credentials = [
-        it for it in snapshot.ingresses if not _CREDENTIAL_ANNOTATIONS.isdisjoint(it.annotations)
+        source
+        for source in snapshot.ingresses
+        if not _CREDENTIAL_ANNOTATIONS.isdisjoint(source.annotations)
     ]
     exposed, _ = selection.select_ingresses(
         with_credentials, snapshot.classes, settings, NoticeLog()
@@ -55,14 +57,14 @@ def _select_sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]
         yield selected.ingress
     # An Ingress that has lost its class can still give a password to the host that it had.
     our_live_hosts = (
-        it for it in snapshot.live if it.labels.get(STACK_ID_LABEL) == settings.stack_id
+        live for live in snapshot.live if live.labels.get(STACK_ID_LABEL) == settings.stack_id
     )
     owners = {owner.about for live in our_live_hosts for owner in live.sources}
     for source in with_credentials:
         opts_in = selection.find_controller(source, settings) and selection.opts_in(source)
         if opts_in or ((source.route or source.about in owners) and not selection.opts_out(source)):
             yield source
-    yield from (it.source for it in snapshot.gateways if not it.parent)
+    yield from (gateway.source for gateway in snapshot.gateways if not gateway.parent)
 
 
 def make_stamp(credential: str, name: str, secrets: Secrets, before: Access) -> str:

@@ -114,8 +114,12 @@ def make_notices(files: FilesRead | None) -> Iterator[Notice]:
         return
     yield from _make_count_notices(files)
     yield from _make_skipped_file_notices(files)
-    for it in files.misspelt:
-        yield Notice(Reason.MISSPELT_OBJECT, Ref(it.kind, it.namespace, it.name), it.problem)
+    for misspelt in files.misspelt:
+        yield Notice(
+            Reason.MISSPELT_OBJECT,
+            Ref(misspelt.kind, misspelt.namespace, misspelt.name),
+            misspelt.problem,
+        )
     yield from _make_unreviewed_notices(files)
     yield from _make_variable_notices(files)
     if files.has_base:
@@ -128,12 +132,14 @@ def _make_skipped_file_notices(files: FilesRead) -> Iterator[Notice]:
     """Yield the notices about the files that pic could not read, and has left out."""
     if not files.compared:
         about = Ref("Flag", "", "--skip-broken")
-        for it in files.skipped:
-            yield Notice(Reason.FILE_SKIPPED, about, f"{it.where}: {it.problem}", urgent=True)
+        for skipped in files.skipped:
+            yield Notice(
+                Reason.FILE_SKIPPED, about, f"{skipped.where}: {skipped.problem}", urgent=True
+            )
     elif files.skipped:
         first, *others = files.skipped
         more = (
-            f". It also leaves out {format_first_names([it.where for it in others])}"
+            f". It also leaves out {format_first_names([skipped.where for skipped in others])}"
             if others
             else ""
         )
@@ -161,40 +167,50 @@ def _make_variable_notices(files: FilesRead) -> Iterator[Notice]:
 
 def _make_unreviewed_notices(files: FilesRead) -> Iterator[Notice]:
     """Yield a warning for each change that is not reviewed, and one note for all new charts."""
-    charts = [it for it in files.unreviewed if it.urgency is Urgency.CHART_VERSION]
-    yield from (make_unreviewed_warning(it) for it in files.unreviewed if it not in charts)
+    charts = [
+        unrendered for unrendered in files.unreviewed if unrendered.urgency is Urgency.CHART_VERSION
+    ]
+    yield from (
+        make_unreviewed_warning(unrendered)
+        for unrendered in files.unreviewed
+        if unrendered not in charts
+    )
     if charts:
-        message = f"the new version of the chart of {format_first_names([it.about.title for it in charts])}"
+        message = f"the new version of the chart of {format_first_names([chart.about.title for chart in charts])}"
         yield Notice(Reason.NOT_RENDERED, charts[0].about, f"{message} is not rendered")
     if files.render_failure:
         failure = files.render_failure
         yield Notice(Reason.NOT_RENDERED, RENDER_COMMAND, failure, urgent=files.fails_anew)
 
 
-def make_unreviewed_warning(it: Unrendered) -> Notice:
+def make_unreviewed_warning(unrendered: Unrendered) -> Notice:
     """Return the warning about an object or a file whose effect a report does not show."""
-    if it.why:
-        return Notice(Reason.NOT_RENDERED, it.about, it.why, urgent=True)
+    if unrendered.why:
+        return Notice(Reason.NOT_RENDERED, unrendered.about, unrendered.why, urgent=True)
     # The change is unknown if there is no base branch to compare with.
     message = "this source is not rendered, so this report does not show its hosts"
-    if it.change is not Change.UNKNOWN:
-        what = format_first_names([key[:_LONGEST] for key in it.through]) or "it"
-        if it.cause:
-            message = f"the branch {_VERBS[it.change]} {what}, and {it.cause}"
-            return Notice(Reason.NOT_RENDERED, it.about, message, urgent=True)
+    if unrendered.change is not Change.UNKNOWN:
+        what = format_first_names([key[:_LONGEST] for key in unrendered.through]) or "it"
+        if unrendered.cause:
+            message = f"the branch {_VERBS[unrendered.change]} {what}, and {unrendered.cause}"
+            return Notice(Reason.NOT_RENDERED, unrendered.about, message, urgent=True)
         message = (
-            f"the branch {_VERBS[it.change]} {what}. This is not rendered, so this report does not"
+            f"the branch {_VERBS[unrendered.change]} {what}. This is not rendered, so this report does not"
             " show whether hosts are added, are removed or lose their login"
         )
     message = f"{message}: see {wording.format_command('help', _RENDERING_HELP)}"
-    return Notice(Reason.NOT_RENDERED, it.about, message, urgent=True)
+    return Notice(Reason.NOT_RENDERED, unrendered.about, message, urgent=True)
 
 
 def _make_unchanged_notices(files: FilesRead) -> Iterator[Notice]:
     """Yield one note on all that is not rendered, and that the branch leaves alone."""
-    names = [it.about.title for it in files.unrendered if it.change is Change.UNCHANGED]
-    names += [f"variable {it}" for it in files.unfilled]
-    names += [it.title for it in files.transformers]
+    names = [
+        unrendered.about.title
+        for unrendered in files.unrendered
+        if unrendered.change is Change.UNCHANGED
+    ]
+    names += [f"variable {variable}" for variable in files.unfilled]
+    names += [transformer.title for transformer in files.transformers]
     if names:
         message = (
             f"these are not rendered, so hosts may be missing here: {format_first_names(names)};"

@@ -62,8 +62,12 @@ _ACCESS_KEYS = (
         " sso-roles and sso-users",
     ),
     *(
-        Key(it.annotation, "true, false" if it.type is BOOLEAN else it.type.allowed, it.meaning)
-        for it in OPTIONS
+        Key(
+            option.annotation,
+            "true, false" if option.type is BOOLEAN else option.type.allowed,
+            option.meaning,
+        )
+        for option in OPTIONS
     ),
     Key("health-check-path", "a path", "turns on a health check of the backends at this path"),
     Key("health-check-interval", "seconds", "sets the time between two health checks"),

@@ -350,14 +350,16 @@ def with_servable_paths(backends: Sequence[Backend]) -> list[Backend]:
     """
     usable = [*map(_with_usable_path, backends)]
     # A clash needs two backends with a path. One without a path has the empty key to itself.
-    if sum(it.path is not None for it in usable) < 2:
+    if sum(backend.path is not None for backend in usable) < 2:
         return usable
     paths_by_key: defaultdict[str, set[str | None]] = defaultdict(set)
     for backend in usable:
         paths_by_key[compute_router_key(backend)].add(backend.path)
     return [
-        _with_unique_router(it) if len(paths_by_key[compute_router_key(it)]) > 1 else it
-        for it in usable
+        _with_unique_router(backend)
+        if len(paths_by_key[compute_router_key(backend)]) > 1
+        else backend
+        for backend in usable
     ]
 
 
@@ -367,7 +369,7 @@ def strip_added_groups(expression: str) -> str:
     `(?:HASH){0}`, which only makes a router's name unique, is dropped. A group that matches a
     character both decoded and percent-encoded becomes the encoded form again, such as `%20`.
     """
-    return _ADDED_GROUP.sub(lambda it: it[1] or "", expression)
+    return _ADDED_GROUP.sub(lambda group: group[1] or "", expression)
 
 
 def _with_usable_path(backend: Backend) -> Backend:
@@ -383,7 +385,7 @@ def _with_usable_path(backend: Backend) -> Backend:
             backend, path=_PERCENT_ESCAPES.sub(_make_escapes_expression, backend.path or "")
         )
     if backend.rewrite and backend.match == MatchType.REGEX:
-        named = _NAMED_GROUP.sub(lambda it: it[1] or "(?<", backend.path or "")
+        named = _NAMED_GROUP.sub(lambda group: group[1] or "(?<", backend.path or "")
         backend = replace(backend, path=named)
     return backend
 

@@ -34,13 +34,15 @@ def find_flaws(snapshot: Snapshot, plan: Plan) -> Iterator[tuple[Resource, Stamp
     if not (files and files.secrets):
         return
     credentials = [
-        (it, Stamp.of(credential))
-        for it in plan.resources
-        for credential in it.spec.access.credentials.values()
+        (resource, Stamp.of(credential))
+        for resource in plan.resources
+        for credential in resource.spec.access.credentials.values()
     ]
     # The first two fields of a stamp are the Secret's namespace and name.
     named = {stamp[:2] for _, stamp in credentials}
-    unused_secrets = {key: it for key, it in files.secrets.items() if key not in named}
+    unused_secrets = {
+        key: is_labelled for key, is_labelled in files.secrets.items() if key not in named
+    }
     is_complete = not (files.partial or snapshot.cluster_id)
     for resource, stamp in credentials:
         why = _describe_mismatch(stamp, files.secrets, unused_secrets)

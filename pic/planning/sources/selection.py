@@ -44,7 +44,9 @@ def is_ours(name: str, settings: Settings) -> bool:
 def find_controller(ingress: Ingress, settings: Settings) -> ControllerEntry | None:
     """Return the entry of `pic:controllers` for the class of an Ingress; None if it has none."""
     name = get_class_name(ingress) if ingress.kind == names.INGRESS else ""
-    return next((it for it in settings.controllers if it.class_name == name), None)
+    return next(
+        (controller for controller in settings.controllers if controller.class_name == name), None
+    )
 
 
 def may_be_ours(name: str, settings: Settings) -> bool:
@@ -52,7 +54,9 @@ def may_be_ours(name: str, settings: Settings) -> bool:
 
     It does for its own classes. With a class in `pic:controllers`, the Ingress has to opt in.
     """
-    return is_ours(name, settings) or any(it.class_name == name for it in settings.controllers)
+    return is_ours(name, settings) or any(
+        controller.class_name == name for controller in settings.controllers
+    )
 
 
 def opts_in(ingress: Ingress) -> bool:
@@ -85,7 +89,7 @@ def explain_ignored_class(name: str, classes: Classes, settings: Settings) -> St
 
 def guess_intended_class(name: str, classes: Classes, settings: Settings) -> str:
     """Return the class of pic that a misspelt class seems to mean; "" for none."""
-    if any(it.name == name for it in classes or ()):
+    if any(ingress_class.name == name for ingress_class in classes or ()):
         return ""  # The cluster has this class, so it is not misspelt.
     corrected = (_correct_typo(name, pattern) for pattern in settings.ingress_classes)
     return next(filter(None, corrected), "")
@@ -186,7 +190,7 @@ def select_ingresses(
     exposed = []
     left_out = {}
     options_cache: dict[object, IngressOptions] = {}
-    for ingress in (it for it in ingresses if not it.route):
+    for ingress in (source for source in ingresses if not source.route):
         class_name = our_class(get_class_name(ingress))
         if not class_name:
             # An Ingress that opts in behind a controller is selected later, so it is not left out.
@@ -224,7 +228,9 @@ def _check_stale_address(
     `settings.ingress_status` is the address that pic writes into statuses, if any.
     `has_own_address` says that pic alone has written this status.
     """
-    others = sorted(it for it in ingress.addresses if it not in ("", settings.ingress_status))
+    others = sorted(
+        address for address in ingress.addresses if address not in ("", settings.ingress_status)
+    )
     if not others or ingress.has_own_address:
         return
     # pic may expose a class such as nginx whose controller still runs. Then the address is that
@@ -289,7 +295,7 @@ def parse_options(
     # The remark skips the lost protections on the source itself, which get a warning later. `it.on`
     # is set only for a protection on another object.
     problem = foreign_annotations.make_no_effect_remark(
-        foreign, [it.key for it in lost_protections if not it.on]
+        foreign, [protection.key for protection in lost_protections if not protection.on]
     )
     problems = (
         *options.problems,
@@ -327,8 +333,10 @@ def has_source_for_pic(ingresses: Iterable[Ingress], classes: Classes, settings:
         partial(_resolve_our_class, classes, settings, Absences(FilesRead(partial=True)))
     )
     return any(
-        it.kind == names.SERVICE or our_class(get_class_name(it)) or find_controller(it, settings)
-        for it in ingresses
+        source.kind == names.SERVICE
+        or our_class(get_class_name(source))
+        or find_controller(source, settings)
+        for source in ingresses
     )
 
 
@@ -349,7 +357,7 @@ def _resolve_our_class(classes: Classes, settings: Settings, absences: Absences,
     if not defaults and absences.tolerates(INGRESS_CLASS, "", DEFAULT_CLASS):
         return OWN_CLASS
     # Several classes may be marked as default. The first by name counts, whatever their order.
-    return next((it for it in defaults if is_ours(it, settings)), "")
+    return next((default for default in defaults if is_ours(default, settings)), "")
 
 
 def _choose_class_tunnel(name: str, settings: Settings) -> tuple[str, str]:

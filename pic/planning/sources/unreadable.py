@@ -41,22 +41,34 @@ def with_sources_only(snapshot: Snapshot, settings: Settings) -> Snapshot:
             return {"", namespace}.isdisjoint(BY_NAME[kind].list_needed_namespaces(settings))
         return False
 
-    unchosen = (it for it in snapshot.ingresses if not settings.reads_kind(it.kind))
-    broken = (it for it in snapshot.unreadable if is_only_for_proxy(it.kind, it.namespace))
+    unchosen = (source for source in snapshot.ingresses if not settings.reads_kind(source.kind))
+    broken = (
+        unreadable
+        for unreadable in snapshot.unreadable
+        if is_only_for_proxy(unreadable.kind, unreadable.namespace)
+    )
     return replace(
         snapshot,
-        ingresses=tuple(it for it in snapshot.ingresses if settings.reads_kind(it.kind)),
+        ingresses=tuple(
+            source for source in snapshot.ingresses if settings.reads_kind(source.kind)
+        ),
         unchosen=(*snapshot.unchosen, *unchosen),
         unreadable=tuple(
-            it for it in snapshot.unreadable if not is_only_for_proxy(it.kind, it.namespace)
+            unreadable
+            for unreadable in snapshot.unreadable
+            if not is_only_for_proxy(unreadable.kind, unreadable.namespace)
         ),
         unchosen_unreadable=(*snapshot.unchosen_unreadable, *broken),
         gateways=tuple(
-            _without_our_keys(it) if is_only_for_proxy(it.source.kind, it.source.namespace) else it
-            for it in snapshot.gateways
+            _without_our_keys(gateway)
+            if is_only_for_proxy(gateway.source.kind, gateway.source.namespace)
+            else gateway
+            for gateway in snapshot.gateways
         ),
         unused=tuple(
-            it for it in snapshot.unused if not is_only_for_proxy(it.about.kind, it.about.namespace)
+            unused
+            for unused in snapshot.unused
+            if not is_only_for_proxy(unused.about.kind, unused.about.namespace)
         ),
     )
 
@@ -64,7 +76,9 @@ def with_sources_only(snapshot: Snapshot, settings: Settings) -> Snapshot:
 def _without_our_keys(gateway: Gateway) -> Gateway:
     """Return a Gateway without the annotations for pic and for Pi-hole."""
     written = gateway.source.annotations
-    others = {key: it for key, it in written.items() if not key.startswith((PREFIX, DNS_PREFIX))}
+    others = {
+        key: value for key, value in written.items() if not key.startswith((PREFIX, DNS_PREFIX))
+    }
     return gateway._replace(source=replace(gateway.source, annotations=others))
 
 
@@ -75,14 +89,20 @@ def make_notices(snapshot: Snapshot, settings: Settings, plan: Plan) -> Iterator
     if it has the permission. They share one notice, which is given only if they may hide a
     protection.
     """
-    optional = {it.name for it in select_optional_kinds(settings)}
-    for it in snapshot.unreadable:
-        if it.name != UNLISTED or (it.problem and it.kind not in optional):
-            yield Notice(Reason.INVALID_OBJECT, Ref(it.kind, it.namespace, it.name), it.problem)
+    optional = {kind.name for kind in select_optional_kinds(settings)}
+    for unreadable in snapshot.unreadable:
+        if unreadable.name != UNLISTED or (unreadable.problem and unreadable.kind not in optional):
+            yield Notice(
+                Reason.INVALID_OBJECT,
+                Ref(unreadable.kind, unreadable.namespace, unreadable.name),
+                unreadable.problem,
+            )
     unlisted_optional = [
-        it for it in snapshot.all_unreadable if it.name == UNLISTED and it.kind in optional
+        unreadable
+        for unreadable in snapshot.all_unreadable
+        if unreadable.name == UNLISTED and unreadable.kind in optional
     ]
-    kinds = {it.kind for it in unlisted_optional}
+    kinds = {unreadable.kind for unreadable in unlisted_optional}
     if kinds and _may_hide_protection(kinds, settings, plan):
         about = Ref(POLICY if POLICY in kinds else min(kinds), "", UNLISTED)
         yield Notice(Reason.POLICIES_UNREAD, about, _describe_unlisted_kinds(unlisted_optional))
@@ -101,19 +121,21 @@ def _may_hide_protection(kinds: set[str], settings: Settings, plan: Plan) -> boo
         return False
     if settings.foreign_protection is ForeignProtection.HOLD:
         return True
-    return any(owner.kind == HTTP_ROUTE for it in plan.resources for owner in it.owners)
+    return any(owner.kind == HTTP_ROUTE for resource in plan.resources for owner in resource.owners)
 
 
 def _describe_unlisted_kinds(unread: list[Unreadable]) -> str:
     """Return the message that names the unlisted kinds, and how to let pic read them."""
     sentences = ["pic cannot see everything that may protect a host in the cluster"]
     # A kind has a `problem` if a snapshot file lacks it, and none if listing was forbidden.
-    forbidden = [BY_NAME[it.kind] for it in unread if not it.problem]
-    if resources := sorted(f"{it.plural}.{group}" for it in forbidden for group in it.groups):
+    forbidden = [BY_NAME[unreadable.kind] for unreadable in unread if not unreadable.problem]
+    if resources := sorted(f"{kind.plural}.{group}" for kind in forbidden for group in kind.groups):
         sentences.append(
             f"Grant list on {', '.join(resources)} ({wording.format_command('help')} permissions)"
         )
-    if lacking := sorted(BY_NAME[it.kind].plural for it in unread if it.problem):
+    if lacking := sorted(
+        BY_NAME[unreadable.kind].plural for unreadable in unread if unreadable.problem
+    ):
         sentences.append(
             f"The snapshot file lacks {', '.join(lacking)}. Run {wording.format_command('snapshot')} again"
         )

@@ -71,21 +71,21 @@ def report_unused_objects(
     # `is_chosen` means that a user's program has named the sources, through the component.
     if snapshot.is_chosen and settings.capabilities.hosts:
         # The component has its own warning for an ignored Ingress, which a notice would suppress.
-        sources = [it for it in sources if it.route or it.key not in ignored]
+        sources = [source for source in sources if source.route or source.key not in ignored]
     for notice in _check_ignored_sources(sources, ignored, settings):
         log.put_unless_reported(notice, [notice.about])
-    for it in _list_unused_objects(snapshot, settings):
-        if why_meant := _explain_meant_for_pic(it, settings):
+    for unused in _list_unused_objects(snapshot, settings):
+        if why_meant := _explain_meant_for_pic(unused, settings):
             # A protecting annotation on a Service or a Namespace may already have been reported as
             # misplaced, in a notice about the source that it was meant for.
-            skip_if_reported: list[object] = [(it.about, key) for key in it.keys]
-            if it.about.kind != SERVICE:
-                skip_if_reported.append((it.about, Reason.UNKNOWN_ANNOTATION))
+            skip_if_reported: list[object] = [(unused.about, key) for key in unused.keys]
+            if unused.about.kind != SERVICE:
+                skip_if_reported.append((unused.about, Reason.UNKNOWN_ANNOTATION))
             # A stack with other settings may read it.
-            may_be_for_other_stack = it.about.kind in (INGRESS, HTTP_ROUTE, GATEWAY)
-            message = f"{why_meant}, but {_explain_unused(it, settings)}"
+            may_be_for_other_stack = unused.about.kind in (INGRESS, HTTP_ROUTE, GATEWAY)
+            message = f"{why_meant}, but {_explain_unused(unused, settings)}"
             notice = Notice(
-                Reason.OBJECT_IGNORED, it.about, message, urgent=not may_be_for_other_stack
+                Reason.OBJECT_IGNORED, unused.about, message, urgent=not may_be_for_other_stack
             )
             log.put_unless_reported(notice, skip_if_reported)
     log.put(
@@ -163,10 +163,10 @@ def _check_unknown_default_class(
     the cluster's default class may be pic's. `cluster_id` is set if a cluster was read too.
     """
     files = snapshot.files
-    if files is None or any(it.default for it in snapshot.classes or ()):
+    if files is None or any(ingress_class.default for ingress_class in snapshot.classes or ()):
         return
     if snapshot.cluster_id:
-        is_denied = any(it.kind == INGRESS_CLASS for it in snapshot.all_unreadable)
+        is_denied = any(unreadable.kind == INGRESS_CLASS for unreadable in snapshot.all_unreadable)
         is_unknown = snapshot.classes is None or is_denied
         remedy = "let pic list ingressclasses"
     else:
@@ -198,7 +198,7 @@ def _check_misspelt_opt_ins(
         if stop.reason is not Ignored.LOCAL or _ENABLED in source.annotations:
             continue
         typos = [key[:MOST_SHOWN] for key in source.annotations if _reads_like_opt_in(key)]
-        labels = (it for it in source.labels if LOOK_ALIKES.resolve_key(it) == "enabled")
+        labels = (key for key in source.labels if LOOK_ALIKES.resolve_key(key) == "enabled")
         typos += [f"the label {key[:MOST_SHOWN]}" for key in labels]
         if typos:
             message = (
@@ -224,11 +224,13 @@ def build_source_accounts(snapshot: Snapshot, settings: Settings) -> Iterator[So
     An object gets a row, with the reason, if it routes hosts or seems meant for pic. A Service that
     is a source of ports is left out.
     """
-    port_services = {it.about for it in snapshot.ingresses if it.kind == SERVICE}
-    for it in _list_unused_objects(snapshot, settings):
-        if it.about not in port_services and (it.is_route or _explain_meant_for_pic(it, settings)):
-            stop = Stop(Reason.OBJECT_IGNORED, _explain_unused(it, settings))
-            yield SourceAccount(it.about, Ending.IGNORED, stop, origin=it.origin)
+    port_services = {source.about for source in snapshot.ingresses if source.kind == SERVICE}
+    for unused in _list_unused_objects(snapshot, settings):
+        if unused.about not in port_services and (
+            unused.is_route or _explain_meant_for_pic(unused, settings)
+        ):
+            stop = Stop(Reason.OBJECT_IGNORED, _explain_unused(unused, settings))
+            yield SourceAccount(unused.about, Ending.IGNORED, stop, origin=unused.origin)
 
 
 def _list_unused_objects(snapshot: Snapshot, settings: Settings) -> list[Unused]:
@@ -237,11 +239,14 @@ def _list_unused_objects(snapshot: Snapshot, settings: Settings) -> list[Unused]
     in_cluster = () if snapshot.is_chosen else snapshot.unused
     # An object may be in both lists. The copy from the files wins, since it has the line number.
     found = {
-        it.about: it for it in (*in_cluster, *(snapshot.files.unused if snapshot.files else ()))
+        unused.about: unused
+        for unused in (*in_cluster, *(snapshot.files.unused if snapshot.files else ()))
     }
     namespaces = ("", *settings.namespaces)
     return [
-        it for it in found.values() if not settings.namespaces or it.about.namespace in namespaces
+        unused
+        for unused in found.values()
+        if not settings.namespaces or unused.about.namespace in namespaces
     ]
 
 
@@ -331,13 +336,17 @@ def _check_missing_targets(sources: Sequence[Ingress], settings: Settings) -> It
             filter(_wants_dns_record, sources)
         )
     if not settings.capabilities.hosts:
-        ours = (it for it in sources if selection.is_ours(selection.get_class_name(it), settings))
+        ours = (
+            source
+            for source in sources
+            if selection.is_ours(selection.get_class_name(source), settings)
+        )
         asking_for[f"Pangolin, but {targets} has only Pi-hole"] = [
-            it for it in ours if not _wants_dns_record(it)
+            source for source in ours if not _wants_dns_record(source)
         ]
     for what, asking in asking_for.items():
         if asking:
             others = len(asking) - 1
             who = f"this object and {others:,} more ask" if others else "this object asks"
             message = f"{who} for {what}. Add the target, unless another stack has it"
-            yield Notice(Reason.OBJECT_IGNORED, min(it.about for it in asking), message)
+            yield Notice(Reason.OBJECT_IGNORED, min(source.about for source in asking), message)

@@ -29,9 +29,9 @@ def format_help_command(reason: Reason) -> str:
 
 def find_stop_topic(reason: str) -> str:
     """Return the section on a verdict, or on why pic ignores an Ingress; empty for other words."""
-    if reason in {it.value for it in Verdict}:
+    if reason in {verdict.value for verdict in Verdict}:
         return _MORE[HELD]
-    if reason in {it.value for it in Ignored}:
+    if reason in {ignored.value for ignored in Ignored}:
         return _IGNORED
     return ""
 
@@ -42,7 +42,7 @@ def find_stop_page(reason: str) -> str:
     Args:
         reason: A `Reason`, a `Verdict` of the guard, or why pic ignores an Ingress.
     """
-    if reason in {it.value for it in Reason}:
+    if reason in {known.value for known in Reason}:
         return format_help_command(Reason(reason))
     return format_address(find_stop_topic(reason) or _IGNORED)
 

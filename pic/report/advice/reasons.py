@@ -58,4 +58,4 @@ def find_advice(reason: str) -> Advice:
         return IGNORED_ADVICE[Ignored(reason)]
     if reason == Verdict.OUTSIDE:
         return Reason.LEFT_OUTSIDE.advice
-    return (Reason.HELD if reason in {str(it) for it in Verdict} else Reason(reason)).advice
+    return (Reason.HELD if reason in {str(kind) for kind in Verdict} else Reason(reason)).advice

@@ -76,7 +76,11 @@ class AccessMethods:
     def _select_parts(self, basis: Basis) -> dict[str, Knowledge]:
         """Return the parts that pic knows in one way, by words such as `share links`."""
         parts = self._knowledge.items()
-        return {_PART_LABELS.get(part, part.value): it for part, it in parts if it.basis is basis}
+        return {
+            _PART_LABELS.get(part, part.value): knowledge
+            for part, knowledge in parts
+            if knowledge.basis is basis
+        }
 
     @property
     def _is_fully_read(self) -> bool:
@@ -137,7 +141,7 @@ class AccessMethods:
                 kind is FilterKind.UNKNOWN and name not in virtual_host.missing_middlewares.values()
             ):
                 found.append(f"has the filter {name}, whose effect pic does not know")
-        return [f"The {virtual_host.proxy.noun} {it}" for it in dict.fromkeys(found)]
+        return [f"The {virtual_host.proxy.noun} {obstacle}" for obstacle in dict.fromkeys(found)]
 
     def _describe_overriding_state(self) -> str:
         """Return what makes rules and logins irrelevant; empty for nothing."""
@@ -188,15 +192,15 @@ class AccessMethods:
             is_sure = self.policy.is_read(Part.RULES) and self.policy.is_read(Part.BLOCKED)
             is_last = not self._describe_proxy_filters()
             return "anyone gets in" if is_sure and is_last else "Pangolin asks for no login"
-        told = [self._describe_rule(it, has_login=bool(methods)) for it in rules]
+        told = [self._describe_rule(rule, has_login=bool(methods)) for rule in rules]
         if len(told) > MOST_NAMED + 1:
             rest = rules[MOST_NAMED:-1]
-            allowing = sum(it.action == ALLOW for it in rest)
+            allowing = sum(rule.action == ALLOW for rule in rest)
             told[MOST_NAMED:-1] = [f"{len(rest)} more rules follow, of which {allowing} allow"]
         is_total = is_exhaustive(rules)
         if not is_total:
             told.append(f"all others {'must log in' if methods else 'get in'}")
-        asks = not is_total or any(it.action not in (ALLOW, DENY) for it in rules)
+        asks = not is_total or any(rule.action not in (ALLOW, DENY) for rule in rules)
         return f"the first rule that matches decides: {', '.join(told)}" + (
             f"; {login}" if login and asks else ""
         )
@@ -230,9 +234,9 @@ class AccessMethods:
             yield f"{count} machine client{'' if count == 1 else 's'}{self._format_foreign_mark(is_own=False)}"
 
     def _describe_names(self, noun: str, part: str) -> Iterator[str]:
-        own = {it.lower() for it in getattr(self.own, part) or ()}
+        own = {name.lower() for name in getattr(self.own, part) or ()}
         # If some have to be left out, then those that a reader finds in the annotations.
-        values = sorted(getattr(self.policy, part) or (), key=lambda it: it.lower() in own)
+        values = sorted(getattr(self.policy, part) or (), key=lambda name: name.lower() in own)
         for value in values[:MOST_NAMED]:
             yield f"{noun} {value}{self._format_foreign_mark(is_own=value.lower() in own)}"
         if rest := values[MOST_NAMED:]:
@@ -262,7 +266,9 @@ class AccessMethods:
             "locks": [CREDENTIALS[credential] for credential in policy.credentials],
             "clientCertificate": policy.certificate,
             "shareLinks": None if not policy.is_read(Part.LINKS) else policy.links,
-            "unread": {part: it.why for part, it in self._select_parts(Basis.UNKNOWN).items()},
+            "unread": {
+                part: knowledge.why for part, knowledge in self._select_parts(Basis.UNKNOWN).items()
+            },
         }
 
 

@@ -27,9 +27,9 @@ def describe_links(chain: Sequence[LinkResult]) -> Iterator[Entry]:
     first = find_failure_cause(chain)
     if len(chain) == 1:
         return  # `describe_cause` has shown the only link
-    if chain and all(it.state is State.NOT_CHECKED and it.repeats for it in chain):
+    if chain and all(step.state is State.NOT_CHECKED and step.repeats for step in chain):
         # pic has not followed the request at all, so every link has the same explanation.
-        yield "not checked", f"{', '.join(it.link for it in chain)} ({chain[0].message})"
+        yield "not checked", f"{', '.join(step.link for step in chain)} ({chain[0].message})"
         return
     for step in chain:
         text = step.message
@@ -58,7 +58,7 @@ def as_json(chain: Sequence[LinkResult]) -> Json:
     first = find_failure_cause(chain)
     return {
         "cause": _serialise_step(first) if first else None,
-        "chain": [_serialise_step(it) for it in chain],
+        "chain": [_serialise_step(step) for step in chain],
     }
 
 

@@ -92,7 +92,7 @@ def list_entries(explained: Explanation, steps: Sequence[LinkResult] = ()) -> It
     if explained.entry and not explained.is_foreign:
         yield "since", _describe_lifetime(explained.entry)
     yield from (
-        ("notice", format_notice_line(it)) for it in _select_other_notices(explained, steps)
+        ("notice", format_notice_line(other)) for other in _select_other_notices(explained, steps)
     )
 
 
@@ -119,7 +119,7 @@ def _only_lacks_filters(explained: Explanation) -> bool:
         *virtual_host.select_filters(FilterKind.UNKNOWN),
         *virtual_host.select_filters(FilterKind.UNLISTED),
     )
-    return all(it.filter.name in virtual_host.missing_middlewares.values() for it in unknown)
+    return all(check.filter.name in virtual_host.missing_middlewares.values() for check in unknown)
 
 
 def _list_source_entries(source: SourceAccount, absent: Mapping[str, str]) -> Iterator[Entry]:
@@ -162,7 +162,9 @@ def _describe_fault(explained: Explanation, steps: Sequence[LinkResult]) -> str:
     """Return the state of a live host with a broken link; empty for any other host."""
     live = explained.live
     # A host whose protection is not in force still answers.
-    is_broken = any(it.state is State.BROKEN and it.link is not Link.PROTECTION for it in steps)
+    is_broken = any(
+        step.state is State.BROKEN and step.link is not Link.PROTECTION for step in steps
+    )
     if live is None or explained.change == CREATED or not is_broken:
         return ""
     if live.is_bare or not live.policy.enabled:
@@ -189,9 +191,11 @@ def _describe_unrequested_host(explained: Explanation) -> str:
 def _describe_host_without_object(explained: Explanation) -> str:
     if explained.is_unknown:
         return "may or may not have a DNS record, because pic has not read Pi-hole"
-    if not explained.resource and any(it.change != CREATED for it in explained.records):
+    if not explained.resource and any(record.change != CREATED for record in explained.records):
         return "has a local DNS record"
-    if not explained.resource and (explained.failure or any(it.error for it in explained.records)):
+    if not explained.resource and (
+        explained.failure or any(record.error for record in explained.records)
+    ):
         return "has no DNS record"
     if explained.failure:
         return "is not exposed, because its deployment failed"
@@ -216,7 +220,7 @@ def describe_planned_access(explained: Explanation, resource: Resource) -> str:
 
 def _list_plan_entries(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entry]:
     """Yield what stands between the host and what its sources ask for, unless a step says it."""
-    if explained.failure and not steps and not any(it.error for it in explained.records):
+    if explained.failure and not steps and not any(record.error for record in explained.records):
         yield "failed", " ".join(explained.failure.split())
     if text := _describe_next_deployment(explained, steps):
         yield "plan", text
@@ -226,8 +230,8 @@ def _list_plan_entries(explained: Explanation, steps: Sequence[LinkResult]) -> I
         if not is_shown(held.stop, steps):
             yield "held", f"{held.reason} ({held.verdict}). {explained.describe_approval(held)}"
     stop = explained.stop
-    is_hold = any(it.stop == stop for it in explained.held)
-    is_step = bool(stop.reason) and any(it.reason == stop.reason for it in steps)
+    is_hold = any(held.stop == stop for held in explained.held)
+    is_step = bool(stop.reason) and any(step.reason == stop.reason for step in steps)
     if not (is_hold or is_step or is_shown(stop, steps)):
         yield from _list_stop_entries(explained)
 
@@ -240,7 +244,7 @@ def _describe_next_deployment(explained: Explanation, steps: Sequence[LinkResult
     if not (explained.observed and explained.change.action):
         return ""
     run = "the next deployment"
-    if any(isinstance(it, HostProblem) and it.remedy == Deploy("--full") for it in steps):
+    if any(isinstance(step, HostProblem) and step.remedy == Deploy("--full") for step in steps):
         run = "a full deployment"
     # What it does to the host, in the words of its Ingress.
     names = dict.fromkeys(map(ingress_words.format_field_name, explained.change.fields))
@@ -277,15 +281,17 @@ def _make_fact_entry(fact: Fact) -> Entry:
 def _list_path_entries(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entry]:
     """Yield the paths that are in force, and those of the sources where they differ."""
     name = "port" if explained.port else "path"
-    asked = [it.backend for it in explained.paths if it.backend]
-    in_force = [_format_route(it, explained) for it in _get_live_backends(explained.live) or ()]
+    asked = [path.backend for path in explained.paths if path.backend]
+    in_force = [
+        _format_route(backend, explained) for backend in _get_live_backends(explained.live) or ()
+    ]
     # For Pangolin itself, pic respells some paths.
     forms = [
-        {_format_route(it, explained) for it in form}
+        {_format_route(backend, explained) for backend in form}
         for form in (asked, paths.with_servable_paths(asked))
     ]
     if explained.live and set(in_force) not in forms:
-        yield from ((name, f"{it} (in force)") for it in dict.fromkeys(in_force))
+        yield from ((name, f"{route} (in force)") for route in dict.fromkeys(in_force))
         name = f"{name} wanted"
     for path in explained.paths:
         if path.backend is None:
@@ -317,7 +323,7 @@ def _describe_record(record: RecordFact) -> str:
 
 
 def _describe_unmanaged_record(explained: Explanation) -> str:
-    sources = groups.format_first_names([it.title for it in explained.unserved_dns_sources])
+    sources = groups.format_first_names([source.title for source in explained.unserved_dns_sources])
     return (
         f"{DNS_REGISTER} of {sources} asks for a DNS record, but this stack does not manage"
         f" Pi-hole. Unless another stack does, add pihole to {wording.name_setting('targets')}"
@@ -422,8 +428,11 @@ def _serialise_live_paths(live: LiveResource | None) -> list[Json] | None:
     if live is None or backends is None:
         return None
     return [
-        {"path": None if live.port else ingress_words.format_path(it), "backend": _format_url(it)}
-        for it in backends
+        {
+            "path": None if live.port else ingress_words.format_path(backend),
+            "backend": _format_url(backend),
+        }
+        for backend in backends
     ]
 
 
@@ -433,10 +442,15 @@ def _serialise_knowledge(live: LiveResource, now: str) -> list[Json]:
     for part, knowledge in readings.map_access_knowledge(live).items():
         alike.setdefault(knowledge, []).append(part.value)
     entries: list[Json] = []
-    for it, parts in alike.items():
-        at = it.at or (now if it.basis is Basis.READ else "")
+    for shared_knowledge, parts in alike.items():
+        at = shared_knowledge.at or (now if shared_knowledge.basis is Basis.READ else "")
         entries.append(
-            {"parts": parts, "basis": it.basis.value, "at": at or None, "why": it.why or None}
+            {
+                "parts": parts,
+                "basis": shared_knowledge.basis.value,
+                "at": at or None,
+                "why": shared_knowledge.why or None,
+            }
         )
     return entries
 

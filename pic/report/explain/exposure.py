@@ -185,28 +185,30 @@ def build_rows(
         everything: Whether to show also hosts of ignored Ingresses, and those that are gone.
     """
     made = (build_row(explainer.explain(host), says) for host in sorted(explainer.hosts))
-    return tuple(it for it in made if everything or it.state not in ASIDE)
+    return tuple(row for row in made if everything or row.state not in ASIDE)
 
 
 def with_live_access(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
     """Return the rows of a page of what is: their access is the live one, and the plan follows."""
     return tuple(
-        replace(it, access=it.before, before="", after=it.access) if it.before or it.is_new else it
-        for it in shown
+        replace(row, access=row.before, before="", after=row.access)
+        if row.before or row.is_new
+        else row
+        for row in shown
     )
 
 
 def sort_by_change(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
     """Return the rows of a review: what is held and what goes, other changes, then the rest."""
-    return tuple(sorted(shown, key=lambda it: _CHANGES.index(it.change)))
+    return tuple(sorted(shown, key=lambda row: _CHANGES.index(row.change)))
 
 
 def select_unplaced_notices(
     notices: Iterable[Notice], shown: Iterable[HostRow]
 ) -> tuple[Notice, ...]:
     """Return the notices that no row shows."""
-    hosts = {it.host for it in shown}
-    return tuple(it for it in notices if hosts.isdisjoint(it.named_hosts))
+    hosts = {row.host for row in shown}
+    return tuple(notice for notice in notices if hosts.isdisjoint(notice.named_hosts))
 
 
 def build_row(explained: Explanation, says: StatusLookup = lambda _: SILENT) -> HostRow:
@@ -298,8 +300,8 @@ _URGENCY = (HostState.HELD, AccessLevel.PUBLIC, *_TROUBLED[1:], "warning")
 
 def list_hosts_needing_attention(shown: Iterable[HostRow]) -> list[Attention]:
     """Return the hosts that need attention: held ones, those that become public, then the rest."""
-    found = filter(None, (_build_attention(it) for it in shown if it.state not in ASIDE))
-    return sorted(found, key=lambda it: _URGENCY.index(it.label))
+    found = filter(None, (_build_attention(row) for row in shown if row.state not in ASIDE))
+    return sorted(found, key=lambda attention: _URGENCY.index(attention.label))
 
 
 def _build_attention(shown: HostRow) -> Attention | None:
@@ -308,7 +310,7 @@ def _build_attention(shown: HostRow) -> Attention | None:
     if shown.after == AccessLevel.PUBLIC:
         concerns = (Concern("The next deployment makes this host public."), *concerns)
         label = AccessLevel.PUBLIC
-    if any(it.digest for it in concerns):
+    if any(concern.digest for concern in concerns):
         label = HostState.HELD
     return Attention(shown.host, label, concerns) if label else None
 
@@ -330,14 +332,14 @@ def _choose_exposed_state(explained: Explanation, readiness: str) -> HostState:
         return HostState(readiness)
     if explained.is_unknown:
         return HostState.UNKNOWN
-    resolves = any(it.change not in (CREATED, UNREAD) for it in explained.records)
+    resolves = any(record.change not in (CREATED, UNREAD) for record in explained.records)
     is_live = explained.live or (resolves and not explained.resource)
     return HostState.LIVE if is_live else HostState.PLANNED
 
 
 def _find_dns_action(explained: Explanation) -> str:
     """Return what a deployment does to the first DNS record of a host that it changes."""
-    return next((it.change.action for it in explained.records if it.change.action), "")
+    return next((record.change.action for record in explained.records if record.change.action), "")
 
 
 def _describe_access(explained: Explanation, shown: Resource | LiveResource | None) -> str:
@@ -410,7 +412,7 @@ def _clip_text(text: str, longest: int = LONGEST_CELL) -> str:
 
 def format_counts(exposure: ExposureReport) -> str:
     """Return the page in one line: the hosts, those that are public, and what changed lately."""
-    rows = [it for it in exposure.rows if it.state not in ASIDE]
+    rows = [row for row in exposure.rows if row.state not in ASIDE]
     # A host can be held and in error at once.
     states = Counter(state for host in rows for state in {host.state, host.readiness, host.waiting})
     parts = [
@@ -425,12 +427,14 @@ def format_counts(exposure: ExposureReport) -> str:
         HostState.REFUSED,
         HostState.ERROR,
     )
-    parts += [f"{states[it]:,} {_STATE_LABELS.get(it, it)}" for it in told if states[it]]
+    parts += [
+        f"{states[state]:,} {_STATE_LABELS.get(state, state)}" for state in told if states[state]
+    ]
     aside = len(exposure.rows) - len(rows)
     others = "1 other host is" if aside == 1 else f"{aside:,} other hosts are"
     more = [f"{others} ignored or no longer exposed"] if aside else []
     return ". ".join(
-        [", ".join(parts), *more, *_describe_recent_changes(exposure, {it.host for it in rows})]
+        [", ".join(parts), *more, *_describe_recent_changes(exposure, {row.host for row in rows})]
     )
 
 
@@ -444,7 +448,7 @@ def _describe_host_counts(
     hosts = f"{len(shown):,} {'host' if len(shown) == 1 else 'hosts'}"
     if shown or not read_failures:
         yield f"at least {hosts}" if read_failures else hosts
-    kinds = Counter(it.access for it in shown)
+    kinds = Counter(row.access for row in shown)
     if are_hosts_unread(read_failures):
         yield "access unknown"
     elif kinds[AccessLevel.PUBLIC] or not read_failures:
@@ -460,9 +464,15 @@ def _describe_recent_changes(exposure: ExposureReport, hosts: set[str]) -> Itera
     if past is None or not now or not (past.deployments or past.happenings):
         return
     first = parse_time(now) - LATELY
-    recent = [it for it in past.happenings if it.time and parse_time(it.time) >= first]
-    changed = len({it.host for it in recent} & hosts)
-    removed = len({it.host for it in recent if it.what is What.REMOVED} - hosts)
+    recent = [
+        happening
+        for happening in past.happenings
+        if happening.time and parse_time(happening.time) >= first
+    ]
+    changed = len({happening.host for happening in recent} & hosts)
+    removed = len(
+        {happening.host for happening in recent if happening.what is What.REMOVED} - hosts
+    )
     at_least = "at least " if exposure.cut and parse_time(past.since) > first else ""
     others = "1 other host was" if removed == 1 else f"{removed:,} other hosts were"
     end = f", and {at_least}{others} removed" if removed else ""

@@ -31,7 +31,7 @@ _FORMULA = ("=", "+", "-", "@", "\t", "\r")
 
 def render(past: HostHistory, width: int = 0) -> str:
     """Return the past as a table, the latest line first, and how far back it goes."""
-    has_public = any(it.access == AccessLevel.PUBLIC for it in past.happenings)
+    has_public = any(happening.access == AccessLevel.PUBLIC for happening in past.happenings)
     caveat = _ONLY_OF_PIC if has_public else ""
     parts = [
         render_table(list(build_rows(past.happenings)), width),
@@ -44,7 +44,7 @@ def render(past: HostHistory, width: int = 0) -> str:
 
 def without_object(happening: Happening) -> Happening:
     """Return a happening of the Integration API, where a host has a namespace but no object."""
-    place = " → ".join(f"namespace {it}" for it in happening.namespaces if it)
+    place = " → ".join(f"namespace {namespace}" for namespace in happening.namespaces if namespace)
     return replace(happening, place=place or happening.place)
 
 
@@ -79,7 +79,7 @@ def build_rows(happenings: Sequence[Happening]) -> Iterator[dict[str, str]]:
 
     Nothing records which host a digest approved, so the line of a host never shows one.
     """
-    for made, did in groupby(happenings, key=lambda it: it.deployment):
+    for made, did in groupby(happenings, key=lambda happening: happening.deployment):
         yield from map(build_row, did)
         if made and made.acknowledged:
             yield {
@@ -125,7 +125,8 @@ def _describe_run(made: Deployment) -> str:
 def _list_details(happening: Happening) -> list[str]:
     changes = happening.fields if happening.shown is None else happening.shown
     fields = [
-        ingress_words.format_named_change(_join_name_lists(it)) for it in changes[: text.MAX_FIELDS]
+        ingress_words.format_named_change(_join_name_lists(change))
+        for change in changes[: text.MAX_FIELDS]
     ]
     if more := len(changes) - len(fields):
         fields.append(f"and {more} more")
@@ -138,10 +139,10 @@ def _list_details(happening: Happening) -> list[str]:
 def _join_name_lists(change: FieldChange) -> FieldChange:
     """Return a change whose lists of names are separated by commas, and not written as JSON."""
     old, new = (
-        ", ".join(it)
-        if it and isinstance(it, list) and all(isinstance(name, str) for name in it)
-        else it
-        for it in (change.old, change.new)
+        ", ".join(value)
+        if value and isinstance(value, list) and all(isinstance(name, str) for name in value)
+        else value
+        for value in (change.old, change.new)
     )
     return FieldChange(change.path, old, new)
 
@@ -166,7 +167,10 @@ def _serialise_happening(happening: Happening) -> Json:
         "what": happening.what.value,
         "place": happening.place or None,
         "access": happening.access or None,
-        "fields": [{"path": it.path, "old": it.old, "new": it.new} for it in happening.fields],
+        "fields": [
+            {"path": change.path, "old": change.old, "new": change.new}
+            for change in happening.fields
+        ],
         "deployment": _serialise_deployment(happening.deployment) if happening.deployment else None,
         "remark": happening.remark or None,
     }

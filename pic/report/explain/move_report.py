@@ -111,12 +111,19 @@ def _summarise_moves(moves: Moves) -> Iterator[str]:
     kinds = {move.kind for move in moves.moves}
     exposed = [move for move in moves.moves if move.exposes]
     losing = [
-        move for move in moves.moves if any(it.effect is AnnotationEffect.LOST for it in move.found)
+        move
+        for move in moves.moves
+        if any(annotation.effect is AnnotationEffect.LOST for annotation in move.found)
     ]
     count = _format_kind_counts(moves.moves) or f"0 {_PLURALS[controller.kinds[0]]}"
     yield f"Found {count} of {controller.title}, and {moves.others} of other controllers"
     if exposed:
-        tools = {it.controller for move in exposed for it in move.found if _is_protection(it)}
+        tools = {
+            annotation.controller
+            for move in exposed
+            for annotation in move.found
+            if _is_protection(annotation)
+        }
         tool = controller.title if tools == {controller} else "another tool"
         yield f"{_format_kind_counts(exposed)} would make hosts public that {tool} protects"
     if losing:
@@ -143,4 +150,6 @@ def _is_protection(found: ForeignAnnotation) -> bool:
 def _format_kind_counts(moves: Sequence[Migration]) -> str:
     counts = Counter(move.kind for move in moves)
     kinds = (kind for kind in _PLURALS if counts[kind])
-    return " and ".join(f"{counts[it]} {it if counts[it] == 1 else _PLURALS[it]}" for it in kinds)
+    return " and ".join(
+        f"{counts[kind]} {kind if counts[kind] == 1 else _PLURALS[kind]}" for kind in kinds
+    )

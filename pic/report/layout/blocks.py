@@ -49,9 +49,13 @@ def format_section(
     """
     if not blocks:
         return ""
-    runs = [[it] for it in blocks] if whole or len(blocks) <= MANY else _group_alike_blocks(blocks)
-    names = max((len(it.name) for it in blocks if len(it.name) <= _WIDEST_NAME), default=0)
-    labels = max((len(it.label) for it in blocks if it.source), default=0)
+    runs = (
+        [[block] for block in blocks]
+        if whole or len(blocks) <= MANY
+        else _group_alike_blocks(blocks)
+    )
+    names = max((len(block.name) for block in blocks if len(block.name) <= _WIDEST_NAME), default=0)
+    labels = max((len(block.label) for block in blocks if block.source), default=0)
     # The texts come from the cluster, and a control character could move the cursor.
     lines = (make_visible(line) for run in runs for line in _format_group(run, names, labels, most))
     return "\n".join([title, "", *lines])

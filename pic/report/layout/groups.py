@@ -35,9 +35,11 @@ def format_first_names(names: Sequence[str]) -> str:
 
 def omit_hold_notices(held: Sequence[Held], notices: Iterable[Notice]) -> Iterator[Notice]:
     """Yield the notices without those about held changes, for a report that lists these itself."""
-    hosts = {it.host for it in held}
+    hosts = {change.host for change in held}
     reasons = (Reason.HELD, Reason.LEFT_OUTSIDE)
-    return (it for it in notices if it.reason not in reasons or it.host not in hosts)
+    return (
+        notice for notice in notices if notice.reason not in reasons or notice.host not in hosts
+    )
 
 
 def describe_subject(notice: Notice) -> str:
@@ -54,7 +56,7 @@ def group_by_reason(notices: Sequence[Notice]) -> list[Group]:
     for notice in notices:
         by_kind.setdefault((notice.level, notice.reason), []).append(notice)
     groups = [Group(*kind, tuple(members)) for kind, members in by_kind.items()]
-    return sorted(groups, key=lambda it: (it.level is not Level.WARNING, it.reason))
+    return sorted(groups, key=lambda group: (group.level is not Level.WARNING, group.reason))
 
 
 def group_by_cause(notices: Sequence[Notice]) -> list[Group]:
@@ -81,13 +83,13 @@ def group_by_cause(notices: Sequence[Notice]) -> list[Group]:
 
 def _extract_words(notice: Notice) -> set[str]:
     """Return the plain words of a message. Paths, hosts, keys and numbers are none."""
-    words = {it.rstrip(".,:;") for it in notice.message.split()}
-    return {it for it in words if it.isalpha()} - {notice.about.namespace, notice.about.name}
+    words = {word.rstrip(".,:;") for word in notice.message.split()}
+    return {word for word in words if word.isalpha()} - {notice.about.namespace, notice.about.name}
 
 
 def as_json(notices: Sequence[Notice]) -> list[Json]:
     """Return how many notices each reason has, warnings first."""
     return [
-        {"level": it.level.value, "reason": it.reason.value, "count": len(it.notices)}
-        for it in group_by_reason(notices)
+        {"level": group.level.value, "reason": group.reason.value, "count": len(group.notices)}
+        for group in group_by_reason(notices)
     ]

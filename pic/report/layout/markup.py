@@ -64,7 +64,7 @@ def format_prose(text: str, limit: int = MAX_TEXT) -> str:
     """
     words = _PIECE.findall(_shorten_middle(make_visible(text), limit))
     # Neighbours, such as a flag and its value, become one piece of code.
-    shown = " ".join(_format_word(it, limit) for it in words).replace("` `", " ")
+    shown = " ".join(_format_word(word, limit) for word in words).replace("` `", " ")
     if len(shown) > 2 * limit:
         # Such a text is mostly markup, and its entities would fill the comment.
         return format_code(text, limit)

@@ -90,7 +90,7 @@ def describe_left_out(
                 by_host[key] = describe_host_state(outcome, absent)
     hosts = Counter(by_host.values())
     parts = [f"{format_count(hosts[state], 'host')} {state}" for state in _NOT_LIVE if hosts[state]]
-    ignored = Counter(it.about.kind for it in sources if it.ending is Ending.IGNORED)
+    ignored = Counter(source.about.kind for source in sources if source.ending is Ending.IGNORED)
     if ingresses := ignored.pop(INGRESS, 0):
         parts.append(f"{ingresses:,} {INGRESS if ingresses == 1 else 'Ingresses'} ignored")
     if ignored:
@@ -100,7 +100,9 @@ def describe_left_out(
 
 def _describe_misspelt_classes(sources: Sequence[SourceAccount]) -> list[str]:
     """Return what to say about each class that seems to mean one of ours, each of them once."""
-    messages = (it.stop.message for it in sources if it.stop.reason == Ignored.MISSPELT_CLASS)
+    messages = (
+        source.stop.message for source in sources if source.stop.reason == Ignored.MISSPELT_CLASS
+    )
     return [make_visible(message) for message in dict.fromkeys(messages)]
 
 
@@ -163,7 +165,7 @@ def serialise_unexposed_hosts(plan: Plan, changes: Changes) -> Iterator[Json]:
         for source in plan.sources
         for outcome in source.hosts
     ]
-    for state, source, outcome in sorted(outcomes, key=lambda it: _STATES.index(it[0])):
+    for state, source, outcome in sorted(outcomes, key=lambda row: _STATES.index(row[0])):
         if state not in (Ending.EXPOSED, Ending.IGNORED):
             stop = _make_stops_by_state().get(state, outcome.stop)
             if state == FAILED:
@@ -177,7 +179,7 @@ def serialise_unexposed_hosts(plan: Plan, changes: Changes) -> Iterator[Json]:
                 "message": stop.message,
             }
     unapproved = (Reason.SHARED_UNAPPROVED, Reason.PROXY_LOGIN_LOST)
-    for notice in (it for it in plan.notices if it.reason in unapproved):
+    for notice in (notice for notice in plan.notices if notice.reason in unapproved):
         yield {
             "state": SHARED,
             "host": notice.host,
@@ -190,17 +192,17 @@ def serialise_unexposed_hosts(plan: Plan, changes: Changes) -> Iterator[Json]:
 
 def find_dns_only_hosts(plan: Plan) -> set[str]:
     """Return the names that have a DNS record and that pic does not expose."""
-    return {it.host for it in plan.records} - {it.host for it in plan.resources}
+    return {record.host for record in plan.records} - {resource.host for resource in plan.resources}
 
 
 def find_absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:
     """Return the hosts that a plan exposes and that pic has not seen live, each with a word."""
-    new = {it.key for it in changes.records.created}
+    new = {record.key for record in changes.records.created}
     # A host with an object is exposed by that, and one record is enough for a name to resolve.
     named = find_dns_only_hosts(plan)
-    missing = named - {it.host for it in plan.records if it.key not in new}
-    missing |= {it.host for it in changes.created}
-    missing |= {it.resource.host for it in changes.updated if it.live.is_bare}
+    missing = named - {record.host for record in plan.records if record.key not in new}
+    missing |= {resource.host for resource in changes.created}
+    missing |= {update.resource.host for update in changes.updated if update.live.is_bare}
     failed = {name.partition("/")[0] for name in changes.failed}
     unknown = {} if changes.records.compared else dict.fromkeys(named, UNKNOWN)
     return {**{host: FAILED if host in failed else PLANNED for host in missing}, **unknown}
@@ -212,8 +214,8 @@ def describe_none_exposed(
     """Return the line for a stack in which hosts are asked for and none is exposed; else empty."""
     tally = Counter(
         describe_host_state(outcome, absent)
-        for it in sources
-        for outcome in it.hosts
+        for source in sources
+        for outcome in source.hosts
         if outcome.host
     )
     count = tally[Ending.REFUSED] + tally[PLANNED] + tally[FAILED]

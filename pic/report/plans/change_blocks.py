@@ -115,7 +115,7 @@ class ChangeBlocks:
         if update.live.offered:
             number = update.live.pangolin_id
             yield f"pic takes over this host, which has the id {number} in Pangolin."
-        yield from (f"loses: {it}" for it in update.resource.losses)
+        yield from (f"loses: {loss}" for loss in update.resource.losses)
         if self.verbose:
             yield from [f"source: {update.source_move}"] if update.source_move else []
             yield from map(ingress_words.format_field_change, tables.list_field_changes(update))
@@ -128,7 +128,7 @@ class ChangeBlocks:
             f"namespace: {old} → {new}" if old != new else "The host is deleted and created again."
         )
         yield from ingress_words.format_routes(host)
-        yield from (f"old {it}" for it in self._describe_object(live))
+        yield from (f"old {line}" for line in self._describe_object(live))
 
     def _describe_object(self, host: Resource | LiveResource) -> tuple[str, ...]:
         return (f"object: {tables.format_place(host)}",) if self.objects else ()
@@ -151,11 +151,11 @@ class ChangeBlocks:
         for record in self.changes.records.created:
             what = f"{record.ip}   {ingress_words.describe_owners(record.owners)}".rstrip()
             yield Block("+", record.host, DNS, what, routine=True)
-        for it in self.changes.records.updated:
-            what = f"{it.live.ip} → {it.record.ip}"
-            if it.live.ip == it.record.ip:
-                what = f"{it.live.ip}   taken over from the old cluster"
-            yield Block("~", it.record.host, DNS, what)
+        for update in self.changes.records.updated:
+            what = f"{update.live.ip} → {update.record.ip}"
+            if update.live.ip == update.record.ip:
+                what = f"{update.live.ip}   taken over from the old cluster"
+            yield Block("~", update.record.host, DNS, what)
 
 
 def _rank_openings_first(change: HostChange) -> int:

@@ -35,25 +35,28 @@ class BlockList:
 
 def build_lists(review: Review) -> list[BlockList]:
     """Return the warnings, the changes, what is kept, and the notes; none of them is empty."""
-    warnings = [it for it in review.notices if it.level is Level.WARNING]
+    warnings = [notice for notice in review.notices if notice.level is Level.WARNING]
     found = (
         *build_notice_lists(review, Level.WARNING),
         *_build_change_lists(review, warnings if len(warnings) <= groups.FEW else ()),
         build_kept_list(review),
         *build_notice_lists(review, Level.NORMAL),
     )
-    return [it for it in found if it.items]
+    return [block_list for block_list in found if block_list.items]
 
 
 def build_kept_list(review: Review) -> BlockList:
     """Return the DNS records that stay, because their source cannot be understood."""
-    items = [("", Block("=", it.host, change_blocks.DNS, it.ip)) for it in review.held_records]
+    items = [
+        ("", Block("=", record.host, change_blocks.DNS, record.ip))
+        for record in review.held_records
+    ]
     return BlockList("Kept as they are", items)
 
 
 def build_notice_lists(review: Review, level: Level) -> list[BlockList]:
     """Return the notices of a level as one list. Many are listed by reason, and then one by one."""
-    chosen = [it for it in review.further_notices if it.level is level]
+    chosen = [notice for notice in review.further_notices if notice.level is level]
     opened = find_newly_public_hosts(review.hosts)
     if level is not Level.WARNING:
         return list(_arrange_notices(text.NOTES, chosen, opened, ()))
@@ -65,11 +68,13 @@ def _arrange_notices(
     title: str, notices: Sequence[Notice], opened: Collection[str], more: Sequence[Item]
 ) -> Iterator[BlockList]:
     blocks = notice_blocks.build_notice_blocks(notices, opened, each=True)
-    each = [(it.about.namespace, block) for it, block in zip(notices, blocks, strict=True)]
+    each = [(notice.about.namespace, block) for notice, block in zip(notices, blocks, strict=True)]
     if len(notices) <= groups.FEW:
         yield BlockList(title, [*each, *more])
         return
-    reasons = [("", it) for it in notice_blocks.build_notice_blocks(notices, opened, each=False)]
+    reasons = [
+        ("", block) for block in notice_blocks.build_notice_blocks(notices, opened, each=False)
+    ]
     yield BlockList(f"{title} by reason", [*reasons, *more])
     yield BlockList(f"All {title.lower()}", each, folded=True)
 
@@ -79,24 +84,32 @@ def _build_change_lists(review: Review, shown: Sequence[Notice]) -> Iterator[Blo
     remarks = review.select_unshown_remarks(shown)
     namespaces = _find_namespaces(review)
     blocks = change_blocks.ChangeBlocks(review.changes, remarks, review.outside).build_blocks()
-    items = [(namespaces.get(it.name, ""), it) for it in blocks]
-    routine = [it for it in items if it[1].routine]
+    items = [(namespaces.get(block.name, ""), block) for block in blocks]
+    routine = [placed_block for placed_block in items if placed_block[1].routine]
     if len(routine) <= groups.FEW:
         yield BlockList(text.CHANGES, items, signed=True)
         return
-    yield BlockList(text.CHANGES, [it for it in items if not it[1].routine], signed=True)
+    yield BlockList(
+        text.CHANGES,
+        [placed_block for placed_block in items if not placed_block[1].routine],
+        signed=True,
+    )
     yield BlockList("Changes that make nothing public", routine, signed=True, folded=True)
 
 
 def _find_namespaces(review: Review) -> Mapping[str, str]:
     """Return the namespace of each host and DNS record that changes, as far as it is known."""
     changes = review.changes
-    changed = [it for it in review.hosts if it.action is not Action.KEEP]
+    changed = [change for change in review.hosts if change.action is not Action.KEEP]
     # If a host has two resources, the one that stays names the namespace, so it comes last.
-    changed.sort(key=lambda it: it.action is not Action.REMOVE)
+    changed.sort(key=lambda change: change.action is not Action.REMOVE)
     return {
-        **{it.host: it.owners[0].namespace for it in changes.records.written if it.owners},
-        **{it.host: it.namespace for it in review.outside},
-        **{it.host: it.namespace for it in changes.collected},
-        **{it.host: (it.live or it.subject).namespace for it in changed},
+        **{
+            record.host: record.owners[0].namespace
+            for record in changes.records.written
+            if record.owners
+        },
+        **{exposure.host: exposure.namespace for exposure in review.outside},
+        **{entry.host: entry.namespace for entry in changes.collected},
+        **{change.host: (change.live or change.subject).namespace for change in changed},
     }

@@ -31,7 +31,7 @@ def render(review: Review, title: str, *, may_skip: bool = False, details: bool 
     losing = {host for host, losses in review.changes.deletion_losses.items() if losses}
     shown = list(_limit_blocks_per_kind(listed, losing))
     if not details:
-        shown = [replace(it, details=()) for it in shown]
+        shown = [replace(block, details=()) for block in shown]
     parts = [blocks.format_section(title, shown)]
     if len(shown) < len(listed):
         # The verbs know a component only as it was last deployed.

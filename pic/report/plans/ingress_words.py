@@ -31,7 +31,7 @@ _NAMES = {
         field_paths.make_credential_path(credential): label
         for credential, label in CREDENTIALS.items()
     },
-    **{field_paths.make_access_path(it.key): it.annotation for it in OPTIONS},
+    **{field_paths.make_access_path(option.key): option.annotation for option in OPTIONS},
 }
 _BACKEND_FIELD_NAMES = {
     "ip": "backend address",
@@ -53,7 +53,7 @@ def describe_source(host: Resource | LiveResource) -> str:
 
 def describe_owners(owners: Sequence[Owner]) -> str:
     """Return the first owners, and how many more there are."""
-    return groups.format_first_names([it.about.title for it in owners])
+    return groups.format_first_names([owner.about.title for owner in owners])
 
 
 def format_path(backend: Backend) -> str:
@@ -64,8 +64,12 @@ def format_path(backend: Backend) -> str:
 def format_address(backend: Backend, namespace: str) -> str:
     """Return the Service and the port of a backend, as seen from a namespace."""
     name = backend.ip
-    for it in parse_service_addresses([name]):
-        name = it.service if it.namespace == namespace else f"{it.service}.{it.namespace}"
+    for service in parse_service_addresses([name]):
+        name = (
+            service.service
+            if service.namespace == namespace
+            else f"{service.service}.{service.namespace}"
+        )
     scheme = "" if backend.method == "http" else tables.format_scheme(backend)
     port = "?" if backend.port == UNKNOWN_PORT else backend.port
     return f"{scheme}{name}:{port}"
@@ -73,7 +77,7 @@ def format_address(backend: Backend, namespace: str) -> str:
 
 def format_routes(host: Resource) -> list[str]:
     """Return each path of a host with its backend, such as `/ → shop:80`."""
-    return [_format_route(it, host) for it in host.spec.targets]
+    return [_format_route(backend, host) for backend in host.spec.targets]
 
 
 def _format_route(backend: Backend, host: Resource) -> str:
@@ -98,7 +102,7 @@ def describe_ways_in(host: Resource) -> Iterator[str]:
         # Any one method lets a visitor in, so a password must not look like the only one.
         methods = [
             *(["sso"] if host.spec.http.sso else []),
-            *(CREDENTIALS[it] for it in access.credentials),
+            *(CREDENTIALS[credential] for credential in access.credentials),
         ]
         yield f"login with: {' or '.join(methods)}"
     for title, values in (
@@ -109,7 +113,7 @@ def describe_ways_in(host: Resource) -> Iterator[str]:
         if values:
             yield f"{title}: {groups.format_first_names(values)}"
     if access.rules:
-        yield f"rules: {groups.format_first_names([str(it) for it in access.rules])}"
+        yield f"rules: {groups.format_first_names([str(rule) for rule in access.rules])}"
 
 
 def format_field_name(path: str) -> str:
@@ -133,8 +137,8 @@ def _format_backend_field(key: str) -> str:
 def _list_implied_fields(update: Update) -> Iterator[str]:
     """Yield the fields whose change follows from the old and the new access of a host."""
     sides = (update.live.policy, update.resource.policy)
-    levels = {it.level for it in sides}
-    has_other_login = any(it.credentials or it.emails for it in sides)
+    levels = {policy.level for policy in sides}
+    has_other_login = any(policy.credentials or policy.emails for policy in sides)
     if levels == {AccessLevel.PUBLIC, AccessLevel.LOGIN} and not has_other_login:
         yield field_paths.SSO
     if AccessLevel.BLOCKED in levels and levels - {AccessLevel.BLOCKED, AccessLevel.OFF}:
@@ -144,10 +148,10 @@ def _list_implied_fields(update: Update) -> Iterator[str]:
 def describe_differences(update: Update) -> list[str]:
     """Return a line for each thing that changes about a host, besides its access."""
     implied = set(_list_implied_fields(update))
-    fields = [it for it in tables.list_field_changes(update) if it.path not in implied]
-    of_backends = [it for it in fields if field_paths.is_backend(it.path)]
-    of_object = [it for it in fields if field_paths.is_metadata(it.path)]
-    others = [it for it in fields if it not in of_backends and it not in of_object]
+    fields = [change for change in tables.list_field_changes(update) if change.path not in implied]
+    of_backends = [change for change in fields if field_paths.is_backend(change.path)]
+    of_object = [change for change in fields if field_paths.is_metadata(change.path)]
+    others = [change for change in fields if change not in of_backends and change not in of_object]
     return [
         *([_describe_source_change(update)] if of_object or update.source_move else []),
         *map(format_named_change, others),
@@ -175,13 +179,17 @@ def _describe_backend_changes(update: Update, fields: Sequence[FieldChange]) -> 
     host = update.resource
     old = update.live.spec.targets
     new = update.resource.spec.targets
-    parts = [(found, it) for it in fields if (found := field_paths.parse_backend_field(it.path))]
+    parts = [
+        (found, change)
+        for change in fields
+        if (found := field_paths.parse_backend_field(change.path))
+    ]
     if not parts:
         return
     if not update.live.routing.is_read:
         # The list of Pangolin shows only addresses, so the old paths are unknown.
         before, after = (
-            ", ".join(_format_bare_address(it, host) for it in side) or ABSENT
+            ", ".join(_format_bare_address(backend, host) for backend in side) or ABSENT
             for side in (old, new)
         )
         yield f"backend: {before} → {after}"
@@ -208,8 +216,10 @@ def _describe_narrowed_prefixes(old: Sequence[Backend], new: Sequence[Backend]) 
 
     Both are shown as `/api`, but only Pangolin's also matches `/apix`.
     """
-    prefixes = {it.path for it in old if it.match == MatchType.PREFIX}
-    for shown in dict.fromkeys(format_path(it) for it in new if it.match == MatchType.REGEX):
+    prefixes = {backend.path for backend in old if backend.match == MatchType.PREFIX}
+    for shown in dict.fromkeys(
+        format_path(backend) for backend in new if backend.match == MatchType.REGEX
+    ):
         if shown in prefixes and not shown.endswith("/"):
             yield f"path {shown} no longer matches paths such as {shown}x"
 
@@ -225,9 +235,9 @@ def _format_path_suffix(host: Resource, backend: Backend) -> str:
 def _describe_replaced_routes(
     host: Resource, old: Sequence[Backend], new: Sequence[Backend]
 ) -> Iterator[str]:
-    before, after = ([_format_route(it, host) for it in side] for side in (old, new))
-    yield from (f"removed: {it}" for it in before if it not in after)
-    yield from (f"added: {it}" for it in after if it not in before)
+    before, after = ([_format_route(backend, host) for backend in side] for side in (old, new))
+    yield from (f"removed: {route}" for route in before if route not in after)
+    yield from (f"added: {route}" for route in after if route not in before)
 
 
 def _describe_route_change(host: Resource, old: Backend, new: Backend) -> Iterator[str]:

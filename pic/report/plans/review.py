@@ -102,27 +102,31 @@ class Review:
         """The notices without that of `render_failure`."""
         if not self.render_failure:
             return self.notices
-        return tuple(it for it in self.notices if it.about != RENDER_COMMAND)
+        return tuple(notice for notice in self.notices if notice.about != RENDER_COMMAND)
 
     @property
     def openings(self) -> list[HostChange]:
         """The new ports, and then the hosts that no longer need a login, each sorted by name."""
-        opened = (it for it in self.hosts if it.opens)
-        return sorted(opened, key=lambda it: (not it.subject.port, it.host))
+        opened = (change for change in self.hosts if change.opens)
+        return sorted(opened, key=lambda change: (not change.subject.port, change.host))
 
     @property
     def losses(self) -> list[HostChange]:
         """The hosts that lose protection, sorted by name."""
-        return sorted((it for it in self.hosts if it.lost), key=lambda it: it.host)
+        return sorted(
+            (change for change in self.hosts if change.lost), key=lambda change: change.host
+        )
 
     @property
     def lost_logins(self) -> list[Notice]:
         """The warnings about hosts that lose their proxy's login, which no deployment does."""
-        return [it for it in self.notices if it.reason is Reason.PROXY_LOGIN_LOST]
+        return [notice for notice in self.notices if notice.reason is Reason.PROXY_LOGIN_LOST]
 
     def select_unshown_remarks(self, shown: Iterable[Notice]) -> dict[str, str]:
         """Return the remarks on hosts that open, except for hosts whose warning is shown anyway."""
-        hosts = {it.host for it in self.openings} - _collect_protection_remarks(shown).keys()
+        hosts = {opening.host for opening in self.openings} - _collect_protection_remarks(
+            shown
+        ).keys()
         return {host: self.remarks.get(host, "") for host in hosts}
 
     @property
@@ -220,8 +224,8 @@ def with_host_kind(review: Review, settings: Settings) -> Review:
 def with_unreviewed_changes(review: Review, files: FilesRead) -> Review:
     """Return the review of a branch with what was not reviewed. What concerns hosts comes first."""
     unreviewed = files.unreviewed
-    first = {it.about for it in unreviewed if it.urgency is Urgency.ROUTING}
-    notices = tuple(sorted(review.notices, key=lambda it: it.about not in first))
+    first = {change.about for change in unreviewed if change.urgency is Urgency.ROUTING}
+    notices = tuple(sorted(review.notices, key=lambda notice: notice.about not in first))
     # With a base, every change is accounted for, so what was left out does not matter.
     partial = bool(unreviewed) if files.has_base else review.partial
     failure = ""
@@ -237,14 +241,18 @@ def with_unreviewed_changes(review: Review, files: FilesRead) -> Review:
 def _select_kept_records(plan: Plan) -> Iterator[Record]:
     """Yield the held records, without those that wait for an acknowledgement."""
     waiting = {held.host for held in plan.held}
-    return (it for it in plan.records if it.held and make_record_id(it) not in waiting)
+    return (
+        record for record in plan.records if record.held and make_record_id(record) not in waiting
+    )
 
 
 def hide_notices(review: Review, base_notices: Collection[Notice]) -> Review:
     """Return the review without the notices that exist without the branch too."""
     # Only its notice says what a host keeps that is taken over.
-    taken = {it.resource.host for it in review.changes.updated if it.live.offered}
-    notices = tuple(it for it in review.notices if it not in base_notices or it.host in taken)
+    taken = {update.resource.host for update in review.changes.updated if update.live.offered}
+    notices = tuple(
+        notice for notice in review.notices if notice not in base_notices or notice.host in taken
+    )
     hidden = len(review.notices) - len(notices)
     return replace(review, notices=notices, hidden_notices=hidden)
 
@@ -264,7 +272,11 @@ def _find_stale_acknowledgement(
 
 def _collect_protection_remarks(notices: Iterable[Notice]) -> dict[str, str]:
     """Return the message of each notice about another controller's protection, by host."""
-    return {it.host or "": it.message for it in notices if it.reason is Reason.FOREIGN_PROTECTION}
+    return {
+        notice.host or "": notice.message
+        for notice in notices
+        if notice.reason is Reason.FOREIGN_PROTECTION
+    }
 
 
 def as_json(review: Review) -> Json:
@@ -383,9 +395,14 @@ def _serialise_outside(exposure: OutsideExposure) -> Json:
     }
 
 
-def _serialise_unrendered(it: Unrendered) -> Json:
-    place = dump_key((it.about.namespace, it.about.name))
-    return {"change": it.change, "kind": it.about.kind, **place, "inputs": list(it.through)}
+def _serialise_unrendered(unrendered: Unrendered) -> Json:
+    place = dump_key((unrendered.about.namespace, unrendered.about.name))
+    return {
+        "change": unrendered.change,
+        "kind": unrendered.about.kind,
+        **place,
+        "inputs": list(unrendered.through),
+    }
 
 
 def _serialise_records(review: Review) -> Json:

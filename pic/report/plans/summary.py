@@ -68,7 +68,9 @@ def format_concern_counts(review: Review) -> list[str]:
     """Return how many changes are held, hosts are newly refused, and warnings there are."""
     # The warnings about what was not read are shown even if the target branch has them too.
     new = "" if review.hidden_notices is None or review.partial else "new "
-    warnings = sum(it.level is Level.WARNING for it in review.notices) + review.is_still_served
+    warnings = (
+        sum(notice.level is Level.WARNING for notice in review.notices) + review.is_still_served
+    )
     parts = [
         _format_count(len(review.changes.held), "held"),
         _format_count(len(review.newly_refused), "host refused", "hosts refused"),
@@ -98,10 +100,10 @@ def describe_possible_removals(review: Review) -> str:
     hosts = review.perhaps_removed
     if not hosts:
         return ""
-    it = "it" if len(hosts) == 1 else "them"
+    pronoun = "it" if len(hosts) == 1 else "them"
     return (
         f"The branch no longer asks for {groups.format_first_names(hosts)}, which pic refuses on the base."
-        f" If an earlier commit has published {it}, a deployment removes {it}."
+        f" If an earlier commit has published {pronoun}, a deployment removes {pronoun}."
     )
 
 
@@ -113,8 +115,8 @@ def describe_later_approval(review: Review) -> str:
 
 def _format_risk_counts(review: Review) -> Iterator[str]:
     """Yield the counts that a reader must see, even if the blocks have left the screen."""
-    opened = Counter(it.after for it in review.openings if not it.subject.port)
-    weakened = [it for it in review.losses if not it.opens]
+    opened = Counter(opening.after for opening in review.openings if not opening.subject.port)
+    weakened = [loss for loss in review.losses if not loss.opens]
     yield _format_count(
         len(review.openings) - opened.total(), "port becomes PUBLIC", "ports become PUBLIC"
     )
@@ -123,7 +125,7 @@ def _format_risk_counts(review: Review) -> Iterator[str]:
         opened[AccessLevel.RULES_ONLY], "host becomes RULES-ONLY", "hosts become RULES-ONLY"
     )
     yield _format_count(len(weakened), "host loses protection", "hosts lose protection")
-    waiting = {it.host for it in review.changes.held if describe_effect(it) == OPENS}
+    waiting = {held.host for held in review.changes.held if describe_effect(held) == OPENS}
     yield _format_count(len(waiting), f"host {OPENS} if approved", f"hosts {OPENS} if approved")
 
 
@@ -139,17 +141,21 @@ def _describe_unreviewed(review: Review) -> str:
     """Return how many changes are not reviewed, and the first of them."""
     found = review.unrendered
     # Without the files of the target branch, pic cannot tell whether anything changes.
-    if any(it.change is Change.UNKNOWN for it in found):
+    if any(change.change is Change.UNKNOWN for change in found):
         missing = "reviewed" if any(change.why for change in found) else "rendered"
         return _format_count(len(found), f"object not {missing}", f"objects not {missing}")
     count = _format_count(len(found), "change not reviewed", "changes not reviewed")
-    return count and f"{count} ({groups.format_first_names([it.about.title for it in found])})"
+    return (
+        count and f"{count} ({groups.format_first_names([change.about.title for change in found])})"
+    )
 
 
 def describe_unread_targets(read_failures: Sequence[ReadFailure]) -> list[str]:
     """Return what a line of counts begins with if targets were not read; else nothing."""
     return (
-        [f"incomplete without {' and '.join(it.target for it in read_failures)}"]
+        [
+            f"incomplete without {' and '.join(read_failure.target for read_failure in read_failures)}"
+        ]
         if read_failures
         else []
     )

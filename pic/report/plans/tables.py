@@ -149,13 +149,15 @@ def list_field_changes(update: Update) -> Sequence[FieldChange]:
         for credential in update.live.policy.credentials
     }
     return [
-        replace(it, old=BY_HAND) if it.path in had and not it.old else it for it in update.fields
+        replace(change, old=BY_HAND) if change.path in had and not change.old else change
+        for change in update.fields
     ]
 
 
 def _build_records_section(records: Sequence[Record], waits: Collection[str]) -> Section:
     rows = (
-        (_get_record_namespace(it), (it.host, format_record_address(it, waits))) for it in records
+        (_get_record_namespace(record), (record.host, format_record_address(record, waits)))
+        for record in records
     )
     return _build_section("DNS records", (Column("Host"), Column("Address")), rows)
 
@@ -185,7 +187,8 @@ def _build_hosts_section(resources: Sequence[Resource], waits: Collection[str]) 
                 resource.namespace,
                 (
                     resource.host,
-                    groups.format_first_names([it.about.title for it in resource.owners]) or None,
+                    groups.format_first_names([owner.about.title for owner in resource.owners])
+                    or None,
                     format_tunnel(resource) or None,
                     describe_access(resource, waits),
                     ", ".join(format_backends(resource)) or None,
@@ -201,8 +204,8 @@ def build_notice_sections(title: str, notices: Sequence[Notice]) -> Iterator[Sec
     if len(notices) > groups.FEW:
         columns = (*_LEVEL_AND_REASON, Column("Notices", literal=False), Column("Objects"))
         rows = (
-            (it.level.value, it.reason.value, f"{len(it.notices):,}", it.objects)
-            for it in groups.group_by_reason(notices)
+            (group.level.value, group.reason.value, f"{len(group.notices):,}", group.objects)
+            for group in groups.group_by_reason(notices)
         )
         yield _build_section(f"{title} by reason", columns, (("", row) for row in rows))
     if notices:
@@ -240,7 +243,7 @@ def describe_field_change(field: FieldChange) -> tuple[str, str | None, str | No
         return field.path, "(not read)", "as asked; no difference is known"
     if (label := _CREDENTIAL_FIELDS.get(field.path)) is None:
         return field.path, format_value(field.old), format_value(field.new)
-    old, new = (Stamp.of(str(it)).title if it else None for it in (field.old, field.new))
+    old, new = (Stamp.of(str(stamp)).title if stamp else None for stamp in (field.old, field.new))
     if field.old == BY_HAND:
         old = BY_HAND
     if field.old in (unconfirmed_writes.BY_OTHERS, unconfirmed_writes.UNCONFIRMED):

@@ -88,10 +88,10 @@ def _shorten_pihole_notices(
     """Return the notices for a report that says itself why Pi-hole was not read."""
     brief = "pic neither compares nor changes the DNS records"
     return tuple(
-        Notice(it.reason, it.about, brief)
-        if read_failures and it.reason is Reason.PIHOLE_UNREADABLE
-        else it
-        for it in notices
+        Notice(notice.reason, notice.about, brief)
+        if read_failures and notice.reason is Reason.PIHOLE_UNREADABLE
+        else notice
+        for notice in notices
     )
 
 
@@ -147,7 +147,9 @@ def _render_hosts(plan: Plan, view: View) -> str:
 
 
 def _build_host_block(row: Mapping[str, str]) -> Block:
-    others = (f"{it.lower()}: {row[it]}" for it in ("TUNNEL", "OBJECT") if row.get(it))
+    others = (
+        f"{column.lower()}: {row[column]}" for column in ("TUNNEL", "OBJECT") if row.get(column)
+    )
     details = (*row["BACKENDS"].splitlines(), *others)
     return Block("*", row["HOST"], row["ACCESS"], row["SOURCE"], details)
 
@@ -194,7 +196,7 @@ def _is_each_shown(notices: Sequence[Notice], view: View) -> bool:
 def _build_level_blocks(
     level: Level, notices: Sequence[Notice], view: View, opened: Collection[str] = ()
 ) -> list[Block]:
-    chosen = [it for it in notices if it.level is level]
+    chosen = [notice for notice in notices if notice.level is level]
     return notice_blocks.build_notice_blocks(chosen, opened, each=_is_each_shown(chosen, view))
 
 
@@ -226,8 +228,10 @@ def _render_notes(notices: Sequence[Notice], view: View) -> str:
 def _render_further_reading(notices: Sequence[Notice], view: View) -> str:
     """Return where to read more: the page of each reason, or the flag that shows each notice."""
     if view.verbose:
-        return "\n".join(pages.list_reason_pages(it.reason.value for it in notices))
-    is_grouped = any(count > groups.FEW for count in Counter(it.level for it in notices).values())
+        return "\n".join(pages.list_reason_pages(notice.reason.value for notice in notices))
+    is_grouped = any(
+        count > groups.FEW for count in Counter(notice.level for notice in notices).values()
+    )
     return f"--verbose shows each of the {len(notices):,} notices." if is_grouped else ""
 
 
@@ -299,7 +303,7 @@ def render_proposal(review: Review, view: View, doubts: Sequence[Notice] = ()) -
 
 
 def _render_warnings_and_changes(review: Review, view: View) -> str:
-    warnings = [it for it in review.notices if it.level is Level.WARNING]
+    warnings = [notice for notice in review.notices if notice.level is Level.WARNING]
     shown = warnings if _is_each_shown(warnings, view) else ()
     opened = find_newly_public_hosts(review.hosts)
     return _join_sections(
@@ -341,5 +345,5 @@ def _render_refusal(review: Review) -> str:
 
 
 def _render_kept_records(records: Sequence[Record]) -> str:
-    kept = [Block("=", it.host, change_blocks.DNS, it.ip) for it in records]
+    kept = [Block("=", record.host, change_blocks.DNS, record.ip) for record in records]
     return blocks.format_section("Kept as they are", kept)

@@ -162,7 +162,7 @@ def _build_common_variables() -> Iterator[tuple[str, str]]:
 
 
 def _build_host_variables(settings: Settings) -> dict[str, str]:
-    domain, subdomain = (PREFIX + it for it in ("domain-name", "subdomain"))
+    domain, subdomain = (PREFIX + name for name in ("domain-name", "subdomain"))
     legacy = cel.quote(annotations.LEGACY_CLASS)
     suffixless = cel.quote(f"{selection.OWN_CLASS}-")
     ours = cel.format_globs(filter(None, settings.ingress_classes))
@@ -188,7 +188,7 @@ def _build_host_variables(settings: Settings) -> dict[str, str]:
 
 
 def _format_controller_test(settings: Settings) -> str:
-    return f"variables.class in {cel.format_list(it.class_name for it in settings.controllers)}"
+    return f"variables.class in {cel.format_list(controller.class_name for controller in settings.controllers)}"
 
 
 def _format_public_hosts() -> str:
@@ -249,7 +249,7 @@ def _build_port_variables(settings: Settings) -> dict[str, str]:
         "judged": f"{read}.exists(key, variables.annotations[?key] != variables.before[?key])"
         f" && !({_format_value_test(f'{PREFIX}enabled', _FALSE)})",
         "spans": _format_cel_map(
-            settings.port_policy, lambda it: f"[{', '.join(map(_format_port_span, it))}]"
+            settings.port_policy, lambda spans: f"[{', '.join(map(_format_port_span, spans))}]"
         ),
         "refused": " + ".join(refused),
     }
@@ -266,7 +266,9 @@ def _build_host_policy_variables(settings: Settings) -> dict[str, str]:
     """Return the hosts that `pic:hostPolicy` refuses; no variable without the setting."""
     if settings.host_policy is None:
         return {}
-    policy = {namespace: it for namespace, it in settings.host_policy.items() if it}
+    policy = {
+        namespace: patterns for namespace, patterns in settings.host_policy.items() if patterns
+    }
     return {
         "allowed": _format_cel_map(policy, cel.format_globs),
         "shown": _format_cel_map(policy, lambda patterns: cel.quote(", ".join(patterns))),
@@ -382,11 +384,11 @@ _GRAMMAR = (
     ("visibility", "{}.lowerAscii() in ['public', 'private']", "public or private"),
     *(
         (
-            it.annotation,
-            _IS_SWITCH if it.type is BOOLEAN else _format_pattern_test(it.type.pattern),
-            it.type.allowed,
+            option.annotation,
+            _IS_SWITCH if option.type is BOOLEAN else _format_pattern_test(option.type.pattern),
+            option.type.allowed,
         )
-        for it in OPTIONS
+        for option in OPTIONS
     ),
     ("health-check-path", _format_pattern_test("/[!-_a-~]*"), "a path that begins with /"),
     ("health-check-interval", _format_pattern_test("[0-9]{1,5}s?"), "a number of seconds"),
@@ -396,7 +398,7 @@ _GRAMMAR = (
     ("rewrite-path", _format_pattern_test("[!-_a-~]+"), "a path without spaces and backticks"),
     (
         "rewrite-type",
-        f"{{}}.lowerAscii().replace('-', '') in {cel.format_list([it.lower() for it in RewriteType])}",
+        f"{{}}.lowerAscii().replace('-', '') in {cel.format_list([rewrite_type.lower() for rewrite_type in RewriteType])}",
         f"one of {', '.join(RewriteType)}",
     ),
 )
@@ -468,7 +470,9 @@ def _format_cel_map(
     policy: Mapping[str, Sequence[str]], value: Callable[[Sequence[str]], str]
 ) -> str:
     """Return a CEL map from each namespace of a policy to what `value` makes of its entry."""
-    entries = (f"{cel.quote(it)}: {value(policy[it])}" for it in sorted(policy))
+    entries = (
+        f"{cel.quote(namespace)}: {value(policy[namespace])}" for namespace in sorted(policy)
+    )
     return "{" + ", ".join(entries) + "}"
 
 

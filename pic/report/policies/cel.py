@@ -43,5 +43,7 @@ def format_globs(patterns: Iterable[str]) -> str:
     Args:
         patterns: They have no special characters but `*` and `?`, as `pic.settings` reads them.
     """
-    either = "|".join(re.escape(it).replace(r"\*", ".*").replace(r"\?", ".") for it in patterns)
+    either = "|".join(
+        re.escape(pattern).replace(r"\*", ".*").replace(r"\?", ".") for pattern in patterns
+    )
     return quote(f"(?s)^(?:{either})$")

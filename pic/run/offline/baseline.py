@@ -44,7 +44,7 @@ class Baseline:
     @property
     def refused(self) -> set[str]:
         """The hosts that a source asks for, and that get no resource."""
-        exposed = {it.host for it in self.plan.resources}
+        exposed = {resource.host for resource in self.plan.resources}
         return _select_hosts_by_ending(self.plan, Ending.REFUSED) - exposed
 
     def find_possibly_live_hosts(self) -> list[Resource]:
@@ -53,13 +53,17 @@ class Baseline:
         Files do not show whether the stack has such a host from before it relied on another
         controller's protection, or from a release that only warned.
         """
-        warned = {it.host for it in self.plan.notices if it.reason is Reason.FOREIGN_PROTECTION}
+        warned = {
+            notice.host
+            for notice in self.plan.notices
+            if notice.reason is Reason.FOREIGN_PROTECTION
+        }
         doubtful = warned & self.refused
         if self._settings.foreign_protection is not None or not doubtful:
             return []
         lenient = replace(self._settings, foreign_protection=ForeignProtection.WARN)
         plan = Baseline(replace(self._config, settings=lenient), self._snapshot).plan
-        return [it for it in plan.resources if it.host in doubtful]
+        return [resource for resource in plan.resources if resource.host in doubtful]
 
     def assume_live(self, resources: Sequence[Resource]) -> None:
         """Deploy the base again, to a stack that also has these hosts."""
@@ -92,18 +96,20 @@ class Baseline:
         ]
         # `is_observed` is true for a host of the Integration API, and false for an operator's
         # object.
-        objects = tuple(it for it in hosts if not it.is_observed)
+        objects = tuple(host for host in hosts if not host.is_observed)
         snapshot = replace(snapshot, live=objects, registers={config.label: register})
         # `with_ownership` drops the hosts and records that no target has read, so they come later.
         snapshot = plan_steps.with_ownership(config, snapshot)
-        live = (*snapshot.live, *(it for it in hosts if it.is_observed))
+        live = (*snapshot.live, *(host for host in hosts if host.is_observed))
         records = None
         if config.settings.capabilities.records or self.plan.records:
-            records = tuple(LiveRecord(it.host, it.ip, ours=True) for it in self.plan.records)
+            records = tuple(
+                LiveRecord(record.host, record.ip, ours=True) for record in self.plan.records
+            )
         return replace(snapshot, live=live, records=records)
 
 
 def _select_hosts_by_ending(plan: Plan, *endings: Ending) -> set[str]:
     """Return the hosts whose planning had one of the given results, such as refused or held."""
     outcomes = (outcome for source in plan.sources for outcome in source.hosts)
-    return {it.host for it in outcomes if it.host and it.ending in endings}
+    return {outcome.host for outcome in outcomes if outcome.host and outcome.ending in endings}

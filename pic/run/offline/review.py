@@ -82,7 +82,9 @@ def compare_sides(applied: Applied, settings: SideSettings) -> Compared:
         # Such a host counts as live, so that the review calls no host refused that may be online.
         # It counts as new if the branch ends its refusal, since the branch may be what exposes it.
         still_refused = Baseline(branch, _with_unusable_secrets(branch, branch_files)).refused
-        baseline.assume_live([it for it in perhaps_live if it.host in still_refused])
+        baseline.assume_live(
+            [resource for resource in perhaps_live if resource.host in still_refused]
+        )
     after = baseline.build_deployed_snapshot(branch, branch_files)
     after = _with_unusable_secrets(branch, after)
     context = _without_digests(
@@ -91,15 +93,17 @@ def compare_sides(applied: Applied, settings: SideSettings) -> Compared:
     context = _with_unseen_changes(context, applied, settings, baseline.plan, before)
     # The review hides the notices that the base has too.
     base_notices = set(map(_without_remedy, baseline.plan.notices))
-    about_untouched = (it for it in context.plan.notices if it.about not in applied.touched)
-    if any(it.host and it not in base_notices for it in about_untouched):
+    about_untouched = (
+        notice for notice in context.plan.notices if notice.about not in applied.touched
+    )
+    if any(notice.host and notice not in base_notices for notice in about_untouched):
         # A notice about an untouched object looks new, perhaps only because its wording differs for
         # a live host. So also collect the notices that the base has once it is deployed.
         again = plan_steps.build_plan(base, baseline.build_deployed_snapshot(base, before))
         base_notices.update(map(_without_remedy, again.notices))
     # Old notices about objects that the branch touches stay visible, because they may explain why
     # its change has no effect.
-    hidden = frozenset(it for it in base_notices if it.about not in applied.touched)
+    hidden = frozenset(notice for notice in base_notices if notice.about not in applied.touched)
     plan = stack_config.with_remarks(context.plan, settings.notices)
     context = replace(context, plan=plan, changes=_without_empty_lists(context.changes))
     comparison = Comparison(settings.stack, context, hidden, applied.outside)
@@ -129,18 +133,26 @@ def _with_unseen_changes(
     if not settings.has_file:
         found += unseen.find_ignored_changes(applied.base_files, files, settings.branch)
     if settings.is_unread:
-        listed = {it.about for it in (*found, *files.unreviewed)}
-        others = (it for it in files.changed.items() if it[0] not in listed)
+        listed = {unrendered.about for unrendered in (*found, *files.unreviewed)}
+        others = (pair for pair in files.changed.items() if pair[0] not in listed)
         found += (Unrendered(about, change, why=_WITHOUT_SETTINGS) for about, change in others)
     # A setting is like an object on which every host depends.
-    changed = dict.fromkeys((it.about for it in settings.notices if not it.urgent), Change.CHANGED)
+    changed = dict.fromkeys(
+        (notice.about for notice in settings.notices if not notice.urgent), Change.CHANGED
+    )
     files = replace(files, changed={**files.changed, **changed})
     files = replace(files, unrendered=(*files.unrendered, *found))
     hidden = list(find_hidden_changes(files, context, base))
     files = replace(files, unrendered=(*files.unrendered, *hidden))
-    hosts = {it.host for it in classify_changes(context.changes) if it.action is not Action.KEEP}
-    hosts.update(it.host for it in context.changes.held)
-    hosts.update(it.host or "" for it in plan.notices if it.reason is Reason.PROXY_LOGIN_LOST)
+    hosts = {
+        change.host
+        for change in classify_changes(context.changes)
+        if change.action is not Action.KEEP
+    }
+    hosts.update(held.host for held in context.changes.held)
+    hosts.update(
+        notice.host or "" for notice in plan.notices if notice.reason is Reason.PROXY_LOGIN_LOST
+    )
     proxied = unseen.find_open_routes(before, settings.base, base)
     proxied |= unseen.find_open_routes(context.snapshot, settings.branch, plan)
     unshown = list(unseen.Unseen(files, base, plan, hosts, proxied).find_changes())
@@ -163,7 +175,7 @@ def build_review(compared: Compared, settings: SideSettings) -> Review:
     """
     review = compared.comparison.review
     # A notice is `urgent` if the settings differ in a way whose effect files cannot show.
-    changes_settings = any(it.urgent for it in settings.notices)
+    changes_settings = any(notice.urgent for notice in settings.notices)
     return replace(
         review,
         offline=True,
@@ -188,7 +200,7 @@ def _without_empty_lists(changes: Changes) -> Changes:
     """Return the changes without updates of a list from unset to empty, such as the roles."""
     updated = []
     for update in changes.updated:
-        fields = tuple(it for it in update.fields if (it.old, it.new) != (None, []))
+        fields = tuple(change for change in update.fields if (change.old, change.new) != (None, []))
         if fields:
             updated.append(replace(update, fields=fields))
     return replace(changes, updated=tuple(updated))
@@ -196,7 +208,7 @@ def _without_empty_lists(changes: Changes) -> Changes:
 
 def _without_digests(context: RunContext) -> RunContext:
     """Return the context without the digests of held changes, which no deployment would accept."""
-    held = tuple(replace(it, digest="", together_with=()) for it in context.plan.held)
+    held = tuple(replace(change, digest="", together_with=()) for change in context.plan.held)
     notices = tuple(map(_without_remedy, context.plan.notices))
     plan = replace(context.plan, held=held, held_earlier=(), notices=notices)
     return replace(context, plan=plan, changes=replace(context.changes, held=held))
@@ -213,12 +225,14 @@ def _list_caveats(changes: Changes, settings: SideSettings) -> Iterator[str]:
     if settings.assumption:
         yield settings.assumption
     parts = changes, changes.records
-    if not (changes.held or any(it.live_count or it.planned_count for it in parts)):
+    if not (changes.held or any(part.live_count or part.planned_count for part in parts)):
         yield _NO_HOSTS
     # A port and an operator's object have nothing in the dashboard that pic would keep.
-    replaced = (it.live for it in changes.rewritten if is_replaced(it.resource, it.live))
+    replaced = (
+        update.live for update in changes.rewritten if is_replaced(update.resource, update.live)
+    )
     removed = (live for live in changes.removed if live.host not in changes.deletion_losses)
-    if any(it.is_observed and not it.port for it in (*removed, *replaced)):
+    if any(live.is_observed and not live.port for live in (*removed, *replaced)):
         yield _MAY_HOLD_REMOVAL
     if changes.no_host_survives:
         yield _NOTHING_SURVIVES.format("hosts")

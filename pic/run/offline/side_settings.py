@@ -208,7 +208,7 @@ def _read_base_settings(path: Path, choice: Choice) -> Settings:
         values = settings_file.read(path, choice.base_variables or None, path.name)
         return _parse_with_overrides(values, choice)
     except SettingsError as error:
-        problems = [f"in the base: {it}" for it in error.problems]
+        problems = [f"in the base: {problem}" for problem in error.problems]
         advice = f"To review a repair of {path.name}, pass it as --settings and as --base-settings"
         raise SettingsError([*problems, advice]) from error
 

@@ -47,17 +47,19 @@ class Unseen:
         proxied: Mapping[Ref, str],
     ) -> None:
         """`proxied` has what `find_open_routes` finds on either side."""
-        self._proxied = {about: it for about, it in proxied.items() if it not in changed_hosts}
+        self._proxied = {
+            about: host for about, host in proxied.items() if host not in changed_hosts
+        }
         self._files = files
         self._mentioned = account.collect_producer_texts(files)
         # A host that the base refuses is not live, so the branch's plan cannot keep it.
         self._refused = sorted(
-            _find_refused_sources(base) & _find_refused_sources(plan), key=lambda it: it.title
+            _find_refused_sources(base) & _find_refused_sources(plan), key=lambda about: about.title
         )
         self._shown = {
             source.about
             for source in (*base.sources, *plan.sources)
-            if any(it.host in changed_hosts for it in source.hosts)
+            if any(outcome.host in changed_hosts for outcome in source.hosts)
         }
         newly_required = _find_unseen_logins(plan) - _find_unseen_logins(base) - set(changed_hosts)
         self._requiring_login = {
@@ -66,14 +68,16 @@ class Unseen:
             for outcome in source.hosts
             if outcome.host in newly_required
         }
-        missing = (it for it in files.producers if it.is_missing)
-        self._missing = [it.about for it in missing if not settings_file.installs_pic(it.body)]
-        others = (it for it in self._missing if it.kind not in _RELEASES)
+        missing = (producer for producer in files.producers if producer.is_missing)
+        self._missing = [
+            producer.about for producer in missing if not settings_file.installs_pic(producer.body)
+        ]
+        others = (about for about in self._missing if about.kind not in _RELEASES)
         self._transformers = () if files.is_rendered else (*files.transformers, *others)
 
     def find_changes(self) -> Iterator[Unrendered]:
         """Yield the changes that are not reviewed."""
-        listed = {it.about for it in self._files.unreviewed}
+        listed = {unrendered.about for unrendered in self._files.unreviewed}
         for about, change in self._files.changed.items():
             if about not in listed and (why := self._explain_unseen_effect(about, change)):
                 yield Unrendered(about, change, why=why)
@@ -105,7 +109,7 @@ class Unseen:
         refused = self._refused
         missing = self._missing
         if about.kind == names.SERVICE:
-            refused = [it for it in refused if it.namespace == about.namespace]
+            refused = [source for source in refused if source.namespace == about.namespace]
             missing = missing if about.name in self._mentioned else []
         if refused:
             return _REFUSED.format(f"a host of {refused[0].title}")
@@ -118,11 +122,16 @@ def find_open_routes(snapshot: Snapshot, settings: Settings, plan: Plan) -> dict
         return {}
     virtual_hosts = VirtualHosts(snapshot, settings)
     found = (
-        virtual_hosts.find_virtual_host(it)
-        for it in plan.resources
-        if strangers.can_enter(it.policy)
+        virtual_hosts.find_virtual_host(resource)
+        for resource in plan.resources
+        if strangers.can_enter(resource.policy)
     )
-    return {served.about: it.host for it in found if it for served in it.served}
+    return {
+        served.about: virtual_host.host
+        for virtual_host in found
+        if virtual_host
+        for served in virtual_host.served
+    }
 
 
 def _find_unseen_logins(plan: Plan) -> set[str]:
@@ -135,7 +144,7 @@ def _find_refused_sources(plan: Plan) -> set[Ref]:
     return {
         source.about
         for source in plan.sources
-        if Ending.REFUSED in (source.ending, *(it.ending for it in source.hosts))
+        if Ending.REFUSED in (source.ending, *(outcome.ending for outcome in source.hosts))
     }
 
 
@@ -147,7 +156,7 @@ def find_ignored_changes(
         before, after = old.annotated.get(about, ()), new.annotated.get(about, ())
         if before == after:
             continue
-        keys = (_find_missing_setting(it, settings) for it in (*before, *after))
+        keys = (_find_missing_setting(body, settings) for body in (*before, *after))
         if key := next(filter(None, keys), ""):
             why = (
                 f"the branch changes it. Without {wording.name_setting(key)}, this report does not show"
@@ -160,7 +169,7 @@ def _find_missing_setting(body: Raw, settings: Settings) -> str:
     """Return the setting that must be on for an object to count; empty for none."""
     kind = as_str(body.get("kind"))
     keys = unused.list_pic_keys(body)
-    dns_keys = [it for it in keys if it.startswith(names.DNS_PREFIX)]
+    dns_keys = [key for key in keys if key.startswith(names.DNS_PREFIX)]
     if dns_keys and not settings.capabilities.records:
         return "targets"
     if kind in (names.HTTP_ROUTE, names.GATEWAY):

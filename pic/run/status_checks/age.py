@@ -25,7 +25,7 @@ def with_age(row: StatusRow, host: HostUnderCheck, now: str) -> StatusRow:
     # A port has no paths, and Pangolin's list shows its backend. `Knowledge()` means read.
     paths = _with_time(Knowledge() if live.port else live.routing, now)
     row = replace(row, knowledge={"access": _choose_least_certain(access), "paths": paths})
-    times = [it.at for it in (*access, paths) if it.basis is not Basis.UNKNOWN]
+    times = [knowledge.at for knowledge in (*access, paths) if knowledge.basis is not Basis.UNKNOWN]
     # The age needs the present time, and a time for every fact that is known.
     if not (now and times and all(times)):
         return row
@@ -43,4 +43,4 @@ def _with_time(knowledge: Knowledge, now: str) -> Knowledge:
 def _choose_least_certain(parts: Iterable[Knowledge]) -> Knowledge:
     """Return the least certain knowledge, and the oldest if several are equally certain."""
     # `Basis` lists read, remembered and unknown in that order, so the highest index must win.
-    return min(parts, key=lambda it: (-list(Basis).index(it.basis), it.at))
+    return min(parts, key=lambda knowledge: (-list(Basis).index(knowledge.basis), knowledge.at))

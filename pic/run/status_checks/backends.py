@@ -26,7 +26,9 @@ class Backends:
         self._settings = settings
         self._services = snapshot.index_services()
         self._unreadable = {
-            (it.namespace, it.name) for it in snapshot.all_unreadable if it.kind == names.SERVICE
+            (malformed.namespace, malformed.name)
+            for malformed in snapshot.all_unreadable
+            if malformed.kind == names.SERVICE
         }
         self._virtual_hosts = None
         if settings.has_proxies:
@@ -78,10 +80,10 @@ class Backends:
             if served.about.namespace not in host.owners:
                 continue
             for route in served.routes:
-                for it in route.rule.backends:
-                    if it.kind == names.SERVICE:
+                for backend in route.rule.backends:
+                    if backend.kind == names.SERVICE:
                         lacks = self._check_service_port(
-                            it.namespace, it.name, route.port or it.port
+                            backend.namespace, backend.name, route.port or backend.port
                         )
                         yield from (f"{lack}, but {served.about.title} needs it" for lack in lacks)
 
@@ -94,7 +96,7 @@ class Backends:
             if self._would_have_seen(namespace, name):
                 yield f"Service {name} does not exist in namespace {namespace}"
             return
-        ports = {it for own in service.ports for it in (own.name, own.port)}
+        ports = {name_or_number for own in service.ports for name_or_number in (own.name, own.port)}
         # The name of a headless Service leads to its pods, so its target ports count too.
         if service.headless:
             ports.update(own.target for own in service.ports if own.target)

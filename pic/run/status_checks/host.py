@@ -60,7 +60,7 @@ class HostUnderCheck:
 
     def select_notices(self, *reasons: Reason) -> list[Notice]:
         """Return the host's notices that have one of the given reasons."""
-        return [it for it in self.notices if it.reason in reasons]
+        return [notice for notice in self.notices if notice.reason in reasons]
 
 
 def list_hosts_to_check(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
@@ -71,8 +71,8 @@ def list_hosts_to_check(context: RunContext, *, by_plan: bool) -> Iterator[HostU
     memory = context.memory
     plan = context.plan
     desired = context.log.desired
-    resources = {it.key: it for it in plan.resources}
-    changed_fields = {it.live.key: it.fields for it in context.changes.updated}
+    resources = {resource.key: resource for resource in plan.resources}
+    changed_fields = {update.live.key: update.fields for update in context.changes.updated}
     kept_down = context.kept_down
     notices = defaultdict(list)
     for notice in plan.notices:
@@ -92,10 +92,14 @@ def list_hosts_to_check(context: RunContext, *, by_plan: bool) -> Iterator[HostU
         requested = desired.requested_access.get(live.key, deployed)
         # Another namespace must not be able to put a host in error by asking for it.
         own_notices = [
-            it for it in notices[live.host] if it.about.namespace in (*owners, live.namespace)
+            notice
+            for notice in notices[live.host]
+            if notice.about.namespace in (*owners, live.namespace)
         ]
         # A field that is absent on one side and false or empty on the other does not differ.
-        differing = [it.path for it in changed_fields.get(live.key, ()) if it.old or it.new]
+        differing = [
+            change.path for change in changed_fields.get(live.key, ()) if change.old or change.new
+        ]
         why_kept = desired.obstacles.get(live.host, NO_STOP)
         yield HostUnderCheck(
             live,

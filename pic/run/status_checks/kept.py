@@ -42,7 +42,7 @@ def _find_lost_sites(host: HostUnderCheck) -> list[str]:
     # A renamed site still serves the host, so only a shorter list counts as a loss.
     if had is None or has is None or len(has.sites) >= len(had.sites):
         return []
-    return [it for it in had.sites if it not in has.sites]
+    return [site for site in had.sites if site not in has.sites]
 
 
 def _find_lost_members(host: HostUnderCheck) -> list[str]:
@@ -55,5 +55,5 @@ def _find_lost_members(host: HostUnderCheck) -> list[str]:
         is_read = has is not None and host.live.get_knowledge(part).is_read
         # A renamed role still gets in, so only a shorter list counts as a loss.
         if is_read and len(has) < len(had):
-            lost += [it for it in had if it not in has]
+            lost += [member for member in had if member not in has]
     return lost

@@ -49,20 +49,22 @@ def _has_lost_domain(host: HostUnderCheck, snapshot: Snapshot) -> bool:
     """Say whether the Integration API no longer lists the domain of a live host."""
     if snapshot.published is None:
         return False  # an operator's list of domains is a copy, which may be out of date
-    return all(it.base != host.live.spec.http.domain_name for it in snapshot.published.domains)
+    return all(
+        domain.base != host.live.spec.http.domain_name for domain in snapshot.published.domains
+    )
 
 
 def _check_tunnel_ready(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[HostProblem]:
     """Yield a problem if the PangolinTunnel of a host's PangolinResource is not ready."""
-    for it in snapshot.tunnels or ():
-        if (it.namespace, it.name) == host.live.tunnel_key and it.status != "Ready":
+    for tunnel in snapshot.tunnels or ():
+        if (tunnel.namespace, tunnel.name) == host.live.tunnel_key and tunnel.status != "Ready":
             yield HostProblem(
                 Link.SITE,
-                _TUNNEL_STATES.get(it.status, ReadyState.PENDING),
-                f"PangolinTunnel {it.namespace}/{it.name} is not ready"
-                f" ({it.status or 'no status'})",
+                _TUNNEL_STATES.get(tunnel.status, ReadyState.PENDING),
+                f"PangolinTunnel {tunnel.namespace}/{tunnel.name} is not ready"
+                f" ({tunnel.status or 'no status'})",
                 advice=(
-                    f"To see why, run kubectl -n {it.namespace} describe pangolintunnel {it.name}"
+                    f"To see why, run kubectl -n {tunnel.namespace} describe pangolintunnel {tunnel.name}"
                 ),
                 may_stop=True,
             )
@@ -77,7 +79,7 @@ def _check_routes_reached(
     """
     # Only the host's sources count. Other routes may use another entry point on purpose, such as a
     # redirect to HTTPS.
-    sources = {it.about for it in host.notices}
+    sources = {notice.about for notice in host.notices}
     # `outages` has the objects that the proxy may not serve to Pangolin, with the reason.
     for about in sorted(virtual_host.outages):
         is_source = about in sources or f"{about.kind}/{about.name}" == host.entry.source
@@ -114,7 +116,9 @@ def _check_routes_attached(
 
 def _is_rejected(route: Ref, virtual_host: "VirtualHost", snapshot: Snapshot) -> bool:
     """Say whether a route's current status shows that its Gateway rejects it everywhere."""
-    gateways = {(it.kind, it.namespace, it.name) for it in virtual_host.proxy.gateways}
+    gateways = {
+        (gateway.kind, gateway.namespace, gateway.name) for gateway in virtual_host.proxy.gateways
+    }
     refusals = []
     for source in snapshot.ingresses:
         if source.route and (source.namespace, source.name) == (route.namespace, route.name):

@@ -41,13 +41,13 @@ def build_rows(context: RunContext) -> list[RecordRow]:
         observed[live.key].add(live.ip)
     # The planned record for each host and family; None for a record that the next run removes.
     records: dict[tuple[str, Family], Record | None] = {
-        it.key: None for it in context.changes.records.removed
+        record.key: None for record in context.changes.records.removed
     }
-    records.update((it.key, it) for it in context.plan.records)
+    records.update((record.key, record) for record in context.plan.records)
     entries = context.memory.register.records
     result = []
     for (host, family), record in records.items():
-        namespaces = {it.namespace for it in record.owners} if record else set()
+        namespaces = {owner.namespace for owner in record.owners} if record else set()
         entry = entries.get(f"{host}/{family}")
         if entry and not namespaces:
             namespaces.add(entry.namespace)
@@ -58,7 +58,7 @@ def build_rows(context: RunContext) -> list[RecordRow]:
         if record and record.held and not message:
             message = "pic keeps it as it is for now"
         result.append(replace(row, state=str(state), message=message))
-    return sorted(result, key=lambda it: (STATES.index(it.state), it.host, it.family))
+    return sorted(result, key=lambda row: (STATES.index(row.state), row.host, row.family))
 
 
 def _compute_state(

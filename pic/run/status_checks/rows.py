@@ -97,7 +97,7 @@ def _check_tunnel_exists(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[H
     is_lost = live.is_bare
     # An operator's host names a PangolinTunnel, which pic can look up.
     if key := live.tunnel_key:
-        is_lost = all((it.namespace, it.name) != key for it in snapshot.tunnels or ())
+        is_lost = all((tunnel.namespace, tunnel.name) != key for tunnel in snapshot.tunnels or ())
     if is_lost:
         advice = f"Once the host has a {live.kind.tunnel} that exists, {wording.advise(Deploy())}"
         yield HostProblem(

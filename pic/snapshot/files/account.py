@@ -46,14 +46,19 @@ def account_for_changes(new: FilesRead, old: FilesRead, settings: Settings) -> F
     """Return the branch's files with the account of their changes in `unrendered`."""
     account = _Account(new, old, settings)
     found = [
-        it for pair in _find_differing_entries(new, old) if (it := account.judge_change(*pair))
+        unrendered
+        for pair in _find_differing_entries(new, old)
+        if (unrendered := account.judge_change(*pair))
     ]
-    listed = {it.about for it in found}
-    unchanged = (replace(it, change=Change.UNCHANGED) for it in new.unrendered)
+    listed = {unrendered.about for unrendered in found}
+    unchanged = (replace(unrendered, change=Change.UNCHANGED) for unrendered in new.unrendered)
     return replace(
         merge_guesses(new, old),
         has_base=True,
-        unrendered=(*found, *(it for it in unchanged if it.about not in listed)),
+        unrendered=(
+            *found,
+            *(unrendered for unrendered in unchanged if unrendered.about not in listed),
+        ),
         changed=account.planned,
     )
 
@@ -75,15 +80,15 @@ def find_changed_entries(new: FilesRead, old: FilesRead) -> list[FileEntry]:
     """Return the entries of each side that the other side does not have in that place."""
     found = []
     for news, olds in _find_differing_entries(new, old):
-        found += [it for it in news if it not in olds]
-        found += [it for it in olds if it not in news]
+        found += [entry for entry in news if entry not in olds]
+        found += [entry for entry in olds if entry not in news]
     return found
 
 
 def collect_producer_texts(*sides: FilesRead) -> set[str]:
     """Return each text in the producers whose output is missing. Some name their inputs."""
-    missing = (it for side in sides for it in side.producers if it.is_missing)
-    return set(walk_strings([it.body for it in missing]))
+    missing = (producer for side in sides for producer in side.producers if producer.is_missing)
+    return set(walk_strings([producer.body for producer in missing]))
 
 
 def _find_differing_entries(
@@ -99,8 +104,10 @@ def _find_differing_entries(
 
 def _group_by_key(entries: Iterable[FileEntry]) -> dict[Ref, list[FileEntry]]:
     found = defaultdict(list)
-    for it in entries:
-        found[Ref(FILE, "", it.place) if it.role is EntryRole.FILE else it.about].append(it)
+    for entry in entries:
+        found[Ref(FILE, "", entry.place) if entry.role is EntryRole.FILE else entry.about].append(
+            entry
+        )
     return found
 
 
@@ -120,7 +127,7 @@ class _Account:
         # Argo CD takes no values from objects, and an Application often has a ConfigMap's name.
         self._mentioned = collect_producer_texts(*map(_without_argo, self._sides))
         self._named_files = {*_find_named_files(new), *_find_named_files(old)}
-        self._producers = [_group_producers_by_name(it) for it in self._sides]
+        self._producers = [_group_producers_by_name(side) for side in self._sides]
         self.planned: dict[Ref, Change] = {}
 
     def judge_change(
@@ -136,7 +143,7 @@ class _Account:
         differing = [*come, *gone]
         # With a variable in its name, pic cannot tell which object it is.
         is_named = "${" not in str(first.about)
-        if differing and is_named and all(it.role is EntryRole.PLANNED for it in differing):
+        if differing and is_named and all(entry.role is EntryRole.PLANNED for entry in differing):
             self.planned[first.about] = change
         elif differing and not self._is_shown(first.about, differing):
             found = self._with_changed_values(Unrendered(first.about, change), come, gone)
@@ -148,8 +155,8 @@ class _Account:
 
     def _move_matters(self, news: Sequence[FileEntry], olds: Sequence[FileEntry]) -> bool:
         """Say whether an object is now in a file that may be applied where the old one was not."""
-        if any(it.chooses_by_path for it in self._sides):
-            return {it.place for it in news} != {it.place for it in olds}
+        if any(side.chooses_by_path for side in self._sides):
+            return {entry.place for entry in news} != {entry.place for entry in olds}
         # Without any tool, a folder such as `archive` may be one that nobody applies.
         is_source = any(map(_is_source, (*news, *olds)))
         return is_source and set(map(_get_top_folder, news)) != set(map(_get_top_folder, olds))
@@ -188,21 +195,22 @@ class _Account:
         """Say whether both sides have all that follows from a changed object."""
         # A command may print an Application's chart with other values than Argo CD would use.
         if any(
-            self._belongs_to_gatekeeper(it) or producers.is_argo_application(get_map(it.content))
-            for it in entries
+            self._belongs_to_gatekeeper(entry)
+            or producers.is_argo_application(get_map(entry.content))
+            for entry in entries
         ):
             return False
-        after, before = (it[about] for it in self._producers)
+        after, before = (by_name[about] for by_name in self._producers)
         if not (after or before):
             # A tool's output is final, unless it feeds a release that is not rendered.
-            is_output = all(it.role is EntryRole.OUTPUT for it in entries)
+            is_output = all(entry.role is EntryRole.OUTPUT for entry in entries)
             return is_output and about.name not in self._mentioned
-        if any(it.output is not OutputVisibility.SHOWN for it in (*after, *before)):
+        if any(producer.output is not OutputVisibility.SHOWN for producer in (*after, *before)):
             return False
         # Labels alone do not prove that the output in a file has followed the change.
-        is_fresh = all(it.is_rendered for it in self._sides)
-        return is_fresh or [it.telling for it in after if it.telling] != [
-            it.telling for it in before if it.telling
+        is_fresh = all(side.is_rendered for side in self._sides)
+        return is_fresh or [producer.telling for producer in after if producer.telling] != [
+            producer.telling for producer in before if producer.telling
         ]
 
     def _with_changed_values(
@@ -241,7 +249,9 @@ class _Account:
 
 
 def _without_argo(files: FilesRead) -> FilesRead:
-    others = tuple(it for it in files.producers if not producers.is_argo_application(it.body))
+    others = tuple(
+        producer for producer in files.producers if not producers.is_argo_application(producer.body)
+    )
     return replace(files, producers=others)
 
 
@@ -250,12 +260,13 @@ def _can_be_rendered(files: FilesRead) -> bool:
     if files.chooses_by_path or files.transformers or files.is_rendered:
         return True
     if any(
-        producers.is_release(it.body) or producers.list_input_paths(it.body)
-        for it in files.producers
+        producers.is_release(producer.body) or producers.list_input_paths(producer.body)
+        for producer in files.producers
     ):
         return True
     return any(
-        it.role is EntryRole.FILE and _TO_RENDER.fullmatch(it.about.name) for it in files.entries
+        entry.role is EntryRole.FILE and _TO_RENDER.fullmatch(entry.about.name)
+        for entry in files.entries
     )
 
 
@@ -271,14 +282,14 @@ def _get_top_folder(entry: FileEntry) -> str:
 
 def _group_producers_by_name(files: FilesRead) -> dict[Ref, list[Producer]]:
     found = defaultdict(list)
-    for it in files.producers:
-        found[it.about].append(it)
+    for producer in files.producers:
+        found[producer.about].append(producer)
     return found
 
 
 def _subtract_entries(entries: Sequence[FileEntry], others: Sequence[FileEntry]) -> list[FileEntry]:
     """Return an entry for each content that the other side does not have."""
-    contents = [it.content for it in others]
+    contents = [other.content for other in others]
     found = []
     for entry in entries:
         if entry.content not in contents:
@@ -295,13 +306,20 @@ def _classify_change(news: Sequence[FileEntry], olds: Sequence[FileEntry]) -> Ch
 
 def _find_named_files(files: FilesRead) -> Iterator[str]:
     """Yield the last part of each path that a kustomization or a producer may name."""
-    kustomizations = (it for it in files.entries if it.about.name.endswith(tuple(KUSTOMIZATIONS)))
-    contents = [*(it.content for it in kustomizations), *(it.body for it in files.producers)]
-    return (re.split("[/=]", it)[-1] for it in walk_strings(contents))
+    kustomizations = (
+        entry for entry in files.entries if entry.about.name.endswith(tuple(KUSTOMIZATIONS))
+    )
+    contents = [
+        *(entry.content for entry in kustomizations),
+        *(producer.body for producer in files.producers),
+    ]
+    return (re.split("[/=]", text)[-1] for text in walk_strings(contents))
 
 
 def _find_copied_kinds(files: FilesRead) -> Iterator[str]:
     """Yield the kinds from which a replacement or a variable of kustomize copies a field."""
-    for holder in walk_maps([it.content for it in files.entries if it.role is EntryRole.FILE]):
+    for holder in walk_maps(
+        [entry.content for entry in files.entries if entry.role is EntryRole.FILE]
+    ):
         sources = get_maps(holder, "source" if "targets" in holder else "objref")
-        yield from (get_str(it, "kind") for it in sources)
+        yield from (get_str(source, "kind") for source in sources)

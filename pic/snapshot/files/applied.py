@@ -59,21 +59,21 @@ def simulate_apply(
     _require_skipped_unchanged(old_files, new_files)
     olds = _index_by_ref(old)
     news = _index_by_ref(new)
-    touched = frozenset(it for it in olds.keys() | news.keys() if olds.get(it) != news.get(it))
+    touched = frozenset(ref for ref in olds.keys() | news.keys() if olds.get(ref) != news.get(ref))
     gone = {ref: body for ref, body in olds.items() if ref in touched}
     unfilled = {
         *_check_unfilled_variables(new, news, touched, settings),
         *_check_unfilled_variables(old, gone, touched, settings),
     }
-    empty = RawSnapshot({it.kind: () for it in (*olds, *news)}, schema=old.schema)
+    empty = RawSnapshot({ref.kind: () for ref in (*olds, *news)}, schema=old.schema)
     # A notice names its file. With the branch's files, a notice of both sides is the same on both.
     origins = {ref: new.origins.get(id(body), "") for ref, body in news.items()}
     before = _with_creation_time(overlay.lay_over(empty, old), origins)
     after = overlay.lay_over(overlay.subtract_objects(before, old, new), new, old)
 
     accounted = account.account_for_changes(new_files, old_files, settings)
-    made = {it.about for it in (*new_files.producers, *old_files.producers)}
-    unshown = [it for it in accounted.unrendered if it.about in made]
+    made = {producer.about for producer in (*new_files.producers, *old_files.producers)}
+    unshown = [unrendered for unrendered in accounted.unrendered if unrendered.about in made]
     files = replace(
         accounted,
         skipped=skipped,
@@ -98,8 +98,10 @@ def simulate_apply(
             _list_existing_objects(news) - _list_existing_objects(olds), unshown, Change.REMOVED
         ),
         namespaces=_select_complete_namespaces(old_files),
-        misspelt=tuple(it for it in new_files.misspelt if _without_place(it) in old_mistakes),
-        unused=tuple(it for it in new_files.unused if it in old_unused),
+        misspelt=tuple(
+            misspelt for misspelt in new_files.misspelt if _without_place(misspelt) in old_mistakes
+        ),
+        unused=tuple(unused for unused in new_files.unused if unused in old_unused),
         secrets=old_files.secrets,
         unquoted=old_files.unquoted,
     )
@@ -131,14 +133,14 @@ def _select_surely_absent(
     missing: set[Ref], unshown: Iterable[Unrendered], *changes: Change
 ) -> frozenset[Ref]:
     """Return what a side surely lacks. A chart with one of these changes may have its Services."""
-    if any(it.change in changes for it in unshown):
-        return frozenset(it for it in missing if it.kind != SERVICE)
+    if any(unrendered.change in changes for unrendered in unshown):
+        return frozenset(ref for ref in missing if ref.kind != SERVICE)
     return frozenset(missing)
 
 
-def _without_place(it: Misspelt) -> Misspelt:
+def _without_place(misspelt: Misspelt) -> Misspelt:
     """Return a finding without its place, which differs between the sides."""
-    return replace(it, where="")
+    return replace(misspelt, where="")
 
 
 def _require_skipped_unchanged(side: FilesRead, other: FilesRead) -> tuple[SkippedFile, ...]:
@@ -147,14 +149,14 @@ def _require_skipped_unchanged(side: FilesRead, other: FilesRead) -> tuple[Skipp
     Raises:
         ManifestError: The branch changes such a file, and it is a manifest on either side.
     """
-    digests = [Counter(it.digest for it in files.skipped) for files in (side, other)]
+    digests = [Counter(skipped.digest for skipped in files.skipped) for files in (side, other)]
     changed = digests[0] - digests[1]
-    with_objects = {it.place for it in other.entries if it.role is not EntryRole.FILE}
-    for it in side.skipped:
-        if it.digest in changed and (not it.place or it.place in with_objects):
+    with_objects = {entry.place for entry in other.entries if entry.role is not EntryRole.FILE}
+    for skipped in side.skipped:
+        if skipped.digest in changed and (not skipped.place or skipped.place in with_objects):
             advice = "If the file is not applied to this cluster, leave it out with --exclude"
-            raise ManifestError(it.where, f"{it.problem}\n{advice}")
-    return tuple(it for it in side.skipped if it.digest not in changed)
+            raise ManifestError(skipped.where, f"{skipped.problem}\n{advice}")
+    return tuple(skipped for skipped in side.skipped if skipped.digest not in changed)
 
 
 def _index_by_ref(raw: RawSnapshot) -> dict[Ref, Raw]:

@@ -228,14 +228,16 @@ def read_proposal(raw: RawSnapshot, branch: Branch, settings: Settings) -> Propo
     filled, unfilled = _split_off_unfilled(new, raw)
     _refuse_hidden_changes(unfilled, new, old, settings)
     # With a variable in its name, pic cannot tell whether the branch deletes an object.
-    unfilled += [it for it in unfilled_old if is_nameless(it.body)]
+    unfilled += [template for template in unfilled_old if is_nameless(template.body)]
     files = new.files or FilesRead()
     old_files = old.files or FilesRead()
     if branch.base:
         files = account.account_for_changes(files, old_files, settings)
     files = replace(
         _with_removed(files, removed.files or FilesRead()),
-        unfilled=tuple(sorted({it.variable for it in unfilled if it.is_live or branch.base})),
+        unfilled=tuple(
+            sorted({template.variable for template in unfilled if template.is_live or branch.base})
+        ),
     )
     files = replace(files, namesakes=frozenset(_find_live_elsewhere(files.guessed, raw)))
     after = overlay.lay_over(remaining, filled, old)
@@ -260,7 +262,7 @@ def _refuse_empty_files(paths: Sequence[str]) -> None:
     Raises:
         ManifestError: They are.
     """
-    if paths and all(it.is_file() and not it.stat().st_size for it in map(Path, paths)):
+    if paths and all(path.is_file() and not path.stat().st_size for path in map(Path, paths)):
         problem = (
             "the files of both branches are empty. The command that wrote them may have failed"
         )
@@ -276,10 +278,16 @@ def _with_removed(files: FilesRead, removed: FilesRead) -> FilesRead:
     """Return the files of a branch with the producers and guesses that only `--removed` has."""
     deleted = {about: Change.REMOVED for about in removed.guessed if about not in files.guessed}
     files = replace(account.merge_guesses(files, removed), changed={**files.changed, **deleted})
-    known = {it.about for it in files.producers} | {it.about for it in files.unrendered}
-    gone = (Unrendered(it.about, Change.REMOVED) for it in removed.producers)
+    known = {producer.about for producer in files.producers} | {
+        unrendered.about for unrendered in files.unrendered
+    }
+    gone = (Unrendered(producer.about, Change.REMOVED) for producer in removed.producers)
     return replace(
-        files, unrendered=(*files.unrendered, *(it for it in gone if it.about not in known))
+        files,
+        unrendered=(
+            *files.unrendered,
+            *(unrendered for unrendered in gone if unrendered.about not in known),
+        ),
     )
 
 
@@ -326,7 +334,7 @@ def _split_off_unfilled(
             twin = live.get(overlay.compute_key(kind, body))
             if variable := find_unfilled_variable(body, twin or {}):
                 unfilled.append(_Unfilled(kind, body, variable, twin is not None))
-    left_out = {id(it.body) for it in unfilled if it.is_live}
+    left_out = {id(template.body) for template in unfilled if template.is_live}
     objects = {
         kind: [body for body in bodies if id(body) not in left_out]
         for kind, bodies in files.objects.items()
@@ -342,20 +350,24 @@ def _refuse_hidden_changes(
     Raises:
         ManifestError: It has such an object. Any report would be wrong about its hosts.
     """
-    for it in unfilled:
-        before = old.objects.get(it.kind, ())
+    for template in unfilled:
+        before = old.objects.get(template.kind, ())
         # With a variable in its name, it may be any object that the branch seems to delete.
-        may_be_live = it.is_live or (before and is_nameless(it.body))
-        if may_be_live and not is_foreign(it.kind, it.body, settings) and it.body not in before:
-            where = new.origins.get(id(it.body), it.kind)
-            raise ManifestError(where, describe_unfilled_variable(it.variable, it.kind))
+        may_be_live = template.is_live or (before and is_nameless(template.body))
+        if (
+            may_be_live
+            and not is_foreign(template.kind, template.body, settings)
+            and template.body not in before
+        ):
+            where = new.origins.get(id(template.body), template.kind)
+            raise ManifestError(where, describe_unfilled_variable(template.variable, template.kind))
 
 
 def is_foreign(kind: str, body: Raw, settings: Settings) -> bool:
     """Say whether an object is for another class or Gateway, whatever its variables are."""
     if kind == HTTP_ROUTE:
         parents = [*get_maps(body, "spec", "parentRefs")]
-        return bool(parents) and all(_is_unlisted(it, body, settings) for it in parents)
+        return bool(parents) and all(_is_unlisted(parent, body, settings) for parent in parents)
     name = manifests.get_class_name(body) if kind == INGRESS else ""
     return bool(name) and "${" not in name and not selection.may_be_ours(name, settings)
 
@@ -365,7 +377,7 @@ def _is_unlisted(parent: Raw, route: Raw, settings: Settings) -> bool:
     name = f"{namespace}/{get_str(parent, 'name')}"
     if "${" in name or get_referent_kind(parent, GATEWAY) != GATEWAY:
         return False
-    return not any(fnmatchcase(name, it.gateway) for it in settings.gateways)
+    return not any(fnmatchcase(name, entry.gateway) for entry in settings.gateways)
 
 
 def describe_unfilled_variable(variable: str, kind: str) -> str:

@@ -36,7 +36,7 @@ class Configuration:
 
     def __init__(self, sides: Sequence[FilesRead], gatekeepers: Gatekeepers) -> None:
         self._gatekeepers = gatekeepers
-        self._has_tools = any(it.chooses_by_path for it in sides)
+        self._has_tools = any(side.chooses_by_path for side in sides)
         readers = [reader for side in sides for reader in _find_readers(side)]
         self._names = {name for text in walk_strings(readers) for name in _NAME.findall(text)}
         self._fed = {
@@ -47,9 +47,12 @@ class Configuration:
         }
         # Argo CD finds its clusters, repositories and plugins by their labels.
         argo = (
-            it for side in sides for it in side.producers if producers.is_argo_application(it.body)
+            producer
+            for side in sides
+            for producer in side.producers
+            if producers.is_argo_application(producer.body)
         )
-        self._of_argo = {"argocd", *(it.about.namespace for it in argo)}
+        self._of_argo = {"argocd", *(producer.about.namespace for producer in argo)}
 
     def is_harmless(self, entry: FileEntry) -> bool:
         """Say whether nothing that can affect a host may read a ConfigMap or a Secret."""
@@ -75,15 +78,17 @@ class Configuration:
         if name in self._names or PurePosixPath(entry.place).name in self._names:
             return True
         # kustomize may give the object a prefix or a suffix, and a reader may have a variable.
-        return any(f"-{name}-" in f"-{it}-" or fnmatchcase(name, it) for it in self._fed)
+        return any(
+            f"-{name}-" in f"-{pattern}-" or fnmatchcase(name, pattern) for pattern in self._fed
+        )
 
 
 def _find_readers(files: FilesRead) -> Iterator[object]:
     """Yield what may name an object that it reads: releases, files, Flux's objects, annotations."""
-    for body in (it.body for it in files.producers):
+    for body in (producer.body for producer in files.producers):
         # The name and the path of an Application are often those of an application's ConfigMap.
         yield (
-            [it.get("helm") for it in walk_maps(body)]
+            [holder.get("helm") for holder in walk_maps(body)]
             if producers.is_argo_application(body)
             else body
         )

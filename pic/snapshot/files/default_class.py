@@ -19,9 +19,9 @@ _BY_HAND = ("kubectl-edit", "kubectl-patch")
 def choose_default(classes: Iterable[Raw]) -> str:
     """Return the default class, or an empty name. The newest wins, and then the first by name."""
     defaults = [
-        it
-        for it in classes
-        if get_str(it, "metadata", "annotations", parse.DEFAULT_CLASS) == "true"
+        ingress_class
+        for ingress_class in classes
+        if get_str(ingress_class, "metadata", "annotations", parse.DEFAULT_CLASS) == "true"
     ]
     defaults.sort(key=get_name)
     return get_name(max(defaults, key=_rank_by_creation, default=None))
@@ -74,13 +74,15 @@ def _was_applied(live: Raw, base: Raw | None, default: str) -> bool:
     if base is not None:
         return bool(get_str(base, "spec", _FIELD))
     entries = get_maps(live, "metadata", "managedFields")
-    writers = [it for it in entries if "f:spec" in get_map(it, "fieldsV1")]
+    writers = [entry for entry in entries if "f:spec" in get_map(entry, "fieldsV1")]
     if not writers:
         # A snapshot file has no field managers.
         return get_str(live, "spec", _FIELD) != default
     # What the API server has filled in belongs to no field manager.
-    owners = (it for it in writers if f"f:{_FIELD}" in get_map(it, "fieldsV1", "f:spec"))
-    return any(get_str(it, "manager") not in _BY_HAND for it in owners)
+    owners = (
+        writer for writer in writers if f"f:{_FIELD}" in get_map(writer, "fieldsV1", "f:spec")
+    )
+    return any(get_str(owner, "manager") not in _BY_HAND for owner in owners)
 
 
 def _with_class(ingress: Raw, name: str) -> Raw:

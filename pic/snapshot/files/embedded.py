@@ -13,7 +13,7 @@ _MANIFEST = re.compile(rf"""\bkind"?: *["']?(?:{INGRESS}|{HTTP_ROUTE})\b|\bingre
 
 def has_annotation(value: object) -> bool:
     """Say whether a key or a string at any depth contains an annotation of pic."""
-    return any(_ANNOTATION.search(_unescape_text(it)) for it in walk_strings(value))
+    return any(_ANNOTATION.search(_unescape_text(text)) for text in walk_strings(value))
 
 
 def has_ingress(value: object) -> bool:

@@ -31,25 +31,34 @@ class Gatekeepers:
     """The workloads of both sides of a review that run pic or a listed proxy."""
 
     def __init__(self, sides: Sequence[FilesRead], settings: Settings) -> None:
-        gateways = [it for it in settings.gateways if it.target is GatewayDestination.GATEWAY]
+        gateways = [
+            gateway for gateway in settings.gateways if gateway.target is GatewayDestination.GATEWAY
+        ]
         self._has_gateways = bool(gateways)
-        self._services = {(it.backend.namespace, it.backend.service) for it in settings.controllers}
+        self._services = {
+            (controller.backend.namespace, controller.backend.service)
+            for controller in settings.controllers
+        }
         entries = [entry for side in sides for entry in side.entries]
         self._selectors = [
-            get_map(it.content, "spec", "selector")
-            for it in entries
-            if it.about.kind == SERVICE and (it.about.namespace, it.about.name) in self._services
+            get_map(entry.content, "spec", "selector")
+            for entry in entries
+            if entry.about.kind == SERVICE
+            and (entry.about.namespace, entry.about.name) in self._services
         ]
-        workloads = [it for it in entries if self.has_workload(it)]
+        workloads = [entry for entry in entries if self.has_workload(entry)]
         self._named = {
-            re.split("[/=]", it)[-1] for it in walk_strings([it.content for it in workloads])
+            re.split("[/=]", text)[-1]
+            for text in walk_strings([workload.content for workload in workloads])
         }
 
         namespaces = {PROJECT, choose_register_namespace(settings)}
-        namespaces.update(it.about.namespace for it in workloads)
+        namespaces.update(workload.about.namespace for workload in workloads)
         namespaces.update(namespace for namespace, _ in self._services)
         for gateway in gateways:
-            namespaces.update(it.rpartition("/")[0] for it in (gateway.gateway, gateway.service))
+            namespaces.update(
+                name.rpartition("/")[0] for name in (gateway.gateway, gateway.service)
+            )
         for side in sides:
             namespaces.update(_list_release_namespaces(side))
         self._namespaces = set(filter(None, namespaces))
@@ -68,7 +77,7 @@ class Gatekeepers:
     def are_in_namespace(self, namespace: str) -> bool:
         """Say whether a namespace is that of pic or of a listed proxy."""
         # `pic:gateways` may have a pattern for a namespace.
-        return any(fnmatchcase(namespace, it) for it in self._namespaces)
+        return any(fnmatchcase(namespace, pattern) for pattern in self._namespaces)
 
     def _runs_proxy(self, entry: FileEntry, body: Raw) -> bool:
         has_image = any(map(_PROXY_IMAGE.search, _list_images(body)))
@@ -79,11 +88,11 @@ class Gatekeepers:
         beside = [name for namespace, name in self._services if about.namespace in ("", namespace)]
         if not beside:
             return False
-        labels = [get_map(it, "labels") for it in walk_maps(body)]
+        labels = [get_map(holder, "labels") for holder in walk_maps(body)]
         is_selected = any(
-            selector and selector.items() <= it.items()
+            selector and selector.items() <= label_map.items()
             for selector in self._selectors
-            for it in labels
+            for label_map in labels
         )
         return has_image or is_selected or about.name in beside
 
@@ -91,11 +100,13 @@ class Gatekeepers:
 def _runs_pic(body: Raw) -> bool:
     if _OF_PIC.fullmatch(get_str(body, "metadata", "name")):
         return True
-    if any(it.rpartition("/")[2] == PROJECT for it in _list_images(body)):
+    if any(image.rpartition("/")[2] == PROJECT for image in _list_images(body)):
         return True
-    if any(it.get(_NAME_LABEL) == PROJECT for it in walk_maps(body)):
+    if any(holder.get(_NAME_LABEL) == PROJECT for holder in walk_maps(body)):
         return True
-    return any(_STARTS_PIC.search(_format_command_line(it)) for it in _list_containers(body))
+    return any(
+        _STARTS_PIC.search(_format_command_line(container)) for container in _list_containers(body)
+    )
 
 
 def _list_containers(body: Raw) -> Iterator[Raw]:
@@ -113,13 +124,18 @@ def _list_images(body: Raw) -> Iterator[str]:
 def _format_command_line(container: Raw) -> str:
     lists = (container.get(key) for key in ("command", "args"))
     return " ".join(
-        str(it) for arguments in lists if isinstance(arguments, list) for it in arguments
+        str(argument)
+        for arguments in lists
+        if isinstance(arguments, list)
+        for argument in arguments
     )
 
 
 def _list_release_namespaces(files: FilesRead) -> Iterator[str]:
     """Yield the namespaces that a release of pic's chart names."""
-    for body in (it.body for it in files.producers if settings_file.installs_pic(it.body)):
+    for body in (
+        producer.body for producer in files.producers if settings_file.installs_pic(producer.body)
+    ):
         destination = get_str(body, "spec", "targetNamespace")
         yield destination or get_str(body, "spec", "destination", "namespace")
         yield get_str(body, "metadata", "namespace")

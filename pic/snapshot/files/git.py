@@ -51,7 +51,7 @@ class Repository:
         """Name what to fetch, since a plain fetch brings a clone of one branch no other branch."""
         name = re.split(r"[~^]", revision)[0]
         remotes = self._run_git_checked("remote").split()
-        remote = next((it for it in remotes if name.startswith(f"{it}/")), "")
+        remote = next((candidate for candidate in remotes if name.startswith(f"{candidate}/")), "")
         wanted: list[str] = []
         then = ""
         if remote:
@@ -95,8 +95,10 @@ class Repository:
     def list_not_checked_out(self, path: Path) -> list[Path]:
         """Return the files at or below a path that a sparse checkout leaves out."""
         entries = self._read_listing("ls-files", "-t", "--", str(path))
-        skipped = (self.root / it.removeprefix("S ") for it in entries if it.startswith("S "))
-        return [it for it in skipped if not it.exists()]
+        skipped = (
+            self.root / entry.removeprefix("S ") for entry in entries if entry.startswith("S ")
+        )
+        return [file for file in skipped if not file.exists()]
 
     def list_submodules(self, commit: str) -> list[Path]:
         """Return the folders of a commit whose files are in other repositories."""
@@ -104,8 +106,10 @@ class Repository:
 
     def _read_submodule_paths(self, *arguments: str) -> list[Path]:
         """Return the submodules in a listing whose entries begin with their mode."""
-        links = (it for it in self._read_listing(*arguments) if it.startswith(_SUBMODULE_MODE))
-        return [self.root / it.partition("\t")[2] for it in links]
+        links = (
+            entry for entry in self._read_listing(*arguments) if entry.startswith(_SUBMODULE_MODE)
+        )
+        return [self.root / link.partition("\t")[2] for link in links]
 
     def list_stored_elsewhere(self, commit: str) -> set[Path]:
         """Return the submodules of a commit and of the checkout, and the files of Git LFS."""
@@ -113,17 +117,17 @@ class Repository:
         of_lfs = self._read_listing(
             "ls-files", "--", ":(attr:filter=lfs)", GIT_LITERAL_PATHSPECS="0"
         )
-        return {*self.list_submodules(commit), *staged, *(self.root / it for it in of_lfs)}
+        return {*self.list_submodules(commit), *staged, *(self.root / name for name in of_lfs)}
 
     def list_changed_since(self, commit: str) -> set[Path]:
         """Return the tracked files in which the checkout differs from a commit."""
         arguments = "diff", "--name-only", "--no-renames", "--ignore-submodules=none", commit, "--"
-        return {self.root / it for it in self._read_listing(*arguments, GIT_OPTIONAL_LOCKS="0")}
+        return {self.root / name for name in self._read_listing(*arguments, GIT_OPTIONAL_LOCKS="0")}
 
     def list_ignored_paths(self) -> list[Path]:
         """Return the untracked files and folders that git ignores."""
         arguments = "ls-files", "--others", "--ignored", "--exclude-standard", "--directory"
-        return [self.root / it for it in self._read_listing(*arguments)]
+        return [self.root / name for name in self._read_listing(*arguments)]
 
     def copy_origin(self, folder: Path) -> None:
         """Make a folder a repository whose remote `origin` is this one's, without credentials."""

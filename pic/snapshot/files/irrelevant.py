@@ -22,14 +22,14 @@ _TOOLING = re.compile(r"Jenkinsfile|renovate\.json5?|mise\.(toml|lock)|Pulumi\..
 _OWN_WHEEL = re.compile(r"(.*/)?vendor/pic-[^/]+/pangolin_ingress_controller-[^/]+\.whl")
 _WORKLOADS = frozenset(
     {
-        *(("apps", it) for it in ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet")),
-        *(("batch", it) for it in ("Job", "CronJob")),
+        *(("apps", kind) for kind in ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet")),
+        *(("batch", kind) for kind in ("Job", "CronJob")),
         ("", "Pod"),
     }
 )
 _FOR_WORKLOADS = frozenset(
     {
-        *(("", it) for it in ("ServiceAccount", "PersistentVolumeClaim", "PersistentVolume")),
+        *(("", kind) for kind in ("ServiceAccount", "PersistentVolumeClaim", "PersistentVolume")),
         ("storage.k8s.io", "StorageClass"),
         ("autoscaling", "HorizontalPodAutoscaler"),
         ("policy", "PodDisruptionBudget"),

@@ -41,7 +41,7 @@ class Layout:
         self._including: dict[PurePath, set[PurePath]] = defaultdict(set)
         self._kustomizations: dict[PurePath, str] = {}
         self._inputs: set[PurePath] = set()
-        charts = (PurePath(it).parent for it in files if it.endswith(f"/{CHART}"))
+        charts = (PurePath(path).parent for path in files if path.endswith(f"/{CHART}"))
         self._templates = {chart / "templates" for chart in charts}
         # By paths relative to the top of the repository, which may be any folder above the files.
         self._flux_placements: dict[tuple[str, ...], set[Placement]] = defaultdict(set)
@@ -89,11 +89,11 @@ class Layout:
     def compute_placement(self, path: str) -> Placement:
         """Return what happens to a file's objects. It lacks whatever the tools disagree about."""
         found = set(self._list_placements(PurePath(path)))
-        namespaces = {it.namespace for it in found}
-        variables = {it.variables for it in found}
+        namespaces = {placement.namespace for placement in found}
+        variables = {placement.variables for placement in found}
         return Placement(
             min(namespaces) if len(namespaces) == 1 else "",
-            all(it.overrides for it in found),
+            all(placement.overrides for placement in found),
             min(variables) if len(variables) == 1 else (),
             len(namespaces) > 1 or len(variables) > 1,
         )
@@ -112,15 +112,17 @@ class Layout:
             if namespace := self._kustomizations.get(place):
                 inner = inner._replace(namespace=namespace, overrides=is_listed)
             applied = [
-                _merge_flux_placement(it, inner)
-                for it in _find_by_path_suffix(self._flux_placements, place)
+                _merge_flux_placement(flux, inner)
+                for flux in _find_by_path_suffix(self._flux_placements, place)
             ]
             defaults = _find_by_path_suffix(self._defaults, place)
-            applied += [inner._replace(namespace=inner.namespace or it) for it in defaults]
+            applied += [
+                inner._replace(namespace=inner.namespace or default) for default in defaults
+            ]
             # No tool applies an object without a namespace, so a patch or a replacement sets one.
             # That is most likely the namespace of the folders above.
-            yield from (it for it in applied if it.namespace)
-            is_applied = any(it.namespace for it in applied)
+            yield from (placement for placement in applied if placement.namespace)
+            is_applied = any(placement.namespace for placement in applied)
             if len(applied) == 1 and not is_applied:
                 inner = applied[0]
             if place in self._including:

@@ -20,7 +20,7 @@ class Places:
 
     def __init__(self, paths: Sequence[str], root: str) -> None:
         """`root` corresponds to a folder of the other side; it is empty if none is known."""
-        self._folders = {PurePath(it) for it in paths}
+        self._folders = {PurePath(path) for path in paths}
         self._root = root
 
     def compute_relative_paths(self, where: str) -> tuple[str, str]:
@@ -29,7 +29,7 @@ class Places:
         The second is empty for a file that a flag names, since the other side may call it anything.
         """
         file = PurePath(where)
-        folder = next((it for it in file.parents if it in self._folders), None)
+        folder = next((parent for parent in file.parents if parent in self._folders), None)
         if folder is None:
             return file.name, ""
         name = file.relative_to(folder)

@@ -287,7 +287,9 @@ def _walk_manifests(folder: str, root: str, files: FileFilter) -> Iterator[str]:
     for path, folders, members in os.walk(folder, onerror=skip_or_raise):
         place = PurePath(path).relative_to(folder)
         # The files of an excluded folder are counted one by one.
-        folders[:] = [it for it in folders if not is_counted(it) or admit_name(it, is_folder=True)]
+        folders[:] = [
+            name for name in folders if not is_counted(name) or admit_name(name, is_folder=True)
+        ]
         counted = list(filter(is_counted, members))
         manifests = [name for name in members if name.endswith(EXTENSIONS)]
         files.excluded += len(set(manifests).difference(counted))

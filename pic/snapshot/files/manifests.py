@@ -177,9 +177,9 @@ def read(
     places = Places(paths, options.root)
     misspelt: list[Misspelt] = []
     files = list(_read_files(paths, stdin, filter_, options, misspelt))
-    layout = Layout({it.path: it.values for it in files} if options.compared else {})
+    layout = Layout({file.path: file.values for file in files} if options.compared else {})
     if options.compared:
-        files = [_apply_layout(it, layout, filter_, places) for it in files]
+        files = [_apply_layout(file, layout, filter_, places) for file in files]
     if options.output_name and not options.knows_namespace:
         files = list(map(_place_releases, files))
     found = [document for file in files for document in file.objects]
@@ -190,42 +190,50 @@ def read(
         problem = f"{first.problem} (--skip-broken skips every file: {len(filter_.skipped)})"
         raise ManifestError(first.where, problem)
     unquoted = tuple(_fill_variables(files, options))
-    bodies = [it.body for it in found]
-    made = tuple(outputs.find_producers(bodies, [it.path for it in files], options.namespace))
+    bodies = [document.body for document in found]
+    made = tuple(outputs.find_producers(bodies, [file.path for file in files], options.namespace))
     if options.render is Tool.HELM:
         made = tuple(map(_without_its_values, made))
         manifest_files.record_unused_by_helm(paths, filter_)
     entries = tuple(_build_entries(files, filter_, places, options)) if options.listed else ()
     ambiguous = (
-        Ref(FILE, "", places.compute_relative_paths(it.where)[0])
-        for it in files
-        if it.placement.is_ambiguous
+        Ref(FILE, "", places.compute_relative_paths(file.where)[0])
+        for file in files
+        if file.placement.is_ambiguous
     )
     wanted = [document for document in found if _is_wanted(document, options)]
     ingresses = [
-        it
-        for it in wanted
-        if find_listed_kind(it.body) is _INGRESS and _has_source(_INGRESS, options)
+        document
+        for document in wanted
+        if find_listed_kind(document.body) is _INGRESS and _has_source(_INGRESS, options)
     ]
     placed = [_with_default_namespace(document, options) for document in wanted]
     guessed = _find_guessed(placed)
     return Manifests(
         tuple(_deduplicate_objects(placed, filter_, options)),
         FilesRead(
-            files=sum(not it.error for it in files),
+            files=sum(not file.error for file in files),
             objects=len(found),
             excluded=filter_.excluded,
             skipped=tuple(filter_.skipped),
             assumed=0 if options.namespace else sum(map(_lacks_namespace, wanted)),
             guessed=guessed,
             namesakes=frozenset(about for about, forms in guessed.items() if len(forms) > 1),
-            classes=Counter(get_class_name(it.body) for it in ingresses),
-            routes=sum(find_listed_kind(it.body) is BY_NAME[HTTP_ROUTE] for it in found),
+            classes=Counter(get_class_name(document.body) for document in ingresses),
+            routes=sum(
+                find_listed_kind(document.body) is BY_NAME[HTTP_ROUTE] for document in found
+            ),
             kustomizations=tuple(sorted(filter_.kustomizations)),
-            namespaces=frozenset(filter(None, (_get_created_namespace(it.body) for it in found))),
+            namespaces=frozenset(
+                filter(None, (_get_created_namespace(document.body) for document in found))
+            ),
             misspelt=tuple(misspelt),
             producers=made,
-            unrendered=tuple(map(Unrendered, sorted({it.about for it in made if it.is_missing}))),
+            unrendered=tuple(
+                map(
+                    Unrendered, sorted({producer.about for producer in made if producer.is_missing})
+                )
+            ),
             entries=entries,
             is_rendered=bool(options.output_name),
             chooses_by_path=bool(layout or filter_.kustomizations),
@@ -292,7 +300,7 @@ def _read_files(
                 filter_.skip_or_raise(error)
             continue
         # Flux has a kind Kustomization too, which many repositories keep in a kustomization.yaml.
-        if any(get_api_group(it.body) == OF_FLUX for it in objects):
+        if any(get_api_group(document.body) == OF_FLUX for document in objects):
             filter_.forget_kustomization(PurePath(where))
         yield replace(file, objects=objects)
 
@@ -301,7 +309,7 @@ def _apply_layout(file: _File, layout: Layout, filter_: FileFilter, places: Plac
     """Return a file with the role and the namespace that other files give it."""
     file = replace(file, is_template=layout.is_template(file.path))
     # A patch of another kind, such as a Deployment, can stay: no plan reads it.
-    matters = file.error or any(find_listed_kind(it.body) for it in file.objects)
+    matters = file.error or any(find_listed_kind(document.body) for document in file.objects)
     if (file.error and file.is_template) or (matters and layout.is_input(file.path)):
         return replace(file, objects=())
     if file.error:
@@ -313,9 +321,13 @@ def _apply_layout(file: _File, layout: Layout, filter_: FileFilter, places: Plac
         return file
     placement = layout.compute_placement(file.path) if layout and file.objects else Placement()
     if placement.namespace:
-        objects = [_with_placement(it, placement) for it in file.objects]
+        objects = [_with_placement(document, placement) for document in file.objects]
     else:
-        objects = [it for it in file.objects if _get_created_namespace(it.body) != _PLACEHOLDER]
+        objects = [
+            document
+            for document in file.objects
+            if _get_created_namespace(document.body) != _PLACEHOLDER
+        ]
     return replace(file, objects=objects, placement=placement)
 
 
@@ -392,25 +404,31 @@ def _build_entries(
 ) -> Iterator[FileEntry]:
     for file in files:
         place = places.compute_relative_paths(file.where)[1]
-        objects = [it for it in file.objects if get_api_group(it.body) != _OF_KUSTOMIZE]
-        if any(_has_encrypted_name(it.body) for it in objects):
+        objects = [
+            document for document in file.objects if get_api_group(document.body) != _OF_KUSTOMIZE
+        ]
+        if any(_has_encrypted_name(document.body) for document in objects):
             yield places.make_file_entry(file.where, file.digest)
-            objects = [it for it in objects if not _has_encrypted_name(it.body)]
+            objects = [document for document in objects if not _has_encrypted_name(document.body)]
             if not objects:
                 continue
-        for it in objects:
+        for document in objects:
             yield FileEntry(
-                _make_ref(it, options),
+                _make_ref(document, options),
                 place,
-                _without_origin(it.body),
-                _choose_role(it, options, place),
+                _without_origin(document.body),
+                _choose_role(document, options, place),
             )
-        rest = [it for it in file.values if it is not None and not (objects and is_object(it))]
+        rest = [
+            value
+            for value in file.values
+            if value is not None and not (objects and is_object(value))
+        ]
         if file.error or file.is_template:
             yield places.make_file_entry(file.where, file.digest)
         elif rest and not options.output_name:
             yield places.make_file_entry(file.where, rest[0] if len(rest) == 1 else rest)
-    yield from (places.make_file_entry(*it) for it in filter_.others)
+    yield from (places.make_file_entry(*other) for other in filter_.others)
 
 
 def _has_encrypted_name(body: Raw) -> bool:
@@ -432,7 +450,7 @@ def _choose_role(document: Document, options: FileOptions, place: str) -> EntryR
 def _find_unused(
     found: Sequence[Document], misspelt: Sequence[Misspelt], options: FileOptions
 ) -> Iterator[Unused]:
-    told = {it.where for it in misspelt}
+    told = {mistake.where for mistake in misspelt}
     for document in found:
         kind = find_listed_kind(document.body)
         is_source = kind and kind.name in (INGRESS, HTTP_ROUTE) and _has_source(kind, options)
@@ -636,7 +654,9 @@ def _deduplicate_objects(
 def _without_origin(body: Raw) -> Raw:
     """Return an object without the labels that name its Flux Kustomization or its version."""
     metadata = get_map(body, "metadata")
-    labels = {key: it for key, it in get_map(metadata, "labels").items() if key not in _OF_ORIGIN}
+    labels = {
+        key: value for key, value in get_map(metadata, "labels").items() if key not in _OF_ORIGIN
+    }
     if labels == get_map(metadata, "labels"):
         return body
     return {**body, "metadata": {**metadata, "labels": labels}}
@@ -682,7 +702,7 @@ def _format_template_hint(source: str) -> str:
     Args:
         source: The path of the file as the user named it, or the name of another source.
     """
-    charts = (it for it in Path(source).parents if os.path.isfile(it / CHART))  # noqa: PTH113 - Path may raise
+    charts = (path for path in Path(source).parents if os.path.isfile(path / CHART))  # noqa: PTH113 - Path may raise
     chart = next(charts, None)
     if chart is None:
         command = format_helm_command(".")

@@ -52,7 +52,9 @@ def _guess_other_kind(written: str, body: Raw) -> str:
     """Return the kind that pic reads and that an object seems to mean, whatever its spec has."""
     spelling = written.strip().lower()
     near = [
-        it.name for it in KINDS if is_one_edit(spelling, it.name.lower()) or spelling == it.plural
+        kind.name
+        for kind in KINDS
+        if is_one_edit(spelling, kind.name.lower()) or spelling == kind.plural
     ]
     if not written and isinstance(get_map(body, "spec").get("ports"), list):
         near = [SERVICE]
@@ -60,7 +62,7 @@ def _guess_other_kind(written: str, body: Raw) -> str:
         return ""
     # Kinds begin with a capital. Any other slip may be a kind of another project.
     is_slip = spelling == near[0].lower() and written != near[0]
-    speaks = (any(map(is_our_key, it)) for it in walk_maps(body))
+    speaks = (any(map(is_our_key, holder)) for holder in walk_maps(body))
     return near[0] if is_slip or any(speaks) else ""
 
 

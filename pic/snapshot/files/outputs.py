@@ -69,38 +69,43 @@ class _Outputs:
         self._marked: dict[tuple[str, str], list[Raw]] = defaultdict(list)
         for body in bodies:
             row = producers.find_producer_kind(body)
-            own = {it for marks in row.marks(body) for it in marks} if row else ()
+            own = {own_mark for marks in row.marks(body) for own_mark in marks} if row else ()
             # A producer that has the labels of its own release is not its output.
             for mark in producers.list_marks(body):
-                if all((it.tool, it.name) != (mark.tool, mark.name) for it in own):
+                if all(
+                    (own_mark.tool, own_mark.name) != (mark.tool, mark.name) for own_mark in own
+                ):
                     self._places[mark.tool, mark.name].add(mark.namespace)
                     self._marked[mark.tool, mark.name].append(body)
         self._namesakes = Counter(
-            (it.tool, it.name) for body, row in found for marks in row.marks(body) for it in marks
+            (mark.tool, mark.name)
+            for body, row in found
+            for marks in row.marks(body)
+            for mark in marks
         )
         files = list(map(PurePosixPath, paths))
-        charts = {it.parent for it in files if it.name == CHART}
+        charts = {file.parent for file in files if file.name == CHART}
         self._folders = {
             folder.parts[start:]
-            for folder in {parent for it in files for parent in it.parents} - charts
+            for folder in {parent for file in files for parent in file.parents} - charts
             for start in range(len(folder.parts))
         }
 
     def compute_visibility(self, body: Raw, row: ProducerKind) -> OutputVisibility:
         if any(marks and all(map(self._has_mark, marks)) for marks in row.marks(body)):
             return OutputVisibility.SHOWN
-        folders = [PurePosixPath(it.lstrip("/")).parts for it in row.folders(body)]
+        folders = [PurePosixPath(folder.lstrip("/")).parts for folder in row.folders(body)]
         is_there = folders and self._folders.issuperset(folders)
         return OutputVisibility.IMPLIED if is_there else OutputVisibility.MISSING
 
     def list_telling_objects(self, body: Raw, row: ProducerKind) -> tuple[Raw, ...]:
         """Return the value of `Producer.telling`."""
-        marks = [it for marks in row.marks(body) for it in marks if self._has_mark(it)]
+        marks = [mark for marks in row.marks(body) for mark in marks if self._has_mark(mark)]
         return tuple(
-            it
+            output
             for mark in marks
-            for it in self._marked[mark.tool, mark.name]
-            if it["kind"] in _TELLING and _may_be_in_namespace(it, mark.namespace)
+            for output in self._marked[mark.tool, mark.name]
+            if output["kind"] in _TELLING and _may_be_in_namespace(output, mark.namespace)
         )
 
     def _has_mark(self, mark: Mark) -> bool:

@@ -38,7 +38,7 @@ def find_exposures(
         removed: Files whose objects the branch deletes.
     """
     current, added, base, deleted = (
-        overlay.index_by_key(it, RESOURCE) for it in (live, new, old, removed)
+        overlay.index_by_key(raw, RESOURCE) for raw in (live, new, old, removed)
     )
     rows = [
         *_find_written_resources(current, added, base),

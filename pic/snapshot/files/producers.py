@@ -122,7 +122,9 @@ def _list_argo_sources(body: Raw) -> list[Raw]:
 def _list_argo_content_sources(body: Raw) -> list[Raw]:
     """Return the sources without those that only lend their files to another."""
     return [
-        it for it in _list_argo_sources(body) if "ref" not in it or "path" in it or "chart" in it
+        source
+        for source in _list_argo_sources(body)
+        if "ref" not in source or "path" in source or "chart" in source
     ]
 
 
@@ -130,8 +132,8 @@ def _list_argo_marks(body: Raw) -> _Marks:
     name = get_name(body)
     destination = get_str(body, "spec", "destination", "namespace")
     marks = tuple(
-        Mark(HELM, destination, get_str(it, "helm", "releaseName") or name)
-        for it in _list_argo_content_sources(body)
+        Mark(HELM, destination, get_str(source, "helm", "releaseName") or name)
+        for source in _list_argo_content_sources(body)
     )
     # The output of one source does not stand for another source with the same release name.
     return (Mark(ARGO, "", name),), marks if len(set(marks)) == len(marks) else ()
@@ -139,15 +141,21 @@ def _list_argo_marks(body: Raw) -> _Marks:
 
 def _list_argo_folders(body: Raw) -> tuple[str, ...]:
     sources = _list_argo_content_sources(body)
-    is_plain = all(it.keys().isdisjoint(("chart", "helm", "kustomize", "plugin")) for it in sources)
-    return tuple(get_str(it, "path") for it in sources) if is_plain else ()
+    is_plain = all(
+        source.keys().isdisjoint(("chart", "helm", "kustomize", "plugin")) for source in sources
+    )
+    return tuple(get_str(source, "path") for source in sources) if is_plain else ()
 
 
 def _list_argo_paths(body: Raw) -> tuple[str, ...]:
     """Return what an Application or an ApplicationSet may read, from the top of its repository."""
     # A plugin may read any file. A generator may have a template of its own, or a patch for it.
-    sources = [it for holder in walk_maps(body) for it in _list_argo_sources({"spec": holder})]
-    if any("plugin" in it for it in sources) or "source" in get_str(body, "spec", "templatePatch"):
+    sources = [
+        source for holder in walk_maps(body) for source in _list_argo_sources({"spec": holder})
+    ]
+    if any("plugin" in source for source in sources) or "source" in get_str(
+        body, "spec", "templatePatch"
+    ):
         return (_EVERY_PATH,)
     paths = []
     for source in sources:
@@ -162,13 +170,13 @@ def _list_argo_paths(body: Raw) -> tuple[str, ...]:
             paths.append(from_top if from_top != file else posixpath.join(folder, file))
     for generator in walk_maps(get_map(body, "spec").get("generators")):
         listed = (*get_maps(generator, "directories"), *get_maps(generator, "files"))
-        paths += [get_str(it, "path") for it in listed]
+        paths += [get_str(entry, "path") for entry in listed]
     return tuple(map(_extract_fixed_prefix, paths))
 
 
 def _extract_fixed_prefix(pattern: str) -> str:
     """Return the folders of a path before its first wildcard or variable: `apps` of `apps/*/x`."""
-    steps = takewhile(lambda it: not _VARYING.search(it), pattern.strip("/").split("/"))
+    steps = takewhile(lambda step: not _VARYING.search(step), pattern.strip("/").split("/"))
     return posixpath.normpath("/".join(steps))
 
 
@@ -177,30 +185,34 @@ def _describes_ingress(value: object) -> bool:
     if embedded.has_annotation(value):
         return True
     return any(
-        not _CLASS_KEYS.isdisjoint(it)
-        or isinstance(it.get("ingress"), dict)
-        or (it.get("kind") in (INGRESS, HTTP_ROUTE) and "spec" in it)
-        for it in walk_maps(value)
+        not _CLASS_KEYS.isdisjoint(holder)
+        or isinstance(holder.get("ingress"), dict)
+        or (holder.get("kind") in (INGRESS, HTTP_ROUTE) and "spec" in holder)
+        for holder in walk_maps(value)
     )
 
 
 def _asks_for_ingress(body: Raw) -> bool:
     # Some kinds have no spec, such as a Template of OpenShift.
-    content = {key: it for key, it in body.items() if key not in ("kind", "metadata", "status")}
+    content = {
+        key: value for key, value in body.items() if key not in ("kind", "metadata", "status")
+    }
     return _describes_ingress(content) or embedded.has_ingress(content)
 
 
 def _names_routing(body: Raw) -> bool:
     """Say whether a webhook or a wrapper names a kind that pic takes hosts from."""
-    named = [it.get(key) for it in walk_maps(body) for key in ("kind", "resources")]
-    is_named = any(_ROUTING.search(it) or it.startswith("*") for it in walk_strings(named))
+    named = [holder.get(key) for holder in walk_maps(body) for key in ("kind", "resources")]
+    is_named = any(_ROUTING.search(name) or name.startswith("*") for name in walk_strings(named))
     return is_named or _asks_for_ingress(body)
 
 
 def _may_mutate_routing(body: Raw) -> bool:
     """Judge a policy of Kyverno. A rule that names no kinds applies to every kind."""
-    rules = (it for it in get_maps(body, "spec", "rules") if "mutate" in it or "generate" in it)
-    return any(_names_routing(it) or "kinds" not in walk_strings(it) for it in rules)
+    rules = (
+        rule for rule in get_maps(body, "spec", "rules") if "mutate" in rule or "generate" in rule
+    )
+    return any(_names_routing(rule) or "kinds" not in walk_strings(rule) for rule in rules)
 
 
 _OPAQUE = ProducerKind()
@@ -282,7 +294,9 @@ def is_release(body: Raw) -> bool:
 
 def has_chart(body: Raw) -> bool:
     """Say whether the version in such an object is that of a chart, and not a branch of git."""
-    return body["kind"] != "Application" or any("chart" in it for it in _list_argo_sources(body))
+    return body["kind"] != "Application" or any(
+        "chart" in source for source in _list_argo_sources(body)
+    )
 
 
 def list_marks(body: Raw) -> Iterator[Mark]:

@@ -47,7 +47,9 @@ def run_in_copy(command: str, options: FileOptions, sides: Sides, copy: Path) ->
     """
 
     def select_ignored_names(folder: str, names: list[str]) -> list[str]:
-        return [it for it in names if it == ".git" or sides.unread.get(f"{folder}/{it}") == ""]
+        return [
+            name for name in names if name == ".git" or sides.unread.get(f"{folder}/{name}") == ""
+        ]
 
     root = options.root
     try:
@@ -93,13 +95,13 @@ def without_secrets(said: str, files: FilesRead) -> str:
 
 
 def _list_secret_values(files: FilesRead) -> Iterator[str]:
-    for secret in (it.content for it in files.entries if it.about.kind == "Secret"):
-        encoded = [as_str(it) for it in get_map(secret, "data").values()]
-        plain = [str(it) for it in get_map(secret, "stringData").values()]
+    for secret in (entry.content for entry in files.entries if entry.about.kind == "Secret"):
+        encoded = [as_str(value) for value in get_map(secret, "data").values()]
+        plain = [str(value) for value in get_map(secret, "stringData").values()]
         # A message may quote only a part of a value, and has no line breaks.
         for value in (*encoded, *map(_decode_base64, encoded), *plain):
             yield value
-            yield from (it for it in value.split() if len(it) >= _SHORTEST_PART)
+            yield from (token for token in value.split() if len(token) >= _SHORTEST_PART)
 
 
 def _decode_base64(value: str) -> str:
@@ -111,9 +113,12 @@ def _decode_base64(value: str) -> str:
 
 def describe_missing_output(rendered: FilesRead) -> str:
     """Return a sentence about a Flux Kustomization that has no output, as a suspended one has."""
-    for it in rendered.producers:
-        if get_api_group(it.body) == OF_FLUX and it.output is not OutputVisibility.SHOWN:
-            return f"it has rendered nothing for {it.about.title}"
+    for producer in rendered.producers:
+        if (
+            get_api_group(producer.body) == OF_FLUX
+            and producer.output is not OutputVisibility.SHOWN
+        ):
+            return f"it has rendered nothing for {producer.about.title}"
     return ""
 
 
@@ -130,15 +135,20 @@ def find_unshown_changes(
     new, old = files
     sources = account.account_for_changes(new, old, settings)
     planned = (Unrendered(about, change) for about, change in sources.changed.items())
-    listed = {it.about for it in rendered.unreviewed}
-    changes = [it for it in (*sources.unreviewed, *planned) if it.about not in listed]
+    listed = {change.about for change in rendered.unreviewed}
+    changes = [change for change in (*sources.unreviewed, *planned) if change.about not in listed]
     if rendered.render_failure:
         shown = account.find_changed_objects(rendered, rendered_base)
-        shown |= {replace(it, namespace="") for it in shown}
-        return [it for it in changes if it.about not in shown]
+        shown |= {replace(ref, namespace="") for ref in shown}
+        return [change for change in changes if change.about not in shown]
     passed_over = _find_passed_over_objects(changes, outputs, files)
     vouching = Vouching(files, outputs)
-    of_argo = {it.about for side in files for it in side.producers if is_argo_application(it.body)}
+    of_argo = {
+        producer.about
+        for side in files
+        for producer in side.producers
+        if is_argo_application(producer.body)
+    }
     found = []
     for change in changes:
         about = change.about
@@ -157,9 +167,11 @@ def _find_passed_over_objects(
     files: tuple[FilesRead, FilesRead],
 ) -> set[Ref]:
     """Return the changed objects that can make a host, and of which the output has no trace."""
-    printed = {it.about for side in outputs for it in side.entries}
-    makers = {it.about.kind for side in files for it in side.producers} | {*ASKING_KINDS}
-    inputs = set(walk_strings([it.body for side in outputs for it in side.producers]))
+    printed = {entry.about for side in outputs for entry in side.entries}
+    makers = {producer.about.kind for side in files for producer in side.producers} | {
+        *ASKING_KINDS
+    }
+    inputs = set(walk_strings([producer.body for side in outputs for producer in side.producers]))
 
     def is_passed_over(about: Ref) -> bool:
         if about.kind == "Secret":  # no renderer can decrypt it
@@ -167,8 +179,12 @@ def _find_passed_over_objects(
         if about.kind not in makers or "${" in about.name:
             return False
         # A tool may add a prefix to a name, and a chart names its objects after the release.
-        kinds = (it for it in printed if it.kind == about.kind or about.kind not in ASKING_KINDS)
-        return not any(f"-{about.name}-" in f"-{it.name}-" for it in kinds)
+        kinds = (ref for ref in printed if ref.kind == about.kind or about.kind not in ASKING_KINDS)
+        return not any(f"-{about.name}-" in f"-{ref.name}-" for ref in kinds)
 
-    unprinted = (it.about for it in changes if it.about not in printed or it.about.kind == "Secret")
+    unprinted = (
+        change.about
+        for change in changes
+        if change.about not in printed or change.about.kind == "Secret"
+    )
     return set(filter(is_passed_over, unprinted))

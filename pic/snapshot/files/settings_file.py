@@ -61,7 +61,7 @@ def read(
     ((_, content),) = manifest_files.read_contents([str(path)], io.BytesIO())
     text = encodings.decode_content(content, where)
     documents = _parse_documents(text, where)
-    if any(it.keys() & _STACK_KEYS and PROJECT not in it for it in documents):
+    if any(document.keys() & _STACK_KEYS and PROJECT not in document for document in documents):
         return stack_file.parse_stack_text(text, where)
     return extract_chart_settings(documents, variables, where)
 
@@ -77,7 +77,7 @@ def read_pic_releases(paths: Sequence[str], options: FileOptions) -> list[Raw]:
             continue
         # The review itself reports a broken file.
         with suppress(ManifestError):
-            for body in (it.body for it in manifests.parse_objects(content, where)):
+            for body in (document.body for document in manifests.parse_objects(content, where)):
                 if body not in found and installs_pic(body):
                     found.append(body)
     return found
@@ -103,7 +103,7 @@ def extract_chart_settings(
     except MalformedError as error:
         raise SettingsError([f"{where}: {error}"]) from error
     except SettingsError as error:
-        raise SettingsError([f"{where}: {it}" for it in error.problems]) from error
+        raise SettingsError([f"{where}: {problem}" for problem in error.problems]) from error
 
 
 def _parse_documents(text: str, where: str) -> list[Raw]:
@@ -114,9 +114,9 @@ def _parse_documents(text: str, where: str) -> list[Raw]:
                 raise document.problem
     except TextError as error:
         raise SettingsError([f"{where}:{error.line}: {error}"]) from error
-    if not all(isinstance(it.value, dict | None) for it in documents):
+    if not all(isinstance(document.value, dict | None) for document in documents):
         raise SettingsError([f"{where} must contain a YAML map"])
-    return [as_map(it.value, where) for it in documents if it.value]
+    return [as_map(document.value, where) for document in documents if document.value]
 
 
 def _extract_release_settings(documents: list[Raw]) -> dict[str, object]:
@@ -127,7 +127,7 @@ def _extract_release_settings(documents: list[Raw]) -> dict[str, object]:
         for values in _find_pic_values(release)
     ]
     # Another chart may have a key such as `pangolin` too.
-    found = [it for it in found if _is_pic_release(it[1])] or found
+    found = [candidate for candidate in found if _is_pic_release(candidate[1])] or found
     if not found:
         raise SettingsError(["this is no stack file, and it has no values of pic's chart"])
     if len(found) > 1:

@@ -61,8 +61,10 @@ def open_sides(base: Sequence[str], manifests: Sequence[str]) -> Iterator[Sides]
     repository = git.find_repository(_resolve_links(manifests[0]))
     if repository is None or _names_paths(base, manifests, repository):
         # Only in a whole checkout, since git often ignores the folder of a renderer's output.
-        checkouts = (_resolve_links(it) for it in (*base, *manifests) if Path(it, ".git").exists())
-        ignored = [it for root in checkouts for it in _list_ignored_entries(Repository(root))]
+        checkouts = (
+            _resolve_links(path) for path in (*base, *manifests) if Path(path, ".git").exists()
+        )
+        ignored = [entry for root in checkouts for entry in _list_ignored_entries(Repository(root))]
         yield Sides(
             *_select_existing_paths(base, manifests), base_root, branch_root, "", dict(ignored)
         )
@@ -92,7 +94,7 @@ def open_sides(base: Sequence[str], manifests: Sequence[str]) -> Iterator[Sides]
 def _list_ignored_entries(repository: Repository) -> list[tuple[str, str]]:
     """Return the entries of `Sides.unread` for what git ignores."""
     is_usable = shutil.which("git") and repository.resolve_commit("HEAD")
-    return [(str(it), "") for it in repository.list_ignored_paths()] if is_usable else []
+    return [(str(path), "") for path in repository.list_ignored_paths()] if is_usable else []
 
 
 def _list_external_entries(
@@ -115,7 +117,7 @@ def _find_bare_folders(
         before, after = _find_possible_manifests(twin), _find_possible_manifests(named)
         # Untracked files may be rendered, and then the base lacks them only for that reason.
         if not before and any(
-            repository.tracks(_resolve_links(it.parent) / it.name) for it in after
+            repository.tracks(_resolve_links(manifest.parent) / manifest.name) for manifest in after
         ):
             yield twin
         elif before and not after:
@@ -130,8 +132,8 @@ def _find_possible_manifests(named: str) -> list[Path]:
     found: list[Path] = []
     errors: list[OSError] = []
     for folder, folders, files in os.walk(path, onerror=errors.append):
-        found.extend(Path(folder, it) for it in files if it.endswith(EXTENSIONS))
-        found.extend(Path(folder, it) for it in folders if Path(folder, it).is_symlink())
+        found.extend(Path(folder, name) for name in files if name.endswith(EXTENSIONS))
+        found.extend(Path(folder, name) for name in folders if Path(folder, name).is_symlink())
     return [path] if errors else found
 
 
@@ -204,7 +206,7 @@ def _check_base(named: str) -> None:
     try:
         if not _exists(named):
             problem = "does not exist"
-        elif path.is_dir() and all(it.name == ".git" for it in path.iterdir()):
+        elif path.is_dir() and all(child.name == ".git" for child in path.iterdir()):
             problem = "is an empty folder. Its checkout may have failed"
         elif path.is_file() and not path.stat().st_size:
             problem = "is an empty file. The command that wrote it may have failed"
@@ -228,9 +230,9 @@ def _is_added(missing: str, manifests: Sequence[str]) -> bool:
     if repository is None:
         return False
     inside = str(path.relative_to(repository.root))
-    branch = (_resolve_links(it) for it in manifests if _exists(it))
-    elsewhere = (it for it in branch if git.find_repository(it) != repository)
-    has_twin = any(str(it).endswith(f"/{inside}") for it in elsewhere)
+    branch = (_resolve_links(manifest) for manifest in manifests if _exists(manifest))
+    elsewhere = (manifest for manifest in branch if git.find_repository(manifest) != repository)
+    has_twin = any(str(manifest).endswith(f"/{inside}") for manifest in elsewhere)
     return has_twin and repository.has_commit_without(path)
 
 

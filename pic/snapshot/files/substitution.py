@@ -55,7 +55,8 @@ class Substitution:
             ManifestError: The values make the objects too large.
         """
         if any(
-            get_str(body, "metadata", it, _SWITCH) == "disabled" for it in ("labels", "annotations")
+            get_str(body, "metadata", field, _SWITCH) == "disabled"
+            for field in ("labels", "annotations")
         ):
             return []
         self._where = where

@@ -63,7 +63,7 @@ def _is_harmless(key: str, leaves: Sequence[str]) -> bool:
 def describe_keys(keys: Sequence[str]) -> tuple[str, ...]:
     """Return keys as the chart calls them, with those about hosts first."""
     names = (key[found.end() :] if (found := _HOLDER.match(key)) else key for key in keys)
-    return tuple(sorted(names, key=lambda it: not is_routing(it)))
+    return tuple(sorted(names, key=lambda name: not is_routing(name)))
 
 
 def is_routing(key: str) -> bool:
@@ -86,9 +86,9 @@ def _collect_leaves(value: object) -> dict[tuple[str, ...], str]:
         if isinstance(item, str) and path and path[-1] in _INLINE and path.count(path[-1]) == 1:
             item = _parse_inline_map(item)
         if isinstance(item, dict) and item:
-            waiting.extend(((*path, str(key)), it) for key, it in item.items())
+            waiting.extend(((*path, str(key)), child) for key, child in item.items())
         elif isinstance(item, list) and item:
-            waiting.extend(((*path, str(number)), it) for number, it in enumerate(item))
+            waiting.extend(((*path, str(number)), child) for number, child in enumerate(item))
         else:
             found[path] = repr(item)
     return found

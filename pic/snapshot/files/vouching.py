@@ -33,7 +33,7 @@ class Vouching:
             path = PurePosixPath(entry.place)
             if entry.role is EntryRole.FILE and path.name in _DEFINITIONS:
                 self._definitions.setdefault(path.parent, []).append(entry)
-        readers = [it.body for side in (*sources, *outputs) for it in side.producers]
+        readers = [producer.body for side in (*sources, *outputs) for producer in side.producers]
         self._read = self._with_included_paths(
             {PurePosixPath(path) for body in readers for path in producers.list_input_paths(body)}
         )
@@ -43,35 +43,37 @@ class Vouching:
 
     def doubts(self, about: Ref) -> bool:
         """Say whether Argo CD or its like may read a change that the output need not show."""
-        entries = [it for it in self._changed_files if it.about == about]
-        return any(self._may_be_read(it) and not self._is_vouched(it) for it in entries)
+        entries = [entry for entry in self._changed_files if entry.about == about]
+        return any(self._may_be_read(entry) and not self._is_vouched(entry) for entry in entries)
 
     def _may_be_read(self, entry: FileEntry) -> bool:
         path = PurePosixPath(entry.place)
         # A file that a flag names has no known place, and Jsonnet can import from any.
         if not entry.place or path.suffix.endswith("sonnet"):
             return bool(self._read)
-        return any(_may_contain(it, path) for it in self._read)
+        return any(_may_contain(folder, path) for folder in self._read)
 
     def _with_included_paths(self, paths: set[PurePosixPath]) -> set[PurePosixPath]:
         """Return some paths, and those that the packages in them take from other folders."""
         waiting = set(self._definitions)
-        while reached := {it for it in waiting if any(_may_contain(path, it) for path in paths)}:
+        while reached := {
+            package for package in waiting if any(_may_contain(path, package) for path in paths)
+        }:
             waiting -= reached
             paths = paths.union(*map(self._list_named_paths, reached))
         return paths
 
     def _list_named_paths(self, package: PurePosixPath) -> set[PurePosixPath]:
         """Return each text in the definition of a package, taken as a path."""
-        texts = walk_strings([it.content for it in self._definitions[package]])
+        texts = walk_strings([definition.content for definition in self._definitions[package]])
         # A dependency of a chart is `file://PATH`, and a generator also takes `KEY=PATH`.
-        relative = (it.removeprefix("file://").rpartition("=")[2] for it in texts)
-        return {PurePosixPath(posixpath.normpath(package / it)) for it in relative if it}
+        relative = (text.removeprefix("file://").rpartition("=")[2] for text in texts)
+        return {PurePosixPath(posixpath.normpath(package / path)) for path in relative if path}
 
     def _find_package(self, entry: FileEntry) -> PurePosixPath | None:
         """Return the nearest folder above a file that is a chart or a kustomization."""
         folders = PurePosixPath(entry.place).parents
-        return next((it for it in folders if it in self._definitions), None)
+        return next((folder for folder in folders if folder in self._definitions), None)
 
     def _is_vouched(self, entry: FileEntry) -> bool:
         if entry.role is not EntryRole.FILE and self._is_printed_anew(entry):
@@ -80,30 +82,41 @@ class Vouching:
         if package is None or package not in self._vouched:
             return False
         path = PurePosixPath(entry.place)
-        if any(PurePosixPath(it.place).name == CHART for it in self._definitions[package]):
+        if any(
+            PurePosixPath(definition.place).name == CHART
+            for definition in self._definitions[package]
+        ):
             is_always_read = path.relative_to(package).parts[0] in _READ_BY_HELM
         else:
             is_always_read = path.name in KUSTOMIZATIONS or path in self._list_named_paths(package)
         # For a further file, such as `values-prod.yaml`, no other change may explain the output.
-        changed = {it.place for it in self._changed_files if self._find_package(it) == package}
+        changed = {
+            other.place for other in self._changed_files if self._find_package(other) == package
+        }
         return is_always_read or len(changed) == 1
 
     def _is_printed_anew(self, entry: FileEntry) -> bool:
         """Say whether an object differs in the output too, and only one file has changed it."""
-        namesakes = {it.place for it in self._changed_files if _may_be_same(it.about, entry.about)}
-        is_printed = any(_may_be_same(it.about, entry.about) for it in self._changed_output)
+        namesakes = {
+            other.place for other in self._changed_files if _may_be_same(other.about, entry.about)
+        }
+        is_printed = any(_may_be_same(output.about, entry.about) for output in self._changed_output)
         return is_printed and len(namesakes) == 1
 
     def _find_packages_with_new_output(self) -> set[PurePosixPath]:
         """Return the changed packages that have a changed object which no other can have made."""
-        packages = {it for it in map(self._find_package, self._changed_files) if it is not None}
+        packages = {
+            package
+            for package in map(self._find_package, self._changed_files)
+            if package is not None
+        }
         marks = {
-            it: (set(self._list_release_names(it)), self._list_package_objects(it))
-            for it in packages
+            package: (set(self._list_release_names(package)), self._list_package_objects(package))
+            for package in packages
         }
         found = set()
         for output in self._changed_output:
-            makers = [it for it in packages if _may_have_made(*marks[it], output)]
+            makers = [package for package in packages if _may_have_made(*marks[package], output)]
             if len(makers) == 1:
                 found.add(makers[0])
         return found
@@ -111,7 +124,7 @@ class Vouching:
     def _list_release_names(self, package: PurePosixPath) -> Iterator[str]:
         """Yield the names that a release of a package may have."""
         yield package.name
-        for definition in (get_map(it.content) for it in self._definitions[package]):
+        for definition in (get_map(entry.content) for entry in self._definitions[package]):
             yield get_str(definition, "name")
             for chart in get_maps(definition, "helmCharts"):
                 yield get_str(chart, "releaseName") or get_str(chart, "name")
@@ -120,10 +133,10 @@ class Vouching:
         """Return the kind and the name of each object in a package, or in what it includes."""
         included = {package, *self._list_named_paths(package)}
         return {
-            (it.about.kind, it.about.name)
-            for it in self._entries
-            if it.role is not EntryRole.FILE
-            and (self._find_package(it) in included or PurePosixPath(it.place) in included)
+            (entry.about.kind, entry.about.name)
+            for entry in self._entries
+            if entry.role is not EntryRole.FILE
+            and (self._find_package(entry) in included or PurePosixPath(entry.place) in included)
         }
 
 
@@ -140,7 +153,7 @@ def _select_telling_changes(changed: Sequence[FileEntry]) -> list[FileEntry]:
     for about, entries in forms.items():
         if about.kind == "Secret":
             continue
-        contents = [it.content for it in entries]
+        contents = [entry.content for entry in entries]
         if len(contents) != 2 or values.find_changed_keys(
             *contents, passes_harmless=True, all_values=True
         ):
@@ -156,7 +169,7 @@ def _may_have_made(
     if (about.kind, about.name) in objects:
         return True
     labels: Raw = get_map(output.content, "metadata", "labels")
-    release = next(filter(None, (get_str(labels, it) for it in _RELEASE_LABELS)), about.name)
+    release = next(filter(None, (get_str(labels, label) for label in _RELEASE_LABELS)), about.name)
     return bool(release) and release in names
 
 
@@ -172,4 +185,4 @@ def _may_contain(folder: PurePosixPath, path: PurePosixPath) -> bool:
         return True
     inner = f"/{path.as_posix()}/"
     ends = ("/".join(folder.parts[start:]) for start in range(len(folder.parts)))
-    return f"/{folder.as_posix()}/" in inner or any(inner.startswith(f"/{it}/") for it in ends)
+    return f"/{folder.as_posix()}/" in inner or any(inner.startswith(f"/{end}/") for end in ends)

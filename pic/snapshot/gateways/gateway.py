@@ -39,24 +39,24 @@ def parse_gateway(body: Raw, kind: str = GATEWAY) -> Gateway:
     """Parse a Gateway, or what a ListenerSet has in common with one."""
     spec = parse_map(body, "spec")
     status = parse_map(body, "status")
-    states = {as_str(it.get("name")): it for it in parse_maps(status, "status.listeners")}
+    states = {as_str(state.get("name")): state for state in parse_maps(status, "status.listeners")}
     listeners = parse_maps(spec, "spec.listeners")
     addresses = parse_maps(status, "status.addresses")
     conditions = parse_maps(status, "conditions")
     # Cilium leaves its listeners pending until the Gateway has an address.
-    lacks_address = any(_is_unprogrammed(it, _WITHOUT_ADDRESS) for it in conditions)
+    lacks_address = any(_is_unprogrammed(condition, _WITHOUT_ADDRESS) for condition in conditions)
     tolerated = ("Pending", *_WITHOUT_ADDRESS) if lacks_address else ()
     return Gateway(
         source=parse.parse_source_metadata(body, kind)(),
         listeners=tuple(
-            _parse_listener(it, states.get(as_str(it.get("name")), {}), tolerated)
-            for it in listeners
+            _parse_listener(listener, states.get(as_str(listener.get("name")), {}), tolerated)
+            for listener in listeners
         ),
         parent=None,
         allowed=_parse_allowed(parse_map(spec, "allowedListeners"), From.NONE),
         has_status=not all(map(_is_default_condition, conditions)),
         trouble=_describe_bad_condition(status, _WITHOUT_ADDRESS),
-        addresses=tuple(as_str(it.get("value")) for it in addresses),
+        addresses=tuple(as_str(address.get("value")) for address in addresses),
     )
 
 
@@ -75,12 +75,14 @@ def parse_grant(body: Raw) -> Grant:
     return Grant(
         parse.parse_identity(body)[0],
         frozenset(
-            as_str(it.get("namespace")) for it in origins if get_referent_kind(it) == HTTP_ROUTE
+            as_str(origin.get("namespace"))
+            for origin in origins
+            if get_referent_kind(origin) == HTTP_ROUTE
         ),
         frozenset(
-            as_str(it.get("name")) or None
-            for it in referents
-            if get_referent_kind(it, group="") == SERVICE
+            as_str(referent.get("name")) or None
+            for referent in referents
+            if get_referent_kind(referent, group="") == SERVICE
         ),
     )
 
@@ -115,16 +117,16 @@ def _is_unprogrammed(body: Raw, reasons: tuple[str, ...]) -> bool:
 
 
 def _describe_bad_condition(status: Raw, tolerated: tuple[str, ...]) -> str:
-    for it in parse_maps(status, "conditions"):
-        is_bad = _BAD.get(as_str(it.get("type"))) == as_str(it.get("status")).title()
-        if is_bad and not _is_unprogrammed(it, tolerated):
-            return format_condition(it)
+    for condition in parse_maps(status, "conditions"):
+        is_bad = _BAD.get(as_str(condition.get("type"))) == as_str(condition.get("status")).title()
+        if is_bad and not _is_unprogrammed(condition, tolerated):
+            return format_condition(condition)
     return ""
 
 
 def _parse_listener(body: Raw, status: Raw, tolerated: tuple[str, ...]) -> Listener:
     allowed = parse_map(body, "allowedRoutes")
-    kinds = [get_referent_kind(it) for it in parse_maps(allowed, "allowedRoutes.kinds")]
+    kinds = [get_referent_kind(kind) for kind in parse_maps(allowed, "allowedRoutes.kinds")]
     return Listener(
         name=as_str(body.get("name")),
         port=as_int(body.get("port")),

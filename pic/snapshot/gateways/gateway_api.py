@@ -25,16 +25,18 @@ def with_gateway_objects(snapshot: Snapshot, reader: ObjectReader) -> Snapshot:
     classes = {name: controller for name, controller, _ in read}
     installations = {name: installation for name, _, installation in read}
     routes = (
-        _with_filters(it, policies.find_filters(it))
-        for it in reader.read_sources(HTTP_ROUTE, http_route.parse_route)
+        _with_filters(route, policies.find_filters(route))
+        for route in reader.read_sources(HTTP_ROUTE, http_route.parse_route)
     )
     tls_policies = backend_tls.TlsPolicies(snapshot.services or (), reader)
     return replace(
         snapshot,
         ingresses=(*snapshot.ingresses, *map(tls_policies.with_backend_policies, routes)),
         gateways=tuple(
-            it._replace(installation=installations.get(it.source.class_name, it.installation))
-            for it in _parse_parents(reader, policies, classes)
+            parent._replace(
+                installation=installations.get(parent.source.class_name, parent.installation)
+            )
+            for parent in _parse_parents(reader, policies, classes)
         ),
         gateway_classes=classes,
         grants=reader.read(GRANT, gateway.parse_grant) or (),
@@ -63,7 +65,8 @@ def _parse_parents(
     gateways = reader.read(GATEWAY, partial(_parse_parent_and_spec, GATEWAY)) or ()
     sets = reader.read(LISTENER_SET, partial(_parse_parent_and_spec, LISTENER_SET)) or ()
     by_key = {
-        (GATEWAY, it.source.namespace, it.source.name): (it.source, spec) for it, spec in gateways
+        (GATEWAY, parent.source.namespace, parent.source.name): (parent.source, spec)
+        for parent, spec in gateways
     }
     for parent, spec in (*gateways, *sets):
         head = parent.source
@@ -88,5 +91,13 @@ def _parse_parent_and_spec(kind: str, body: Raw) -> tuple[Gateway, Raw]:
 
 
 def _with_filters(head: Ingress, filters: Iterable[Filter]) -> Ingress:
-    found = sorted(set(filters), key=lambda it: (it.name, it.section, it.kind, it.detail))
+    found = sorted(
+        set(filters),
+        key=lambda proxy_filter: (
+            proxy_filter.name,
+            proxy_filter.section,
+            proxy_filter.kind,
+            proxy_filter.detail,
+        ),
+    )
     return replace(head, filters=tuple(found)) if found else head

@@ -62,8 +62,10 @@ def parse_route(body: Raw) -> Ingress:
     head = parse.parse_source_metadata(body, names.HTTP_ROUTE)
     spec = parse_map(body, "spec")
     namespace = head.keywords["namespace"]
-    hostnames = [as_str(it) for it in parse_list(spec, "spec.hostnames")]
-    parents = [parse_parent_ref(it, namespace) for it in parse_maps(spec, "spec.parentRefs")]
+    hostnames = [as_str(hostname) for hostname in parse_list(spec, "spec.hostnames")]
+    parents = [
+        parse_parent_ref(reference, namespace) for reference in parse_maps(spec, "spec.parentRefs")
+    ]
     written = parse_maps(spec, "spec.rules") or [{}]
     rules = [
         _RuleReader(f"spec.rules[{at}]", namespace).read(rule)
@@ -72,8 +74,8 @@ def parse_route(body: Raw) -> Ingress:
     ]
     title = f"{names.HTTP_ROUTE} {namespace}/{head.keywords['name']}"
     served = (
-        parse_proxy_rule(it, namespace, title, redirects=_has_redirect(it, hostnames))
-        for it in written
+        parse_proxy_rule(rule, namespace, title, redirects=_has_redirect(rule, hostnames))
+        for rule in written
     )
     parsed = HttpRoute(tuple(parents), tuple(rules), _parse_status(body, namespace), tuple(served))
     return head(rules=tuple(map(Rule, hostnames)), route=parsed)
@@ -87,20 +89,23 @@ def _parse_status(body: Raw, namespace: str) -> tuple[Acceptance, ...] | None:
     return tuple(
         Acceptance(
             parse_parent_ref(parse_map(entry, "parentRef"), namespace),
-            "" if as_str(it.get("status")).lower() == "true" else format_condition(it),
+            ""
+            if as_str(condition.get("status")).lower() == "true"
+            else format_condition(condition),
             # Some controllers do not say which generation they have seen.
-            stale=(as_int(it.get("observedGeneration")) or generation) < generation,
+            stale=(as_int(condition.get("observedGeneration")) or generation) < generation,
         )
         for entry in parse_maps(status, "status.parents")
-        for it in parse_maps(entry, "conditions")
-        if it.get("type") == "Accepted"
+        for condition in parse_maps(entry, "conditions")
+        if condition.get("type") == "Accepted"
     )
 
 
 def _has_redirect(rule: Raw, hostnames: Sequence[str]) -> bool:
     """Say whether a rule redirects to HTTPS, whatever its other filters do."""
     return any(
-        _redirects_to_https({"filters": [it]}, hostnames) for it in get_maps(rule, "filters")
+        _redirects_to_https({"filters": [route_filter]}, hostnames)
+        for route_filter in get_maps(rule, "filters")
     )
 
 
@@ -231,7 +236,9 @@ class _RuleReader:
             body, ("set", "add", "remove") if listed else ("set", "add"), where
         )
         rows = [*parse_maps(body, f"{where}.set"), *parse_maps(body, f"{where}.add")]
-        removed = {as_str(it).lower(): as_str(it) for it in as_list(listed, f"{where}.remove")}
+        removed = {
+            as_str(name).lower(): as_str(name) for name in as_list(listed, f"{where}.remove")
+        }
         problems = _check_headers(lines := access.format_header_lines(rows), removed.values())
         self.unsupported += (f"{where} ({problem})" for problem in problems)
         # The proxy removes a header that has no value.

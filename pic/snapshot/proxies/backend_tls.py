@@ -15,7 +15,7 @@ class TlsPolicies:
     """The policies of a snapshot. One with illegible targets counts for its whole namespace."""
 
     def __init__(self, services: Iterable[Service], reader: ObjectReader) -> None:
-        self._ports = {(it.namespace, it.name): it.ports for it in services}
+        self._ports = {(service.namespace, service.name): service.ports for service in services}
         self._policies: dict[tuple[str, str | None], list[tuple[str, str]]] = defaultdict(list)
         reader.read(TLS_POLICY, self._add_policy)
 
@@ -25,7 +25,7 @@ class TlsPolicies:
         if route is None or not self._policies:
             return source
         found = set[str]()
-        for path in (it for rule in route.rules for it in rule.paths):
+        for path in (path for rule in route.rules for path in rule.paths):
             for backend in (path.backend, *path.others):
                 if isinstance(backend, ServiceBackend):
                     found.update(self._find_policy_titles(backend))
@@ -44,7 +44,7 @@ class TlsPolicies:
 
     def _find_policy_titles(self, backend: ServiceBackend) -> Iterator[str]:
         ports = self._ports.get((backend.namespace, backend.service), ())
-        named = [it.name for it in ports if it.port == backend.port]
+        named = [port.name for port in ports if port.port == backend.port]
         for service in (backend.service, None):
             for title, section in self._policies.get((backend.namespace, service), ()):
                 # Files may lack the Service, which alone knows the names of its ports.

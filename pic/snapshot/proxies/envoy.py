@@ -19,7 +19,9 @@ _ADDRESS_HEADERS = ("forwarded", "-ip", "address", "country", "internal")
 def parse_security_policy(spec: Raw, title: str) -> Iterator[Filter]:
     """Yield the filters of a SecurityPolicy."""
     for key in POLICY_LOGINS:
-        if key == "jwt" and any(get_map(spec, key).get(it) for it in ("optional", "failOpen")):
+        if key == "jwt" and any(
+            get_map(spec, key).get(option) for option in ("optional", "failOpen")
+        ):
             yield Filter(FilterKind.UNKNOWN, title, "also admits visitors without a token")
         elif spec.get(key):
             yield Filter(FilterKind.LOGIN, title)
@@ -52,16 +54,18 @@ def parse_unknown_fields(spec: Raw, title: str, *known: str) -> Iterator[Filter]
 
 def _parse_authorization(body: Raw, title: str) -> Iterator[Filter]:
     rules = parse_maps(body, "spec.authorization.rules")
-    allowing = [it for it in rules if it.get("action") == "Allow"]
+    allowing = [rule for rule in rules if rule.get("action") == "Allow"]
     # Without a default action, the policy denies.
     denies = body.get("defaultAction") != "Allow"
     if not denies and allowing == rules:
         return
-    lists = [parse_list(get_map(it, "principal"), "clientCIDRs") for it in allowing]
+    lists = [parse_list(get_map(rule, "principal"), "clientCIDRs") for rule in allowing]
     if any(lists):
         # If a visitor can also get in otherwise, the ranges do not say who is kept out.
         is_whole = all(lists) and denies
-        ranges = coarsen_ranges(as_str(it) for listed in lists for it in listed) if is_whole else ()
+        ranges = (
+            coarsen_ranges(as_str(cidr) for listed in lists for cidr in listed) if is_whole else ()
+        )
         yield Filter(FilterKind.ADDRESS_LIST, title, ranges=ranges)
         if allowing == rules:
             return
@@ -79,5 +83,5 @@ def _asks_for_identity(rule: Raw) -> bool:
         return False
     if any(rule[key] for key in rule.keys() - {"name", "action", "operation", "principal"}):
         return False
-    headers = [get_str(it, "name").lower() for it in parse_maps(principal, "headers")]
+    headers = [get_str(header, "name").lower() for header in parse_maps(principal, "headers")]
     return not any(sign in header for header in headers for sign in _ADDRESS_HEADERS)

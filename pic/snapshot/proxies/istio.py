@@ -31,7 +31,7 @@ def parse_authorization_policy(spec: Raw, title: str) -> Iterator[Filter]:
         # As an address list, it would block the other hosts of the Gateway too.
         yield Filter(FilterKind.UNKNOWN, title, "has rules for some hosts")
     elif any(lists):
-        ranges = coarsen_ranges(it for listed in lists for it in listed) if all(lists) else ()
+        ranges = coarsen_ranges(cidr for listed in lists for cidr in listed) if all(lists) else ()
         yield Filter(FilterKind.ADDRESS_LIST, title, ranges=ranges)
     elif action == "CUSTOM" and has_catch_all:
         yield Filter(FilterKind.EXTERNAL_CHECK, title)
@@ -42,12 +42,12 @@ def parse_authorization_policy(spec: Raw, title: str) -> Iterator[Filter]:
 
 
 def _list_sources(rule: Raw) -> list[Raw]:
-    return [get_map(it, "source") for it in parse_maps(rule, "from")]
+    return [get_map(origin, "source") for origin in parse_maps(rule, "from")]
 
 
 def _names_hosts(rule: Raw) -> bool:
-    operations = (get_map(it, "operation") for it in parse_maps(rule, "to"))
-    return any(it.get("hosts") or it.get("notHosts") for it in operations)
+    operations = (get_map(destination, "operation") for destination in parse_maps(rule, "to"))
+    return any(operation.get("hosts") or operation.get("notHosts") for operation in operations)
 
 
 def _list_admitted_ranges(rule: Raw, action: str) -> list[str]:
@@ -56,9 +56,11 @@ def _list_admitted_ranges(rule: Raw, action: str) -> list[str]:
     lists = [source.get(key) for source in _list_sources(rule) for key in of_source]
     conditions = parse_maps(rule, "when")
     lists += (
-        it.get(of_condition) for it in conditions if it.get("key") in ("source.ip", "remote.ip")
+        condition.get(of_condition)
+        for condition in conditions
+        if condition.get("key") in ("source.ip", "remote.ip")
     )
-    return [as_str(it) for listed in lists for it in as_list(listed, "a list of addresses")]
+    return [as_str(cidr) for listed in lists for cidr in as_list(listed, "a list of addresses")]
 
 
 def _asks_for_token(rule: Raw, action: str) -> bool:

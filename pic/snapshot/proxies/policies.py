@@ -56,24 +56,26 @@ def parse_referents(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[Po
     namespace = get_namespace(body)
     spec = parse_map(body, "spec")
     one = parse_map(spec, "spec.targetRef")
-    references = [it for it in (one, *parse_maps(spec, "spec.targetRefs")) if it]
-    found = [_parse_named_referent(it, kind, namespace) for it in references]
+    references = [
+        reference for reference in (one, *parse_maps(spec, "spec.targetRefs")) if reference
+    ]
+    found = [_parse_named_referent(reference, kind, namespace) for reference in references]
     for terms in parse_maps(spec, "spec.targetSelectors"):
         places = {namespace}
         if get_str(terms, "namespaces", "from") in ("All", "Selector"):
             places.update(_find_granting_namespaces(grants, kind, namespace))
         found += (
-            PolicyReferent(get_str(terms, "kind"), it, selector=parse_selector(terms))
-            for it in places
+            PolicyReferent(get_str(terms, "kind"), place, selector=parse_selector(terms))
+            for place in places
         )
     if kind == kinds.ISTIO_POLICY and not found:
         pods = parse_selector(parse_map(spec, "spec.selector"))
         # The label `istio` marks pods that were deployed by hand, and may serve any Gateway.
-        pods = tuple(it for it in pods if it.key != "istio")
+        pods = tuple(requirement for requirement in pods if requirement.key != "istio")
         found.append(
             PolicyReferent(_POD, "" if namespace == _ISTIO_ROOT else namespace, selector=pods)
         )
-    if any(not it.kind or it.name == "" for it in found):
+    if any(not referent.kind or referent.name == "" for referent in found):
         raise MalformedError("a target lacks its kind or its name")
     return found
 
@@ -111,7 +113,11 @@ def list_selector_keys(objects: Mapping[str, Sequence[Raw]]) -> Iterator[str]:
     for kind in _READERS:
         for body in objects.get(kind, ()):
             try:
-                yield from (term.key for it in parse_referents(kind, body) for term in it.selector)
+                yield from (
+                    term.key
+                    for referent in parse_referents(kind, body)
+                    for term in referent.selector
+                )
             except MalformedError:
                 continue
 
@@ -131,7 +137,7 @@ class Policies:
         body = project_object(kind, body)
         title = format_title(kind, body)
         every_kind = (kinds.GATEWAY, kinds.LISTENER_SET, kinds.HTTP_ROUTE)
-        named = [PolicyReferent(it, get_namespace(body)) for it in every_kind]
+        named = [PolicyReferent(referent_kind, get_namespace(body)) for referent_kind in every_kind]
         try:
             named = parse_referents(kind, body, self._grants)
             found = list(_READERS[kind](parse_map(body, "spec"), title))
@@ -142,7 +148,9 @@ class Policies:
         if not found and kind == kinds.POLICY and not get_str(body, "spec", "mergeType"):
             # It replaces the policy of the Gateway, whose login then does not apply.
             found = [Filter(FilterKind.HARMLESS, title)]
-            named = [it for it in named if it.kind != kinds.GATEWAY or it.section]
+            named = [
+                referent for referent in named if referent.kind != kinds.GATEWAY or referent.section
+            ]
         self._attach_filters(found, named, body)
         parse.parse_identity(body)
 
@@ -151,14 +159,17 @@ class Policies:
     ) -> None:
         # Another target does not change what the policy does, so it must not end an approval.
         spec = {
-            key: it for key, it in get_map(body, "spec").items() if not key.startswith("target")
+            key: value
+            for key, value in get_map(body, "spec").items()
+            if not key.startswith("target")
         }
         if spec.get("extAuth"):
             spec["extAuth"] = True  # Stored approvals hash only that it is set.
         content = hash_value(spec)
         for referent in named:
             self._attached[referent.kind, referent.namespace, referent.name] += (
-                (referent, replace(it, content=content, section=referent.section)) for it in filters
+                (referent, replace(proxy_filter, content=content, section=referent.section))
+                for proxy_filter in filters
             )
 
     def _find_attached_filters(
@@ -189,9 +200,9 @@ class Policies:
         found = self.find_filters(head)
         if parent.parent:
             found += (
-                it
-                for it in self.find_filters(gateway)
-                if it.detail == CERTIFICATE and not it.section
+                proxy_filter
+                for proxy_filter in self.find_filters(gateway)
+                if proxy_filter.detail == CERTIFICATE and not proxy_filter.section
             )
         else:
             found += self._find_attached_filters(kinds.GATEWAY_CLASS, "", head.class_name, {})
@@ -199,11 +210,13 @@ class Policies:
                 labels = {**head.labels, **dict.fromkeys(_POD_LABELS, head.name)}
                 for namespace in ("", head.namespace):
                     found += self._find_attached_filters(_POD, namespace, "", labels)
-        secure = [it.name for it in parent.listeners if it.protocol == "HTTPS"]
-        for it in found:
-            if it.detail == CERTIFICATE:
+        secure = [listener.name for listener in parent.listeners if listener.protocol == "HTTPS"]
+        for proxy_filter in found:
+            if proxy_filter.detail == CERTIFICATE:
                 yield from (
-                    replace(it, section=name) for name in secure if it.section in ("", name)
+                    replace(proxy_filter, section=name)
+                    for name in secure
+                    if proxy_filter.section in ("", name)
                 )
             else:
-                yield it
+                yield proxy_filter

@@ -66,13 +66,19 @@ def parse_proxy_rule(body: Raw, namespace: str, title: str, *, redirects: bool) 
         elif kind not in _HARMLESS_FILTERS:
             found.append(_make_unknown_filter(kind or "a filter without a type", title))
     matches = as_maps(body.get("matches"), "matches")
-    headers = (get_str(it, "name") for match in matches for it in get_maps(match, "headers"))
-    found += (Filter(FilterKind.ADDRESS_LIST, it) for it in headers if ADDRESS_HEADER.fullmatch(it))
+    headers = (
+        get_str(header, "name") for match in matches for header in get_maps(match, "headers")
+    )
+    found += (
+        Filter(FilterKind.ADDRESS_LIST, header)
+        for header in headers
+        if ADDRESS_HEADER.fullmatch(header)
+    )
     return ProxyRule(
         name=get_str(body, "name"),
         paths=tuple(map(_parse_path_match, matches or [{}])),
         extensions=tuple(extensions),
-        backends=tuple(_parse_backend(it, namespace) for it in backends),
+        backends=tuple(_parse_backend(backend, namespace) for backend in backends),
         filters=tuple(found),
         redirects=redirects,
     )

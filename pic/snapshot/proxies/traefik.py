@@ -50,7 +50,8 @@ def parse_middleware(body: Raw) -> Middleware:
     spec = get_map(body, "spec")
     links = _parse_middleware_refs(parse_map(spec, "spec.chain"), namespace)
     chain = (
-        it.name if "@" in it.name else f"{it.namespace}-{it.name}@kubernetescrd" for it in links
+        link.name if "@" in link.name else f"{link.namespace}-{link.name}@kubernetescrd"
+        for link in links
     )
     ranges: list[str] = []
     for key in _ALLOW_LISTS:
@@ -80,7 +81,7 @@ def parse_ingress_route(body: Raw) -> IngressRoute:
     route = IngressRoute(
         namespace,
         name,
-        tuple(_parse_rule(it, namespace, title) for it in get_maps(spec, "routes")),
+        tuple(_parse_rule(rule, namespace, title) for rule in get_maps(spec, "routes")),
         class_name=get_str(spec, "ingressClassName") or get_str(annotations, LEGACY_CLASS),
         has_tls=spec.get("tls") is not None,
         annotations=tuple(
@@ -93,11 +94,13 @@ def parse_ingress_route(body: Raw) -> IngressRoute:
         return replace(
             route,
             entry_points=tuple(map(as_str, parse_list(spec, "spec.entryPoints"))),
-            parents=tuple(_parse_reference(it, INGRESS_ROUTE, namespace) for it in parents),
+            parents=tuple(_parse_reference(parent, INGRESS_ROUTE, namespace) for parent in parents),
         )
     except MalformedError as error:
         rules = route.rules or (ProxyRule(),)
-        return replace(route, rules=tuple(_with_unknown_filter(it, title, error) for it in rules))
+        return replace(
+            route, rules=tuple(_with_unknown_filter(rule, title, error) for rule in rules)
+        )
 
 
 def parse_traefik_service(body: Raw) -> tuple[tuple[str, str], ProxyRule]:
@@ -151,7 +154,7 @@ def _with_services(rule: ProxyRule, services: list[Raw], namespace: str) -> Prox
 
 def _parse_middleware_refs(holder: Raw, namespace: str) -> tuple[Reference, ...]:
     named = parse_maps(holder, "middlewares")
-    return tuple(_parse_reference(it, MIDDLEWARE, namespace) for it in named)
+    return tuple(_parse_reference(reference, MIDDLEWARE, namespace) for reference in named)
 
 
 def _parse_reference(body: Raw, kind: str, namespace: str) -> Reference:

@@ -36,7 +36,10 @@ def ask_for_setting(ask: Ask, question: str, key: str, *, needed: str = "") -> s
     # Only with this target may a site have any name.
     known = {"targets": TargetName.PANGOLIN_API.value}
     return ask_until_valid(
-        ask, question, lambda it: "\n".join(find_value_problems({**known, key: it})), needed=needed
+        ask,
+        question,
+        lambda answer: "\n".join(find_value_problems({**known, key: answer})),
+        needed=needed,
     )
 
 

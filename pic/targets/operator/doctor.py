@@ -61,7 +61,9 @@ def _format_deployment_name(deployment: Raw) -> str:
 def _find_manager_image(deployment: Raw) -> str:
     template = as_map(as_map(deployment.get("spec"), "spec").get("template"), "spec.template")
     pod = as_map(template.get("spec"), "spec.template.spec")
-    containers = [as_map(it, "containers[]") for it in as_list(pod.get("containers"), "pod")]
+    containers = [
+        as_map(container, "containers[]") for container in as_list(pod.get("containers"), "pod")
+    ]
     # Another container, such as a proxy for metrics, may stand before it.
-    main = next((it for it in containers if it.get("name") == "manager"), None)
+    main = next((container for container in containers if container.get("name") == "manager"), None)
     return as_str((main or (containers[0] if containers else {})).get("image"))

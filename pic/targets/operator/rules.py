@@ -242,7 +242,13 @@ def check_operator_limit(
 ) -> Sequence[Notice]:
     """Report that the cluster has more objects than the operator can find in Pangolin."""
     # What pic gives up stays in Pangolin, so live objects count that the plan does not have.
-    count = len({it.key for it in snapshot.live} | {it.key for it in planned}) + snapshot.unlisted
+    count = (
+        len(
+            {live_object.key for live_object in snapshot.live}
+            | {resource.key for resource in planned}
+        )
+        + snapshot.unlisted
+    )
     if not limit or count <= limit:
         return ()
     message = (
@@ -276,7 +282,11 @@ def check_manual_edits(
         live: The live objects.
         planned: What pic declares, after the guard has judged it: it keeps what is held.
     """
-    edited = {it.key: it for it in live if isinstance(it, OperatorObject) and it.edits}
+    edited = {
+        live_object.key: live_object
+        for live_object in live
+        if isinstance(live_object, OperatorObject) and live_object.edits
+    }
     if not edited:
         return
     for resource in planned:

@@ -73,7 +73,7 @@ class OperatorTarget(Target):
 
         if not request.objects:
             ours = Inventory(request.snapshot.live, request.memory).ours
-            objects = (it for it in ours if isinstance(it, OperatorObject))
+            objects = (resource for resource in ours if isinstance(resource, OperatorObject))
             report = status.sort_rows(status.build_object_row(live, {}) for live in objects)
         else:
             report = status.build_report(request.objects, request.memory.ownership)

@@ -36,10 +36,10 @@ def convert_live_access(live: model.Live, asked: Access, known: Members | None) 
     return Access(
         roles=None
         if asked.roles is None
-        else _sort_names(naming.find_role_name(known, it) for it in live.roles),
+        else _sort_names(naming.find_role_name(known, role_id) for role_id in live.roles),
         users=None
         if asked.users is None
-        else _sort_names(naming.find_user_name(known, it) for it in live.users),
+        else _sort_names(naming.find_user_name(known, user_id) for user_id in live.users),
         emails=None if asked.emails is None else _sort_names(emails),
         rules=None if asked.rules is None else tuple(rule.planned for rule in live.rules_in_force),
         pass_through=asked.pass_through.parse_live_values(fields),
@@ -73,12 +73,14 @@ def convert_wanted_access(wanted: model.Wanted, known: Members | None) -> Access
     return Access(
         roles=None
         if roles is None
-        else _sort_names(naming.find_role_name(known, it) for it in roles),
+        else _sort_names(naming.find_role_name(known, role_id) for role_id in roles),
         users=None
         if users is None
-        else _sort_names(naming.find_user_name(known, it) for it in users),
+        else _sort_names(naming.find_user_name(known, user_id) for user_id in users),
         emails=None if emails is None else _sort_names(emails),
-        rules=None if wanted.rules is None else tuple(it.planned for it in sorted(wanted.rules)),
+        rules=None
+        if wanted.rules is None
+        else tuple(rule.planned for rule in sorted(wanted.rules)),
         pass_through=wanted.pass_through,
         checked=any(target.health and target.health.enabled for target in wanted.targets) or None,
         headers=wanted.headers,
@@ -109,8 +111,14 @@ def build_wanted_fields(
     """
     members = known or Members()
     emails = access.emails
-    live_roles = {it: naming.find_role_name(members, it) for it in (live.role_ids if live else ())}
-    live_users = {it: naming.find_user_name(members, it) for it in (live.user_ids if live else ())}
+    live_roles = {
+        role_id: naming.find_role_name(members, role_id)
+        for role_id in (live.role_ids if live else ())
+    }
+    live_users = {
+        user_id: naming.find_user_name(members, user_id)
+        for user_id in (live.user_ids if live else ())
+    }
     find_role = partial(naming.find_role_id, members)
     find_user = partial(naming.find_user_id, members)
     return {
@@ -126,9 +134,9 @@ def build_wanted_fields(
         "headers": access.headers,
         "response_headers": access.response_headers,
         "credentials": {
-            credential: it
+            credential: stamp
             for credential in CREDENTIALS
-            if (it := getattr(access, credential)) is not None
+            if (stamp := getattr(access, credential)) is not None
         },
         "private": bool(access.private),
     }
@@ -151,8 +159,10 @@ def _resolve_member_ids(
         return None
     if not names:
         return frozenset()
-    staying = frozenset(it for it, name in live.items() if is_unlisted or name in names)
-    return staying.union(it for it in map(find, names) if it is not None)
+    staying = frozenset(
+        member_id for member_id, name in live.items() if is_unlisted or name in names
+    )
+    return staying.union(member_id for member_id in map(find, names) if member_id is not None)
 
 
 def build_pangolin_rules(rules: Sequence[AccessRule]) -> Iterator[model.PangolinRule]:

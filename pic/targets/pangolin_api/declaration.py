@@ -47,20 +47,28 @@ MOST_PAUSING = 4000
 def build_declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
     """Return the declarations of all hosts of a plan. The engine imports those that are live."""
     rows = _Rows(snapshot.published or Published())
-    live = {it.key: it for it in snapshot.live if it.pangolin_id}
-    pausing = sum(_needs_pause(it, live[it.key]) for it in plan.resources if it.key in live)
+    live = {live_host.key: live_host for live_host in snapshot.live if live_host.pangolin_id}
+    pausing = sum(
+        _needs_pause(resource, live[resource.key])
+        for resource in plan.resources
+        if resource.key in live
+    )
     # While their list is unread, private hosts stay as the state has them.
     is_private_unread = bool(snapshot.private_unread)
-    declared = (it for it in plan.resources if not (is_private_unread and it.spec.access.private))
-    blocked = {it.host for it in snapshot.live if it.spec.http.block_access}
+    declared = (
+        resource
+        for resource in plan.resources
+        if not (is_private_unread and resource.spec.access.private)
+    )
+    blocked = {live_host.host for live_host in snapshot.live if live_host.spec.http.block_access}
     return Declarations(
         token=PUBLIC_TYPE,
         version="",  # Pulumi.yaml names the plugin, so no version is needed.
         provider=build_provider(settings),
         delete_timeout=DELETE_TIMEOUT,
         resources=[
-            _build_declaration(it, rows, live.get(it.key), snapshot.secrets, blocked)
-            for it in declared
+            _build_declaration(resource, rows, live.get(resource.key), snapshot.secrets, blocked)
+            for resource in declared
         ],
         at_once=AT_ONCE + min(pausing, MOST_PAUSING),
     )
@@ -160,8 +168,8 @@ def _with_dashboard_host(wanted: Wanted, published: Published, live: LiveResourc
 
     To move the resource back would publish the old name again.
     """
-    row = next(it for it in published.resources if it.id == live.pangolin_id)
-    base = next((it.base for it in published.domains if it.id == row.domain_id), "")
+    row = next(listed for listed in published.resources if listed.id == live.pangolin_id)
+    base = next((domain.base for domain in published.domains if domain.id == row.domain_id), "")
     subdomain = row.host.removesuffix(base).rstrip(".") or None
     return replace(
         wanted, host=row.host, domain_id=row.domain_id or _NO_DOMAIN, subdomain=subdomain
@@ -199,7 +207,9 @@ def _build_wanted_resource(resource: Resource, rows: _Rows, live: LiveResource |
         nice_id=_choose_nice_id(resource, host, rows, live),
         domain_id=domain,
         subdomain=None if port else http.subdomain,
-        targets=tuple(replace(it, site=site, method=it.method or "http") for site, it in placed),
+        targets=tuple(
+            replace(backend, site=site, method=backend.method or "http") for site, backend in placed
+        ),
         sso=bool(http.sso),
         block=bool(http.block_access),
         enabled=spec.enabled is not False,

@@ -155,7 +155,7 @@ def _check_organisation(reader: Reader, settings: Settings, raw: RawSnapshot) ->
     yield _check_members(reader)
     sites_finding = _check_sites(sites, settings)
     yield sites_finding
-    are_all_newts = all(it.checks for it in sites)
+    are_all_newts = all(site.checks for site in sites)
     if not sites_finding.is_failure and not are_all_newts:
         published = Published(settings.pangolin_url, settings.pangolin_org, sites, domains)
         yield from _check_host_sites(published, raw, settings)
@@ -193,7 +193,7 @@ def _check_key_permissions(reader: Reader, ours: Sequence[PublicResource]) -> It
     refusals = [
         features.probe_permission(reader, action, request) for action, request in tries.items()
     ]
-    problems = [it for it in refusals if it]
+    problems = [refusal for refusal in refusals if refusal]
     for problem in problems:
         yield make_failure(KEY, problem, exit_code=USAGE)
     if not problems:
@@ -223,10 +223,10 @@ def _check_sites(sites: Sequence[Site], settings: Settings) -> Finding:
     if not sites:
         remedy = wording.advise(CreateSite(min(listed, default="")))
         return make_failure(SITES, "the organisation has no site", remedy, USAGE)
-    offline = sorted(it.nice_id for it in sites if not it.online)
-    names = {it.nice_id for it in sites} | {it.name for it in sites}
+    offline = sorted(site.nice_id for site in sites if not site.online)
+    names = {site.nice_id for site in sites} | {site.name for site in sites}
     if settings.default_tunnel not in names and not listed <= names:
-        known = ", ".join(sorted(it.nice_id for it in sites)[:_MOST_NAMES])
+        known = ", ".join(sorted(site.nice_id for site in sites)[:_MOST_NAMES])
         remedy = wording.advise(CreateSite(min(listed - names)))
         message = (
             f"{wording.name_setting('defaultTunnel')} is {settings.default_tunnel}, but there is no"
@@ -234,7 +234,7 @@ def _check_sites(sites: Sequence[Site], settings: Settings) -> Finding:
         )
         return make_failure(SITES, message, remedy, USAGE)
     named = Published(sites=tuple(sites)).find_sites_by_name
-    defaults = named(settings.default_tunnel) or [site for it in listed for site in named(it)]
+    defaults = named(settings.default_tunnel) or [site for name in listed for site in named(name)]
     problems = [why for site in defaults if (why := rules.describe_unusable_site(site))]
     if problems:
         return make_failure(
@@ -245,7 +245,7 @@ def _check_sites(sites: Sequence[Site], settings: Settings) -> Finding:
     message = f"{len(sites) - len(offline)} of {len(sites)} sites are online"
     advice = f"offline: {', '.join(offline[:_MOST_NAMES])}" if offline else ""
     # Sites of other clusters may be offline without harm to this stack.
-    if all(it.online for it in defaults):
+    if all(site.online for site in defaults):
         return make_pass(SITES, message, advice)
     return make_warning(SITES, message, advice)
 
@@ -258,7 +258,9 @@ def _check_host_sites(
     request = PlanRequest(snapshot, settings, "", Memory(Ownership(""), Limits(settings)))
     notices = DecisionLog()
     plan_desired_hosts(request, rules.ApiRules(snapshot, {}), notices)
-    if found := [it for it in notices.list_notices() if it.reason is Reason.TUNNEL_NOT_FOUND]:
+    if found := [
+        notice for notice in notices.list_notices() if notice.reason is Reason.TUNNEL_NOT_FOUND
+    ]:
         more = f" (and {len(found) - 1} more like this)" if len(found) > 1 else ""
         yield make_failure(
             HOSTS, f"{found[0].about.title}: {found[0].message}{more}", exit_code=USAGE
@@ -266,8 +268,8 @@ def _check_host_sites(
 
 
 def _check_domains(domains: Sequence[BaseDomain]) -> Finding:
-    verified = sorted(it.base for it in domains if it.verified)
-    waiting = sorted(it.base for it in domains if not it.verified)
+    verified = sorted(domain.base for domain in domains if domain.verified)
+    waiting = sorted(domain.base for domain in domains if not domain.verified)
     advice = f"not verified: {', '.join(waiting[:_MOST_NAMES])}" if waiting else ""
     if not verified:
         remedy = "verify one in the dashboard of Pangolin under Domains"

@@ -59,7 +59,9 @@ def check_features(
     used = needs.find_needs(raw)
     if used.credentials and settings.read_secrets:
         yield from _check_credential_permissions(
-            reader, [credentials.ROUTES[it] for it in sorted(used.credentials)], ours
+            reader,
+            [credentials.ROUTES[credential] for credential in sorted(used.credentials)],
+            ours,
         )
     if used.private:
         yield _check_private_permissions(reader)
@@ -73,15 +75,15 @@ def list_used_features(raw: RawSnapshot, settings: Settings) -> set[str]:
     """Return the optional features of the self-test that the sources or the register use."""
     used = needs.find_needs(raw)
     parts = needs.list_used_parts(raw)
-    features = {_LISTS[it] for it in parts if it in _LISTS}
+    features = {_LISTS[part] for part in parts if part in _LISTS}
     features |= {self_test.PORTS[protocol] for protocol, _ in _list_asked_ports(raw, settings)}
     if settings.read_secrets:
-        features |= {CREDENTIAL_LABELS[it] for it in used.credentials}
+        features |= {CREDENTIAL_LABELS[credential] for credential in used.credentials}
     if used.response_headers:
         features.add(self_test.RESPONSE_HEADERS)
     if used.private:
         features.add(self_test.PRIVATE)
-        features |= {_OF_PRIVATE[it] for it in parts if it in _OF_PRIVATE}
+        features |= {_OF_PRIVATE[part] for part in parts if part in _OF_PRIVATE}
     return features
 
 
@@ -104,7 +106,7 @@ def probe_permission(
 
 def describe_permissions(*actions: str) -> str:
     """Return actions of a key by the names that the dashboard of Pangolin gives them."""
-    *first, last = (f'"{responses.format_action_label(it)}"' for it in actions)
+    *first, last = (f'"{responses.format_action_label(action)}"' for action in actions)
     return f"the permissions {', '.join(first)} and {last}" if first else f"the permission {last}"
 
 
@@ -113,7 +115,7 @@ def _check_credential_permissions(
 ) -> Iterator[Finding]:
     """Yield whether the key may set each lock in `routes`, tried on a host of this stack."""
     actions = describe_permissions(*(route.action for route in routes))
-    row = next((it for it in ours if it.http), None)
+    row = next((resource for resource in ours if resource.http), None)
     if row is None:
         yield make_skip(
             CREDENTIALS, f"pic needs a deployed host to check whether the key has {actions}"

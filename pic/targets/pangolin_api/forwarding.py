@@ -57,9 +57,9 @@ def _describe_port_settings(fields: Raw) -> Iterator[tuple[str, str]]:
 def _describe_host_settings(fields: Raw) -> Iterator[tuple[str, str]]:
     """Yield the field and the phrase of each changed setting of an HTTP resource."""
     titles_and_values = {
-        it.field: (it.title, as_str(fields.get(it.field)))
-        for it in OPTIONS
-        if it.type is not BOOLEAN
+        option.field: (option.title, as_str(fields.get(option.field)))
+        for option in OPTIONS
+        if option.type is not BOOLEAN
     }
     titles_and_values |= {
         "headers": ("request headers", _format_header_names(fields.get("headers"))),
@@ -120,7 +120,7 @@ def list_kept_and_lost_settings(
     left_out.update(field for field, lines in headers.items() if lines is not None)
     placed = sites.spread_over_sites(published, resource, number) or ()
     planned = {_make_backend_key(site, backend): backend for site, backend in placed}
-    is_checked = any(it.health and it.health.enabled for it in resource.spec.targets)
+    is_checked = any(backend.health and backend.health.enabled for backend in resource.spec.targets)
     if not is_checked:
         left_out.add(CHECK_REQUEST)
     keeps_checks = all(
@@ -137,16 +137,16 @@ def list_kept_and_lost_settings(
         settings += _describe_health_check_outcome(
             backend, planned.get(_make_backend_key(site, backend)), is_checked=is_checked
         )
-    disabled = (it for it in detail.targets if not it.enabled)
-    wanted = {(it.ip, it.port) for it in resource.spec.targets}
+    disabled = (backend for backend in detail.targets if not backend.enabled)
+    wanted = {(backend.ip, backend.port) for backend in resource.spec.targets}
     settings += [
-        (f"the disabled target {it.ip}:{it.port}", False)
-        for it in disabled
-        if (it.ip, it.port) not in wanted
+        (f"the disabled target {backend.ip}:{backend.port}", False)
+        for backend in disabled
+        if (backend.ip, backend.port) not in wanted
     ]
     if asked.rules is not None:
-        deleted = (it for it in detail.disabled_rules if it not in asked.rules)
-        settings += [(f"the disabled rule {it}", False) for it in deleted]
+        deleted = (rule for rule in detail.disabled_rules if rule not in asked.rules)
+        settings += [(f"the disabled rule {rule}", False) for rule in deleted]
     distinct = dict.fromkeys(settings)
     kept = [phrase for phrase, stays in distinct if stays]
     lost = [phrase for phrase, stays in distinct if not stays]
@@ -159,7 +159,7 @@ def with_losses(resources: Iterable[Resource], snapshot: Snapshot) -> Iterator[R
     Only a resource that pic takes over (`offered`), or one with disabled rules, gets any.
     """
     published = snapshot.published or Published()
-    lives = {it.key: it for it in snapshot.live}
+    lives = {live.key: live for live in snapshot.live}
     for resource in resources:
         live = lives.get(resource.key)
         detail = published.get_detail(live.pangolin_id) if live else None

@@ -11,10 +11,10 @@ def _find_event_owners(snapshot: Snapshot, plan: Plan) -> Owners:
     """Return who gets the Events of each host: its planned sources, else its live ones."""
     ingresses = snapshot.index_sources()
     owners: dict[str, Sequence[Owner]] = {}
-    for live in (it for it in snapshot.live if it.pangolin_id):
+    for live in (resource for resource in snapshot.live if resource.pangolin_id):
         keys = (source.about.key for source in live.sources)
         owners[live.host] = [ingresses[key].owner for key in keys if key in ingresses]
-    owners.update({it.host: it.owners for it in plan.resources})
+    owners.update({resource.host: resource.owners for resource in plan.resources})
     return owners
 
 

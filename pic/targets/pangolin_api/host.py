@@ -72,7 +72,7 @@ class PangolinHost(LiveResource):
         if self.found is None:
             return own
         switches = {part: getattr(own, part) for part in SWITCHES}
-        is_same = all(getattr(self.found, part) == it for part, it in switches.items())
+        is_same = all(getattr(self.found, part) == is_on for part, is_on in switches.items())
         return self.found if is_same else replace(self.found, **switches)
 
     @property

@@ -53,11 +53,13 @@ class ApiHostReader:
         Raises:
             PangolinError: Pangolin does not answer.
         """
-        if self._members is None and any(it.level is DetailLevel.WHOLE for it in questions):
+        if self._members is None and any(
+            question.level is DetailLevel.WHOLE for question in questions
+        ):
             self._members = reading.fetch_members(self._reader)
         with ThreadPoolExecutor(IN_FLIGHT) as pool:
             results = list(pool.map(partial(self._read_host, now=now), questions))
-        return {it.question.row.id: it for it in results if it}
+        return {result.question.row.id: result for result in results if result}
 
     def _read_host(self, question: Question, now: str) -> HostReading | None:
         """Read one resource; None if it does not exist any more.
@@ -151,8 +153,10 @@ def fetch_readings(
         earlier = recent.get(question.row.id)
         if earlier and earlier.covers(question):
             readings[question.row.id] = _narrow_reading(earlier, question)
-    readings |= reader.read([it for it in questions if it.row.id not in readings], now)
-    gone = {it.row.id for it in questions} - readings.keys()
+    readings |= reader.read(
+        [question for question in questions if question.row.id not in readings], now
+    )
+    gone = {question.row.id for question in questions} - readings.keys()
     return replace(
         published,
         resources=tuple(row for row in published.resources if row.id not in gone),
@@ -171,9 +175,9 @@ def _narrow_reading(earlier: HostReading, question: Question) -> HostReading:
     unasked = {Part.LINKS, Part.CLIENTS}
     if not earlier.policy.shared:  # a shared policy comes in one answer
         if question.level in _LISTS:
-            unasked.update(it for it in policies.LISTS if it not in _LISTS[question.level])
+            unasked.update(part for part in policies.LISTS if part not in _LISTS[question.level])
         else:
-            unasked.update(it for it in MEMBERS if getattr(question.managed, it) is None)
+            unasked.update(part for part in MEMBERS if getattr(question.managed, part) is None)
     policy = earlier.policy.with_parts_from(policies.build_listed_policy(question.row), unasked)
     if question.level in _LISTS:
         return HostReading(question, earlier.at, policy)
@@ -185,7 +189,7 @@ def _build_detail(live: model.Live, asked: Access) -> Detail:
     fields = live.fields
     in_force = live.rules_in_force
     phrases = forwarding.describe_settings(fields, is_port=bool(live.port))
-    if any(targets.has_own_request(it.fields) for it in live.targets):
+    if any(targets.has_own_request(live_backend.fields) for live_backend in live.targets):
         phrases[forwarding.CHECK_REQUEST] = "the method, scheme or host name of a health check"
     vital_checks = {}
     for live_backend in live.targets:
@@ -204,6 +208,6 @@ def _build_detail(live: model.Live, asked: Access) -> Detail:
         user_ids=live.users,
         forwarding=phrases,
         vital_checks=vital_checks,
-        disabled_rules=tuple(it.planned for _, it in live.rules if it not in in_force),
+        disabled_rules=tuple(rule.planned for _, rule in live.rules if rule not in in_force),
         headers=forwarding.parse_header_names(fields),
     )

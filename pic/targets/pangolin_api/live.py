@@ -61,7 +61,7 @@ def resolve_ownership(snapshot: Snapshot, memory: Memory, settings: Settings) ->
     # `ownership.earlier` is the label of the stack in `pic:adoptFrom`. Its register has its id.
     earlier_register = (snapshot.registers or {}).get(ownership.earlier)
     buckets = earlier_register.buckets.values() if earlier_register else ()
-    earlier_ids = sorted({it.stack_id for it in buckets} - {""})
+    earlier_ids = sorted({bucket.stack_id for bucket in buckets} - {""})
     markers = Markers(
         format_marker_prefix(ownership.stack, ownership.stack_id),
         format_marker_prefix(ownership.earlier, earlier_ids[0]) if earlier_ids else "",
@@ -106,7 +106,7 @@ def find_operator_takeovers(
     rows = {row.id: row for row in (snapshot.published or Published()).resources}
     moving = {live.host for live in snapshot.operated}
     lives = {live.key: live for live in snapshot.live if live.pangolin_id and live.host in moving}
-    planned = (lives[it.key] for it in resources if it.key in lives)
+    planned = (lives[resource.key] for resource in resources if resource.key in lives)
     found = {live.host: rows[live.pangolin_id] for live in planned if live.pangolin_id in rows}
     return {
         host: row for host, row in found.items() if row.targets and not row.nice_id.startswith(MARK)
@@ -117,7 +117,7 @@ def with_unlisted_hosts(snapshot: Snapshot, planned: tuple[Resource, ...]) -> tu
     """Return the planned hosts, with each private host unchanged while pic cannot list them."""
     if not snapshot.private_unread:
         return planned
-    by_host = {it.host: it for it in planned}
+    by_host = {resource.host: resource for resource in planned}
     for live in snapshot.live:
         if live.pangolin_id == UNLISTED:
             asked = by_host.get(live.host)
@@ -221,7 +221,9 @@ class _Conversion:
                 live = self._convert_owned_row(
                     row, self._find_or_infer_entry(row), stack, ingresses
                 )
-                if duplicates := [it for it in public.get(row.host, ()) if it.id != row.id]:
+                if duplicates := [
+                    other for other in public.get(row.host, ()) if other.id != row.id
+                ]:
                     live = _with_duplicate(live, duplicates[0])
             if live.key in taken:
                 # A second resource of a host is no object that anything asks for.

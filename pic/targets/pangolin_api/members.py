@@ -165,7 +165,7 @@ def find_role_name(members: Members | None, number: int) -> str:
 def find_user_name(members: Members | None, identifier: str) -> str:
     """Return the email of a user, else the name; the id if it is not known."""
     users = members.users if members else ()
-    names = (it.email.lower() or it.username for it in users if it.id == identifier)
+    names = (user.email.lower() or user.username for user in users if user.id == identifier)
     return next(names, f"{_BY_ID}{identifier}")
 
 
@@ -195,7 +195,9 @@ def with_provider_name(access: Access, published: Published) -> Access:
     number = access.pass_through.provider
     if not number:
         return access
-    names = (name for name, it in (published.providers or {}).items() if it == number)
+    names = (
+        name for name, provider_id in (published.providers or {}).items() if provider_id == number
+    )
     return _with_provider(access, next(names, _BY_ID + number))
 
 

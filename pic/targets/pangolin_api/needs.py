@@ -73,7 +73,9 @@ def select_relevant_objects(raw: RawSnapshot, settings: Settings) -> RawSnapshot
     for kind in select_optional_kinds(settings):
         needed = kind.list_needed_namespaces(settings)
         bodies = objects.get(kind.name, ()) if needed else ()
-        objects[kind.name] = [it for it in bodies if get_str(it, "metadata", "namespace") in needed]
+        objects[kind.name] = [
+            body for body in bodies if get_str(body, "metadata", "namespace") in needed
+        ]
     return replace(raw, objects=objects)
 
 
@@ -83,19 +85,29 @@ def find_needs(raw: RawSnapshot) -> Needs:
     remembered, is_damaged = _list_remembered_parts(raw)
     used = remembered | _list_annotated_parts(annotations)
     may_be_private = any(
-        _may_be_private(as_str(it[_VISIBILITY])) for it in annotations if _VISIBILITY in it
+        _may_be_private(as_str(source_annotations[_VISIBILITY]))
+        for source_annotations in annotations
+        if _VISIBILITY in source_annotations
     )
     # Many sources have the same rules, and each text is parsed only once.
-    rule_lists = {as_str(it[_RULES]) for it in annotations if _RULES in it}
+    rule_lists = {
+        as_str(source_annotations[_RULES])
+        for source_annotations in annotations
+        if _RULES in source_annotations
+    }
     return Needs(
         members="roles" in used or "users" in used or is_damaged,
         private="private" in used or may_be_private,
-        response_headers=any(it.get("responseHeaderModifier") for it in _list_route_filters(raw)),
+        response_headers=any(
+            route_filter.get("responseHeaderModifier") for route_filter in _list_route_filters(raw)
+        ),
         credentials=used.intersection(CREDENTIALS),
         # A damaged entry may be that of a private host. Unlike `private`, `names` makes no new host
         # wait if the key may not list the private resources.
         names=is_damaged,
-        providers=any(f"{PREFIX}sso-provider" in it for it in annotations),
+        providers=any(
+            f"{PREFIX}sso-provider" in source_annotations for source_annotations in annotations
+        ),
         rule_kinds=any(map(_has_newer_kind, rule_lists)),
     )
 
@@ -172,16 +184,18 @@ def find_unmet_needs(snapshot: Snapshot, published: Published, plan: Plan, memor
     `of` sees only the cluster, before any plan. The memory also has the hosts that only Pulumi's
     state knows, and only the plan shows which hosts are new.
     """
-    remembered = [it.access for it in memory.register.hosts.values() if not it.gone]
-    private = not published.private_asked and any(it.private for it in remembered)
-    headers = published.response_headers is None and any(it.response_headers for it in remembered)
+    remembered = [entry.access for entry in memory.register.hosts.values() if not entry.gone]
+    private = not published.private_asked and any(access.private for access in remembered)
+    headers = published.response_headers is None and any(
+        access.response_headers for access in remembered
+    )
     members = published.members is None and (private or _names_members(snapshot, plan))
     private_names = False
     if not published.private_asked and not published.private_refused:
         private_names = _may_meet_private_resource(snapshot, plan, memory)
     # A host that only loses its provider counts too, so that the plan can name the old one.
     providers = published.providers is None and any(
-        SSO_PROVIDER in it.spec.access.pass_through for it in plan.resources
+        SSO_PROVIDER in resource.spec.access.pass_through for resource in plan.resources
     )
     return Needs(
         members=members,
@@ -194,11 +208,11 @@ def find_unmet_needs(snapshot: Snapshot, published: Published, plan: Plan, memor
 
 def _names_members(snapshot: Snapshot, plan: Plan) -> bool:
     """Say whether a planned host, or a host in Pulumi's state, names any role or user."""
-    accesses = [it.spec.access for it in plan.resources]
+    accesses = [resource.spec.access for resource in plan.resources]
     if snapshot.state:
         # While a change waits for approval, a host may keep members that only the state remembers.
-        accesses += [it.access for it in snapshot.state.hosts]
-    return any(it.roles or it.users for it in accesses)
+        accesses += [entry.access for entry in snapshot.state.hosts]
+    return any(access.roles or access.users for access in accesses)
 
 
 def _may_meet_private_resource(snapshot: Snapshot, plan: Plan, memory: Memory) -> bool:
@@ -213,7 +227,7 @@ def _may_meet_private_resource(snapshot: Snapshot, plan: Plan, memory: Memory) -
     ):
         return True
     existing = {live.host for live in snapshot.live if live.pangolin_id}
-    if any(it.host not in existing and not it.port for it in plan.resources):
+    if any(resource.host not in existing and not resource.port for resource in plan.resources):
         return True
     # A new host that waits must show its conflict now, and not only once its hold is approved.
     # `asked` has the hosts with a held change. The name of a port, such as tcp:53, has a colon.

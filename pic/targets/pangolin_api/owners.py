@@ -37,7 +37,7 @@ class Owners:
     def claimants(self) -> Mapping[str, Sequence[Ingress]]:
         """The sources of each host that a rule names, the oldest first."""
         found: dict[str, list[Ingress]] = {}
-        for ingress in sorted(self._snapshot.ingresses, key=lambda it: it.age):
+        for ingress in sorted(self._snapshot.ingresses, key=lambda source: source.age):
             for rule in ingress.rules:
                 try:
                     host = rule.host if rule.port else names.normalise_host(rule.host)
@@ -59,7 +59,7 @@ class Owners:
         inventory = Inventory(snapshot.live, memory)
         claims = claiming.collect_claims(request, ApiRules(snapshot, {}), inventory, NoticeLog())
         found: dict[str, list[Claim]] = {}
-        for claim in sorted(claims.of_hosts, key=lambda it: it.ingress.age):
+        for claim in sorted(claims.of_hosts, key=lambda claim: claim.ingress.age):
             found.setdefault(claim.host, []).append(claim)
         return found
 
@@ -69,34 +69,42 @@ class Owners:
         Without such a source, the resource is in the namespace of its backends. It gets no
         namespace if a claim that may not adopt it would find it there.
         """
-        backends = parse_service_addresses(it.ip for it in row.targets)
+        backends = parse_service_addresses(backend.ip for backend in row.targets)
         claims = self._claims.get(row.host, ())
         # The routes of one Gateway share the host's object, so each of them would get the host.
-        contested = {it.ingress.home for it in claims if not _may_adopt(it, backends)}
+        contested = {claim.ingress.home for claim in claims if not _may_adopt(claim, backends)}
         for claim in claims:
             if claim.ingress.home not in contested:
                 return _build_entry(row.host, claim.ingress.owner)
-        namespace = min((it.namespace for it in backends), default="")
+        namespace = min((backend.namespace for backend in backends), default="")
         # As with a host, any source may adopt a port that leads nowhere.
         if row.port and not backends and row.host in self.claimants:
             namespace = self.claimants[row.host][0].namespace
         # The hosts of a Gateway are in its namespace, so a route would get this one there.
-        if any(it.ingress.home == namespace for it in claims):
+        if any(claim.ingress.home == namespace for claim in claims):
             namespace = ""
         # A source that makes no claim may still close the host, or switch it off.
-        sources = (it.owner for it in self.claimants.get(row.host, ()) if it.namespace == namespace)
+        sources = (
+            source.owner
+            for source in self.claimants.get(row.host, ())
+            if source.namespace == namespace
+        )
         return _build_entry(row.host, next(sources, Owner(namespace, "", "")))
 
 
 def _may_adopt(claim: Claim, backends: Collection[ServiceBackend]) -> bool:
     """Say whether the live backends are in the namespace of a claim, or are its proxy."""
     source = claim.ingress
-    if not backends or any(it.namespace == source.namespace for it in backends):
+    if not backends or any(backend.namespace == source.namespace for backend in backends):
         return True
     if not (source.gateway or source.controller):
         return False
-    asked = (it.backend for it in claim.paths)
-    return any(replace(it, port=None) in backends for it in asked if isinstance(it, ServiceBackend))
+    asked = (path.backend for path in claim.paths)
+    return any(
+        replace(backend, port=None) in backends
+        for backend in asked
+        if isinstance(backend, ServiceBackend)
+    )
 
 
 def _build_entry(host: str, owner: Owner) -> HostEntry:
@@ -106,4 +114,4 @@ def _build_entry(host: str, owner: Owner) -> HostEntry:
 
 def find_original_host(row: PublicResource, hosts: Iterable[str]) -> str:
     """Return the host among `hosts` whose hash is in a resource's niceId; else its present host."""
-    return next((it for it in hosts if naming.is_for_host(row.nice_id, it)), row.host)
+    return next((host for host in hosts if naming.is_for_host(row.nice_id, host)), row.host)

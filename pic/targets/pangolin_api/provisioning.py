@@ -126,7 +126,7 @@ def require_sites(reader: Reader, reference: str) -> None:
         return
     for name in parse_site_list(reference):
         if not _find_site(sites, name):
-            known = ", ".join(sorted(it.nice_id for it in sites)) or "it has none"
+            known = ", ".join(sorted(site.nice_id for site in sites)) or "it has none"
             problem = f"organisation {reader.org} has no site {name}"
             raise SettingsError(
                 [
@@ -138,8 +138,8 @@ def require_sites(reader: Reader, reference: str) -> None:
 
 def _find_site(sites: Sequence[Site], name: str) -> Site | None:
     """Return the site with `name` as its niceId, else as its display name; else None."""
-    by_name = (it for it in sites if it.name == name)
-    return next((it for it in sites if it.nice_id == name), next(by_name, None))
+    by_name = (site for site in sites if site.name == name)
+    return next((site for site in sites if site.nice_id == name), next(by_name, None))
 
 
 def _refuse_other_site(
@@ -156,10 +156,14 @@ def _refuse_other_site(
     if not credentials.site:
         return
     bound_org, _, number = credentials.site.rpartition("/")
-    bound = next((it for it in sites if str(it.id) == number), None)
+    bound = next((candidate for candidate in sites if str(candidate.id) == number), None)
     site = _find_site(sites, name)
     # After Pangolin is restored from a backup, another site may get the number. The newt decides.
-    has_newt = {it: _has_newt(reader, it, credentials) for it in {bound, site} if it}
+    has_newt = {
+        candidate: _has_newt(reader, candidate, credentials)
+        for candidate in {bound, site}
+        if candidate
+    }
     if site and has_newt[site]:
         bound = site
     elif bound and has_newt[bound] is False:

@@ -72,7 +72,9 @@ class ApiRules(HostRules):
         listed = parse_site_list(reference)
         is_one = len(listed) == 1 or (published and published.find_sites_by_name(reference))
         names = (reference,) if is_one else listed
-        if any("/" in it and not (published and published.find_sites_by_name(it)) for it in names):
+        if any(
+            "/" in name and not (published and published.find_sites_by_name(name)) for name in names
+        ):
             return _make_tunnel_problem(
                 f"tunnel {reference} names a namespace, but Pangolin's sites have none. Name"
                 " the site alone"
@@ -217,7 +219,10 @@ class ApiRules(HostRules):
         """
         host = applicant.host
         others = self._memory.list_other_stack_entries(host) if self._memory else ()
-        stack = next((it.stack for it in others if it.is_same_target and not it.entry.gone), "")
+        stack = next(
+            (holder.stack for holder in others if holder.is_same_target and not holder.entry.gone),
+            "",
+        )
         maker = f"stack {stack}" if stack else "another stack of pic"
         way_out = f"{maker} created it. Remove the host from that stack"
         last = self._memory.find_last_entry(host) if self._memory else None
@@ -300,8 +305,8 @@ def can_be_taken_over(row: PublicResource) -> bool:
 def find_takeover_hindrances(snapshot: Snapshot) -> dict[ResourceId, str]:
     """Return why `pic:takeOver` cannot take a resource, with the remedy, for each such resource."""
     rows = (snapshot.published or Published()).resources
-    counts = Counter(it.host for it in rows)
-    renamed_hosts = {it.host for it in snapshot.live if get_new_host_name(it)}
+    counts = Counter(row.host for row in rows)
+    renamed_hosts = {live.host for live in snapshot.live if get_new_host_name(live)}
     renamed_hosts.update(live.former_host for live in snapshot.live if live.former_host)
     found = {}
     for row in rows:

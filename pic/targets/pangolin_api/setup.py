@@ -118,7 +118,7 @@ def _fetch_sites(context: DoctorContext, settings: Settings) -> Sequence[Site]:
 
 def _has_named_sites(sites: Sequence[Site], reference: str) -> bool:
     """Say whether a reference names one site, or is a list of sites that all exist."""
-    names = {name for it in sites for name in (it.nice_id, it.name)}
+    names = {name for site in sites for name in (site.nice_id, site.name)}
     return reference in names or {*parse_site_list(reference)} <= names
 
 
@@ -132,10 +132,16 @@ def _choose_site(sites: Sequence[Site], settings: Settings, ask: Ask) -> str:
     question = f"The sites of the organisation are {_format_sites(sites)}.\n{SITE_QUESTION}"
     problem = "There is no such site."
     return ask_until_valid(
-        ask, question, lambda it: "" if _has_named_sites(sites, it) else problem, needed=NEEDED
+        ask,
+        question,
+        lambda answer: "" if _has_named_sites(sites, answer) else problem,
+        needed=NEEDED,
     )
 
 
 def _format_sites(sites: Sequence[Site]) -> str:
-    names = (it.nice_id if it.name == it.nice_id else f"{it.nice_id} ({it.name})" for it in sites)
+    names = (
+        site.nice_id if site.name == site.nice_id else f"{site.nice_id} ({site.name})"
+        for site in sites
+    )
     return ", ".join(sorted(names))

@@ -49,7 +49,7 @@ def spread_over_sites(
     if spec.tunnel is None:
         return None
     ids = [find_site_id(published, name) for name in spec.tunnel.sites]
-    existing = [it for it in ids if it is not None]
+    existing = [found_id for found_id in ids if found_id is not None]
     if existing != ids:
         return None
     return [(site, backend) for site in existing for backend in spec.targets]
@@ -65,14 +65,16 @@ def merge_across_sites(
     by_site: dict[int, list[Backend]] = defaultdict(list)
     ordered = list(backends)
     if len(ordered) > 1:
-        ordered.sort(key=lambda it: serialise.rank_backend(it[1]))
+        ordered.sort(key=lambda pair: serialise.rank_backend(pair[1]))
     for site, backend in ordered:
         by_site[site].append(backend)
     if len(by_site) == 1:
         [only_site] = by_site
         return TunnelRef(find_site_name(published, only_site)), tuple(by_site[only_site])
     # A check that pic did not set is no difference, also where only one site has it.
-    distinct_lists = {tuple(replace(it, health=None) for it in own) for own in by_site.values()}
+    distinct_lists = {
+        tuple(replace(backend, health=None) for backend in own) for own in by_site.values()
+    }
     if len(distinct_lists) != 1:
         return None, tuple(backend for _, backend in ordered)
     tunnel = TunnelRef.from_sites(find_site_name(published, site) for site in by_site)
@@ -86,7 +88,7 @@ def merge_across_sites(
 
 def list_enabled_backends(backends: Iterable[PublicBackend | Backend]) -> list[tuple[int, Backend]]:
     """Return the enabled targets of a live resource, each with the id of its site."""
-    return [(it.site, _convert_to_planned(it)) for it in backends if it.enabled]
+    return [(backend.site, _convert_to_planned(backend)) for backend in backends if backend.enabled]
 
 
 def _convert_to_planned(backend: PublicBackend | Backend) -> Backend:

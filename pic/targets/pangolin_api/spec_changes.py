@@ -16,8 +16,12 @@ _ADDRESS = attrgetter("ip", "port")
 _BASE_DOMAIN: dict[str, Any] = dict.fromkeys(("domain_name", "domain_id", "subdomain"))
 # The fields that Pangolin's list of resources shows, besides the addresses of the targets.
 _LISTED_FIELDS = attrgetter(
-    *(it.name for it in fields(Spec) if it.name not in ("protocol", "http", "targets", "access")),
-    *(f"http.{it.name}" for it in fields(HttpConfig) if it.name not in _BASE_DOMAIN),
+    *(
+        field.name
+        for field in fields(Spec)
+        if field.name not in ("protocol", "http", "targets", "access")
+    ),
+    *(f"http.{field.name}" for field in fields(HttpConfig) if field.name not in _BASE_DOMAIN),
 )
 
 
@@ -89,7 +93,7 @@ def _serialise_spec(spec: Spec, absent: Json) -> Json:
     view = serialise_for_comparison(spec)
     if "targets" in view:
         view["targets"] = [
-            {"path": None, **absent, **serialise.dump_backend(it)} for it in spec.targets
+            {"path": None, **absent, **serialise.dump_backend(backend)} for backend in spec.targets
         ]
     # Empty access settings stay in the JSON, because they ask to delete the live value.
     return {**view, "access": as_json(spec.access)}

@@ -29,12 +29,18 @@ def _build_spec(wanted: Wanted, published: Published | None) -> Spec:
     `published` supplies the names of sites, roles and users. Without it, the spec has no tunnel.
     """
     http = HttpConfig(sso=wanted.sso, block_access=wanted.block)
-    placed = [(it.site, _convert_to_planned(wanted, it)) for it in wanted.targets]
+    placed = [(backend.site, _convert_to_planned(wanted, backend)) for backend in wanted.targets]
     if published is None:
         # A backend on several sites is one.
         once = dict.fromkeys(
-            Backend(ip=it.ip, port=it.port, method=it.method, path=it.path, match=it.match)
-            for _, it in placed
+            Backend(
+                ip=backend.ip,
+                port=backend.port,
+                method=backend.method,
+                path=backend.path,
+                match=backend.match,
+            )
+            for _, backend in placed
         )
         parts = access.convert_wanted_access(wanted, None)
         return Spec(enabled=wanted.enabled, http=http, targets=tuple(once), access=parts)

@@ -130,7 +130,9 @@ def _check_backends(row: PublicResource) -> Iterator[HostProblem]:
     if not backends:
         message = "it has no enabled backend in Pangolin, so it does not answer"
         yield HostProblem(Link.RESOURCE, ReadyState.PENDING, message)
-    unhealthy = sorted(f"{it.ip}:{it.port}" for it in backends if it.health == _UNHEALTHY)
+    unhealthy = sorted(
+        f"{backend.ip}:{backend.port}" for backend in backends if backend.health == _UNHEALTHY
+    )
     if unhealthy:
         state = ReadyState.ERROR if len(unhealthy) == len(backends) else ReadyState.PENDING
         message = f"Pangolin's health check fails for {', '.join(dict.fromkeys(unhealthy))}"
@@ -140,9 +142,11 @@ def _check_backends(row: PublicResource) -> Iterator[HostProblem]:
 
 def _compute_site_states(row: PublicResource, published: Published) -> Mapping[str, str]:
     """Return the state of each site of a resource, by its niceId."""
-    offline = {it.id for it in published.sites if not it.online}
+    offline = {site.id for site in published.sites if not site.online}
     backends = [backend for backend in row.targets if backend.enabled]
-    states = {it.site: rules.OFFLINE if it.site in offline else _ONLINE for it in backends}
+    states = {
+        backend.site: rules.OFFLINE if backend.site in offline else _ONLINE for backend in backends
+    }
     for backend in backends:
         if backend.health == _UNHEALTHY and states[backend.site] == _ONLINE:
             states[backend.site] = _UNHEALTHY

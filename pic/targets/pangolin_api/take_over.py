@@ -45,9 +45,11 @@ def with_offered_resources(snapshot: Snapshot, memory: Memory, settings: Setting
     if not named:
         return snapshot
     hindrances = rules.find_takeover_hindrances(snapshot)
-    rows = {it.host: it for it in named if it.id not in hindrances}
+    rows = {row.host: row for row in named if row.id not in hindrances}
     obstacles: dict[str, Stop] = {}
-    other_lives = tuple(it for it in snapshot.live if not it.pangolin_id or it.host not in rows)
+    other_lives = tuple(
+        live for live in snapshot.live if not live.pangolin_id or live.host not in rows
+    )
 
     def compute_trial_plan(*lives: LiveResource) -> Iterator[Resource]:
         trial = replace(snapshot, live=(*other_lives, *lives))
@@ -68,25 +70,27 @@ def with_offered_resources(snapshot: Snapshot, memory: Memory, settings: Setting
         desired = plan_desired_hosts(request, host_rules, NoticeLog())
         # The real plan stops at the conflict, so only a trial finds what else is in the way.
         obstacles.update(desired.obstacles)
-        return (it for it in desired.resources if it.host in rows)
+        return (resource for resource in desired.resources if resource.host in rows)
 
     # Only planning knows who gets a host: classes, policies and precedence decide.
     offers = {
-        it.host: _build_offered_host(published, rows[it.host], it) for it in compute_trial_plan()
+        resource.host: _build_offered_host(published, rows[resource.host], resource)
+        for resource in compute_trial_plan()
     }
     taken = {
-        offers[it.host].pangolin_id: offers[it.host]
-        for it in compute_trial_plan(*offers.values())
-        if it.host in offers and _is_written_to(it, offers[it.host])
+        offers[resource.host].pangolin_id: offers[resource.host]
+        for resource in compute_trial_plan(*offers.values())
+        if resource.host in offers and _is_written_to(resource, offers[resource.host])
     }
     refusals = {
-        it.id: hindrances.get(it.id) or obstacles.get(it.host, _NOT_PUBLIC).message for it in named
+        row.id: hindrances.get(row.id) or obstacles.get(row.host, _NOT_PUBLIC).message
+        for row in named
     }
     lives = (
-        replace(it, refusal=refusals[it.pangolin_id]) if it.pangolin_id in refusals else it
-        for it in snapshot.live
+        replace(live, refusal=refusals[live.pangolin_id]) if live.pangolin_id in refusals else live
+        for live in snapshot.live
     )
-    return replace(snapshot, live=tuple(taken.get(it.pangolin_id, it) for it in lives))
+    return replace(snapshot, live=tuple(taken.get(live.pangolin_id, live) for live in lives))
 
 
 def _select_named_resources(snapshot: Snapshot, settings: Settings) -> list[PublicResource]:
@@ -101,10 +105,10 @@ def _select_named_resources(snapshot: Snapshot, settings: Settings) -> list[Publ
     hosts = frozenset(settings.take_over)
     earlier = shorten_stack_name(settings.adopt_from)
     ids = {
-        it.pangolin_id
-        for it in snapshot.live
+        live.pangolin_id
+        for live in snapshot.live
         # Only what is foreign has its niceId for a name.
-        if it.offered or not it.labels or naming.is_of_stack(it.name, earlier)
+        if live.offered or not live.labels or naming.is_of_stack(live.name, earlier)
     }
     rows = (snapshot.published or Published()).resources
     return [row for row in rows if row.host in hosts and row.id in ids]
@@ -143,8 +147,12 @@ def list_notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -
     A host in `conflicts`, or with a change that waits for approval, is not reported as left.
     """
     snapshot = request.snapshot
-    planned = {it.key: it for it in plan.resources}
-    offers = {it.pangolin_id: it for it in snapshot.live if it.offered and it.key in planned}
+    planned = {resource.key: resource for resource in plan.resources}
+    offers = {
+        offer.pangolin_id: offer
+        for offer in snapshot.live
+        if offer.offered and offer.key in planned
+    }
     for row in _select_named_resources(snapshot, request.settings):
         title = f"the resource {row.name!r} ({row.nice_id}) of Pangolin"
         if live := offers.get(row.id):
@@ -159,7 +167,7 @@ def list_notices(request: PlanRequest, plan: Plan, conflicts: Collection[str]) -
                 f" object will close or delete the resource. The resource keeps {stays}"
             )
             yield Notice(Reason.RESOURCE_TAKEN_OVER, resource.owners[0].about, message, row.host)
-        elif row.host not in (*conflicts, *(it.host for it in plan.held)):
+        elif row.host not in (*conflicts, *(hold.host for hold in plan.held)):
             message = f"this stack does not expose {row.host}, so pic leaves {title} unchanged"
             yield Notice(Reason.LEFT_BEHIND, _SETTING, message, row.host)
 

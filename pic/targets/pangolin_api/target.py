@@ -131,7 +131,9 @@ class PangolinApi(Target):
             snapshot, plan, request.memory, request.read_options
         )
         # No question is asked twice, so that planning ends whatever the answer was.
-        questions = [it for it in wanted if it.level > published.get_level(it.row.id)]
+        questions = [
+            question for question in wanted if question.level > published.get_level(question.row.id)
+        ]
         if missing_lists == needs.NOTHING and not questions:
             return snapshot
         try:
@@ -198,7 +200,9 @@ class PangolinApi(Target):
         planned = publishing.with_unlisted_hosts(snapshot, with_losses)
         taken_from_operator = publishing.find_operator_takeovers(snapshot, planned)
         unmanaged = {
-            it.key: it for it in snapshot.live if it.policy.shared or it.access.why or it.ambiguity
+            live_host.key: live_host
+            for live_host in snapshot.live
+            if live_host.policy.shared or live_host.access.why or live_host.ambiguity
         }
         for resource in planned:
             if live := unmanaged.get(resource.key):
@@ -210,7 +214,9 @@ class PangolinApi(Target):
                 notices.put(Notice(reason, about, message, resource.host))
         # Without the list of private resources, pic cannot even remove a private host.
         unread = [
-            snapshot.private_unread for it in snapshot.live if it.pangolin_id == publishing.UNLISTED
+            snapshot.private_unread
+            for live_host in snapshot.live
+            if live_host.pangolin_id == publishing.UNLISTED
         ]
         return replace(desired, resources=planned, unread_lists=(*desired.unread_lists, *unread))
 
@@ -361,7 +367,9 @@ class PangolinApi(Target):
 def _find_known_organisation(raw: RawSnapshot, settings: Settings) -> Known | None:
     """Return what the register of this stack says of this organisation."""
     found = register.parse_organisations(raw.objects.get(CONFIG_MAP, ()))
-    return next((it for it in found if matches_settings(it, settings)), None)
+    return next(
+        (organisation for organisation in found if matches_settings(organisation, settings)), None
+    )
 
 
 TARGET = PangolinApi()

@@ -237,17 +237,17 @@ def _check_records(
     made = read_registered_record_ids(settings, environment)
     # As in a run, the register says which lines of earlier versions are those of this stack.
     records = record_ownership.decide_legacy_by_hosts(
-        records, {it.rpartition("/")[0] for it in made} or None
+        records, {name.rpartition("/")[0] for name in made} or None
     )
-    legacy = sum(it.legacy for it in records)
-    ours = sum(it.ours and not it.legacy for it in records)
+    legacy = sum(record.legacy for record in records)
+    ours = sum(record.ours and not record.legacy for record in records)
     foreign = len(records) - ours - legacy
     whose = "stack" if settings.stack_id else "cluster"
     message = f"{ours} belong to this {whose}, {foreign} do not"
     if legacy:
         message += f", {legacy} have the marker that all stacks of the cluster share"
     shadows = pihole.read_shadows()
-    shadowed = sorted({it.host for it in records if it.ours and it.host in shadows})
+    shadowed = sorted({record.host for record in records if record.ours and record.host in shadows})
     advice = [
         f"{host} has no effect, because Pi-hole answers with {shadows[host]}" for host in shadowed
     ]

@@ -6,7 +6,11 @@ from pic.targets.base.hooks import Owners, TargetHooks, make_event_hook
 
 
 def _collect_owners(snapshot: Snapshot, plan: Plan) -> Owners:
-    before = {host: (it.owner,) for it in snapshot.ingresses for host in parse_managed_hosts([it])}
+    before = {
+        host: (ingress.owner,)
+        for ingress in snapshot.ingresses
+        for host in parse_managed_hosts([ingress])
+    }
     return {**before, **{record.host: record.owners for record in plan.records}}
 
 

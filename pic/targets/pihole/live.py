@@ -49,7 +49,9 @@ def decide_owners_by_state(
                 records=decide_legacy_by_hosts(records, state.unmarked_hosts if state else ()),
             )
     elif state is not None:
-        marked = decide_unmarked_by_hosts(records, {it.host for it in state.records.values()})
+        marked = decide_unmarked_by_hosts(
+            records, {record.host for record in state.records.values()}
+        )
         if marked != tuple(records):
             return replace(snapshot, records=marked)
     return snapshot
@@ -76,9 +78,15 @@ def decide_unmarked_by_memory(
     records = snapshot.records or ()
     hosts = {entry.host for entry in snapshot.state.records} if snapshot.state else set()
     if memory.stored.status is RegisterStatus.READ or snapshot.state is not None:
-        entries = {(it.record, it.ip) for it in memory.register.records.values() if not it.gone}
+        entries = {
+            (entry.record, entry.ip) for entry in memory.register.records.values() if not entry.gone
+        }
         return decide_unmarked_by_hosts(
-            [replace(it, ours=(make_record_id(it), it.ip) in entries) for it in records], hosts
+            [
+                replace(record, ours=(make_record_id(record), record.ip) in entries)
+                for record in records
+            ],
+            hosts,
         )
     requests = dns_requests.find_annotated_requests(snapshot, settings)
     return tuple(
@@ -92,8 +100,10 @@ def decide_unmarked_by_hosts(
 ) -> tuple[LiveRecord, ...]:
     """Return records without markers, with those of the hosts in the state as ours."""
     return tuple(
-        replace(it, ours=it.host in hosts or (it.ours and not it.legacy), legacy=False)
-        for it in records
+        replace(
+            record, ours=record.host in hosts or (record.ours and not record.legacy), legacy=False
+        )
+        for record in records
     )
 
 
@@ -129,7 +139,8 @@ def select_own_records(
     """Return our records. Where the marker leaves doubt, or there is none, the state decides."""
     declared = {(record.host, Family.of(record.ip)) for record in state.records.values()}
     return [
-        it
-        for it in decide_legacy_by_hosts(records, state.unmarked_hosts)
-        if (it.ours and not it.doubt) or ((it.doubt or not marked) and it.key in declared)
+        record
+        for record in decide_legacy_by_hosts(records, state.unmarked_hosts)
+        if (record.ours and not record.doubt)
+        or ((record.doubt or not marked) and record.key in declared)
     ]

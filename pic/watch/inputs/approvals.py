@@ -45,13 +45,17 @@ class PendingApprovals:
     @property
     def digests(self) -> str:
         """The digests of `pic:acknowledge` and those that wait, with commas."""
-        approved = (it.digest for it in self._waiting)
+        approved = (approval.digest for approval in self._waiting)
         return ",".join(filter(None, (self.config.settings.acknowledge, *approved)))
 
     def refresh(self) -> bool:
         """Read the approvals, and say whether `digests` has changed. This never fails."""
         try:
-            found = [it for it in self._mailbox.read_approvals() if DIGEST.fullmatch(it.digest)]
+            found = [
+                approval
+                for approval in self._mailbox.read_approvals()
+                if DIGEST.fullmatch(approval.digest)
+            ]
         except (StatusError, ClusterError) as error:
             if not self._has_warned:
                 self.log(logs.WARN, f"the watcher cannot read approvals: {error}")
@@ -64,10 +68,10 @@ class PendingApprovals:
             if approval.uid not in self._spent and has_expired(approval.since, now, VALID):
                 self._spent.add(approval.uid)
                 self.log(logs.WARN, f"the approval of the digest {approval.digest} has expired")
-        ended = [it for it in found if it.uid in self._spent]
+        ended = [approval for approval in found if approval.uid in self._spent]
         self._delete_approvals(ended)
         before = self._waiting
-        self._waiting = [it for it in found if it not in ended][:_MOST]
+        self._waiting = [approval for approval in found if approval not in ended][:_MOST]
         for approval in self._waiting:
             if approval not in before:
                 self.log(logs.INFO, f"the digest {approval.digest} was approved")
@@ -77,7 +81,7 @@ class PendingApprovals:
         """Use up the approvals that wait, and say whether there were any."""
         spent = self._waiting
         self._waiting = []
-        self._spent.update(it.uid for it in spent)
+        self._spent.update(approval.uid for approval in spent)
         self._delete_approvals(spent)
         return bool(spent)
 

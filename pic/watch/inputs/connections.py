@@ -51,7 +51,7 @@ class Connections:
 
     def _read_stamps(self) -> list[tuple[int, ...]]:
         variables = credentials.API_KEY, credentials.PIHOLE_PASSWORD
-        files = [credentials.get_file_path(it, self.environment) for it in variables]
+        files = [credentials.get_file_path(variable, self.environment) for variable in variables]
         return [_read_file_stamp(Path(file)) for file in files if file]
 
 

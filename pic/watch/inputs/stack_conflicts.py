@@ -30,17 +30,20 @@ FOLLOW_UPS = frozenset({1, 2, 3, 4, 6, 8, 12, 16, 32, 64})
 
 def find_contested_hosts(context: RunContext) -> frozenset[str]:
     """Return the hosts that a plan would expose, or give a record, if another stack let it."""
-    conflicts = (it for it in context.plan.notices if it.reason in _CONFLICTS)
+    conflicts = (notice for notice in context.plan.notices if notice.reason in _CONFLICTS)
     asked = {host for notice in conflicts for host in notice.named_hosts}
     if not asked:
         return frozenset()
     memory = context.memory
-    lives = (it for it in context.snapshot.live if it.host in asked)
-    found = {it.host for it in lives if memory.classify_owner(it) is OwnerKind.OTHER_STACK}
+    lives = (live for live in context.snapshot.live if live.host in asked)
+    found = {live.host for live in lives if memory.classify_owner(live) is OwnerKind.OTHER_STACK}
     if others := memory.other_stacks:
-        found |= {it for it in asked if others.list_host_entries(it)}
+        found |= {host for host in asked if others.list_host_entries(host)}
         found |= {
-            it for it in asked for family in Family if others.list_record_entries(f"{it}/{family}")
+            host
+            for host in asked
+            for family in Family
+            if others.list_record_entries(f"{host}/{family}")
         }
     return frozenset(found)
 
@@ -65,8 +68,8 @@ class StackConflicts:
 
     def set_awaited_hosts(self, hosts: frozenset[str], config_maps: Collection[Raw]) -> None:
         """Take the hosts of a new plan, and the registers that it was made from."""
-        digits = {choose_bucket(it) for it in hosts}
-        ordered = [it for it in (*self._buckets, *sorted(digits)) if it in digits]
+        digits = {choose_bucket(host) for host in hosts}
+        ordered = [digit for digit in (*self._buckets, *sorted(digits)) if digit in digits]
         buckets = {digit: self._select_foreign_buckets(config_maps, digit) for digit in ordered}
         if (hosts, buckets) != (self.hosts, self._buckets):
             self._checks = 0

@@ -52,9 +52,9 @@ class AlarmEvents:
         """Post the Events that are due, and return when to call again. This never fails."""
         now = self.clock()
         keys = [
-            (source, host, it.risk, it.message)
-            for host, it in alarms.items()
-            for source in it.sources
+            (source, host, alarm.risk, alarm.message)
+            for host, alarm in alarms.items()
+            for source in alarm.sources
         ]
         self._due_at = {key: self._due_at.get(key, now) for key in keys}
         self._failing.intersection_update(keys)

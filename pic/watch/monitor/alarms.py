@@ -76,7 +76,7 @@ class Alarms:
         last = self._last_findings
         if not (self._is_answering or self.raised or last.errors):
             return HostValues()
-        risks = [it.risk for it in self.raised.values()]
+        risks = [alarm.risk for alarm in self.raised.values()]
         return HostValues(
             alarms={risk.value: risks.count(risk) for risk in BEGUN},
             errors=len(last.errors.union(self.raised)),
@@ -86,4 +86,4 @@ class Alarms:
 
 
 def _format_sources(finding: ProtectionFault) -> str:
-    return ",".join(it.about.short for it in finding.sources)
+    return ",".join(source.about.short for source in finding.sources)

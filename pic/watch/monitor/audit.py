@@ -62,8 +62,10 @@ class Audit:
         self.is_late = self.is_busy
         if not self.is_late:
             self._requests_left = self.budget
-            rows = [it.row for it in self._questions.values()]
-            urgent = {it.id for it in rows if it.host in self._faulty or not self._is_whole(it.id)}
+            rows = [question.row for question in self._questions.values()]
+            urgent = {
+                row.id for row in rows if row.host in self._faulty or not self._is_whole(row.id)
+            }
             self._rotation.begin_turn(rows, urgent)
 
     def read_next_hosts(self, now: str) -> None:
@@ -98,13 +100,13 @@ class Audit:
         whole = choose_details_to_read(
             to_run.snapshot, to_run.plan, to_run.memory, ReadOptions(ReadMode.REPORT)
         )
-        self._questions = {it.row.id: it for it in whole}
+        self._questions = {question.row.id: question for question in whole}
         self._rotation.set_resources(self._questions)
         self.readings = dict(observed.readings)
         self.doubted = audited.doubted
         self._faulty = faulty
         self._changing = planned.changes.names
-        self._unsettled = _find_unsettled_hosts(planned, (it.row.host for it in whole))
+        self._unsettled = _find_unsettled_hosts(planned, (question.row.host for question in whole))
 
         self._keep_recent_readings(to_run.snapshot.published or self.published)
         if not self.is_busy:
@@ -144,8 +146,8 @@ class Audit:
     def _spend_remaining_budget(self) -> None:
         """Read new and changed hosts at once, as far as the budget of this resync lasts."""
         if self._was_deployed and self._requests_left > 0:
-            rows = (it.row for it in self._questions.values())
-            self._rotation.begin_turn(it for it in rows if not self._is_whole(it.id))
+            rows = (question.row for question in self._questions.values())
+            self._rotation.begin_turn(row for row in rows if not self._is_whole(row.id))
         self._was_deployed = False
 
     def _read_batch(self, now: str) -> None:
@@ -158,7 +160,7 @@ class Audit:
             return
         batch = self._rotation.take_batch(size)
         sent = self._reader.requests
-        readings = self._reader.read([self._questions[it] for it in batch], now)
+        readings = self._reader.read([self._questions[resource] for resource in batch], now)
         self._requests_left -= self._reader.requests - sent
         self._rotation.record_response(batch)
         for resource, reading in readings.items():
@@ -183,7 +185,7 @@ def _find_unsettled_hosts(planned: RunContext, hosts: Iterable[str]) -> set[str]
     """Return the hosts that the next run may write to."""
     plan = planned.plan
     memory = planned.memory
-    unsettled = {*planned.changes.names, *(it.host for it in plan.held)}
-    unsettled.update(it.host for it in plan.resources if it.held)
-    unsettled.update(it for it in hosts if not memory.is_confirmed(it))
+    unsettled = {*planned.changes.names, *(held.host for held in plan.held)}
+    unsettled.update(resource.host for resource in plan.resources if resource.held)
+    unsettled.update(host for host in hosts if not memory.is_confirmed(host))
     return unsettled

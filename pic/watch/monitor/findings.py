@@ -85,10 +85,10 @@ def collect(context: RunContext) -> Findings:
     risks = {}
     for row in rows:
         if problems := row.risks:
-            is_certain = any(it.risk is Risk.NOT_IN_FORCE for it in problems)
+            is_certain = any(problem.risk is Risk.NOT_IN_FORCE for problem in problems)
             risks[row.host] = ProtectionFault(
                 Risk.NOT_IN_FORCE if is_certain else Risk.UNVERIFIED,
-                "; ".join(it.text for it in problems),
+                "; ".join(problem.text for problem in problems),
                 sources.find_owners(row.host),
                 remembered.get(row.host, frozenset()),
             )
@@ -106,12 +106,14 @@ class _Sources:
     def __init__(self, context: RunContext, lives: list[LiveResource]) -> None:
         self._existing = context.snapshot.index_sources()
         self._behind_proxy = context.log.desired.behind_proxy
-        self._owners = {it.host: it.sources for it in lives}
-        self._owners |= {it.host: it.owners for it in context.plan.resources if it.owners}
+        self._owners = {live.host: live.sources for live in lives}
+        self._owners |= {
+            resource.host: resource.owners for resource in context.plan.resources if resource.owners
+        }
 
     def find_owners(self, host: str) -> tuple[Owner, ...]:
-        keys = {it.about.key for it in self._owners.get(host, ())}
-        keys |= {it.key for it in self._behind_proxy.get(host, ())}
+        keys = {owner.about.key for owner in self._owners.get(host, ())}
+        keys |= {source.key for source in self._behind_proxy.get(host, ())}
         return tuple(self._existing[key].owner for key in sorted(keys) if key in self._existing)
 
 
@@ -127,8 +129,10 @@ def _collect_remembered_parts(lives: list[LiveResource]) -> dict[str, frozenset[
 
 def _compute_audit_progress(context: RunContext, lives: list[LiveResource]) -> AuditProgress:
     known = [live.routing for live in lives]
-    times = [it.at or context.snapshot.now for it in known if it.basis is Basis.READ]
-    oldest = min((parse_time(it).timestamp() for it in set(times)), default=None)
+    times = [
+        knowledge.at or context.snapshot.now for knowledge in known if knowledge.basis is Basis.READ
+    ]
+    oldest = min((parse_time(time).timestamp() for time in set(times)), default=None)
     return AuditProgress(oldest, len(known) - len(times))
 
 

@@ -30,9 +30,11 @@ class Rotation:
 
     def set_resources(self, resources: Collection[ResourceId]) -> None:
         """Take in which resources the stack has now."""
-        self._asked_in = {it: self._asked_in.get(it, _NEVER_ASKED) for it in resources}
+        self._asked_in = {
+            resource: self._asked_in.get(resource, _NEVER_ASKED) for resource in resources
+        }
         self._suspects.intersection_update(resources)
-        self.queue = [it for it in self.queue if it in resources]
+        self.queue = [resource for resource in self.queue if resource in resources]
 
     def begin_turn(
         self, rows: Iterable[PublicResource], urgent: Collection[ResourceId] = ()
@@ -41,8 +43,12 @@ class Rotation:
         self._turn += 1
         waiting = [row.id for row in sorted(rows, key=self._rank_row)]
         # A suspect in front could end every turn at its beginning.
-        first = [it for it in waiting if it in urgent and it not in self._suspects][:MOST_URGENT]
-        self.queue = first + [it for it in waiting if it not in first]
+        first = [
+            resource
+            for resource in waiting
+            if resource in urgent and resource not in self._suspects
+        ][:MOST_URGENT]
+        self.queue = first + [resource for resource in waiting if resource not in first]
 
     def take_batch(self, size: int) -> list[ResourceId]:
         """Return the next batch. It counts as asked, and as suspect until it is `answered`."""

@@ -22,7 +22,7 @@ def find_used_sites(context: RunContext) -> frozenset[str]:
     plan = context.plan
     if published is None:
         return frozenset()
-    tunnels = (it.spec.tunnel for it in plan.resources)
+    tunnels = (resource.spec.tunnel for resource in plan.resources)
     references = {site for tunnel in tunnels if tunnel for site in tunnel.sites}
     sites = {site.reference for site in published.resolve_sites(references)}
     if any(notice.reason is Reason.TUNNEL_NOT_FOUND for notice in plan.notices):
@@ -37,10 +37,13 @@ def _find_deleted_sites(context: RunContext, published: Published) -> Iterator[s
     log = FullDecisionLog()
     plan_steps.build_plan(context.config, context.snapshot, log)
     existing = {site.id for site in published.sites}
-    serving = {row.host: {it.site for it in row.targets} & existing for row in published.resources}
+    serving = {
+        row.host: {backend.site for backend in row.targets} & existing
+        for row in published.resources
+    }
     entries = context.memory.register.hosts.values()
-    known = {(it.host, namespace) for it in entries for namespace in it.owners}
-    known |= {(it.host, it.namespace) for it in context.plan.resources}
+    known = {(entry.host, namespace) for entry in entries for namespace in entry.owners}
+    known |= {(resource.host, resource.namespace) for resource in context.plan.resources}
     for source in context.snapshot.ingresses:
         for selected in log.get_decisions(Selected, source.key):
             found, missing = _resolve_tunnel(selected.tunnel, published)

@@ -67,8 +67,8 @@ def _find_target_faults(failures: Sequence[Raw]) -> dict[str, Fault]:
 
 
 def _summarise_failures(failures: Sequence[Raw]) -> Fault:
-    counts: Mapping[str, int] = Counter(as_str(it.get("class")) for it in failures)
+    counts: Mapping[str, int] = Counter(as_str(failure.get("class")) for failure in failures)
     summary = ", ".join(f"{count} {name}" for name, count in sorted(counts.items()))
     # The failure of the whole target sorts first, and explains those of its hosts.
-    first = min(failures, key=lambda it: as_str(it.get("host")))
+    first = min(failures, key=lambda failure: as_str(failure.get("host")))
     return Fault(f"the last run failed: {summary}", as_str(first.get("message")))

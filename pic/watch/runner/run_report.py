@@ -65,7 +65,9 @@ def _build_report(raw: Raw, exit_code: int) -> RunReport:
     ]
     classes = {as_str(failure.get("class")) for failure in failures}
     waits = [
-        as_int(it.get("retryAfter")) or 0 for it in failures if it.get("class") == RATE_LIMITED
+        as_int(failure.get("retryAfter")) or 0
+        for failure in failures
+        if failure.get("class") == RATE_LIMITED
     ]
     unfinished = frozenset(map(as_str, as_list(raw.get("unfinished"), "unfinished")))
     return RunReport(
@@ -74,7 +76,9 @@ def _build_report(raw: Raw, exit_code: int) -> RunReport:
         temporary=bool(unfinished) or _is_temporary(exit_code, classes),
         deployed=as_map(raw.get("deployed"), "deployed") or None if exit_code == 0 else None,
         raw=raw,
-        lines=tuple(_parse_log_line(as_map(it, "log[]")) for it in as_list(raw.get("log"), "log")),
+        lines=tuple(
+            _parse_log_line(as_map(line, "log[]")) for line in as_list(raw.get("log"), "log")
+        ),
         failed_hosts=unfinished.union(as_str(failure.get("host")) for failure in failures),
     )
 

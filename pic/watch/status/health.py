@@ -112,14 +112,14 @@ class Health:
         """Report which targets an evaluation could not read."""
         with self._lock:
             self._state.unread = {
-                name: faults.make_unresponsive_fault(it) for name, it in unread.items()
+                name: faults.make_unresponsive_fault(error) for name, error in unread.items()
             }
 
     def record_silent_targets(self, silent: Mapping[str, TargetError]) -> None:
         """Report which targets did not answer a ping."""
         with self._lock:
             self._state.silent = {
-                name: faults.make_unresponsive_fault(it) for name, it in silent.items()
+                name: faults.make_unresponsive_fault(error) for name, error in silent.items()
             }
 
     def record_oldest_change(self, oldest_change_at: float | None) -> None:
@@ -208,7 +208,7 @@ class Health:
     def causes(self) -> set[str]:
         """What keeps this leader from working, in words that say what to correct."""
         with self._lock:
-            return {it.cause for it in self._state.faults.values() if self._state.leading}
+            return {fault.cause for fault in self._state.faults.values() if self._state.leading}
 
     def check_liveness(self) -> list[ProbeLine]:
         """Return the checks of liveness; if one fails, the process needs a restart."""

@@ -26,7 +26,11 @@ class Journal:
     def log_read_failures(self, read_failures: Iterable[ReadFailure]) -> None:
         """Log that Pangolin has stopped answering. A run may wait for minutes before it says so."""
         # Pi-hole has a notice for that.
-        unread = [it for it in read_failures if CAPABILITIES[it.target].hosts and not it.partly]
+        unread = [
+            failure
+            for failure in read_failures
+            if CAPABILITIES[failure.target].hosts and not failure.partly
+        ]
         if unread and not self._was_unread:
             self.log(logs.WARN, str(unread[0]))
         self._was_unread = bool(unread)

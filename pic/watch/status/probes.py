@@ -166,9 +166,13 @@ def count_hosts(
     states = {}  # For each target, whether each of its hosts is held.
     for target in targets:
         planned = plan.resources if CAPABILITIES[target].hosts else plan.records
-        states[target] = {it.host: it.held for it in planned}
+        states[target] = {subject.host: subject.held for subject in planned}
     # The notice of a held DNS record names it with its family, as in `a.example.com/A`.
-    warned = {it.host.partition("/")[0] for it in notices if it.level is Level.WARNING and it.host}
+    warned = {
+        notice.host.partition("/")[0]
+        for notice in notices
+        if notice.level is Level.WARNING and notice.host
+    }
     refused = warned.difference(*states.values())
     counts: dict[tuple[str, str], int] = {}
     for target, hosts in states.items():

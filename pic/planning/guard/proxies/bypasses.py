@@ -20,9 +20,15 @@ def make_filter_entry(virtual_host: VirtualHost, before: ProxyEntry | None = Non
 
     The result also has the filters of `before`, an earlier entry, if that is for the same proxy.
     """
-    logins = {it.filter.name for it in virtual_host.filters if it.is_check}
+    logins = {
+        route_filter.filter.name for route_filter in virtual_host.filters if route_filter.is_check
+    }
     # A plugin that the settings list as `trusted` counts too, since it may be a login.
-    others = {it.filter.name for it in virtual_host.filters if it.may_protect} - logins
+    others = {
+        route_filter.filter.name
+        for route_filter in virtual_host.filters
+        if route_filter.may_protect
+    } - logins
     if before and before.address == virtual_host.proxy.address:
         logins.update(before.logins)
         others.update(before.filters)
@@ -50,7 +56,7 @@ def find_bypass(
             # The host leaves its proxy, and the register may lack a login that it had there. So add
             # the filters of its Ingresses, even if they now have another class.
             live_virtual_host = virtual_hosts.with_former_filters(
-                live_virtual_host, [it.about for it in planned.owners]
+                live_virtual_host, [owner.about for owner in planned.owners]
             )
         before = make_filter_entry(live_virtual_host, before)
     if before is None or planned.held:

@@ -53,7 +53,7 @@ class ProxyLogins:
     @property
     def routes_with_lost_filter(self) -> list[ProxyRoute]:
         """The routes that have lost any filter, and that strangers can reach."""
-        missing = (route for it in self.filters.missed for route in it.routes)
+        missing = (route for missed in self.filters.missed for route in missed.routes)
         return [*dict.fromkeys((*self.opened, *missing))]
 
     @property
@@ -63,7 +63,9 @@ class ProxyLogins:
         Each has lost a filter that surely was a login, or the last of its logins and external
         checks.
         """
-        missing = (route for it in self.filters.missed if it.is_login for route in it.routes)
+        missing = (
+            route for missed in self.filters.missed if missed.is_login for route in missed.routes
+        )
         return [*self.opened, *missing]
 
     @property
@@ -72,16 +74,18 @@ class ProxyLogins:
 
         It covers the routes in `lost`, their paths, and the names of the filters that they lost.
         """
-        routes = (it.shown for it in group_by_object(self.routes_with_lost_filter))
-        return make_digest(*routes, *sorted(it.name for it in self.filters.missed))
+        routes = (served.shown for served in group_by_object(self.routes_with_lost_filter))
+        return make_digest(*routes, *sorted(missed.name for missed in self.filters.missed))
 
     def make_change(self, host: HostSubject) -> GuardedChange:
         """Return the change by which strangers reach the routes that have lost a filter."""
-        names = {it.name for it in self.filters.missed}
+        names = {missed.name for missed in self.filters.missed}
         if self.opened:
             names.update(set(self.before.logins) - self.names)
         lost_names = " and ".join(sorted(names)) or "a login"
-        routes = " and ".join(it.shown for it in group_by_object(self.routes_with_lost_filter))
+        routes = " and ".join(
+            served.shown for served in group_by_object(self.routes_with_lost_filter)
+        )
         reason = f"the proxy no longer has {lost_names} in front of {routes}"
         kept_while_held = "protection" if host.live else "unpublished state"
         difference = kept_while_held, "public"
@@ -144,14 +148,20 @@ def compare_logins(
     for route in routes.find_vacated_routes(before.protected, with_login):
         filters = routes.filters[route]
         # The next run counts a replacement like any login, so this run must do so too.
-        logins[route] = {it.filter.name for it in filters if may_replace_login(it, before)}
+        logins[route] = {
+            route_filter.filter.name
+            for route_filter in filters
+            if may_replace_login(route_filter, before)
+        }
     with_login_or_replacement = {route for route, names in logins.items() if names}
     lost_their_login = routes.find_vacated_routes(before.protected, with_login_or_replacement)
     # A policy is named after its kind. If pic may not list that kind, the login may still be there.
-    login_may_be_hidden = any(it.partition(" ")[0] in unlisted for it in before.logins)
+    login_may_be_hidden = any(login.partition(" ")[0] in unlisted for login in before.logins)
     opened: list[ProxyRoute] = []
     if not login_may_be_hidden:
-        opened = [it for it in lost_their_login if strangers.can_reach(it.rule.paths, policy)]
+        opened = [
+            route for route in lost_their_login if strangers.can_reach(route.rule.paths, policy)
+        ]
     return ProxyLogins(
         names=set().union(*logins.values()),
         marks=set(routes.select_marks_to_remember(with_login_or_replacement)),
@@ -168,4 +178,8 @@ def _find_login_names(filters: Sequence[RouteFilter], before: ProxyEntry) -> set
 
     A former login still counts if pic cannot read it now, or gives it another kind.
     """
-    return {it.filter.name for it in filters if it.is_check or it.filter.name in before.logins}
+    return {
+        route_filter.filter.name
+        for route_filter in filters
+        if route_filter.is_check or route_filter.filter.name in before.logins
+    }

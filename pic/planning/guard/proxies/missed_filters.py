@@ -72,15 +72,19 @@ class FilterHistory:
         self._routes_by_filter: dict[FilterId, set[ProxyRoute]] = {}
         for route, filters in routes.filters.items():
             # An address list with a `doubt` is one that this proxy probably does not apply.
-            for filter_id in (_make_filter_id(it) for it in filters if not it.doubt):
+            for filter_id in (
+                _make_filter_id(route_filter) for route_filter in filters if not route_filter.doubt
+            ):
                 if self._is_followed(filter_id):
                     self._routes_by_filter.setdefault(filter_id, set()).add(route)
         self._remembered_marks = {
-            (it.name, it.kind): set(it.marks)
-            for it in before.passed
-            if self._is_followed((it.name, it.kind))
+            (passed.name, passed.kind): set(passed.marks)
+            for passed in before.passed
+            if self._is_followed((passed.name, passed.kind))
         }
-        self._left_routes = {it: self._find_vacated_routes(it) for it in self._remembered_marks}
+        self._left_routes = {
+            filter_id: self._find_vacated_routes(filter_id) for filter_id in self._remembered_marks
+        }
         self.missed: list[MissedFilter] = []
         for name, kind in self._remembered_marks:
             if exposed := self._find_exposed_routes((name, kind)):
@@ -143,7 +147,9 @@ class FilterHistory:
         marks = self._remembered_marks[filter_id]
         covered = self._routes_by_filter.get(filter_id, set())
         replaced = {
-            it for it in self._routes.find_vacated_routes(marks, covered) if self._has_successor(it)
+            route
+            for route in self._routes.find_vacated_routes(marks, covered)
+            if self._has_successor(route)
         }
         return self._routes.find_vacated_routes(marks, covered | replaced)
 
@@ -182,7 +188,10 @@ class FilterHistory:
         return [
             route
             for route in left
-            if any(_make_filter_id(it)[1] == _UNREAD for it in self._routes.filters[route])
+            if any(
+                _make_filter_id(route_filter)[1] == _UNREAD
+                for route_filter in self._routes.filters[route]
+            )
         ]
 
 

@@ -19,7 +19,7 @@ class ProxyOffers:
 
     def __init__(self, offers: Sequence[GuardedChange], digests: Digests) -> None:
         self._digests = digests
-        self._offers = {(it.subject.id, it.verdict): it for it in offers}
+        self._offers = {(offer.subject.id, offer.verdict): offer for offer in offers}
         # For each cause that several hosts share: one digest for them all, and their number.
         self._digest_and_count_by_cause = {
             same_cause[0].cause: (digest, len(same_cause))

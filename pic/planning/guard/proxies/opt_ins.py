@@ -47,9 +47,13 @@ class OptIns:
     def __init__(self, request: PlanRequest) -> None:
         self._settings = request.settings
         # An unreadable object with the name `UNLISTED` stands for a kind that pic may not list.
-        forbidden = {it.kind for it in request.snapshot.all_unreadable if it.name == UNLISTED}
+        forbidden = {
+            unreadable.kind
+            for unreadable in request.snapshot.all_unreadable
+            if unreadable.name == UNLISTED
+        }
         self.unlisted = sorted(
-            forbidden & {it.name for it in select_optional_kinds(request.settings)}
+            forbidden & {kind.name for kind in select_optional_kinds(request.settings)}
         )
         # This is cached because a route without a host is checked again for every host.
         self._options = cache(_parse_route_options)
@@ -97,7 +101,7 @@ class OptIns:
     def _is_forbidden(self, served: ServedObject, host: str) -> bool:
         """Say whether `pic:hostPolicy` denies a host to the namespace of a served object."""
         # A default backend asks for no host, so the policy says nothing about it.
-        if all(it.is_default for it in served.routes):
+        if all(route.is_default for route in served.routes):
             return False
         return selection.check_host_policy(host, served.about.namespace, self._settings) is not None
 
@@ -115,7 +119,9 @@ class OptIns:
         Gateway in `pic:gateways`, or have the proxy's class and `opts_in_by_namespace`. The caller
         grants that to objects in a namespace that owns the host.
         """
-        route = next((it for it in served.routes if _is_meant_for(it, proxy)), served.routes[0])
+        route = next(
+            (route for route in served.routes if _is_meant_for(route, proxy)), served.routes[0]
+        )
         options = self._options(route)
         has_unreadable_annotation = options.holds or options.protection_unreadable
         if has_unreadable_annotation or options.enabled in (Switch.OFF, Switch.UNREADABLE):
@@ -135,7 +141,7 @@ class OptIns:
 
 def _only_redirects(served: ServedObject) -> bool:
     """Say whether all routes of an object only redirect to HTTPS, and so expose nothing."""
-    return all(it.rule.redirects and not it.rule.backends for it in served.routes)
+    return all(route.rule.redirects and not route.rule.backends for route in served.routes)
 
 
 def _is_meant_for(route: ProxyRoute, proxy: Proxy) -> bool:
@@ -191,18 +197,24 @@ def find_marks_beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref
     for served in virtual_host.served:
         for route in served.routes:
             if served.about in sources and not route.is_default:
-                opted_in += [PathRoute(replace(it, conditional=False)) for it in route.rule.paths]
+                opted_in += [
+                    PathRoute(replace(match, conditional=False)) for match in route.rule.paths
+                ]
     # Proxies differ on whether the prefix `/api` matches `/apiary`. Still, an object that writes
     # the same prefix as a source means the same paths.
-    prefixes = {it.match.path for it in opted_in if it.match.kind is MatchKind.ELEMENTS}
+    prefixes = {
+        path_route.match.path
+        for path_route in opted_in
+        if path_route.match.kind is MatchKind.ELEMENTS
+    }
     beyond = set()
     for served in virtual_host.served:
         source = served.routes[0].source
         if source and selection.find_reason_to_ignore(source) is Reason.SOLVER_IGNORED:
             continue
-        matches = (it for route in served.routes for it in route.rule.paths)
+        matches = (match for route in served.routes for match in route.rule.paths)
         if reach.find_gained_routes(
-            opted_in, [PathRoute(it) for it in matches if it.path not in prefixes]
+            opted_in, [PathRoute(match) for match in matches if match.path not in prefixes]
         ):
             beyond.add(served.mark)
     return beyond

@@ -30,7 +30,12 @@ class RouteMarks:
     """
 
     def __init__(self, virtual_host: VirtualHost, owners: Collection[str]) -> None:
-        routes = [it for served in virtual_host.served for it in served.routes if it.rule.backends]
+        routes = [
+            route
+            for served in virtual_host.served
+            for route in served.routes
+            if route.rule.backends
+        ]
         self.filters: dict[ProxyRoute, list[RouteFilter]] = {route: [] for route in routes}
         for found in virtual_host.filters:
             if found.route in self.filters:
@@ -79,4 +84,4 @@ def _make_route_marks(route: ProxyRoute, host: str) -> set[str]:
 
 def _make_path_marks(route: ProxyRoute) -> set[str]:
     """Return a short hash of each path of a route."""
-    return {make_digest(it)[:8] for it in route.shown_paths}
+    return {make_digest(path)[:8] for path in route.shown_paths}

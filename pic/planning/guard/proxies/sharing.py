@@ -97,7 +97,7 @@ class SharedHostGuard:
     def list_served_routes(self, resource: Resource) -> list[str]:
         """Return the routes that a visitor of a host reaches at its proxy, with their paths."""
         virtual_host = self._virtual_hosts.find_virtual_host(resource)
-        return [it.shown for it in virtual_host.served] if virtual_host else []
+        return [served.shown for served in virtual_host.served] if virtual_host else []
 
     def _judge_host(self, planned: Resource) -> None:
         """Add to `changes` or `offers` whatever a planned host needs approved at its proxy.
@@ -203,7 +203,7 @@ class SharedHostGuard:
         if logins.routes_with_lost_filter:
             to_hold.append(logins.make_change(host))
         # No part of the host's access may widen during the hold.
-        self.changes += [replace(it, parts=frozenset(Part)) for it in to_hold]
+        self.changes += [replace(change, parts=frozenset(Part)) for change in to_hold]
 
     def _loss_blocks_host(self, logins: ProxyLogins, unapproved: Unapproved) -> bool:
         """Say whether pic blocks a host because a route at its proxy has lost a login.
@@ -211,7 +211,7 @@ class SharedHostGuard:
         Only a route in an owner's namespace counts, or any namespace could get the host blocked.
         """
         is_by_owner = any(
-            it.about.namespace in unapproved.owners for it in logins.routes_with_lost_login
+            route.about.namespace in unapproved.owners for route in logins.routes_with_lost_login
         )
         return is_by_owner and self._is_strict and self._can_block
 
@@ -350,10 +350,16 @@ class SharedHostGuard:
             owners=owners,
             needing_own_opt_in=needing_own_opt_in,
         )
-        routes = [it for it in not_opted_in if not it.is_approved(approved)]
+        routes = [route for route in not_opted_in if not route.is_approved(approved)]
         unknown = virtual_host.find_unknown_filters(policy)
-        unknown = [it for it in unknown if not ExposedItem.of_filter(it).is_approved(approved)]
-        on_new_routes = [it for it in unknown if _is_on_new_route(it, before)]
+        unknown = [
+            route_filter
+            for route_filter in unknown
+            if not ExposedItem.of_filter(route_filter).is_approved(approved)
+        ]
+        on_new_routes = [
+            route_filter for route_filter in unknown if _is_on_new_route(route_filter, before)
+        ]
         return Unapproved(
             virtual_host=virtual_host,
             routes=routes,
@@ -374,10 +380,10 @@ class SharedHostGuard:
         newly_approved: dict[str, set[str]] = defaultdict(set)
         for change in approved_changes:
             newly_approved[change.subject.id].update(change.tokens)
-        approved_identities = {id(it) for it in approved_changes}
-        self.offers = [it for it in self.offers if id(it) not in approved_identities]
+        approved_identities = {id(change) for change in approved_changes}
+        self.offers = [offer for offer in self.offers if id(offer) not in approved_identities]
         held_for_sharing = collect_subject_ids(
-            it for it in self.changes if it.verdict is Verdict.SHARED
+            change for change in self.changes if change.verdict is Verdict.SHARED
         )
         for host in list(builder.resources):
             resource = self._with_its_gateway(builder.resources[host])
@@ -501,21 +507,29 @@ class SharedHostGuard:
         entry = self._find_current_entry(resource)
         before = entry.proxy if entry else None
         # A new route with an unapproved filter must still count as new in the next run.
-        unapproved_new_routes = {it.route.about for it in unapproved.on_new_routes}
-        public = {it.mark for it in virtual_host.served if it.about not in unapproved_new_routes}
+        unapproved_new_routes = {
+            route_filter.route.about for route_filter in unapproved.on_new_routes
+        }
+        public = {
+            served.mark
+            for served in virtual_host.served
+            if served.about not in unapproved_new_routes
+        }
         # A filter that visitors pass without an approval is not new if its route is renamed.
-        for it in unapproved.unknown:
-            if it.route.about not in unapproved_new_routes:
-                public.update(ExposedItem.of_filter(it).approvals)
+        for route_filter in unapproved.unknown:
+            if route_filter.route.about not in unapproved_new_routes:
+                public.update(ExposedItem.of_filter(route_filter).approvals)
         # Note the kinds that pic may not list, so that their routes do not look new later.
         public.update(self._opt_ins.unlisted)
-        sources = {compute_route_mark(it) for it in self._find_claiming_sources(resource)}
+        sources = {compute_route_mark(source) for source in self._find_claiming_sources(resource)}
         if before and resource.held:
             # A route that is detached or deleted for a while is not new when it returns.
             public.update(before.public)
             sources.update(before.sources)
         elif before:
-            sources.update(it.mark for it in virtual_host.served if it.mark in before.sources)
+            sources.update(
+                served.mark for served in virtual_host.served if served.mark in before.sources
+            )
         # If the host is held, or pic may not list some kinds, an earlier filter may still exist.
         keeps_filters = resource.held or self._opt_ins.unlisted
         with_filters = bypasses.make_filter_entry(virtual_host, before if keeps_filters else None)
@@ -568,7 +582,10 @@ class SharedHostGuard:
 
     def _choose_notice_object(self, resource: Resource) -> Ref:
         """Return the object to which a notice about a host is attached: its first source."""
-        named = (*self._find_claiming_sources(resource), *(it.about for it in resource.owners))
+        named = (
+            *self._find_claiming_sources(resource),
+            *(owner.about for owner in resource.owners),
+        )
         return named[0] if named else Ref("Host", "", resource.host)
 
     def warn_of_exposures(self, declared: Mapping[str, Resource], digests: Digests) -> None:

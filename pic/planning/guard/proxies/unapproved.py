@@ -63,10 +63,12 @@ def select_kept_tokens(
     even while its route is absent, unless there are too many. A host that the run keeps as it is
     (`is_held`) keeps every token, since it may need them for its next proxy.
     """
-    needed = {token for it in present if it.is_approved(approved) for token in it.approvals}
+    needed = {
+        token for exposed in present if exposed.is_approved(approved) for token in exposed.approvals
+    }
     if is_held:
         return approved | needed
-    lasting = {it for it in approved if it.startswith(LASTING)}
+    lasting = {token for token in approved if token.startswith(LASTING)}
     if len(lasting) > _MOST_TOKENS:
         return needed
     return needed | lasting
@@ -103,7 +105,9 @@ class Unapproved:
         proxy serves the new route at once, so only a block of the whole host keeps it unexposed.
         """
         # Another namespace must not be able to close the host in this way.
-        return any(it.route.about.namespace in self.owners for it in self.on_new_routes)
+        return any(
+            route_filter.route.about.namespace in self.owners for route_filter in self.on_new_routes
+        )
 
     def describe_items(self, exposes: str) -> str:
         """Return sentences that name the unapproved routes and the unknown filters.
@@ -114,7 +118,7 @@ class Unapproved:
         if self.unknown:
             sentences.append(exposure.describe_unknown_filters(self.virtual_host, self.unknown))
         if self.routes:
-            routes = " and ".join(it.description for it in self.routes)
+            routes = " and ".join(route.description for route in self.routes)
             sentences.insert(0, f"the {self.virtual_host.proxy.noun} {exposes} {routes}")
         return ". ".join(sentences)
 
@@ -125,17 +129,19 @@ class Unapproved:
         words, so never reword them.
         """
         items = self.items
-        tokens = dict.fromkeys(it.token for it in items)
+        tokens = dict.fromkeys(exposed.token for exposed in items)
         # Release 0.2 asked for no approval of an external check or an unread proxy. Its digests
         # still approve the change, so `difference_0_2` is what it hashed, without those tokens.
-        unverified = {it.token for it in self.virtual_host.find_unverified_filters(OPEN)}
-        tokens_0_2 = [it for it in tokens if it not in unverified]
+        unverified = {
+            route_filter.token for route_filter in self.virtual_host.find_unverified_filters(OPEN)
+        }
+        tokens_0_2 = [token for token in tokens if token not in unverified]
         return GuardedChange(
             verdict=Verdict.SHARED,
             subject=host,
             difference=(while_held, ", ".join(tokens)),
             reason=self.describe_items("would also expose"),
             difference_0_2=(while_held, ", ".join(tokens_0_2)),
-            tokens=tuple(sorted({token for it in items for token in it.approvals})),
-            cause=" and ".join(sorted({it.cause for it in items})),
+            tokens=tuple(sorted({token for exposed in items for token in exposed.approvals})),
+            cause=" and ".join(sorted({exposed.cause for exposed in items})),
         )

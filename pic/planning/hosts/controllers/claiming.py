@@ -48,7 +48,7 @@ def _check_controller_classes(snapshot: Snapshot, settings: Settings) -> Iterato
     # Without a cluster and its IngressClasses, pic cannot tell which classes exist.
     if not (snapshot.cluster_id and snapshot.classes):
         return
-    known = {it.name for it in snapshot.classes}
+    known = {ingress_class.name for ingress_class in snapshot.classes}
     # `unchosen` has the Ingresses that pic reads, but does not take as sources.
     known.update(map(selection.get_class_name, (*snapshot.ingresses, *snapshot.unchosen)))
     for controller in settings.controllers:
@@ -119,7 +119,9 @@ class _ControllerIngresses:
             source,
             annotations={k: v for k, v in source.annotations.items() if not is_applied(k, tables)},
             foreign_protections=tuple(
-                it for it in source.foreign_protections if not is_applied(it.key, tables)
+                protection
+                for protection in source.foreign_protections
+                if not is_applied(protection.key, tables)
             ),
         )
         options = selection.parse_options(without_applied, self._settings)
@@ -171,9 +173,9 @@ class _ControllerIngresses:
             causes += self._middlewares.find_redirects(middleware_names)
         if product != TRAEFIK:
             switches = {
-                it: annotations.parse_switch(ingress.annotations, it) for it in HTTPS_REDIRECTS
+                key: annotations.parse_switch(ingress.annotations, key) for key in HTTPS_REDIRECTS
             }
-            causes += [key for key, it in switches.items() if it is annotations.Switch.ON]
+            causes += [key for key, switch in switches.items() if switch is annotations.Switch.ON]
             # Unlike Traefik, nginx and HAProxy redirect each host that has a certificate.
             if ingress.has_tls and annotations.Switch.OFF not in switches.values():
                 causes.append("spec.tls")
@@ -193,7 +195,7 @@ def require_whole_hosts(
     """
     for claimed in claimed_hosts:
         # `controller` is empty for a source that goes through none.
-        by_controller = {it.ingress.controller: it.ingress for it in claimed.claims}
+        by_controller = {claim.ingress.controller: claim.ingress for claim in claimed.claims}
         if len(by_controller) == 1:
             yield _spread_ingress_error(claimed, notices)
             continue

@@ -23,7 +23,7 @@ def with_assumed_services(snapshot: Snapshot, settings: Settings) -> Snapshot:
     if snapshot.services is None or not settings.namespaces:
         return snapshot
     ports: dict[tuple[str, str], list[ServicePort]] = {}
-    for backend in (it.backend for it in settings.controllers):
+    for backend in (controller.backend for controller in settings.controllers):
         if backend.namespace not in settings.namespaces and isinstance(backend.port, int):
             key = backend.namespace, backend.service
             ports.setdefault(key, []).append(ServicePort("", backend.port))
@@ -64,9 +64,9 @@ class ControllerServices:
         ports = service.ports if service else ()
         # The port speaks HTTPS if its number or one of its names says so, as 443 does.
         port_names_and_numbers = {backend.port}
-        for it in ports:
-            if backend.port in (it.name, it.port):
-                port_names_and_numbers |= {it.port, it.name, it.app_protocol}
+        for port in ports:
+            if backend.port in (port.name, port.port):
+                port_names_and_numbers |= {port.port, port.name, port.app_protocol}
         scheme = "https" if port_names_and_numbers & HTTPS_PORTS else "http"
         if controller.scheme:
             scheme = controller.scheme.value
@@ -75,7 +75,7 @@ class ControllerServices:
             "controller",
             backend,
             scheme,
-            [it.port for it in ports if it.port in (80, 443)],
+            [port.port for port in ports if port.port in (80, 443)],
             to_backends="use an Ingress of the class pangolin",
             to_http=f"name the controller's port for HTTP in {wording.name_setting('controllers')}",
         )

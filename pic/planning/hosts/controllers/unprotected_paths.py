@@ -17,13 +17,13 @@ def find_left_proxy(planned: Resource, inventory: Inventory) -> ProxyEntry | Non
 
     A host bypasses its proxy if its owners stay, and it is planned with none of its live backends.
     """
-    addresses = {it.ip for it in planned.spec.targets}
+    addresses = {backend.ip for backend in planned.spec.targets}
     # Behind a Gateway, the live object is in another namespace than the planned one.
     for live in inventory.get_own_objects(planned.host):
         entry = inventory.find_registered_entry(planned.host, live.namespace)
         if entry is None or entry.proxy is None or moves.changes_owners(entry, planned):
             continue
-        if addresses.isdisjoint(it.ip for it in live.spec.targets):
+        if addresses.isdisjoint(backend.ip for backend in live.spec.targets):
             return entry.proxy
     return None
 
@@ -54,12 +54,12 @@ def select_claims_adding_paths(
     if live.routing.is_read:
         new_backends -= set(map(make_key, live.spec.targets))
     # pic may rewrite a path before it deploys it, so look for both forms.
-    rewritten = paths.with_servable_paths([it.backend for it in routes])
+    rewritten = paths.with_servable_paths([route.backend for route in routes])
     adding_sources = {
         route.ingress.key
         for route, backend in zip(routes, rewritten, strict=True)
         if make_key(route.backend) in new_backends or make_key(backend) in new_backends
     }
     # A proxy serves all paths of a host, so pic could not keep a new path from being exposed.
-    direct = (it for it in claims if not (it.ingress.gateway or it.ingress.controller))
-    return [it for it in direct if it.ingress.key in adding_sources]
+    direct = (claim for claim in claims if not (claim.ingress.gateway or claim.ingress.controller))
+    return [claim for claim in direct if claim.ingress.key in adding_sources]

@@ -128,9 +128,10 @@ class Parents:
         self.assumes_labels = files.compared and files.partial
         self.assumed: set[Ref] = set()
         self._parents = {
-            (it.source.kind, it.source.namespace, it.source.name): it for it in gateways
+            (gateway.source.kind, gateway.source.namespace, gateway.source.name): gateway
+            for gateway in gateways
         }
-        self._labels = {it.name: it.labels for it in namespaces}
+        self._labels = {namespace.name: namespace.labels for namespace in namespaces}
         self._listed_gateways = entries
         # The routes of a namespace nearly all name the same parent.
         self._attached_listeners = cache(self._find_attached_listeners)
@@ -172,7 +173,7 @@ class Parents:
         The result is empty if no name is that close, or if both Gateways exist, since then neither
         name is a typo.
         """
-        for ref in (it for it in route.parents if it.kind == GATEWAY):
+        for ref in (parent for parent in route.parents if parent.kind == GATEWAY):
             for listed in self._listed_gateways:
                 namespace, _, name = listed.gateway.partition("/")
                 both_exist = (
@@ -226,8 +227,8 @@ class Parents:
             ]
         refusals = dict(self._check_listeners(parent, ref, namespace))
         listeners = [
-            _make_attached_listener(gateway, parent, gateway_settings, it)
-            for it, why in refusals.items()
+            _make_attached_listener(gateway, parent, gateway_settings, listener)
+            for listener, why in refusals.items()
             if not why
         ]
         return listeners, [_make_exclusion(ref, gateway_ref, refusals)]
@@ -311,7 +312,8 @@ def _make_exclusion(
         named = [ref.section, f"with port {ref.port}" if ref.port else ""]
         return Exclusion(" ".join(filter(None, [f"{ref} has no listener", *named])), gateway)
     reasons = [
-        f"listener {it.name} {why or f'takes only {it.hostname}'}" for it, why in refusals.items()
+        f"listener {listener.name} {why or f'takes only {listener.hostname}'}"
+        for listener, why in refusals.items()
     ]
     any_admits = "" in refusals.values()
     return Exclusion(f"{ref}: {'; '.join(reasons)}", gateway, by_hostname=any_admits)
@@ -332,10 +334,14 @@ def _make_attached_listener(
     )
     parents = gateway, parent
     reasons = [
-        f"Kubernetes is deleting {it.source.about.title}" for it in parents if it.source.going
+        f"Kubernetes is deleting {owner.source.about.title}"
+        for owner in parents
+        if owner.source.going
     ]
     if checks_status:
-        reasons += [f"{it.source.about.title} has {it.trouble}" for it in parents if it.trouble]
+        reasons += [
+            f"{owner.source.about.title} has {owner.trouble}" for owner in parents if owner.trouble
+        ]
         if listener.trouble:
             title = parent.source.about.title
             reasons.append(f"listener {listener.name} of {title} has {listener.trouble}")

@@ -80,7 +80,9 @@ def merge_route_options(
     # There is nothing to inherit.
     if inherited is annotations.NO_OPTIONS:
         return own
-    asks_to_refuse = any(refuses_everyone(it.access.rules or ()) for it in (own, inherited))
+    asks_to_refuse = any(
+        refuses_everyone(options.access.rules or ()) for options in (own, inherited)
+    )
     own = replace(own, access=replace(own.access, rules=_merge_inherited_rules(own, inherited)))
     # Take the stricter side of each protection. What is unreadable on either side stays so.
     stricter = replace(
@@ -89,7 +91,9 @@ def merge_route_options(
         block_access=own.block_access or inherited.block_access,
         require_login=own.require_login or inherited.require_login,
         # `merged` takes claims, so each set of options is wrapped in a claim without a host.
-        access=access_merge.merge_access([Claim("", route, it) for it in (own, inherited)]),
+        access=access_merge.merge_access(
+            [Claim("", route, options) for options in (own, inherited)]
+        ),
         unusable=own.unusable or inherited.unusable,
         credential_unreadable=own.credential_unreadable or inherited.credential_unreadable,
         protection_unreadable=own.protection_unreadable or inherited.protection_unreadable,
@@ -123,7 +127,7 @@ def _merge_inherited_rules(
     route_login = _make_login_policy(route)
     gateway_login = _make_login_policy(gateway)
     has_own_login = route_login.has_login and route_login != gateway_login
-    skips_login = has_own_login and any(it.action == ALLOW for it in inherited)
+    skips_login = has_own_login and any(rule.action == ALLOW for rule in inherited)
     if own and has_only_denials(own) and not skips_login:
         return tuple(dict.fromkeys((*own, *inherited)))
     return own
@@ -158,14 +162,24 @@ def with_gateway_protections(
     for listener in listeners:
         for parent in (listener.gateway.source, listener.parent):
             # `section` is the listener to which a filter applies, or empty for all listeners.
-            filters += (it for it in parent.filters if it.section in ("", listener.spec.name))
+            filters += (
+                proxy_filter
+                for proxy_filter in parent.filters
+                if proxy_filter.section in ("", listener.spec.name)
+            )
             annotated = foreign_annotations.select_unreplaced_protections(
                 foreign_annotations.read(parent.annotations), options, {}
             )
             bypassed |= {
-                replace(it, on=parent.about) for it in annotated if not it.key.startswith(PREFIX)
+                replace(protection, on=parent.about)
+                for protection in annotated
+                if not protection.key.startswith(PREFIX)
             }
-    bypassed |= {Misplaced(it.name) for it in filters if it.kind is not FilterKind.HARMLESS}
+    bypassed |= {
+        Misplaced(proxy_filter.name)
+        for proxy_filter in filters
+        if proxy_filter.kind is not FilterKind.HARMLESS
+    }
     return replace(
         options, foreign_protection=(*options.foreign_protection, *sorted(bypassed, key=str))
     )
@@ -209,16 +223,18 @@ class RouteClaims:
         )
         self._backends = GatewayBackends(snapshot)
         self._behind_gateways = [
-            it for it in self._inventory.ours if it.labels.get(names.KIND_LABEL) == names.GATEWAY
+            live
+            for live in self._inventory.ours
+            if live.labels.get(names.KIND_LABEL) == names.GATEWAY
         ]
         self._unread_policy_error = direct.find_unread_policy_problem(snapshot)
         # For each Gateway: the annotations that its routes inherit, and the options they give.
         self._defaults: dict[Key | None, tuple[dict[str, str | None], IngressOptions]] = {
-            it.key: (
-                select_gateway_defaults(it),
-                annotations.read(it.annotations, it.labels, it.namespace),
+            source.key: (
+                select_gateway_defaults(source),
+                annotations.read(source.annotations, source.labels, source.namespace),
             )
-            for it in (gateway.source for gateway in snapshot.gateways)
+            for source in (gateway.source for gateway in snapshot.gateways)
         }
         self._by_host: dict[str, list[tuple[Ingress, Attachment]]] = defaultdict(list)
         # Many routes may share a host, so these answers about a host are computed only once.
@@ -240,14 +256,16 @@ class RouteClaims:
         # Each step needs the claims that the step before has found for all routes.
         by_route = [list(self._claim_attached_hosts(route)) for route in routes]
         gateway_by_host = {
-            it.host: it.ingress.gateway for it in chain(*by_route) if it.ingress.gateway
+            claim.host: claim.ingress.gateway for claim in chain(*by_route) if claim.ingress.gateway
         }
         for route, claims in zip(routes, by_route, strict=True):
             claims.extend(self._claim_wildcard_hosts(route, gateway_by_host))
-        claimed_by_owners = {it.host for it in chain(*by_route) if self._is_by_owner(it)}
+        claimed_by_owners = {claim.host for claim in chain(*by_route) if self._is_by_owner(claim)}
         for route, claims in zip(routes, by_route, strict=True):
             claims.extend(
-                self._claim_detached_hosts(route, {it.host for it in claims}, claimed_by_owners)
+                self._claim_detached_hosts(
+                    route, {claim.host for claim in claims}, claimed_by_owners
+                )
             )
         return list(chain(*by_route))
 
@@ -289,9 +307,9 @@ class RouteClaims:
         the route's own backends. A route with `enabled: "false"` is recorded as ignored.
         """
         by_gateway: dict[Key, dict[str, list[Attachment]]] = {}
-        for it in route.attached:
-            by_host = by_gateway.setdefault(it.listener.gateway.source.key, {})
-            by_host.setdefault(it.host, []).append(it)
+        for attachment in route.attached:
+            by_host = by_gateway.setdefault(attachment.listener.gateway.source.key, {})
+            by_host.setdefault(attachment.host, []).append(attachment)
         for _, by_host in sorted(by_gateway.items()):
             # Any listener will do, since all have the same Gateway. `listener.entry` has the
             # settings of that Gateway from `pic:gateways`.
@@ -302,7 +320,7 @@ class RouteClaims:
             elif listener.entry.target is GatewayDestination.GATEWAY:
                 for host, attached in by_host.items():
                     yield from self._claim_through_gateway(
-                        selected, host, [it.listener for it in attached]
+                        selected, host, [attachment.listener for attachment in attached]
                     )
             else:
                 yield from map(self._with_unread_policy_error, self._claim_hosts(selected))
@@ -345,7 +363,7 @@ class RouteClaims:
                 for host, gateway in gateways.items():
                     if gateway == listener.gateway.source.owner and covers(pattern, host):
                         claims = self._claim_through_gateway(selected, host, [listener])
-                        yield from (replace(it, by_wildcard=True) for it in claims)
+                        yield from (replace(claim, by_wildcard=True) for claim in claims)
 
     def _claim_hosts(self, selected: Selected) -> Iterator[Claim]:
         """Yield the claims of a selected route, and log its problems and its Gateway."""
@@ -384,7 +402,9 @@ class RouteClaims:
             options = direct.complete_route_options(
                 options, route.spec, gateway_settings, self._snapshot.schema
             )
-            listeners = (it.listener for attached in by_host.values() for it in attached)
+            listeners = (
+                attachment.listener for attached in by_host.values() for attachment in attached
+            )
             options = with_gateway_protections(options, source, listeners, self._settings)
         return Selected(
             source,
@@ -470,9 +490,13 @@ class RouteClaims:
 
     def _find_not_served_error(self, host: str, gateway: Key) -> Problem | None:
         """Return why a Gateway serves none of a host's routes yet; None if it serves any."""
-        attached = (it for _, it in self._by_host[host])
+        attached = (attachment for _, attachment in self._by_host[host])
         return _find_reason_to_wait(
-            [it for it in attached if it.listener.gateway.source.key == gateway]
+            [
+                attachment
+                for attachment in attached
+                if attachment.listener.gateway.source.key == gateway
+            ]
         )
 
     def _claim_detached_hosts(
@@ -491,15 +515,20 @@ class RouteClaims:
         detached_hostnames = [
             name
             for name in route.hostnames
-            if not any(covers(name, it.host) for it in route.attached)
+            if not any(covers(name, attachment.host) for attachment in route.attached)
         ]
         # With `by_hostname`, the parent admits the route. That exclusion matters only if a hostname
         # is detached.
-        exclusions = [it for it in route.excluded if detached_hostnames or not it.by_hostname]
+        exclusions = [
+            exclusion
+            for exclusion in route.excluded
+            if detached_hostnames or not exclusion.by_hostname
+        ]
         if not exclusions or route.source.key in self._reader.ignored:
             return
         problem = Problem(
-            Reason.ROUTE_NOT_ATTACHED, "; ".join(sorted({it.why for it in exclusions}))
+            Reason.ROUTE_NOT_ATTACHED,
+            "; ".join(sorted({exclusion.why for exclusion in exclusions})),
         )
         # `source.gateway` is set if the live host goes through a Gateway.
         kept = {
@@ -509,10 +538,14 @@ class RouteClaims:
             and (not source.gateway or self._may_keep(source, host, claimed_by_owners))
         }
         refusing_names = {
-            (it.gateway.namespace, it.gateway.name) for it in exclusions if it.gateway
+            (exclusion.gateway.namespace, exclusion.gateway.name)
+            for exclusion in exclusions
+            if exclusion.gateway
         }
-        gateways = (it.source for it in self._snapshot.gateways if not it.parent)
-        refusing_gateways = [it for it in gateways if (it.namespace, it.name) in refusing_names]
+        gateways = (gateway.source for gateway in self._snapshot.gateways if not gateway.parent)
+        refusing_gateways = [
+            gateway for gateway in gateways if (gateway.namespace, gateway.name) in refusing_names
+        ]
         if any(map(_asks_for_protection, (route.source, *refusing_gateways))):
             # The route should be protected, so it also stops a new host that another source claims.
             # Otherwise that host would be public until the next run.
@@ -525,7 +558,7 @@ class RouteClaims:
             kept = claimed_by_others | kept
         self._report_detached(route, detached_hostnames, kept, problem)
         # A Gateway protects the hosts of a route also while it refuses that route.
-        keys: list[Key | None] = [it.key for it in refusing_gateways]
+        keys: list[Key | None] = [gateway.key for gateway in refusing_gateways]
         for host, gateway in product(kept, keys or [None]):
             source, options, _ = self._inherit_gateway_defaults(kept[host], gateway)
             yield from self._reader.claim_host_with_error(source, options, host, problem)
@@ -557,7 +590,9 @@ class RouteClaims:
         A route with nothing to keep and no Gateway in `pic:gateways` is only recorded as ignored.
         """
         source = route.source
-        gateways = sorted(f"{it.namespace}/{it.name}" for _, it, _ in route.excluded if it)
+        gateways = sorted(
+            f"{gateway.namespace}/{gateway.name}" for _, gateway, _ in route.excluded if gateway
+        )
         if not gateways and not kept:
             self._reader.ignored[source.key] = Stop(Ignored.OTHER_GATEWAY, problem.message)
             return
@@ -585,15 +620,17 @@ class RouteClaims:
         inventory = self._inventory
         # Wildcards count only if a parent refuses the whole route. If just a listener's hostname
         # has changed, the hosts change with it.
-        is_refused_by_parent = not all(it.by_hostname for it in exclusions)
+        is_refused_by_parent = not all(exclusion.by_hostname for exclusion in exclusions)
         patterns = list(filter(is_pattern, route.hostnames)) if is_refused_by_parent else []
         owned = inventory.get_source_objects(source.key)
         for_wildcards = [*owned, *self._behind_gateways] if patterns else []
         matched = [live for name in detached_hostnames for live in inventory.get_own_objects(name)]
-        matched += [it for it in for_wildcards if any(covers(name, it.host) for name in patterns)]
+        matched += [
+            live for live in for_wildcards if any(covers(name, live.host) for name in patterns)
+        ]
         # An annotation may have renamed the route's hosts, perhaps on a Gateway that is gone.
         owns_no_named_host = not any(
-            covers(name, it.host) for name in route.hostnames for it in owned
+            covers(name, live.host) for name in route.hostnames for live in owned
         )
         may_rename = is_refused_by_parent or not _HOST_RENAMING_ANNOTATIONS.isdisjoint(
             source.annotations
@@ -601,8 +638,8 @@ class RouteClaims:
         if may_rename and owns_no_named_host and not route.attached:
             matched += owned
         for live in matched:
-            gateway = next((it for it in live.sources if it.kind == names.GATEWAY), None)
-            if gateway and any(_may_be_from(it, gateway) for it in exclusions):
+            gateway = next((owner for owner in live.sources if owner.kind == names.GATEWAY), None)
+            if gateway and any(_may_be_from(exclusion, gateway) for exclusion in exclusions):
                 yield live.host, replace(source, gateway=gateway)
             elif live.namespace == source.namespace:
                 yield live.host, source
@@ -646,7 +683,7 @@ def _find_reason_to_ignore(route: _Route) -> Stop | None:
         parents = ", ".join(dict.fromkeys(map(str, route.spec.parents)))
         if not parents:
             message = "the route has no parentRefs"
-        elif any(it.kind in (GATEWAY, LISTENER_SET) for it in route.spec.parents):
+        elif any(parent.kind in (GATEWAY, LISTENER_SET) for parent in route.spec.parents):
             message = f"{wording.name_setting('gateways')} does not list {parents}"
         else:
             message = f"pic reads Gateways and ListenerSets, but not {parents}"
@@ -661,7 +698,7 @@ def _find_reason_to_ignore(route: _Route) -> Stop | None:
 def _find_reason_to_wait(attached: Sequence[Attachment]) -> Problem | None:
     """Return why a host is not served yet; None if any listener serves it, or none is attached."""
     # `waiting` is the reason at one listener, or "" if that one serves the host. `min` prefers "".
-    why = min((it.waiting for it in attached), default="")
+    why = min((attachment.waiting for attachment in attached), default="")
     return Problem(Reason.ROUTE_NOT_ATTACHED, why) if why else None
 
 
@@ -694,7 +731,9 @@ def require_whole_hosts(
     for claimed in claimed_hosts:
         home = claimed.claims[0].ingress.home
         failed = [
-            it for it in with_errors.get(claimed.host, ()) if _may_fail_host(it, home, snapshot)
+            claim
+            for claim in with_errors.get(claimed.host, ())
+            if _may_fail_host(claim, home, snapshot)
         ]
         problem = _make_waiting_problem(failed) if failed else _find_header_conflict(claimed)
         yield claimed.with_error(problem, notices) if problem else claimed
@@ -709,25 +748,28 @@ def _may_fail_host(claim: Claim, home: str, snapshot: Snapshot) -> bool:
     source = claim.ingress
     backends = direct.list_service_backends(source.route) if source.route else ()
     return source.home == home or any(
-        it.namespace == home and is_granted(it, source.namespace, snapshot.grants)
-        for _, it in backends
+        backend.namespace == home and is_granted(backend, source.namespace, snapshot.grants)
+        for _, backend in backends
     )
 
 
 def _make_waiting_problem(claims: Sequence[Claim]) -> Problem:
     """Return the problem that makes a host wait for the oldest of these claims with an error."""
     return next(
-        Problem(it.error.reason, f"the host waits for {it.ingress.about.title}: {it.error.message}")
-        for it in sorted(claims, key=lambda it: it.ingress.age)
-        if it.error
+        Problem(
+            claim.error.reason,
+            f"the host waits for {claim.ingress.about.title}: {claim.error.message}",
+        )
+        for claim in sorted(claims, key=lambda claim: claim.ingress.age)
+        if claim.error
     )
 
 
 def _find_header_conflict(claimed: ClaimedHost) -> Problem | None:
     """Return a problem if rules set different headers: Pangolin sets them for a whole host."""
     # A host behind a Gateway does not count, because the Gateway sets the headers itself.
-    routes = (it.ingress.route for it in claimed.claims if not it.ingress.gateway)
-    filtered = (rule for it in routes if it for rule in it.rules if rule.filters)
+    routes = (claim.ingress.route for claim in claimed.claims if not claim.ingress.gateway)
+    filtered = (rule for route in routes if route for rule in route.rules if rule.filters)
     # `host_access` has the headers that a rule sets, and equals `NO_ACCESS` if it sets none.
     if all(rule.host_access == NO_ACCESS for rule in filtered):
         return None

@@ -41,7 +41,7 @@ _MOST_HEADERS = 10
 def find_route_problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
     """Return the first reason why Pangolin cannot apply all rules of a route; None if it can."""
     # `mistakes` are what the API server would refuse, each as a reason and a message.
-    if mistakes := [it for rule in route.rules for it in rule.mistakes]:
+    if mistakes := [mistake for rule in route.rules for mistake in rule.mistakes]:
         return Problem(*mistakes[0])
     if fields := [field for rule in route.rules for field in rule.unsupported]:
         return make_unsupported_problem(
@@ -88,11 +88,11 @@ def find_unread_policy_problem(snapshot: Snapshot) -> Problem | None:
     """Return a problem if pic could not list a protecting kind, such as SecurityPolicy."""
     # The name `UNLISTED` is a placeholder for all objects of a kind that pic could not list.
     unread = {
-        it.kind for it in snapshot.all_unreadable if it.name == UNLISTED
+        unreadable.kind for unreadable in snapshot.all_unreadable if unreadable.name == UNLISTED
     } & _PROTECTING_POLICY_KINDS
     if not unread:
         return None
-    plurals = ", ".join(sorted(kinds.BY_NAME[it].plural for it in unread))
+    plurals = ", ".join(sorted(kinds.BY_NAME[kind].plural for kind in unread))
     message = (
         f"pic has not read the {plurals} that may protect the route, so the host is not exposed."
         f" Let pic list them, or set {PREFIX}sso to true or to false"

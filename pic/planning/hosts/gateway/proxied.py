@@ -47,7 +47,9 @@ class GatewayBackends:
     def __init__(self, snapshot: Snapshot) -> None:
         self._schema = snapshot.schema
         self._services = GatewayServices(snapshot)
-        self.ports = {(it.namespace, it.name): it.ports for it in snapshot.services or ()}
+        self.ports = {
+            (service.namespace, service.name): service.ports for service in snapshot.services or ()
+        }
 
     def find_services(
         self, gateway: Gateway, gateway_settings: GatewayEntry | None
@@ -56,7 +58,7 @@ class GatewayBackends:
         if gateway_settings and gateway_settings.service:
             return (parse_service_setting(gateway_settings, gateway.source.namespace),)
         found = self._services.find_services(gateway)
-        return tuple(ServiceBackend(it.name, None, it.namespace) for it in found)
+        return tuple(ServiceBackend(service.name, None, service.namespace) for service in found)
 
     def with_backend(
         self, selected: Selected, host: str, listeners: Sequence[AttachedListener]
@@ -80,7 +82,7 @@ class GatewayBackends:
             backend,
             # A placeholder: without a scheme, the host gets an error below.
             scheme or "https",
-            [it.port for it in listener.gateway.listeners],
+            [declared.port for declared in listener.gateway.listeners],
             to_backends="use target: routes",
             to_http="attach the route to a listener for HTTP",
         )
@@ -127,9 +129,19 @@ class GatewayBackends:
             return [self._resolve_named_port(listener, listeners)]
         candidates = []
         for service in self._services.find_services(listener.gateway):
-            if ports := [it for it in service.ports if self._forwards_to_listener(it, [listener])]:
+            if ports := [
+                service_port
+                for service_port in service.ports
+                if self._forwards_to_listener(service_port, [listener])
+            ]:
                 # Prefer the port with the listener's own number, and then the lowest.
-                port = min(ports, key=lambda it: (it.port != listener.spec.port, it.port))
+                port = min(
+                    ports,
+                    key=lambda service_port: (
+                        service_port.port != listener.spec.port,
+                        service_port.port,
+                    ),
+                )
                 backend = ServiceBackend(service.name, port.port, service.namespace)
                 candidates.append(_GatewayPort(backend, port, listener.spec))
         return candidates
@@ -145,13 +157,18 @@ class GatewayBackends:
         """
         backend = parse_service_setting(listener.entry, listener.gateway.source.namespace)
         ports = self.ports.get((backend.namespace, backend.service), ())
-        named = (it for it in ports if backend.port in (it.port, it.name) and it.protocol == "TCP")
+        named = (
+            service_port
+            for service_port in ports
+            if backend.port in (service_port.port, service_port.name)
+            and service_port.protocol == "TCP"
+        )
         port = next(named, _make_assumed_port(backend))
         reached = self._services.find_listener(
-            port, listener.gateway, [it.spec for it in listeners]
+            port, listener.gateway, [attached.spec for attached in listeners]
         )
         can_match_ports = reached is not None or any(
-            self._forwards_to_listener(it, listeners) for it in ports
+            self._forwards_to_listener(service_port, listeners) for service_port in ports
         )
         return _GatewayPort(
             backend,
@@ -164,9 +181,9 @@ class GatewayBackends:
         self, port: ServicePort, listeners: Sequence[AttachedListener]
     ) -> bool:
         """Say whether a port of the Gateway's Service forwards to one of these listeners."""
-        attached = [it.spec for it in listeners]
+        attached = [listener.spec for listener in listeners]
         reached = self._services.find_listener(port, listeners[0].gateway, attached)
-        return reached is not None and any(it.port == reached.port for it in attached)
+        return reached is not None and any(listener.port == reached.port for listener in attached)
 
 
 def parse_service_setting(gateway_settings: GatewayEntry, gateway_namespace: str) -> ServiceBackend:
@@ -208,7 +225,9 @@ def _choose_scheme(gateway_port: _GatewayPort, route_listener: AttachedListener)
         return "https"
     # A Gateway with only HTTP listeners speaks HTTP, unless the port leads to none of the route's
     # listeners (`misses_route`).
-    protocols = {it.protocol for it in (route_listener.spec, *route_listener.gateway.listeners)}
+    protocols = {
+        listener.protocol for listener in (route_listener.spec, *route_listener.gateway.listeners)
+    }
     if hints & _HTTP_PORTS or (protocols == {"HTTP"} and not gateway_port.misses_route):
         return "http"
     return ""

@@ -32,7 +32,7 @@ class GatewayServices:
         self._listener_ports_by_class: dict[str, set[int | None]] = defaultdict(set)
         for gateway in snapshot.gateways:
             self._listener_ports_by_class[gateway.source.class_name].update(
-                it.port for it in gateway.listeners
+                listener.port for listener in gateway.listeners
             )
 
     def find_services(self, gateway: Gateway) -> Sequence[Service]:
@@ -52,7 +52,11 @@ class GatewayServices:
         # Traefik serves all its Gateways together. Other programs run a proxy for each.
         if self._is_traefik(gateway):
             namespace = name = _TRAEFIK
-        ports = (ServicePort(it.name, it.port) for it in gateway.listeners if it.port)
+        ports = (
+            ServicePort(listener.name, listener.port)
+            for listener in gateway.listeners
+            if listener.port
+        )
         return [Service(namespace, f"{name}{ASSUMED_SERVICE}", tuple(ports))]
 
     def find_listener(
@@ -70,9 +74,11 @@ class GatewayServices:
         """
         if port.protocol != "TCP":
             return None
-        listeners = [it for it in (*attached, *gateway.listeners) if it.protocol != "UDP"]
+        listeners = [
+            listener for listener in (*attached, *gateway.listeners) if listener.protocol != "UDP"
+        ]
         candidates = (port.target, port.port, _TRAEFIK_PORTS.get(port.target))
-        numbers = [it for it in candidates if isinstance(it, int)]
+        numbers = [candidate for candidate in candidates if isinstance(candidate, int)]
         for number in numbers:
             for listener in listeners:
                 if listener.port == number:
@@ -81,7 +87,9 @@ class GatewayServices:
         # Gateway. Both may use the same listener name, so do not go by name.
         if not self._listener_ports_by_class[gateway.source.class_name].isdisjoint(numbers):
             return None
-        return next((it for it in listeners if it.name in (port.name, port.target)), None)
+        return next(
+            (listener for listener in listeners if listener.name in (port.name, port.target)), None
+        )
 
     def _match_services(self, gateway: Gateway) -> Sequence[Service]:
         """Return the Services of a Gateway; empty if pic cannot tell.
@@ -95,24 +103,32 @@ class GatewayServices:
         in one namespace.
         """
         trusted = (gateway.source.namespace, *self._list_trusted_namespaces(gateway))
-        services = [it for it in self._services if not _is_of_another_gateway(it, gateway)]
+        services = [
+            service for service in self._services if not _is_of_another_gateway(service, gateway)
+        ]
         # `it.gateway` is the value of the Gateway API's label.
         if with_standard_label := [
-            it for it in services if (it.namespace, it.gateway) == _get_namespace_and_name(gateway)
+            service
+            for service in services
+            if (service.namespace, service.gateway) == _get_namespace_and_name(gateway)
         ]:
             return with_standard_label
-        with_address = [it for it in services if _has_address(it, gateway)]
+        with_address = [service for service in services if _has_address(service, gateway)]
         # Anyone can write a label in a namespace of their own.
-        in_trusted_namespaces = [it for it in services if it.namespace in trusted]
-        labelled = [it for it in in_trusted_namespaces if self._is_labelled(it, gateway)]
+        in_trusted_namespaces = [service for service in services if service.namespace in trusted]
+        labelled = [
+            service for service in in_trusted_namespaces if self._is_labelled(service, gateway)
+        ]
         for found in (
-            [it for it in labelled if it in with_address],
-            [it for it in in_trusted_namespaces if it in with_address],
+            [service for service in labelled if service in with_address],
+            [service for service in in_trusted_namespaces if service in with_address],
             labelled,
         ):
             # A Service serves the Gateway if one of its ports forwards to a listener.
             serving = [
-                it for it in found if any(self.find_listener(port, gateway) for port in it.ports)
+                service
+                for service in found
+                if any(self.find_listener(port, gateway) for port in service.ports)
             ]
             if serving:
                 return serving
@@ -121,10 +137,12 @@ class GatewayServices:
         if len(with_address) == 1:
             return with_address
         # Load balancers share addresses among the Services of all namespaces, as that of k3s does.
-        with_address_and_labels = [it for it in with_address if self._is_labelled(it, gateway)]
+        with_address_and_labels = [
+            service for service in with_address if self._is_labelled(service, gateway)
+        ]
         return (
             with_address_and_labels
-            if len({it.namespace for it in with_address_and_labels}) == 1
+            if len({service.namespace for service in with_address_and_labels}) == 1
             else ()
         )
 
@@ -180,4 +198,6 @@ def _is_of_another_gateway(service: Service, gateway: Gateway) -> bool:
 def _has_address(service: Service, gateway: Gateway) -> bool:
     """Say whether the status of a Gateway names an address or the DNS name of a Service."""
     local = f"{service.name}.{service.namespace}.svc."
-    return any(it in service.addresses or it.startswith(local) for it in gateway.addresses)
+    return any(
+        address in service.addresses or address.startswith(local) for address in gateway.addresses
+    )

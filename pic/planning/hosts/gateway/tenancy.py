@@ -45,13 +45,15 @@ def with_tenants(
     elif entry and entry.owners:
         guests = asking.difference(entry.owners)
         approved_owners = {}
-        claiming = {it.ingress.namespace for it in claimed.claims}
+        claiming = {claim.ingress.namespace for claim in claimed.claims}
         read = memory.limits.settings.namespaces
         # An owner also stays while it is detached, or while `pic:namespaces` hides it from pic.
         tenants = {
-            it
-            for it in entry.owners
-            if it in claiming or (it, claimed.host) in detached or (read and it not in read)
+            owner
+            for owner in entry.owners
+            if owner in claiming
+            or (owner, claimed.host) in detached
+            or (read and owner not in read)
         }
         # The settings allow any number of moves, so a guest needs no approval.
         if memory.limits.max_moves == math.inf:
@@ -66,10 +68,10 @@ def with_tenants(
             # The resource changes its namespace, because the host changes its Gateway.
             is_rerouted=claimed.claims[0].ingress.home != entry.namespace,
         )
-    if not any(it.ingress.gateway for it in claimed.claims):
+    if not any(claim.ingress.gateway for claim in claimed.claims):
         return claimed
     # The first claim decides the tunnel. The sort is stable, so a tenant's oldest claim is first.
-    claims = sorted(claimed.claims, key=lambda it: it.ingress.namespace not in tenants)
+    claims = sorted(claimed.claims, key=lambda claim: claim.ingress.namespace not in tenants)
     return replace(claimed, claims=tuple(claims), tenants=tuple(sorted(tenants)))
 
 
@@ -91,7 +93,7 @@ def with_owner_protections(claimed: ClaimedHost, claims: Sequence[Claim]) -> Cla
     )
     losing_options = [claim.options for claim in losing_claims]
     options = first.options
-    if any(it.block_access for it in losing_options):
+    if any(losing.block_access for losing in losing_options):
         options = replace(options, block_access=True)
     if any(losing.require_login for losing in losing_options):
         options = replace(options, require_login=True)
@@ -119,7 +121,9 @@ def _refuse_other_proxies(claimed: ClaimedHost, owner_namespaces: Collection[str
     """
     claims = claimed.claims
     host = claimed.host
-    leading = min(claims, key=lambda it: (not it.is_from(owner_namespaces), it.by_wildcard))
+    leading = min(
+        claims, key=lambda claim: (not claim.is_from(owner_namespaces), claim.by_wildcard)
+    )
     # `ingress.owner` is the route's Gateway, or the source itself if it goes through none.
     gateway = leading.ingress.owner.about
     services = _collect_backend_services(leading)
@@ -128,15 +132,19 @@ def _refuse_other_proxies(claimed: ClaimedHost, owner_namespaces: Collection[str
         if claim.ingress.owner.about == gateway or services & _collect_backend_services(claim):
             staying_namespaces.add(claim.ingress.namespace)
     message = f"{host} belongs to {leading.ingress.about.title}, and leads to {gateway.title}"
-    losers = [it for it in claims if it.ingress.namespace not in staying_namespaces]
-    gateways = frozenset(str(it.ingress.owner.about) for it in losers)
+    losers = [claim for claim in claims if claim.ingress.namespace not in staying_namespaces]
+    gateways = frozenset(str(claim.ingress.owner.about) for claim in losers)
     return replace(claimed.with_refused_claims(losers, message), refused_gateways=gateways)
 
 
 def _collect_backend_services(claim: Claim) -> set[tuple[str, str]]:
     """Return the namespace and name of each backend Service of a claim."""
-    backends = (it.backend for it in claim.paths)
-    return {(it.namespace, it.service) for it in backends if isinstance(it, ServiceBackend)}
+    backends = (path.backend for path in claim.paths)
+    return {
+        (backend.namespace, backend.service)
+        for backend in backends
+        if isinstance(backend, ServiceBackend)
+    }
 
 
 def _collect_asking_namespaces(claimed: ClaimedHost) -> set[str]:
@@ -145,10 +153,10 @@ def _collect_asking_namespaces(claimed: ClaimedHost) -> set[str]:
     Wildcard routes do not count. For a host that is not live, neither do routes that are being
     deleted (`going`). If that leaves no claim, all claims count.
     """
-    claims = [it for it in claimed.claims if not it.by_wildcard]
+    claims = [claim for claim in claimed.claims if not claim.by_wildcard]
     if claimed.live is None:
-        claims = [it for it in claims if it.ingress.going is None]
-    return {it.ingress.namespace for it in claims or claimed.claims}
+        claims = [claim for claim in claims if claim.ingress.going is None]
+    return {claim.ingress.namespace for claim in claims or claimed.claims}
 
 
 def _check_guest_approvals(
@@ -162,7 +170,7 @@ def _check_guest_approvals(
     host = claimed.host
     approved_owners = {}
     for guest in sorted(guests):
-        claims = [it for it in claimed.claims if it.ingress.namespace == guest]
+        claims = [claim for claim in claimed.claims if claim.ingress.namespace == guest]
         digest = _compute_guest_digest(claims, entry, memory)
         # `acknowledge` has the digests that the user has approved.
         if digest in memory.limits.settings.acknowledge.split(","):
@@ -187,6 +195,6 @@ def _compute_guest_digest(claims: Sequence[Claim], entry: HostEntry, memory: Mem
     entry, so it expires when the entry changes.
     """
     stack = (memory.limits.settings.cluster_id, memory.ownership.stack, memory.ownership.stack_id)
-    routes = sorted({it.ingress.about.title for it in claims})
+    routes = sorted({claim.ingress.about.title for claim in claims})
     request = entry.owners, routes, protections.serialise_policy(access_merge.merge_policy(claims))
     return make_digest(*stack, entry.host, "joined", *request, entry.serial, entry.since)

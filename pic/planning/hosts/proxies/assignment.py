@@ -44,7 +44,9 @@ class RouteAssignment:
         self._settings = settings
         self._proxies = proxies
         self._classes = Classes(snapshot)
-        self._gateway_addresses = {it.source.about: it.addresses for it in snapshot.gateways}
+        self._gateway_addresses = {
+            gateway.source.about: gateway.addresses for gateway in snapshot.gateways
+        }
         self._class_addresses: dict[str, set[str]] = defaultdict(set)
         # Collect the load balancer addresses of each ingress class from the status of its
         # Ingresses. An address that pic itself has written (`has_own_address`) says nothing.
@@ -84,7 +86,7 @@ class RouteAssignment:
             or not route_addresses.isdisjoint(proxy_addresses)
         ):
             return ServedBy.THIS_PROXY
-        if any(route.software.is_same(it) for it in proxy.software):
+        if any(route.software.is_same(program) for program in proxy.software):
             return ServedBy.LIKELY_ANOTHER_PROXY
         return ServedBy.ANOTHER_PROXY
 
@@ -106,13 +108,13 @@ class RouteAssignment:
             if not software.controller and selection.is_ours(route.class_name, self._settings):
                 return True
             # Envoy Gateway serves no Ingresses.
-            if not proxy.classes and all(it.name == ENVOY for it in proxy.software):
+            if not proxy.classes and all(program.name == ENVOY for program in proxy.software):
                 return True
         # Traefik can also serve the Ingresses of nginx.
         is_for_traefik = software.name == TRAEFIK or (software.name == NGINX and not route.listener)
         if is_for_traefik and self.may_be_traefik(proxy):
             return False
-        return all(software.is_other(it) for it in proxy.software)
+        return all(software.is_other(program) for program in proxy.software)
 
     def may_be_traefik(self, proxy: Proxy) -> bool:
         """Say whether a proxy may be Traefik, which can also serve the class of nginx.
@@ -121,9 +123,12 @@ class RouteAssignment:
         Traefik too. That is ruled out only if its address contains `nginx` and not `traefik`, and
         it shares no load balancer address with a class of Traefik.
         """
-        if any(it.name == TRAEFIK or not (it.name or it.controller) for it in proxy.software):
+        if any(
+            program.name == TRAEFIK or not (program.name or program.controller)
+            for program in proxy.software
+        ):
             return True
-        if all(it.name != NGINX for it in proxy.software):
+        if all(program.name != NGINX for program in proxy.software):
             return False
         if TRAEFIK in proxy.address or NGINX not in proxy.address:
             return True
@@ -148,9 +153,11 @@ class RouteAssignment:
 
     def _find_proxy_addresses(self, proxy: Proxy) -> set[str]:
         """Return the load balancer addresses of a proxy's ingress classes and Gateways."""
-        addresses = {it for name in proxy.classes for it in self._class_addresses.get(name, ())}
+        addresses = {
+            address for name in proxy.classes for address in self._class_addresses.get(name, ())
+        }
         return addresses | {
-            it for name in proxy.gateways for it in self._gateway_addresses.get(name, ())
+            address for name in proxy.gateways for address in self._gateway_addresses.get(name, ())
         }
 
 
@@ -169,7 +176,7 @@ def _is_at_another_port(route: ProxyRoute, proxy: Proxy) -> bool:
     points name other ports of the Service.
     """
     if route.listener:
-        protocols = {it.protocol.lower() for it in route.listener.gateway.listeners}
+        protocols = {listener.protocol.lower() for listener in route.listener.gateway.listeners}
         return proxy.scheme in protocols and route.listener.spec.protocol.lower() != proxy.scheme
     if route.software.name != TRAEFIK or not route.entry_points:
         return False
@@ -207,13 +214,16 @@ def _lacks_entry_point(entry_points: frozenset[str], proxy: Proxy) -> bool:
     # and the route omits that name.
     if entry_points <= proxy.other_port_names or proxy.port_names & _ENTRY_POINT_SCHEMES.keys():
         return True
-    return all(_ENTRY_POINT_SCHEMES.get(it, proxy.scheme) != proxy.scheme for it in entry_points)
+    return all(
+        _ENTRY_POINT_SCHEMES.get(entry_point, proxy.scheme) != proxy.scheme
+        for entry_point in entry_points
+    )
 
 
 def _needs_tls(route: ProxyRoute) -> bool:
     """Say whether Traefik's `router.tls` annotations confine a route to HTTPS."""
     if any("/router.tls." in key.lower() for key in route.annotations):
         return True
-    return [it.lower() for it in parse_traefik_annotation(route.annotations, "router.tls")] == [
-        "true"
-    ]
+    return [
+        value.lower() for value in parse_traefik_annotation(route.annotations, "router.tls")
+    ] == ["true"]

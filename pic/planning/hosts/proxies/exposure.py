@@ -52,7 +52,7 @@ class ProxyExposure:
         merged = replace(merged, is_behind_proxy=True)
         live = claimed.live
         policy = effective_access.compute_policy_after(resource, claimed.live)
-        sources = [it.ingress.about for it in claimed.claims]
+        sources = [claim.ingress.about for claim in claimed.claims]
         is_new = not (live and self._virtual_hosts.find_virtual_host(live))
         self._log.put(*_check_routes(virtual_host, sources, is_new=is_new))
         if bypassed_lists := virtual_host.find_bypassed_lists(policy):
@@ -133,7 +133,11 @@ def describe_unknown_filters(virtual_host: VirtualHost, unknown: Sequence[RouteF
     not work for an address list that may not apply (`doubt`), so the advice leaves those out.
     """
     sentences = list(dict.fromkeys(map(str, unknown)))
-    names = dict.fromkeys(filters.format_trusted_name(it.filter) for it in unknown if not it.doubt)
+    names = dict.fromkeys(
+        filters.format_trusted_name(route_filter.filter)
+        for route_filter in unknown
+        if not route_filter.doubt
+    )
     if listed := " and ".join(filter(None, names)):
         sentences.append(
             f"If that lets nobody in for having a local address, you can add {listed} to trusted in"
@@ -154,7 +158,7 @@ def _check_routes(
     host = virtual_host.host
     proxy = virtual_host.proxy
     own = set(sources)
-    if others := [it.shown for it in virtual_host.served if it.about not in own]:
+    if others := [served.shown for served in virtual_host.served if served.about not in own]:
         message = f"the {proxy.noun} also serves {', '.join(others)} at {host}"
         # The plan that opens those paths must show them.
         yield Notice(Reason.HOST_SHARED, sources[0], message, host, urgent=is_new)
@@ -165,7 +169,7 @@ def _check_routes(
         about = served.about if served.about in own else sources[0]
         yield Notice(Reason.CONTROLLER_LOGIN, about, message, host)
     if virtual_host.served and all(
-        route.is_bare for it in virtual_host.served for route in it.routes
+        route.is_bare for served in virtual_host.served for route in served.routes
     ):
         message = (
             f"the Ingress has no paths, and pic finds no other route for {host} at the"
@@ -194,17 +198,17 @@ def check_filters(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -
         )
     if policy.blocked:
         return
-    for it in virtual_host.select_filters(FilterKind.ADDRESS_LIST):
+    for address_list in virtual_host.select_filters(FilterKind.ADDRESS_LIST):
         # pic stores every range in which no pods usually run as the placeholder `ELSEWHERE`. The
         # two IPv6 ranges are left out, because they admit no IPv4 pod.
-        refuses_pods = set(it.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}
-        message = f"{it}, which must admit the address of the tunnel's pod"
-        if it.filter.detail == CERTIFICATE:
-            message = f"{it}. {_NO_CERTIFICATES}"
+        refuses_pods = set(address_list.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}
+        message = f"{address_list}, which must admit the address of the tunnel's pod"
+        if address_list.filter.detail == CERTIFICATE:
+            message = f"{address_list}. {_NO_CERTIFICATES}"
             refuses_pods = True
         elif refuses_pods:
             message = (
-                f"{it}, which has no usual range of pods. The {virtual_host.proxy.noun} will"
+                f"{address_list}, which has no usual range of pods. The {virtual_host.proxy.noun} will"
                 " probably refuse every visitor. Add the address of the tunnel's pod to the list"
             )
         yield Notice(Reason.TUNNEL_FILTERED, about, message, host, urgent=refuses_pods)

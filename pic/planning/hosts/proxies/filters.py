@@ -41,14 +41,14 @@ class Filters:
         that pic does not understand, it is left out, because `make_unread_proxy_filter` says the same.
         """
         found = []
-        for it in dict.fromkeys(self._list_all_filters(route, proxy)):
-            is_unlisted = it.kind is FilterKind.UNLISTED
-            if it.kind is FilterKind.HARMLESS or (is_unlisted and proxy.unread_software):
+        for route_filter in dict.fromkeys(self._list_all_filters(route, proxy)):
+            is_unlisted = route_filter.kind is FilterKind.UNLISTED
+            if route_filter.kind is FilterKind.HARMLESS or (is_unlisted and proxy.unread_software):
                 continue
             if is_unlisted and self._foreign_protection is ForeignProtection.HOLD:
-                found.append(replace(it, kind=FilterKind.UNKNOWN))
+                found.append(replace(route_filter, kind=FilterKind.UNKNOWN))
             else:
-                found.append(it)
+                found.append(route_filter)
         return tuple(found)
 
     def make_unread_proxy_filter(self, proxy: Proxy) -> Filter | None:
@@ -92,7 +92,9 @@ class Filters:
         if route.about.kind == names.INGRESS and not route.class_name:
             # An Ingress without a class goes by the proxy's program. Prefer one other than nginx,
             # since Traefik can also serve the class of nginx, and then reads its own annotations.
-            software = next((it for it in proxy.software if it.name != NGINX), software)
+            software = next(
+                (program for program in proxy.software if program.name != NGINX), software
+            )
         # These two read their annotations only on Ingresses.
         if route.about.kind == names.INGRESS or software.name not in (TRAEFIK, NGINX):
             yield from self._list_annotation_filters(
@@ -104,8 +106,8 @@ class Filters:
                 yield from self._list_extension_filters(extension)
             for backend in rule.backends:
                 yield from self._list_backend_filters(backend, software)
-        for it in _list_policy_filters(route):
-            yield _downgrade_login(it) if software.name == TRAEFIK else it
+        for policy_filter in _list_policy_filters(route):
+            yield _downgrade_login(policy_filter) if software.name == TRAEFIK else policy_filter
 
     def _list_annotation_filters(
         self, annotations: Mapping[str, str | None], middlewares_key: str, software: Software
@@ -129,14 +131,20 @@ class Filters:
         while waiting:
             rule = waiting.pop()
             yield rule
-            for it in rule.backends:
+            for backend in rule.backends:
                 # A name that ends in `@internal` is built into Traefik, and has no object.
-                if it.kind != "TraefikService" or it in seen or it.name.endswith("@internal"):
+                if (
+                    backend.kind != "TraefikService"
+                    or backend in seen
+                    or backend.name.endswith("@internal")
+                ):
                     continue
-                seen.add(it)
+                seen.add(backend)
                 # A TraefikService that pic has not read counts as an unknown filter.
-                unread = ProxyRule(filters=(Filter.make_unread(_format_reference(it)),))
-                waiting.append(self._traefik_services.get((it.namespace, it.name), unread))
+                unread = ProxyRule(filters=(Filter.make_unread(_format_reference(backend)),))
+                waiting.append(
+                    self._traefik_services.get((backend.namespace, backend.name), unread)
+                )
 
     def _list_extension_filters(self, reference: Reference) -> Iterator[Filter]:
         """Yield the filters of a Middleware or another ExtensionRef that a rule names.
@@ -157,10 +165,14 @@ class Filters:
         service = self._services.get((reference.namespace, reference.name))
         if reference.kind != names.SERVICE or service is None or not service.foreign:
             return
-        for it in self._list_annotation_filters(
+        for service_filter in self._list_annotation_filters(
             dict(service.foreign), "service.middlewares", software
         ):
-            yield it if software.kind == names.INGRESS else _downgrade_login(it)
+            yield (
+                service_filter
+                if software.kind == names.INGRESS
+                else _downgrade_login(service_filter)
+            )
 
 
 def find_annotated_address_lists(route: ProxyRoute) -> list[Filter]:
@@ -171,9 +183,9 @@ def find_annotated_address_lists(route: ProxyRoute) -> list[Filter]:
     if route.about.kind != names.INGRESS:
         return []
     return [
-        it
-        for it in keys.build_filters(route.annotations, TABLES)
-        if it.kind is FilterKind.ADDRESS_LIST
+        route_filter
+        for route_filter in keys.build_filters(route.annotations, TABLES)
+        if route_filter.kind is FilterKind.ADDRESS_LIST
     ]
 
 
@@ -186,16 +198,20 @@ def _list_policy_filters(route: ProxyRoute) -> Iterator[Filter]:
     if route.source is None or route.listener is None:
         return
     # `section` is the rule or listener that a policy names, or empty for the whole object.
-    own = [it for it in route.source.filters if it.section in ("", route.rule.name)]
+    own = [
+        route_filter
+        for route_filter in route.source.filters
+        if route_filter.section in ("", route.rule.name)
+    ]
     yield from own
-    has_security_policy = any(it.name.startswith(POLICY) for it in own)
+    has_security_policy = any(route_filter.name.startswith(POLICY) for route_filter in own)
     for parent in (route.listener.gateway.source, route.listener.parent):
-        for it in parent.filters:
+        for parent_filter in parent.filters:
             # The SecurityPolicy of a route replaces that of its Gateway, unless it asks to merge.
-            is_check = it.kind in (FilterKind.LOGIN, FilterKind.EXTERNAL_CHECK)
-            is_replaced = has_security_policy and is_check and it.name.startswith(POLICY)
-            if it.section in ("", route.listener.spec.name) and not is_replaced:
-                yield it
+            is_check = parent_filter.kind in (FilterKind.LOGIN, FilterKind.EXTERNAL_CHECK)
+            is_replaced = has_security_policy and is_check and parent_filter.name.startswith(POLICY)
+            if parent_filter.section in ("", route.listener.spec.name) and not is_replaced:
+                yield parent_filter
         yield from keys.build_filters(parent.annotations, route.software.tables)
 
 

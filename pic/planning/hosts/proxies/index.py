@@ -55,7 +55,10 @@ class Proxy:
     @property
     def unread_software(self) -> Software | None:
         """The first program whose policies pic cannot read; None if it understands them all."""
-        return next((it for it in self.software if it.title and not it.is_understood), None)
+        return next(
+            (program for program in self.software if program.title and not program.is_understood),
+            None,
+        )
 
     @property
     def setting(self) -> str:
@@ -75,13 +78,15 @@ class ProxyIndex:
         self._classes = Classes(snapshot)
         self._controllers = ControllerServices(snapshot, settings)
         # Those with a parent are ListenerSets, which have no Service of their own.
-        self._gateways = {it.source.about: it for it in snapshot.gateways if not it.parent}
+        self._gateways = {
+            gateway.source.about: gateway for gateway in snapshot.gateways if not gateway.parent
+        }
         backends = GatewayBackends(snapshot)
         self._ports = backends.ports
         self.services: dict[Ref, set[tuple[str, str]]] = {}
         for name, gateway in self._gateways.items():
             found = backends.find_services(gateway, self._find_gateway_settings(name))
-            self.services[name] = {(it.namespace, it.service) for it in found}
+            self.services[name] = {(backend.namespace, backend.service) for backend in found}
         self._proxy_at = cache(self._find_proxy_at)
 
     def find_proxy(self, resource: Resource | LiveResource) -> Proxy | None:
@@ -90,9 +95,9 @@ class ProxyIndex:
         if resource.port:
             return None
         owners = resource.owners or Owner.from_labels(resource.namespace, resource.labels)
-        gateway = next((it.about for it in owners if it.kind == names.GATEWAY), None)
+        gateway = next((owner.about for owner in owners if owner.kind == names.GATEWAY), None)
         # A proxy gets the whole host. A backend with a path beside it is that of an Ingress.
-        for backend in sorted(resource.spec.targets, key=lambda it: it.path is not None):
+        for backend in sorted(resource.spec.targets, key=lambda backend: backend.path is not None):
             # `method` is Pangolin's word for the scheme of a backend.
             if proxy := self._proxy_at(backend.ip, backend.port, backend.method or "", gateway):
                 return proxy
@@ -111,7 +116,11 @@ class ProxyIndex:
         classes = self._controllers.find_classes_at(address, port)
         # This is the namespace and name in an address like `name.namespace.svc`, or else empty.
         service = next(
-            ((it.namespace, it.service) for it in parse_service_addresses([address])), ("", "")
+            (
+                (backend.namespace, backend.service)
+                for backend in parse_service_addresses([address])
+            ),
+            ("", ""),
         )
         gateways = [name for name, services in self.services.items() if service in services]
         # pic may no longer find the Gateway's Service, while the host still has it as backend.
@@ -124,17 +133,21 @@ class ProxyIndex:
         settings_by_gateway = {
             name: found for name in gateways if (found := self._find_gateway_settings(name))
         }
-        trusted = [name for it in settings_by_gateway.values() for name in it.trusted]
-        for it in self._settings.controllers:
-            if it.class_name in classes:
-                trusted += it.trusted
-        software = [self._classes.find_ingress_software(it) for it in classes]
+        trusted = [
+            name
+            for gateway_settings in settings_by_gateway.values()
+            for name in gateway_settings.trusted
+        ]
+        for controller in self._settings.controllers:
+            if controller.class_name in classes:
+                trusted += controller.trusted
+        software = [self._classes.find_ingress_software(class_name) for class_name in classes]
         # The program of a Gateway that pic has not read is unknown.
         software += [
-            self._classes.find_gateway_software(it.source.class_name)
-            if it
+            self._classes.find_gateway_software(gateway.source.class_name)
+            if gateway
             else Software("", names.HTTP_ROUTE)
-            for it in map(self._gateways.get, gateways)
+            for gateway in map(self._gateways.get, gateways)
         ]
         return Proxy(
             f"{address}:{port}",
@@ -149,10 +162,10 @@ class ProxyIndex:
 
     def _find_absent_gateways(self, service: tuple[str, str]) -> Iterator[Ref]:
         """Yield the Gateways for which only the settings name a Service, as in a new cluster."""
-        for it in self._settings.gateways:
-            namespace, _, name = it.gateway.partition("/")
-            named = parse_service_setting(it, namespace)
-            if it.service and (named.namespace, named.service) == service:
+        for gateway_settings in self._settings.gateways:
+            namespace, _, name = gateway_settings.gateway.partition("/")
+            named = parse_service_setting(gateway_settings, namespace)
+            if gateway_settings.service and (named.namespace, named.service) == service:
                 yield Ref(names.GATEWAY, namespace, name)
 
     def _find_gateway_settings(self, gateway: Ref) -> GatewayEntry | None:
@@ -168,7 +181,7 @@ class ProxyIndex:
         own = set[str]()
         others = set[str]()
         for port in self._ports.get(service, ()):
-            named = {it for it in (port.name, port.target) if it and isinstance(it, str)}
+            named = {name for name in (port.name, port.target) if name and isinstance(name, str)}
             if port.port == number:
                 own |= named
             else:

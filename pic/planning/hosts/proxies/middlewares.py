@@ -42,10 +42,10 @@ class Middlewares:
         # Full names can collide: `a-b/c` and `a/b-c` both become `a-b-c@kubernetescrd`. Traefik may
         # then use either Middleware, so keep them all.
         self._by_name: dict[str, list[Middleware]] = defaultdict(list)
-        for it in middlewares:
+        for middleware in middlewares:
             self._by_name[
-                normalise_middleware_name(f"{it.namespace}-{it.name}{CRD_SUFFIX}")
-            ].append(it)
+                normalise_middleware_name(f"{middleware.namespace}-{middleware.name}{CRD_SUFFIX}")
+            ].append(middleware)
 
     def list_filters(self, listed: Iterable[str]) -> Iterator[Filter]:
         """Yield the filters of named Middlewares and chains, without those that are harmless.
@@ -56,7 +56,9 @@ class Middlewares:
         for name, matches in self._resolve_chains(listed).items():
             if not matches:
                 yield self._make_unread_filter(name)
-            elif all(set(it.types).intersection(MIDDLEWARE_LOGINS) for it in matches):
+            elif all(
+                set(middleware.types).intersection(MIDDLEWARE_LOGINS) for middleware in matches
+            ):
                 yield Filter(FilterKind.LOGIN, name)
             for middleware in matches:
                 yield from _list_risky_filters(name, middleware)
@@ -64,7 +66,7 @@ class Middlewares:
     def _make_unread_filter(self, name: str) -> Filter:
         """Return the filter for a name without a Middleware, which may only lack its namespace."""
         unread = Filter.make_unread(name)
-        meant = [it for it in self._by_name if it.endswith(f"-{name}")]
+        meant = [known_name for known_name in self._by_name if known_name.endswith(f"-{name}")]
         if not meant:
             return unread
         return replace(unread, detail=f"{unread.detail} (did you mean {min(meant)}?)")
@@ -72,7 +74,11 @@ class Middlewares:
     def find_redirects(self, listed: Iterable[str]) -> list[str]:
         """Return the names of the listed or chained Middlewares that redirect to another scheme."""
         called = self._resolve_chains(listed)
-        return [name for name in called if any("redirectScheme" in it.types for it in called[name])]
+        return [
+            name
+            for name in called
+            if any("redirectScheme" in middleware.types for middleware in called[name])
+        ]
 
     def _resolve_chains(self, listed: Iterable[str]) -> dict[str, list[Middleware]]:
         """Return the listed Middlewares and all that they chain, by name. A missing one has []."""
@@ -82,7 +88,7 @@ class Middlewares:
             name = normalise_middleware_name(waiting.pop(0))
             if name not in found:
                 found[name] = self._by_name.get(name, [])
-                waiting += [link for it in found[name] for link in it.chain]
+                waiting += [link for middleware in found[name] for link in middleware.chain]
         return found
 
 

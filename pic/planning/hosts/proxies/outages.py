@@ -26,15 +26,17 @@ class Outages:
         # Manifest files may be only a part of what the cluster has.
         is_partial = bool(snapshot.files and snapshot.files.partial)
         self._has_all_services = snapshot.services is not None and not is_partial
-        is_unread = any(it.kind.startswith(MIDDLEWARE) for it in snapshot.all_unreadable)
+        is_unread = any(
+            unreadable.kind.startswith(MIDDLEWARE) for unreadable in snapshot.all_unreadable
+        )
         # With `pic:namespaces`, pic reads only some namespaces.
         self._has_all_middlewares = not (is_partial or is_unread or settings.namespaces)
         # In a comparison of two commits, these objects exist only in the other commit.
         self._absent = snapshot.absent
         self._absent_middlewares = {
-            normalise_middleware_name(f"{it.namespace}-{it.name}{CRD_SUFFIX}")
-            for it in snapshot.absent
-            if it.kind == MIDDLEWARE
+            normalise_middleware_name(f"{ref.namespace}-{ref.name}{CRD_SUFFIX}")
+            for ref in snapshot.absent
+            if ref.kind == MIDDLEWARE
         }
 
     def describe_outage(self, route: ProxyRoute, proxy: Proxy) -> str:
@@ -69,7 +71,11 @@ class Outages:
             if service is None and self._has_all_services:
                 return True
             ports = service.ports if service else ()
-            if ports and route.port and all(route.port not in (it.name, it.port) for it in ports):
+            if (
+                ports
+                and route.port
+                and all(route.port not in (port.name, port.port) for port in ports)
+            ):
                 return True
         return False
 
@@ -77,9 +83,13 @@ class Outages:
         """Return why Traefik cannot resolve a Middleware of a route; empty if it can."""
         if route.software.name != TRAEFIK:
             return ""
-        for it in route.rule.extensions:
-            if route.listener and it.kind == MIDDLEWARE and ("." in it.name or "@" in it.name):
-                return f"Traefik finds no ExtensionRef with a dot or an @, such as {it.name}"
+        for extension in route.rule.extensions:
+            if (
+                route.listener
+                and extension.kind == MIDDLEWARE
+                and ("." in extension.name or "@" in extension.name)
+            ):
+                return f"Traefik finds no ExtensionRef with a dot or an @, such as {extension.name}"
         name = self.find_missing_middleware(route)
         return f"pic found no Middleware {name}" if name else ""
 

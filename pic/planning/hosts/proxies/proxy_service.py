@@ -55,7 +55,7 @@ def without_reserved_annotations(annotations: Mapping[str, str | None]) -> dict[
     pic ignores the `RESERVED` annotations, such as `subdomain`. With them, a source could send its
     visitors to another host at the proxy, and so bypass that host's login.
     """
-    return {key: it for key, it in annotations.items() if key not in RESERVED}
+    return {key: value for key, value in annotations.items() if key not in RESERVED}
 
 
 def with_proxy_backend(

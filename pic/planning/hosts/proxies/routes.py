@@ -93,7 +93,7 @@ class ProxyRoute:
         where = ""
         if not self.host or "*" in self.host:
             where = f" of {self.host or 'every host'}"
-        return [f"{it.path}{where}" for it in self.rule.paths]
+        return [f"{match.path}{where}" for match in self.rule.paths]
 
 
 def parse_traefik_annotation(annotations: Mapping[str, str | None], name: str) -> list[str]:
@@ -101,8 +101,10 @@ def parse_traefik_annotation(annotations: Mapping[str, str | None], name: str) -
 
     `name` is the key without Traefik's prefix, such as `router.middlewares`.
     """
-    values = [it or "" for key, it in annotations.items() if key.lower() == _TRAEFIK_PREFIX + name]
-    return [it.strip() for it in ",".join(values).split(",") if it.strip()]
+    values = [
+        value or "" for key, value in annotations.items() if key.lower() == _TRAEFIK_PREFIX + name
+    ]
+    return [part.strip() for part in ",".join(values).split(",") if part.strip()]
 
 
 class ProxyRoutes:
@@ -125,11 +127,11 @@ class ProxyRoutes:
 
     def list_default_backends(self) -> list[ProxyRoute]:
         """Return the default backends. One of them may answer for any host."""
-        return [it for it in self._list_hostname_routes(EVERY_HOST) if it.is_default]
+        return [route for route in self._list_hostname_routes(EVERY_HOST) if route.is_default]
 
     def _list_rule_routes(self, hostname: str) -> list[ProxyRoute]:
         """Return the routes written for exactly this hostname, without the default backends."""
-        return [it for it in self._list_hostname_routes(hostname) if not it.is_default]
+        return [route for route in self._list_hostname_routes(hostname) if not route.is_default]
 
     def _list_hostname_routes(self, hostname: str) -> list[ProxyRoute]:
         """Return all routes written for exactly this hostname, sorted by object."""
@@ -138,7 +140,7 @@ class ProxyRoutes:
         for ingress in self._ingresses_by_host.get(hostname, ()):
             found += _convert_ingress(ingress, hostname, self._classes)
         # The order of a listing means nothing, and digests must not depend on it.
-        return sorted(found, key=lambda it: it.about)
+        return sorted(found, key=lambda route: route.about)
 
     def find_routes(self, host: str) -> list[ProxyRoute]:
         """Return the routes that can match a host, without the default backends.
@@ -166,7 +168,7 @@ def _match_route_to_host(route: ProxyRoute, host: str) -> list[ProxyRoute]:
     paths = traefik_rules.find_paths(traefik_rules.parse(route.rule.expression), host)
     if route.parents:
         # A Middleware of the parent may have changed the path.
-        paths = tuple(replace(it, kind=MatchKind.EXPRESSION) for it in paths)
+        paths = tuple(replace(match, kind=MatchKind.EXPRESSION) for match in paths)
     return [replace(route, host=host, rule=replace(route.rule, paths=paths))] if paths else []
 
 
@@ -177,8 +179,10 @@ def _without_orphans(routes: list[ProxyRoute]) -> list[ProxyRoute]:
     so this repeats until nothing changes.
     """
     while True:
-        present = {it.about for it in routes}
-        kept = [it for it in routes if not it.parents or not present.isdisjoint(it.parents)]
+        present = {route.about for route in routes}
+        kept = [
+            route for route in routes if not route.parents or not present.isdisjoint(route.parents)
+        ]
         if len(kept) == len(routes):
             return kept
         routes = kept
@@ -189,10 +193,10 @@ def _convert_other_kinds(snapshot: Snapshot, classes: Classes) -> Iterator[Proxy
     yield from _convert_http_routes(snapshot, classes)
     for ingress_route in snapshot.ingress_routes:
         yield from _convert_ingress_route(ingress_route)
-    for it in snapshot.all_unreadable:
+    for unreadable in snapshot.all_unreadable:
         # The name `UNLISTED` is no object. It stands for a kind that pic may not list.
-        if it.kind in KINDS and it.name != UNLISTED:
-            yield from _convert_unreadable(it)
+        if unreadable.kind in KINDS and unreadable.name != UNLISTED:
+            yield from _convert_unreadable(unreadable)
 
 
 def _normalise_hostname(written: str) -> str:
@@ -251,12 +255,12 @@ def _convert_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Itera
             # Some controllers give such a rule to the default backend, and others drop it.
             pathless = replace(template.rule, paths=(replace(EVERY_PATH, conditional=True),))
             yield replace(template, rule=pathless)
-        for it in rule.paths:
+        for path in rule.paths:
             path_rule = ProxyRule(
-                paths=(_make_path_match(it, software),),
-                backends=_make_service_references(ingress, it.backend),
+                paths=(_make_path_match(path, software),),
+                backends=_make_service_references(ingress, path.backend),
             )
-            port = it.backend.port if isinstance(it.backend, ServiceBackend) else None
+            port = path.backend.port if isinstance(path.backend, ServiceBackend) else None
             yield replace(template, rule=path_rule, port=port)
     if ingress.default_backend and hostname == EVERY_HOST:
         yield replace(template, is_default=True)
@@ -295,10 +299,10 @@ def _convert_http_routes(snapshot: Snapshot, classes: Classes) -> Iterator[Proxy
     namespace, it assumes that the namespace's labels satisfy every selector.
     """
     # `partial` means that there may be Gateways that pic has not read.
-    partial = any(it.kind == names.GATEWAY for it in snapshot.all_unreadable)
+    partial = any(unreadable.kind == names.GATEWAY for unreadable in snapshot.all_unreadable)
     namespaces = snapshot.namespaces or ()
     files = snapshot.files
-    read_namespaces = {it.name for it in namespaces}
+    read_namespaces = {namespace.name for namespace in namespaces}
     with_selectors = Parents(
         snapshot.gateways, namespaces, [_EVERY_GATEWAY], partial=partial, files=files
     )
@@ -310,20 +314,20 @@ def _convert_http_routes(snapshot: Snapshot, classes: Classes) -> Iterator[Proxy
         if source.route is None:
             continue
         parents = with_selectors if source.namespace in read_namespaces else without_selectors
-        hostnames = [_normalise_hostname(it) for it in source.hosts] or [EVERY_HOST]
+        hostnames = [_normalise_hostname(host) for host in source.hosts] or [EVERY_HOST]
         attached, _ = parents.find_attachments(source.route, source.namespace, hostnames)
-        for it in attached:
-            software = classes.find_gateway_software(it.listener.gateway.source.class_name)
+        for attachment in attached:
+            software = classes.find_gateway_software(attachment.listener.gateway.source.class_name)
             for rule in source.route.proxy_rules:
                 yield ProxyRoute(
                     source.about,
-                    it.host,
+                    attachment.host,
                     rule,
                     software,
                     "",
                     source.annotations,
                     source,
-                    it.listener,
+                    attachment.listener,
                 )
 
 
@@ -350,7 +354,9 @@ def _convert_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
                 route.class_name,
                 dict(route.annotations),
                 entry_points=frozenset(route.entry_points),
-                parents=tuple(Ref(INGRESS_ROUTE, it.namespace, it.name) for it in route.parents),
+                parents=tuple(
+                    Ref(INGRESS_ROUTE, parent.namespace, parent.name) for parent in route.parents
+                ),
             )
 
 

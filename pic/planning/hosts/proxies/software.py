@@ -28,7 +28,9 @@ _BY_CONTROLLER = {
     "zalando.org/": "skipper",
     "openshift.io/ingress-to-route": "openshift",
 }
-TABLES = tuple(it for it in foreign_annotations.CONTROLLERS if it not in peers.PEERS)
+TABLES = tuple(
+    controller for controller in foreign_annotations.CONTROLLERS if controller not in peers.PEERS
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,7 +61,7 @@ class Software:
     @property
     def tables(self) -> tuple[Controller, ...]:
         """The annotation tables that the program reads; all of them for an unknown program."""
-        return tuple(it for it in TABLES if self.name in ("", it.name))
+        return tuple(table for table in TABLES if self.name in ("", table.name))
 
     def is_same(self, other: "Software") -> bool:
         """Say whether two classes are known to have one controller.
@@ -77,7 +79,9 @@ class Software:
         This is not the opposite of `is_same`: both are false if pic knows neither the program nor
         the controller of a class.
         """
-        if self.is_same(other) or not all(it.name or it.controller for it in (self, other)):
+        if self.is_same(other) or not all(
+            software.name or software.controller for software in (self, other)
+        ):
             return False
         # If pic recognises neither program, only the controller names differ. That proves nothing
         # across kinds, since one proxy may use one name for Ingresses and another for Gateways.
@@ -91,7 +95,9 @@ class Classes:
     """The IngressClasses and GatewayClasses of a snapshot."""
 
     def __init__(self, snapshot: Snapshot) -> None:
-        self._of_ingresses = {it.name: it.controller for it in snapshot.classes or ()}
+        self._of_ingresses = {
+            ingress_class.name: ingress_class.controller for ingress_class in snapshot.classes or ()
+        }
         self._of_gateways = snapshot.gateway_classes
 
     def find_ingress_software(self, name: str) -> Software:
@@ -113,5 +119,5 @@ def _recognise_software(class_name: str, kind: str, controller: str) -> Software
     if controller:
         known = (name for part, name in _BY_CONTROLLER.items() if part in controller)
         return Software(next(known, ""), kind, controller, title)
-    named = [it for it in (TRAEFIK, NGINX, ENVOY) if it in class_name]
+    named = [program for program in (TRAEFIK, NGINX, ENVOY) if program in class_name]
     return Software(named[0] if len(named) == 1 else "", kind, title=title)

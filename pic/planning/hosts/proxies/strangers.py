@@ -27,7 +27,7 @@ def can_reach(paths: Iterable[PathMatch], policy: AccessPolicy) -> bool:
     """Say whether Pangolin's policy lets a stranger get to at least one of these paths."""
     for match in paths:
         # For these paths, a rule that denies them all is as good as one that denies the whole host.
-        rules = tuple(_DENY_ALL if _denies(it, match) else it for it in policy.rules)
+        rules = tuple(_DENY_ALL if _denies(rule, match) else rule for rule in policy.rules)
         if can_enter(replace(policy, rules=rules)):
             return True
     return False
@@ -53,7 +53,7 @@ def _denies(rule: AccessRule, match: PathMatch) -> bool:
 
 
 def _split_path(path: str) -> list[str]:
-    return [it for it in path.split("/") if it]
+    return [segment for segment in path.split("/") if segment]
 
 
 def _covers(pattern: str, segment: str) -> bool:

@@ -132,7 +132,7 @@ def _make_unreadable_term(text: str) -> Term:
     named = [_NAMED_HOST.findall(alternative) for alternative in text.split(_OR)]
     if not all(named) or re.search(r"!\s*(\(|host)", text, re.IGNORECASE):
         return placeholder
-    host_matcher = Term("host", tuple(it for part in named for it in part))
+    host_matcher = Term("host", tuple(host for part in named for host in part))
     return Term(_AND, operands=(host_matcher, placeholder))
 
 
@@ -151,17 +151,19 @@ def _format_redacted_term(term: Term) -> str:
             arguments = arguments[:1] if _is_address_test(term) else ("",)
         return f"{term.name}(`{'`, `'.join(arguments)}`)"
     parts = []
-    for it in term.operands:
-        needs_parentheses = it.name in (_OR, _AND) and (term.name, it.name) != (_OR, _AND)
+    for operand in term.operands:
+        needs_parentheses = operand.name in (_OR, _AND) and (term.name, operand.name) != (_OR, _AND)
         parts.append(
-            f"({_format_redacted_term(it)})" if needs_parentheses else _format_redacted_term(it)
+            f"({_format_redacted_term(operand)})"
+            if needs_parentheses
+            else _format_redacted_term(operand)
         )
     return f"!{parts[0]}" if term.name == _NOT else f" {term.name} ".join(parts)
 
 
 def is_readable(term: Term) -> bool:
     """Say whether pic could parse a rule."""
-    return all(it.name != _UNREADABLE for it in term.walk_matchers())
+    return all(matcher.name != _UNREADABLE for matcher in term.walk_matchers())
 
 
 def checks_address(term: Term) -> bool:
@@ -181,10 +183,14 @@ def find_hosts(term: Term) -> frozenset[str] | None:
 
     For ``Host(`a.com`) && Path(`/x`)``, that is `a.com`.
     """
-    if term.name in _HOST_MATCHERS and not any("*" in it for it in term.arguments):
-        return frozenset(it.lower().rstrip(".") for it in term.arguments)
+    if term.name in _HOST_MATCHERS and not any("*" in host for host in term.arguments):
+        return frozenset(host.lower().rstrip(".") for host in term.arguments)
     # For `&&`, one confined operand confines the rule. For `||`, all must be confined.
-    confined = [it for it in map(find_hosts, term.operands) if it is not None]
+    confined = [
+        operand_hosts
+        for operand_hosts in map(find_hosts, term.operands)
+        if operand_hosts is not None
+    ]
     if term.name == _AND and confined:
         return confined[0]
     if term.name == _OR and len(confined) == len(term.operands):
@@ -202,16 +208,17 @@ def find_paths(term: Term, host: str) -> tuple[PathMatch, ...]:
         # Traefik 2 writes an expression in braces.
         kind = _PATH_MATCHERS[term.name]
         return tuple(
-            PathMatch(MatchKind.EXPRESSION if "{" in it else kind, it) for it in term.arguments
+            PathMatch(MatchKind.EXPRESSION if "{" in path else kind, path)
+            for path in term.arguments
         )
     if term.name not in (_AND, _OR):
         return _EVERY_PATH if _may_fit(term, host) else ()
-    parts = [find_paths(it, host) for it in term.operands]
+    parts = [find_paths(operand, host) for operand in term.operands]
     if term.name == _OR:
-        return tuple(dict.fromkeys(it for part in parts for it in part))
+        return tuple(dict.fromkeys(match for part in parts for match in part))
     if not all(parts):
         return ()
-    return next((it for it in parts if it != _EVERY_PATH), _EVERY_PATH)
+    return next((part for part in parts if part != _EVERY_PATH), _EVERY_PATH)
 
 
 def _may_fit(term: Term, host: str) -> bool:
@@ -220,9 +227,9 @@ def _may_fit(term: Term, host: str) -> bool:
     Only tests of the host can say no. Any other matcher, such as a header, may fit.
     """
     if term.name in _HOST_MATCHERS:
-        return any(fnmatchcase(host, it.lower().rstrip(".")) for it in term.arguments)
+        return any(fnmatchcase(host, pattern.lower().rstrip(".")) for pattern in term.arguments)
     if term.name == "hostregexp":
-        return any(_may_match(it, host) for it in term.arguments)
+        return any(_may_match(expression, host) for expression in term.arguments)
     if term.name == _NOT and term.operands[0].name in _HOST_MATCHERS:
         return host not in (find_hosts(term.operands[0]) or ())
     return True

@@ -52,7 +52,7 @@ class ServedObject:
     @cached_property
     def paths(self) -> tuple[str, ...]:
         """The paths of the routes, as a message shows them."""
-        return tuple(dict.fromkeys(path for it in self.routes for path in it.shown_paths))
+        return tuple(dict.fromkeys(path for route in self.routes for path in route.shown_paths))
 
     @cached_property
     def shown(self) -> str:
@@ -83,7 +83,9 @@ def make_approval_tokens(routes: Iterable[ProxyRoute], *content: str) -> set[str
     """Return the tokens by which the register remembers an approval, one for each path."""
     # A route that stands for many default backends has no namespace, and a hash for its name.
     places = (
-        (it.about.namespace or it.about.name, path) for it in routes for path in it.shown_paths
+        (route.about.namespace or route.about.name, path)
+        for route in routes
+        for path in route.shown_paths
     )
     return {LASTING + make_digest(*place, *content) for place in places}
 
@@ -190,14 +192,20 @@ class VirtualHost:
     def select_filters(self, kind: FilterKind) -> list[RouteFilter]:
         """Return the filters of a kind that surely apply, and that the settings do not trust."""
         return [
-            it
-            for it in self.filters
-            if it.filter.kind is kind and not it.doubt and not it.is_trusted
+            route_filter
+            for route_filter in self.filters
+            if route_filter.filter.kind is kind
+            and not route_filter.doubt
+            and not route_filter.is_trusted
         ]
 
     def select_reachable_filters(self, kind: FilterKind, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the filters of a kind at paths where Pangolin's policy lets strangers in."""
-        return [it for it in self.select_filters(kind) if strangers.can_reach(it.paths, policy)]
+        return [
+            route_filter
+            for route_filter in self.select_filters(kind)
+            if strangers.can_reach(route_filter.paths, policy)
+        ]
 
     def find_bypassed_lists(self, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the address lists that strangers would pass with the tunnel's local address."""
@@ -209,7 +217,11 @@ class VirtualHost:
         They cause a warning. With `foreignProtection: hold` they need an approval instead, but
         unlike an unknown filter they never block a host.
         """
-        return [it for kind in UNVERIFIED for it in self.select_reachable_filters(kind, policy)]
+        return [
+            route_filter
+            for kind in UNVERIFIED
+            for route_filter in self.select_reachable_filters(kind, policy)
+        ]
 
     def find_unknown_filters(self, policy: AccessPolicy) -> list[RouteFilter]:
         """Return the filters for which pic cannot tell whether they keep strangers out.
@@ -224,10 +236,14 @@ class VirtualHost:
         if not self.filters or not strangers.can_enter(policy):
             return []
         found = self.select_reachable_filters(FilterKind.UNKNOWN, policy)
-        found += [it for it in self.filters if it.doubt and strangers.can_reach(it.paths, policy)]
-        for it in self.select_filters(FilterKind.ADDRESS_LIST):
-            if not strangers.can_reach(it.paths, policy):
-                found.append(replace(it, doubt=_DENIED_BY_PATH_DOUBT))
+        found += [
+            route_filter
+            for route_filter in self.filters
+            if route_filter.doubt and strangers.can_reach(route_filter.paths, policy)
+        ]
+        for address_list in self.select_filters(FilterKind.ADDRESS_LIST):
+            if not strangers.can_reach(address_list.paths, policy):
+                found.append(replace(address_list, doubt=_DENIED_BY_PATH_DOUBT))
         if self.foreign_protection is ForeignProtection.HOLD:
             found += self.find_unverified_filters(policy)
         return found
@@ -269,9 +285,11 @@ class VirtualHosts:
         if not proxy.classes:
             return virtual_host
         former = [
-            replace(it, class_name=proxy.classes[0], software=proxy.software[0])
-            for it in self._routes.find_routes(virtual_host.host)
-            if it.about.kind == INGRESS and it.about in ingresses and not is_own_route(it, proxy)
+            replace(route, class_name=proxy.classes[0], software=proxy.software[0])
+            for route in self._routes.find_routes(virtual_host.host)
+            if route.about.kind == INGRESS
+            and route.about in ingresses
+            and not is_own_route(route, proxy)
         ]
         return replace(
             virtual_host, filters=[*virtual_host.filters, *self._list_route_filters(former, proxy)]
@@ -285,10 +303,12 @@ class VirtualHosts:
         annotations that this proxy ignores.
         """
         routes = self._find_reachable_routes(host, proxy)
-        served_routes = [it for it in routes if self._served_by(it, proxy) is ServedBy.THIS_PROXY]
+        served_routes = [
+            route for route in routes if self._served_by(route, proxy) is ServedBy.THIS_PROXY
+        ]
         served = group_by_object(served_routes)
-        served_objects = {it.about for it in served}
-        unserved_routes = [it for it in routes if it.about not in served_objects]
+        served_objects = {served_object.about for served_object in served}
+        unserved_routes = [route for route in routes if route.about not in served_objects]
         return VirtualHost(
             host,
             proxy,
@@ -298,13 +318,19 @@ class VirtualHosts:
                 *self._find_doubtful_lists(served_routes, unserved_routes, proxy),
                 *self._list_unread_proxy_filters(host, routes, proxy),
             ],
-            outages={it.about: why for it in routes if (why := self._outage_of(it, proxy))},
+            outages={
+                route.about: why for route in routes if (why := self._outage_of(route, proxy))
+            },
             # A bare route has no backend.
             logins=list(
-                self._find_sure_logins([it for it in served_routes if not it.is_bare], proxy)
+                self._find_sure_logins(
+                    [route for route in served_routes if not route.is_bare], proxy
+                )
             ),
             missing_middlewares={
-                it.about: name for it in routes if (name := self._missing_middleware_of(it))
+                route.about: name
+                for route in routes
+                if (name := self._missing_middleware_of(route))
             },
             foreign_protection=self._foreign_protection,
         )
@@ -316,10 +342,14 @@ class VirtualHosts:
         wildcard routes, get none, and neither do the default backends.
         """
         routes = self._routes.find_routes(host)
-        catch_alls = [it for it in routes if it.host == host and self._takes_every_path(it, proxy)]
+        catch_alls = [
+            route for route in routes if route.host == host and self._takes_every_path(route, proxy)
+        ]
         # The priority is 0 if there is no such route, or if pic cannot tell its priority.
         if priority := max(map(_compute_lowest_priority, catch_alls), default=0):
-            return [it for it in routes if not self._is_fallback(it, host, proxy, priority)]
+            return [
+                route for route in routes if not self._is_fallback(route, host, proxy, priority)
+            ]
         return [*routes, *self._default_backends(proxy)]
 
     def _find_default_backends(self, proxy: Proxy) -> list[ProxyRoute]:
@@ -341,7 +371,9 @@ class VirtualHosts:
                 found.append(route)
             else:
                 pic_annotations = (
-                    it for it in route.annotations.items() if it[0].startswith(PREFIX)
+                    annotation
+                    for annotation in route.annotations.items()
+                    if annotation[0].startswith(PREFIX)
                 )
                 alike[route.class_name, frozenset(pic_annotations)].append(route)
         return [
@@ -357,7 +389,7 @@ class VirtualHosts:
         ):
             return False
         # Traefik drops the route if a Middleware that pic cannot read does not exist.
-        has_unread = any(it.is_unread for it in self._filters_of(route, proxy))
+        has_unread = any(route_filter.is_unread for route_filter in self._filters_of(route, proxy))
         if has_unread or self._is_down(route, proxy):
             return False
         # A canary or an ACME solver does not get all requests.
@@ -367,10 +399,10 @@ class VirtualHosts:
             return False
         # A `conditional` path needs more than the path to match, such as a header.
         return any(
-            it.path == "/"
-            and not it.conditional
-            and it.kind in (MatchKind.PREFIX, MatchKind.ELEMENTS)
-            for it in route.rule.paths
+            match.path == "/"
+            and not match.conditional
+            and match.kind in (MatchKind.PREFIX, MatchKind.ELEMENTS)
+            for match in route.rule.paths
         )
 
     def _is_down(self, route: ProxyRoute, proxy: Proxy) -> bool:
@@ -396,13 +428,21 @@ class VirtualHosts:
         self, routes: Sequence[ProxyRoute], proxy: Proxy
     ) -> Iterator[RouteFilter]:
         """Yield each filter of these routes, with the paths at which it applies."""
-        found = [(route, it) for route in routes for it in self._filters_of(route, proxy)]
+        found = [
+            (route, route_filter)
+            for route in routes
+            for route_filter in self._filters_of(route, proxy)
+        ]
         # If one Ingress uses regular expressions, nginx reads all paths of the host that way. A
         # filter may then apply at any path.
         has_expressions = bool(found) and any(map(_has_expressions, routes))
-        for route, it in found:
-            paths = (EVERY_PATH,) if it.whole_host or has_expressions else route.rule.paths
-            yield RouteFilter(route, it, paths, is_trusted=is_trusted(it, proxy))
+        for route, route_filter in found:
+            paths = (
+                (EVERY_PATH,) if route_filter.whole_host or has_expressions else route.rule.paths
+            )
+            yield RouteFilter(
+                route, route_filter, paths, is_trusted=is_trusted(route_filter, proxy)
+            )
 
     def _list_unread_proxy_filters(
         self, host: str, routes: Sequence[ProxyRoute], proxy: Proxy
@@ -420,16 +460,18 @@ class VirtualHosts:
         """Yield the address lists that may not apply. They need an approval, but close no host."""
         # Another proxy probably serves these routes, but this one may do so after all.
         doubtful = [
-            it for it in unserved if self._served_by(it, proxy) is ServedBy.LIKELY_ANOTHER_PROXY
+            route
+            for route in unserved
+            if self._served_by(route, proxy) is ServedBy.LIKELY_ANOTHER_PROXY
         ]
         for route_filter in self._list_route_filters(doubtful, proxy):
             if route_filter.filter.kind is FilterKind.ADDRESS_LIST:
                 yield replace(route_filter, doubt=_SERVED_ELSEWHERE_DOUBT)
         # This proxy ignores another one's annotations, although the author wanted a protection.
         for route in served:
-            for it in find_annotated_address_lists(route):
-                if it not in self._filters_of(route, proxy):
-                    yield RouteFilter(route, it, route.rule.paths, _OTHER_PROXY_DOUBT)
+            for address_list in find_annotated_address_lists(route):
+                if address_list not in self._filters_of(route, proxy):
+                    yield RouteFilter(route, address_list, route.rule.paths, _OTHER_PROXY_DOUBT)
 
     def _find_sure_logins(
         self, routes: Sequence[ProxyRoute], proxy: Proxy
@@ -444,19 +486,23 @@ class VirtualHosts:
         with_login: dict[ProxyRoute, list[str]] = {}
         for route in routes:
             found = self._filters_of(route, proxy)
-            logins = [it.name for it in found if it.kind is FilterKind.LOGIN]
+            logins = [
+                route_filter.name for route_filter in found if route_filter.kind is FilterKind.LOGIN
+            ]
             if logins and not self._is_down(route, proxy):
                 with_login[route] = logins
-        without_login = [it for it in routes if it not in with_login and not it.is_default]
+        without_login = [
+            route for route in routes if route not in with_login and not route.is_default
+        ]
         sure = []
         for route in with_login:
             # Do not rely on a default backend, or on a route that names another class or Gateway.
             if route.is_default or (route.source and not is_own_route(route, proxy)):
                 continue
-            if not any(_may_replace(it, route) for it in without_login):
+            if not any(_may_replace(other, route) for other in without_login):
                 sure.append(route)
         for served in group_by_object(sure):
-            yield served, sorted({name for it in served.routes for name in with_login[it]})
+            yield served, sorted({name for route in served.routes for name in with_login[route]})
 
 
 def _shorten_default_backends(defaults: Sequence[ProxyRoute]) -> Sequence[ProxyRoute]:
@@ -466,7 +512,7 @@ def _shorten_default_backends(defaults: Sequence[ProxyRoute]) -> Sequence[ProxyR
     if len(rest) < 2:
         return defaults
     # An approval covers the stand-in's name, so it ends when `rest` gains or loses an Ingress.
-    name = make_digest(*(it.about.title for it in rest))
+    name = make_digest(*(route.about.title for route in rest))
     about = Ref(INGRESS, "", name, shown=f"{len(rest)} Ingresses such as {rest[0].about}")
     return [*defaults[:_MOST_DEFAULTS], replace(rest[0], about=about)]
 

@@ -49,9 +49,11 @@ class PortClaims:
 
         A Service that cannot be parsed claims its live ports, so that they stay as they are.
         """
-        services = (it for it in self.snapshot.ingresses if it.kind == names.SERVICE)
+        services = (source for source in self.snapshot.ingresses if source.kind == names.SERVICE)
         allowed = [
-            it for service in services for it in self._apply_port_policy(self._claim_ports(service))
+            claim
+            for service in services
+            for claim in self._apply_port_policy(self._claim_ports(service))
         ]
         for unreadable in self.snapshot.unreadable:
             if unreadable.kind == names.SERVICE:
@@ -96,7 +98,7 @@ class PortClaims:
         self.notices.add(service, *selected.problems, *list_problems)
         yield from (self._make_claim(selected, port) for port in listed_ports if port.host)
         yield from self._keep_ports_of_broken_items(
-            service, [it for it in listed_ports if not it.host]
+            service, [port for port in listed_ports if not port.host]
         )
 
     def _make_claim(self, selected: selection.Selected, port: port_lists.PortEntry) -> Claim:
@@ -128,17 +130,21 @@ class PortClaims:
         the items are noted as refused.
         """
         # Reversed, so that the first problem of each protocol wins.
-        problems = {it.protocol: it.problem for it in reversed(broken_items) if it.problem}
+        problems = {
+            broken.protocol: broken.problem for broken in reversed(broken_items) if broken.problem
+        }
         named = set(service.hosts) if problems else set()
         unlisted = (
-            it
-            for it in self.reader.inventory.get_source_objects(service.key)
-            if it.host not in named
+            live
+            for live in self.reader.inventory.get_source_objects(service.key)
+            if live.host not in named
         )
-        problem_by_port = {it.host: problems.get(_get_protocol(it)) for it in unlisted}
+        problem_by_port = {live.host: problems.get(_get_protocol(live)) for live in unlisted}
         yield from (Claim(host, service, error=why) for host, why in problem_by_port.items() if why)
         if not any(problem_by_port.values()):
-            self.reader.refused.extend(RefusedClaim(service, "", it) for it in problems.values())
+            self.reader.refused.extend(
+                RefusedClaim(service, "", problem) for problem in problems.values()
+            )
 
     def _list_live_ports(self, service: Ingress) -> list[str]:
         """Return the names of the live ports of a Service, such as `tcp:15432`."""
@@ -181,7 +187,7 @@ class PortClaims:
     def _select_reported_ports(self, refused: Sequence[str], service: Ingress) -> list[str]:
         """Return the refused ports that get a row in reports: the first ones, and live ones."""
         live = set(self._list_live_ports(service))
-        return [it for index, it in enumerate(refused) if index < MOST_PORTS or it in live]
+        return [port for index, port in enumerate(refused) if index < MOST_PORTS or port in live]
 
 
 class PortMerger(Merger):
@@ -205,7 +211,7 @@ class PortMerger(Merger):
         owners = {owner.about for owner in claimed.live.sources} if claimed.live else set()
         winner = min(
             claimed.claims,
-            key=lambda it: (it.ingress.going is not None, it.ingress.about not in owners),
+            key=lambda claim: (claim.ingress.going is not None, claim.ingress.about not in owners),
         )
         about = winner.ingress.about
         host = claimed.host
@@ -248,15 +254,19 @@ def parse_service_options(service: Ingress, settings: Settings) -> IngressOption
     options also list the protections that the Service asks of other controllers, since pic does not
     apply those.
     """
-    annotated = {key: it for key, it in service.annotations.items() if not names.is_port_list(key)}
+    annotated = {
+        key: value for key, value in service.annotations.items() if not names.is_port_list(key)
+    }
     # A port supports `sso: "false"`, which says that everyone may connect.
     is_public = annotations.parse_switch(annotated, f"{PREFIX}sso") is Switch.OFF
     usable = (*_PORT_ANNOTATIONS, "sso") if is_public else _PORT_ANNOTATIONS
     unsupported = [
-        it for it in annotations.NAMES if it not in usable and f"{PREFIX}{it}" in annotated
+        name for name in annotations.NAMES if name not in usable and f"{PREFIX}{name}" in annotated
     ]
     supported = {
-        key: it for key, it in annotated.items() if key.removeprefix(PREFIX) not in unsupported
+        key: value
+        for key, value in annotated.items()
+        if key.removeprefix(PREFIX) not in unsupported
     }
     options = annotations.read(supported, service.labels)
     if stray := service.mistakes.outside_annotations:
@@ -320,7 +330,7 @@ def _without_http_options(resource: Resource) -> Resource:
         resource.spec,
         protocol=_get_protocol(resource),
         http=_NO_LOGIN,
-        targets=tuple(Backend(it.ip, it.port) for it in resource.spec.targets),
+        targets=tuple(Backend(backend.ip, backend.port) for backend in resource.spec.targets),
         access=NO_ACCESS,
     )
     return replace(resource, spec=spec)

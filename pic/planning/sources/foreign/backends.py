@@ -28,13 +28,13 @@ def with_protections(snapshot: Snapshot) -> Snapshot:
         return snapshot
     sources = (
         replace(
-            it,
+            source,
             foreign_protections=(
-                *it.foreign_protections,
-                *sorted(set(find_backend_protections(it, keys_by_service)), key=str),
+                *source.foreign_protections,
+                *sorted(set(find_backend_protections(source, keys_by_service)), key=str),
             ),
         )
-        for it in snapshot.ingresses
+        for source in snapshot.ingresses
     )
     return replace(snapshot, ingresses=tuple(sources))
 
@@ -48,7 +48,7 @@ def find_backend_protections(
     `path.others` are the further backends of a route's rule.
     """
     paths = [path for rule in (source.route or source).rules for path in rule.paths]
-    backends = (it for path in paths for it in (path.backend, *path.others))
+    backends = (backend for path in paths for backend in (path.backend, *path.others))
     for backend in (source.default_backend, *backends):
         if isinstance(backend, ServiceBackend):
             namespace = backend.namespace or source.namespace

@@ -85,7 +85,7 @@ def build_filters(
 
 def is_applied(key: str, controllers: Collection[Controller]) -> bool:
     """Say whether one of the controllers applies an annotation, so that nothing of it is lost."""
-    return any(_applies_annotation(it, key) for it in controllers)
+    return any(_applies_annotation(controller, key) for controller in controllers)
 
 
 def list_aliases(annotations: Annotations, controllers: Collection[Controller]) -> tuple[str, ...]:
@@ -95,13 +95,13 @@ def list_aliases(annotations: Annotations, controllers: Collection[Controller]) 
     """
     # ingress-nginx ignores an alias that is also the host of an Ingress, so its aliases do not
     # matter. Traefik, which can read the same annotations, may not ignore it.
-    if all(it is nginx.INGRESS_NGINX for it in controllers):
+    if all(controller is nginx.INGRESS_NGINX for controller in controllers):
         return ()
     hosts: set[str] = set()
     for _, row, value in _select_proxy_annotations(annotations, controllers):
         if row.topic is Topic.HOST and foreign_annotations.is_switched_on(row.topic, value):
             hosts.update(values.parse_aliases(row.key, value))
-    return tuple(sorted("" if it == values.ANY_HOST else it for it in hosts))
+    return tuple(sorted("" if host == values.ANY_HOST else host for host in hosts))
 
 
 def has_expressions(annotations: Annotations, controllers: Collection[Controller]) -> bool:
@@ -143,7 +143,10 @@ def _select_proxy_annotations(
         if match is None or not value or not foreign_annotations.is_proxy_annotation(*match):
             continue
         controller, row = match
-        if any(it is controller or key.startswith(it.prefixes) for it in controllers):
+        if any(
+            candidate is controller or key.startswith(candidate.prefixes)
+            for candidate in controllers
+        ):
             yield controller, row, value
 
 
@@ -180,7 +183,9 @@ def _asks_for_login(
     there, and the answer is yes only for the main one, such as `auth-tls-secret` or `auth-type`.
     TLS passthrough bypasses every login, and `satisfy: any` lets listed addresses skip it.
     """
-    applying = [it for it in controllers if _applies_annotation(it, row.key)]
+    applying = [
+        controller for controller in controllers if _applies_annotation(controller, row.key)
+    ]
     name = _get_annotation_name(row)
 
     def get_sibling_value(other: str) -> str:

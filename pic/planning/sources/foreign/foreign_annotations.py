@@ -57,14 +57,14 @@ MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares"
 SERVICE_MIDDLEWARES = "traefik.ingress.kubernetes.io/service.middlewares"
 MERGEABLE = "nginx.org/mergeable-ingress-type"
 HTTPS_REDIRECTS = tuple(
-    f"nginx.ingress.kubernetes.io/{it}" for it in ("ssl-redirect", "force-ssl-redirect")
+    f"nginx.ingress.kubernetes.io/{name}" for name in ("ssl-redirect", "force-ssl-redirect")
 )
 # The values that count for a host behind its own controller. They name no Secret.
 _VERBATIM = frozenset(
     {
         *(
-            f"traefik.ingress.kubernetes.io/router.{it}"
-            for it in ("entrypoints", "tls", "priority", "rulesyntax")
+            f"traefik.ingress.kubernetes.io/router.{name}"
+            for name in ("entrypoints", "tls", "priority", "rulesyntax")
         ),
         MIDDLEWARES,
         SERVICE_MIDDLEWARES,
@@ -148,7 +148,11 @@ def read(annotations: Mapping[str, str | None]) -> tuple[ForeignAnnotation, ...]
 
 def list_protecting_keys(annotations: Mapping[str, str | None]) -> list[str]:
     """Return the keys of the foreign annotations that restrict access."""
-    return [it.key for it in read(annotations) if it.effect is AnnotationEffect.PROTECTS]
+    return [
+        annotation.key
+        for annotation in read(annotations)
+        if annotation.effect is AnnotationEffect.PROTECTS
+    ]
 
 
 def make_stored_value(key: str, value: object) -> str | None:
@@ -239,7 +243,7 @@ def is_proxy_annotation(controller: Controller, row: AnnotationRow) -> bool:
     tools, and of other controllers for Pangolin (`peers`).
     """
     others = (*peers.PEERS, peers.UNLISTED, balancers.LOAD_BALANCERS, UNKNOWN_TOOL)
-    return not row.retired and not any(controller is it for it in others)
+    return not row.retired and not any(controller is other for other in others)
 
 
 def make_stored_backend_value(key: str, value: object) -> str | None:
@@ -265,8 +269,10 @@ def _is_read_at_backend(key: str) -> bool:
         return True
     if controller is proxies.TRAEFIK:
         return "/service." in key.lower()
-    controllers_with_prefix = (it for it in CONTROLLERS if key.startswith(it.prefixes))
-    return any(SERVICE in it.kinds for it in (controller, *controllers_with_prefix))
+    controllers_with_prefix = (
+        candidate for candidate in CONTROLLERS if key.startswith(candidate.prefixes)
+    )
+    return any(SERVICE in candidate.kinds for candidate in (controller, *controllers_with_prefix))
 
 
 def compute_effect(
@@ -348,7 +354,7 @@ def _guess_row(key: str) -> _Match | None:
     protection, and else as unknown. Otherwise the key must suggest restricted access: at a load
     balancer, by some other controller for Pangolin, or by an unknown tool.
     """
-    controller = next((it for it in ORIGINS if key.startswith(it.prefixes)), None)
+    controller = next((origin for origin in ORIGINS if key.startswith(origin.prefixes)), None)
     # Underscores become dashes, so that the patterns find the word boundaries.
     prefix, _, name = key.lower().replace("_", "-").partition("/")
     is_for_pangolin = "pangolin" in prefix or "newt" in prefix.split(".")[0].split("-")
@@ -427,9 +433,9 @@ def find_implied_protections(
             yield ForeignAnnotation(match[0], row, AnnotationEffect.PROTECTS, protection)
     # A health-check key may be a typo of pic's own, so it does not point to another controller.
     likely_controllers = (
-        it.controller
-        for it in foreign
-        if it.row.topic is not Topic.HEALTH or it.controller is clouds.ALB
+        annotation.controller
+        for annotation in foreign
+        if annotation.row.topic is not Topic.HEALTH or annotation.controller is clouds.ALB
     )
     for controller in dict.fromkeys((*likely_controllers, *([origin] if origin else ()))):
         switch_key = controller.switch
@@ -447,7 +453,8 @@ def find_implied_protections(
                 )
                 yield ForeignAnnotation(controller, row, AnnotationEffect.PROTECTS)
         elif not any(
-            it.controller is controller and it.effect is AnnotationEffect.PROTECTS for it in foreign
+            annotation.controller is controller and annotation.effect is AnnotationEffect.PROTECTS
+            for annotation in foreign
         ):
             # The switch of the controller by dxas90 is `disable-sso`. That of the others is `sso`.
             login_off_value = "true" if controller is peers.DXAS90 else "false"
@@ -469,7 +476,11 @@ def find_lost_protections(
     """
     found = (*foreign, *find_implied_protections(source, foreign))
     # A Service that lists a port has opted in, so another tool's `enabled: "false"` is no loss.
-    relevant = [it for it in found if source.kind != SERVICE or it.row.topic is not Topic.OPT_OUT]
+    relevant = [
+        annotation
+        for annotation in found
+        if source.kind != SERVICE or annotation.row.topic is not Topic.OPT_OUT
+    ]
     return select_unreplaced_protections(relevant, options, source.annotations)
 
 
@@ -487,16 +498,20 @@ def select_unreplaced_protections(
     """
     if options.restricts:
         return ()
-    found = [it for it in foreign if it.effect is AnnotationEffect.PROTECTS]
+    found = [annotation for annotation in foreign if annotation.effect is AnnotationEffect.PROTECTS]
     if _SSO in annotations and not options.sso:
         # Another controller for Pangolin uses pic's prefix and reads sso too. Its users may combine
         # false with another protection, so that protection still counts.
-        found = [it for it in found if it.key.startswith(PREFIX) and it.key in peers.KEYS]
+        found = [
+            annotation
+            for annotation in found
+            if annotation.key.startswith(PREFIX) and annotation.key in peers.KEYS
+        ]
     has_deny_rule = any(rule.action == DENY for rule in options.access.rules or ())
     return tuple(
-        it.elsewhere or Misplaced(it.key)
-        for it in found
-        if not (has_deny_rule and it.row.topic is Topic.DENIED)
+        annotation.elsewhere or Misplaced(annotation.key)
+        for annotation in found
+        if not (has_deny_rule and annotation.row.topic is Topic.DENIED)
     )
 
 
@@ -515,7 +530,7 @@ def keeps_strangers_out(options: IngressOptions) -> bool:
 
     In doubt it is, as with a Middleware of Traefik or a policy of a Gateway.
     """
-    matches = (find_row(it.key) for it in list_known_protections(options))
+    matches = (find_row(protection.key) for protection in list_known_protections(options))
     return any(match is None or match[1].topic not in _OF_PUBLIC_HOSTS for match in matches)
 
 
@@ -558,7 +573,7 @@ def make_unprotected_warning(
         f"{lost}, so the host {effect}. Set {_SSO} to true to"
         f" require a login, or {how_to_be_public} if it should be public"
     )
-    matches = filter(None, (find_row(it.key) for it in options.foreign_protection))
+    matches = filter(None, (find_row(protection.key) for protection in options.foreign_protection))
     # `closest` names a feature of pic that is nearer to the lost protection than a login.
     for closest in filter(None, dict.fromkeys(row.closest for _, row in matches)):
         message += f". Alternatively, {closest}"
@@ -582,12 +597,12 @@ def make_no_effect_remark(
         reported: The keys to leave out, because they get a warning of their own.
     """
     lost = [
-        it
-        for it in foreign
-        if it.effect is not AnnotationEffect.NONE
-        and it.key not in reported
+        annotation
+        for annotation in foreign
+        if annotation.effect is not AnnotationEffect.NONE
+        and annotation.key not in reported
         # An unknown tool may well go on reading its key.
-        and it.controller is not UNKNOWN_TOOL
+        and annotation.controller is not UNKNOWN_TOOL
     ]
     if not lost:
         return None

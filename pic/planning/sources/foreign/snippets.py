@@ -324,7 +324,7 @@ def _classify_conditions(
         if term == "{":
             yield _classify_fetch(next(rest, ""))
             # This skips the patterns, up to the closing brace.
-            if not any(it == "}" for it in rest):
+            if not any(pattern == "}" for pattern in rest):
                 yield SnippetCheck.UNKNOWN
         elif term in acls or not _NEUTRAL_TERMS.fullmatch(term):
             yield acls.get(term, SnippetCheck.UNKNOWN)

@@ -314,7 +314,7 @@ class Controller:
         `others` has whole keys.
         """
         prefix = next(iter(self.prefixes), "")
-        retired = (replace(it, retired=True) for it in _parse_rows(self.retired, prefix))
+        retired = (replace(row, retired=True) for row in _parse_rows(self.retired, prefix))
         return (*_parse_rows(self.table, prefix), *retired, *_parse_rows(self.others, ""))
 
 

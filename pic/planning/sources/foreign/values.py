@@ -139,5 +139,5 @@ def parse_aliases(key: str, value: str) -> tuple[str, ...]:
     # An older snapshot has "true" in place of the hosts.
     if key.endswith("regex") or not names or value == "true":
         return (ANY_HOST,)
-    without_ports = (re.sub(r"\.?(:\d+)?$", "", it) for it in names)
-    return tuple(it if _HOST.fullmatch(it) else ANY_HOST for it in without_ports)
+    without_ports = (re.sub(r"\.?(:\d+)?$", "", name) for name in names)
+    return tuple(host if _HOST.fullmatch(host) else ANY_HOST for host in without_ports)

@@ -61,7 +61,7 @@ def compute_remaining(state: Raw, before: Wanted, wanted: Wanted, now: float) ->
 def _compute_tightening_lag(before: Wanted, wanted: Wanted) -> float:
     """Return for how many seconds the proxy may still admit visitors whom a change shuts out."""
     # The change restricts exactly those parts that the reverse change would widen.
-    closed = {it.part for it in find_widenings(wanted.declared, before.declared)}
+    closed = {widening.part for widening in find_widenings(wanted.declared, before.declared)}
     if closed.intersection((*policy.MEMBERS, policy.Part.EMAILS)):
         return MEMBERS
     return ACCESS if closed or wanted.credentials != before.credentials else 0.0

@@ -116,7 +116,7 @@ class Wanted(HostOrPort):
     def declared(self) -> AccessPolicy:
         """The access policy that this resource asks for. Roles and users are named by their ids."""
         credentials: dict[str, Any] = dict(self.credentials)
-        rules = None if self.rules is None else tuple(it.planned for it in sorted(self.rules))
+        rules = None if self.rules is None else tuple(rule.planned for rule in sorted(self.rules))
         access = Access(
             roles=None if self.roles is None else _sort_as_strings(self.roles),
             users=None if self.users is None else _sort_as_strings(self.users),

@@ -164,7 +164,7 @@ def fetch_rest_of_policy(
 
     Rules and a whitelist that others have switched on take one more request each.
     """
-    already_read = {it for it in LISTS if getattr(have, it) is not None}
+    already_read = {part for part in LISTS if getattr(have, part) is not None}
     live = _fetch_active_lists(
         reader, reading.with_listed_login(live, [row]), {*PROTECTION} - already_read
     )
@@ -189,7 +189,7 @@ def _load_effective_policy(
         live = _fetch_shared_policy(reader, live)
         asked = LISTS
     # A list whose switch is off lets nobody in, and keeps nobody out.
-    switched_off = {it for it in LISTS if not live.get_flag(_SWITCHES[it])}
+    switched_off = {part for part in LISTS if not live.get_flag(_SWITCHES[part])}
     asked_lists = set(asked).intersection(LISTS)
     known = (asked_lists | switched_off.difference(MEMBERS)) - live.unread.keys()
     found = access.convert_live_access(live, _make_asked_access(known), members)
@@ -306,8 +306,8 @@ def _fetch_and_merge_lists(reader: Reader, live: Live, policies: Raw) -> Live:
     return replace(
         own,
         rules=(*own.rules, *rules_after_own),
-        roles=own.roles.union(it.id for it in _parse_rows(shared, "roles", parse.parse_role)),
-        users=own.users.union(it.id for it in _parse_rows(shared, "users", parse.parse_user)),
+        roles=own.roles.union(role.id for role in _parse_rows(shared, "roles", parse.parse_role)),
+        users=own.users.union(user.id for user in _parse_rows(shared, "users", parse.parse_user)),
         emails=own.emails.union(emails),
     )
 

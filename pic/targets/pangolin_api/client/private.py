@@ -50,7 +50,9 @@ def fetch_live(reader: Reader, number: ResourceId, wanted: Asked | None = None) 
     if isinstance(reader, ResourceReader):
         found = _build_live_resource(reader.row, {"domainId": reader.row.domain_id})
     else:
-        found = next((it for _, it in fetch_listing(reader) if it.id == number), None)
+        found = next(
+            (resource for _, resource in fetch_listing(reader) if resource.id == number), None
+        )
     if found is None or wanted is None:
         return found
     try:
@@ -117,15 +119,15 @@ def _build_live_resource(listed: PublicResource, extra_fields: Raw) -> Live:
     }
     common = {"method": listed.scheme, ENABLED: True}
     backends = tuple(
-        LiveBackend(0, {"ip": it.ip, "port": it.port, **common, "siteId": it.site})
-        for it in listed.targets
+        LiveBackend(0, {"ip": backend.ip, "port": backend.port, **common, "siteId": backend.site})
+        for backend in listed.targets
     )
     return Live(listed.id, listed.host, fields, backends)
 
 
 def _parse_sites(row: Raw) -> tuple[ListedSite, ...]:
     """Return the sites of a private resource, which its row has as three parallel lists."""
-    ids = [as_int(it) or 0 for it in as_list(row.get("siteIds"), "siteIds")]
+    ids = [as_int(raw_id) or 0 for raw_id in as_list(row.get("siteIds"), "siteIds")]
     keys = [str(site_id) for site_id in ids]
     names = dict(zip(keys, as_list(row.get("siteNiceIds"), "siteNiceIds"), strict=False))
     onlines = dict(zip(keys, as_list(row.get("siteOnlines"), "siteOnlines"), strict=False))

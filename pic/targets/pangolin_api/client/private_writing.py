@@ -136,7 +136,7 @@ def _build_member_removal(live: Live, wanted: Wanted) -> Iterator[Raw]:
     """Yield the body of an update that only removes roles and users, if any are to be removed."""
     parts = (("roleIds", live.roles, wanted.roles), ("userIds", live.users, wanted.users))
     staying = {
-        name: [it for it in have if it in asked]
+        name: [member_id for member_id in have if member_id in asked]
         for name, have, asked in parts
         if asked is not None and not have <= asked
     }
@@ -214,8 +214,8 @@ def _without_nulls(body: Raw) -> Raw:
 
 def _build_backend_fields(wanted: Wanted) -> Raw:
     """Return the fields for the host and its one backend; raise for several backends or a path."""
-    backends = {(it.ip, it.port, it.method) for it in wanted.targets}
-    if len(backends) != 1 or any(it.path for it in wanted.targets):
+    backends = {(backend.ip, backend.port, backend.method) for backend in wanted.targets}
+    if len(backends) != 1 or any(backend.path for backend in wanted.targets):
         raise make_invalid_error(
             f"{wanted.host} is private, so it must have exactly one backend and no paths"
         )
@@ -225,7 +225,7 @@ def _build_backend_fields(wanted: Wanted) -> Raw:
         "mode": private.MODE,
         "domainId": wanted.domain_id,
         "subdomain": wanted.subdomain,
-        "siteIds": sorted({it.site for it in wanted.targets}),
+        "siteIds": sorted({backend.site for backend in wanted.targets}),
         "destination": ip,
         "destinationPort": port,
         "scheme": scheme,
@@ -235,8 +235,13 @@ def _build_backend_fields(wanted: Wanted) -> Raw:
 def _describe_differences(live: Live, wanted: Wanted) -> Iterator[str]:
     """Yield a phrase for each part of a resource that is not as wanted, or could not be read."""
     backends = {
-        (as_int(it.get("siteId")), as_str(it.get("ip")), as_int(it.get("port")), it.get("method"))
-        for it in (backend.fields for backend in live.targets)
+        (
+            as_int(fields.get("siteId")),
+            as_str(fields.get("ip")),
+            as_int(fields.get("port")),
+            fields.get("method"),
+        )
+        for fields in (backend.fields for backend in live.targets)
     }
     parts = {
         "host": (live.host, wanted.host),
@@ -244,7 +249,13 @@ def _describe_differences(live: Live, wanted: Wanted) -> Iterator[str]:
         "niceId": (live.fields.get("niceId"), wanted.nice_id),
         "block": (live.get_flag(BLOCK), wanted.block),
         "switch": (live.get_flag(ENABLED), wanted.enabled),
-        "backend": (backends, {(it.site, it.ip, it.port, it.method) for it in wanted.targets}),
+        "backend": (
+            backends,
+            {
+                (backend.site, backend.ip, backend.port, backend.method)
+                for backend in wanted.targets
+            },
+        ),
         "roles": (live.roles, wanted.roles),
         "users": (live.users, wanted.users),
     }

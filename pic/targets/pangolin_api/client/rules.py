@@ -204,7 +204,7 @@ class RuleChange:
 
 def _has_action_below(action: str, above: PangolinRule, rules: Iterable[PangolinRule]) -> bool:
     """Say whether one of `rules` has an action, and a priority at or after that of `above`."""
-    return any(it.action == action and it.priority >= above.priority for it in rules)
+    return any(rule.action == action and rule.priority >= above.priority for rule in rules)
 
 
 def _align_rules(
@@ -233,7 +233,7 @@ def _align_rules(
 def _select_one_per_priority(live: Sequence[LiveRule]) -> list[LiveRule]:
     """Return the live rules in their order. Of those with one priority, the lowest id counts."""
     first: dict[int, LiveRule] = {}
-    for rule_id, rule in sorted(live, key=lambda it: (it[1].priority, it[0])):
+    for rule_id, rule in sorted(live, key=lambda live_rule: (live_rule[1].priority, live_rule[0])):
         first.setdefault(rule.priority, (rule_id, rule))
     return [*first.values()]
 

@@ -122,7 +122,7 @@ def run(
         PangolinError: The organisation has no place for the resources, or cannot be listed.
     """
     domain = _fetch_test_domain(client)
-    ports = (_Port(client, stack_id, it, is_spoken_for) for it in PORTS)
+    ports = (_Port(client, stack_id, protocol, is_spoken_for) for protocol in PORTS)
     resources = (_Host(client, stack_id, domain), *ports, _Private(client, stack_id, domain))
     results: list[Result] = []
     try:
@@ -132,7 +132,9 @@ def run(
             if _run_feature_test("removal", resource.delete_own_resources).error:
                 break
     finally:
-        removals = [_run_feature_test("removal", it.delete_own_resources) for it in resources]
+        removals = [
+            _run_feature_test("removal", resource.delete_own_resources) for resource in resources
+        ]
     failures = _select_distinct_failures(removals)
     if not failures:
         return [*results, Result("removal")]
@@ -147,12 +149,14 @@ def _select_distinct_failures(results: Sequence[Result]) -> list[Result]:
 
 def _fetch_test_domain(client: Client) -> BaseDomain:
     """Return the first base domain by name that is verified and allows subdomains."""
-    domains = [it for it in client.reader.fetch_domains() if it.verified and not it.exact]
+    domains = [
+        domain for domain in client.reader.fetch_domains() if domain.verified and not domain.exact
+    ]
     if not domains:
         raise make_invalid_error(
             "the organisation has no verified base domain that allows subdomains"
         )
-    return min(domains, key=lambda it: it.base)
+    return min(domains, key=lambda domain: domain.base)
 
 
 def _format_test_label(name: str, stack_id: str) -> str:
@@ -227,7 +231,7 @@ class _TestResource(ABC):
         rows = self._fetch_own_rows()
         if not rows:
             return
-        names_and_remedy = f"{', '.join(it.name for it in rows)}. Delete that in the dashboard"
+        names_and_remedy = f"{', '.join(row.name for row in rows)}. Delete that in the dashboard"
         try:
             for row in rows:
                 self._delete_resource(row.id)
@@ -263,9 +267,9 @@ class _TestResource(ABC):
         def grant_and_revoke() -> None:
             ids: Sequence[object]
             if part == "roles":
-                ids = [it.id for it in self._reader.fetch_roles() if not it.admin]
+                ids = [role.id for role in self._reader.fetch_roles() if not role.admin]
             else:
-                ids = [it.id for it in self._reader.fetch_users()]
+                ids = [user.id for user in self._reader.fetch_users()]
             if not ids:
                 raise _UntriedError(f"the organisation has no {part} that can be named")
             self._write_and_check_states({part: frozenset(ids[:1])}, {part: frozenset()})
@@ -382,8 +386,10 @@ class _Host(_TestResource):
         """Return the hosts of this test or a killed one: ours, with its label, without targets."""
         # A killed test may have chosen another base domain.
         label = self._wanted.nice_id
-        rows = [it for it in self._reader.fetch_resources(label) if it.host.startswith(f"{label}.")]
-        return [it for it in rows if naming.is_ours(it, label) and not it.targets]
+        rows = [
+            row for row in self._reader.fetch_resources(label) if row.host.startswith(f"{label}.")
+        ]
+        return [row for row in rows if naming.is_ours(row, label) and not row.targets]
 
 
 class _Port(_TestResource):
@@ -403,7 +409,7 @@ class _Port(_TestResource):
         )
         self._name = PORTS[protocol]
         ports = (Port(protocol, number) for number in PORT_NUMBERS)
-        self._ports = {it.name for it in ports if not is_spoken_for(it)}
+        self._ports = {port.name for port in ports if not is_spoken_for(port)}
 
     def try_features(self) -> Iterator[Result]:
         yield _run_feature_test(self._name, self._try_creation_and_switch)
@@ -414,7 +420,7 @@ class _Port(_TestResource):
 
     def _create_resource(self) -> ResourceId:
         """Create a resource on a free port of `PORT_NUMBERS`, and return its id."""
-        free = sorted(self._ports - {it.host for it in self._reader.fetch_resources()})
+        free = sorted(self._ports - {row.host for row in self._reader.fetch_resources()})
         if not free:
             raise _UntriedError(
                 f"the ports {PORT_NUMBERS[0]} to {PORT_NUMBERS[-1]}, which the test uses, are all"
@@ -434,10 +440,10 @@ class _Port(_TestResource):
         """Return the ports without targets that have this test's niceId, or are killed creates."""
         # A create that was killed has no marker yet, so only its number tells that it is ours.
         return [
-            it
-            for it in self._reader.fetch_resources()
-            if (it.nice_id == self._wanted.nice_id and not it.targets)
-            or (it.host in self._ports and naming.is_unfinished(it))
+            row
+            for row in self._reader.fetch_resources()
+            if (row.nice_id == self._wanted.nice_id and not row.targets)
+            or (row.host in self._ports and naming.is_unfinished(row))
         ]
 
 
@@ -461,7 +467,7 @@ class _Private(_TestResource):
     def _create_resource(self) -> ResourceId:
         """Create a private resource on a newt site, with a backend that does not exist."""
         # Only a newt checks health, and only a newt serves a private resource.
-        newts = [it.id for it in self._reader.fetch_sites() if it.checks]
+        newts = [site.id for site in self._reader.fetch_sites() if site.checks]
         if not newts:
             raise _LackingError("a private host needs a site of the kind newt: create one")
         nowhere = Backend(NOWHERE, 80, "http", site=min(newts))
@@ -491,8 +497,8 @@ class _Private(_TestResource):
                 return []
             raise
         label = self._wanted.nice_id
-        ours = [it for it in rows if it.host.startswith(f"{label}.")]
-        return [it for it in ours if all(backend.ip == NOWHERE for backend in it.targets)]
+        ours = [row for row in rows if row.host.startswith(f"{label}.")]
+        return [row for row in ours if all(backend.ip == NOWHERE for backend in row.targets)]
 
 
 def _compare_headers_and_options(live: Live, wanted: Wanted) -> Iterator[str]:
@@ -504,8 +510,8 @@ def _compare_headers_and_options(live: Live, wanted: Wanted) -> Iterator[str]:
             access.format_header_lines(live.fields.get(parse.RESPONSE_HEADERS)),
         ),
         **{
-            it.field: (value, live.fields.get(it.field))
-            for it, value in wanted.pass_through.items()
+            option.field: (value, live.fields.get(option.field))
+            for option, value in wanted.pass_through.items()
         },
     }
     for name, (asked, found) in pairs.items():

@@ -101,7 +101,9 @@ def list_problems(wanted: Wanted) -> tuple[str, ...]:
         is_protected = wanted.declared.has_login or wanted.rules or wanted.roles or wanted.users
         if is_protected:
             return ("a port has no login and no rules, so nothing would protect it",)
-        wanted = replace(wanted, targets=tuple(replace(it, method="http") for it in wanted.targets))
+        wanted = replace(
+            wanted, targets=tuple(replace(backend, method="http") for backend in wanted.targets)
+        )
     return tuple(problem for backend in wanted.targets for problem in _check_backend(backend))
 
 
@@ -111,7 +113,10 @@ def without_http_fields(wanted: Wanted) -> Wanted:
     A port has no block, so a blocked port is disabled. Its options are dropped too, because
     with a sticky session for TCP, Traefik would refuse the routes of all resources.
     """
-    bare = tuple(Backend(it.ip, it.port, site=it.site, enabled=it.enabled) for it in wanted.targets)
+    bare = tuple(
+        Backend(backend.ip, backend.port, site=backend.site, enabled=backend.enabled)
+        for backend in wanted.targets
+    )
     is_enabled = wanted.enabled and not wanted.block
     return Wanted(
         host=wanted.host,
@@ -198,8 +203,8 @@ def plan_update(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
 
 def leaves_a_backend(live: Live, wanted: Wanted) -> bool:
     """Say whether a resource leads to an address that it should no longer lead to."""
-    addresses = {it.ip for it in wanted.targets}
-    return any(it.fields.get("ip") not in addresses for it in live.targets)
+    addresses = {backend.ip for backend in wanted.targets}
+    return any(backend.fields.get("ip") not in addresses for backend in live.targets)
 
 
 def build_protection_fields(live: Live, wanted: Wanted) -> Raw:

@@ -366,7 +366,9 @@ class ResourceUpdate:
         row = next((row for row in rows if row.id == resource_id), None)
         lists = (wanted.rules, wanted.roles, wanted.users, wanted.emails)
         needs_details = (
-            wanted.block or self._has_sent_block_field or any(it is not None for it in lists)
+            wanted.block
+            or self._has_sent_block_field
+            or any(entries is not None for entries in lists)
         )
         if row and not needs_details and row.sso is not None:
             fields = {SSO: row.sso, WHITELIST: row.whitelist, ENABLED: row.enabled}

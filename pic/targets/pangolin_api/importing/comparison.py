@@ -47,11 +47,13 @@ class Trial:
         self._snapshot = snapshot
         self._cluster_sites = cluster_sites
         self._published = snapshot.published or Published()
-        self._planned = {it.host: it for it in plan.resources if not it.held}
-        self._live_hosts = {it.host: it for it in snapshot.live}
-        self._hold_reasons = {it.host: it.reason for it in plan.held}
+        self._planned = {
+            resource.host: resource for resource in plan.resources if not resource.held
+        }
+        self._live_hosts = {live.host: live for live in snapshot.live}
+        self._hold_reasons = {hold.host: hold.reason for hold in plan.held}
         self._warnings: dict[str, list[str]] = defaultdict(list)
-        for notice in (it for it in plan.notices if it.level is Level.WARNING):
+        for notice in (notice for notice in plan.notices if notice.level is Level.WARNING):
             for host in notice.named_hosts:
                 self._warnings[host].append(notice.message)
 
@@ -69,8 +71,8 @@ class Trial:
         # A stack reaches a proxy at one port only. Check the port before the hold, whose reason
         # would name only the routes behind the proxy.
         if asked and asked.spec.targets:
-            ports = {it.port for it in asked.spec.targets}
-            if ports.isdisjoint(it.port for it in self._live_hosts[host].spec.targets):
+            ports = {backend.port for backend in asked.spec.targets}
+            if ports.isdisjoint(backend.port for backend in self._live_hosts[host].spec.targets):
                 raise CannotMoveError(f"pic would use port {min(ports)}. Give its target that port")
         if reason := self._hold_reasons.get(host):
             raise CannotMoveError(f"pic would hold it, because {reason}")
@@ -87,9 +89,9 @@ class Trial:
             *_list_option_changes(live, planned),
         ]
         _check_access(live.policy, planned)
-        differences = [it.text for it in all_changes if it.is_noticeable]
-        differences += [f"it loses {it}" for it in planned.losses]
-        unnoticeable = [it.text for it in all_changes if not it.is_noticeable]
+        differences = [change.text for change in all_changes if change.is_noticeable]
+        differences += [f"it loses {loss}" for loss in planned.losses]
+        unnoticeable = [change.text for change in all_changes if not change.is_noticeable]
         detail = self._published.get_detail(live.pangolin_id)
         if detail and "ssl" in detail.forwarding:
             warnings = [*warnings, _NO_HTTPS]
@@ -99,7 +101,9 @@ class Trial:
         return replace(
             entry,
             outcome=Movability.DIFFERS if differences else Movability.EQUAL,
-            annotations={it.about.title: it.annotations for it in proposal.edits if it.annotations},
+            annotations={
+                edit.about.title: edit.annotations for edit in proposal.edits if edit.annotations
+            },
             differences=list(dict.fromkeys(differences)),
             changes=list(dict.fromkeys(unnoticeable)),
             warnings=warnings,
@@ -129,9 +133,9 @@ class Trial:
     ) -> tuple[list[Backend], list[Backend]]:
         """Return the enabled targets of a resource and the planned ones, each with its site."""
         detail = self._published.get_detail(live.pangolin_id)
-        old = [it for it in detail.targets if it.enabled] if detail else []
+        old = [backend for backend in detail.targets if backend.enabled] if detail else []
         placed = sites.spread_over_sites(self._published, planned, live.pangolin_id) or ()
-        return old, [replace(it, site=site) for site, it in placed]
+        return old, [replace(backend, site=site) for site, backend in placed]
 
     def _compute_routes(
         self, backends: Iterable[Backend], planned: Resource
@@ -147,14 +151,14 @@ class Trial:
         """Raise a `CannotMoveError` if a request may go to another backend than before."""
         after = self._compute_routes(new, planned)
         before = reached.align_prefixes(self._compute_routes(old, planned), after)
-        old_schemes = {it.method or "http" for it in old}
-        if old_schemes.isdisjoint(it.method or "http" for it in new):
+        old_schemes = {backend.method or "http" for backend in old}
+        if old_schemes.isdisjoint(backend.method or "http" for backend in new):
             raise CannotMoveError("pic would reach its backend by another protocol")
         if gained := reach.find_gained_routes(before, after):
             raise CannotMoveError(f"pic would newly send {_format_routes(gained)}")
         if lost := reach.find_gained_routes(after, before):
             raise CannotMoveError(f"pic would no longer send {_format_routes(lost)}")
-        if {it.site for it in old} != {it.site for it in new}:
+        if {backend.site for backend in old} != {backend.site for backend in new}:
             raise CannotMoveError("pic would reach its backend through another site")
 
     def _find_successor(
@@ -220,7 +224,7 @@ def _check_access(before: AccessPolicy, planned: Resource) -> None:
 
 
 def _format_routes(routes: Iterable[reach.PathRoute]) -> str:
-    return ", ".join(f"{it.match.path} to {it.backend}" for it in routes)
+    return ", ".join(f"{route.match.path} to {route.backend}" for route in routes)
 
 
 def _make_connection_key(backend: Backend) -> tuple[int, int, str]:

@@ -77,11 +77,11 @@ class Destinations:
         """Return where the requests for a resource go, through a proxy if there is one."""
         detail = self._published.get_detail(row.id)
         backends = [
-            replace(it, site=site)
-            for site, it in sites.list_enabled_backends((detail or row).targets)
+            replace(backend, site=site)
+            for site, backend in sites.list_enabled_backends((detail or row).targets)
         ]
         # pic gives each site of a host the same targets, so all of them must resolve a name.
-        outside_addresses = {it.ip for it in backends if it.site not in self.sites}
+        outside_addresses = {backend.ip for backend in backends if backend.site not in self.sites}
         endpoints = {}
         for backend in backends:
             endpoint = cluster_addresses.find_backend_service(
@@ -91,40 +91,55 @@ class Destinations:
             is_from_ingress = row.is_of_pic and cluster_addresses.parse_service_address(backend.ip)
             if endpoint and (is_from_ingress or backend.ip not in outside_addresses):
                 endpoints[backend.ip, backend.port] = endpoint
-        lines = [self._format_report_line(it, endpoints.get((it.ip, it.port))) for it in backends]
+        lines = [
+            self._format_report_line(backend, endpoints.get((backend.ip, backend.port)))
+            for backend in backends
+        ]
         # The Services that answer in the end; None for a backend that does not name a Service.
         final_services = [
-            None if it.ip in outside_addresses else cluster_addresses.parse_service_address(it.ip)
-            for it in backends
+            None
+            if backend.ip in outside_addresses
+            else cluster_addresses.parse_service_address(backend.ip)
+            for backend in backends
         ]
 
         # A proxy finds its routes by the Host header.
         host_header = detail.access.pass_through.get(HOST_HEADER) if detail else None
         host = str(host_header or row.host)
         planned = [
-            self._with_service_address(it, endpoints.get((it.ip, it.port))) for it in backends
+            self._with_service_address(backend, endpoints.get((backend.ip, backend.port)))
+            for backend in backends
         ]
         spec = Spec(targets=tuple(planned))
         as_live = LiveResource(namespace="", name="", uid="", host=host, spec=spec)
         virtual_host = self._virtual_hosts.find_virtual_host(as_live)
         served = virtual_host.served if virtual_host else ()
-        routes = [route for it in served for route in it.routes if route.host == host]
-        behind_proxy = [(it, route_backend) for it in routes for route_backend in it.rule.backends]
+        routes = [
+            route
+            for served_object in served
+            for route in served_object.routes
+            if route.host == host
+        ]
+        behind_proxy = [
+            (route, route_backend) for route in routes for route_backend in route.rule.backends
+        ]
         for route, route_backend in behind_proxy:
             title = f"{route_backend.kind} {route_backend.namespace}/{route_backend.name}"
             lines.append(f"then {route.about.title}: {', '.join(route.shown_paths)} → {title}")
         if behind_proxy:
             final_services = [
-                (it.namespace, it.name) if it.kind == names.SERVICE else None
-                for _, it in behind_proxy
+                (route_backend.namespace, route_backend.name)
+                if route_backend.kind == names.SERVICE
+                else None
+                for _, route_backend in behind_proxy
             ]
 
-        used_site_ids = {it.site for it in backends}
-        own_sites = [it for it in self._published.sites if it.id in used_site_ids]
+        used_site_ids = {backend.site for backend in backends}
+        own_sites = [site for site in self._published.sites if site.id in used_site_ids]
         return Destination(
             backends=backends,
             endpoints=endpoints,
-            outside_sites=[it for it in own_sites if it.id not in self.sites],
+            outside_sites=[site for site in own_sites if site.id not in self.sites],
             site_titles={
                 site.reference: choose_site_title(self._published, site.id) for site in own_sites
             },
@@ -132,7 +147,7 @@ class Destinations:
             routes=routes,
             lines=list(dict.fromkeys(lines)),
             is_gone=bool(final_services)
-            and all(it and self._is_service_gone(it) for it in final_services),
+            and all(key and self._is_service_gone(key) for key in final_services),
         )
 
     def _is_service_gone(self, key: Key) -> bool:

@@ -52,7 +52,7 @@ def _list_flaws(policy: AccessPolicy, destination: Destination) -> list[Flaw]:
     if _lets_everyone_skip_login(policy):
         # A `pass` before the rule for everyone still sends some requests to the login.
         some_must_log_in = any(
-            it.action == PASS for it in select_reachable_rules(policy.rules)[:-1]
+            rule.action == PASS for rule in select_reachable_rules(policy.rules)[:-1]
         )
         flaws.append(Flaw.SKIPPED if some_must_log_in else Flaw.OPEN)
     elif policy.level is AccessLevel.LOGIN_OR_RULE:

@@ -27,7 +27,9 @@ class ExternalServices:
     def __init__(self, namespace: str, services: Iterable[Service], *, is_new: bool) -> None:
         self.namespace = namespace
         self.is_new = is_new
-        self._addresses = {(it.namespace, it.name): it.external_name for it in services}
+        self._addresses = {
+            (service.namespace, service.name): service.external_name for service in services
+        }
 
     def reserve_name(self, namespace: str, subject: str, address: str) -> Ref:
         """Choose and reserve the name of the Service for an address, such as `pangolin-nas-lan`.
@@ -37,7 +39,9 @@ class ExternalServices:
         """
         stem = re.sub("[^a-z0-9]+", "-", f"pangolin-{subject}")[:_LONGEST_NAME].rstrip("-")
         candidates = (stem if number == 1 else f"{stem}-{number}" for number in count(1))
-        name = next(it for it in candidates if self._is_usable(namespace, it, address))
+        name = next(
+            candidate for candidate in candidates if self._is_usable(namespace, candidate, address)
+        )
         self._addresses[namespace, name] = address
         return Ref(names.SERVICE, namespace, name)
 

@@ -32,7 +32,9 @@ class Objects:
     """The objects of a cluster."""
 
     def __init__(self, raw: RawSnapshot) -> None:
-        self._bodies = {_make_ref(kind, it): it for kind in raw.objects for it in raw.objects[kind]}
+        self._bodies = {
+            _make_ref(kind, body): body for kind in raw.objects for body in raw.objects[kind]
+        }
 
     def get_body(self, about: Ref) -> Raw:
         """Return an object as the cluster has it; an empty one if it has none."""
@@ -46,12 +48,12 @@ class Objects:
             before = {**_get_annotations(self._bodies.get(about)), **_get_annotations(base)}
             merged = {**_get_annotations(base), **annotations}
             # One annotation of a Service lists all its ports.
-            for key in (it for it in annotations if it.endswith("-ports")):
+            for key in (key for key in annotations if key.endswith("-ports")):
                 ports = lists.split_items(f"{get_str(before, key)}, {annotations[key]}")
                 merged[key] = ", ".join(dict.fromkeys(ports))
             found[about] = _with_annotations(base, merged)
         # kubectl applies them in this order, and a namespace must exist before its objects.
-        return dict(sorted(found.items(), key=lambda it: it[0].kind != NAMESPACE))
+        return dict(sorted(found.items(), key=lambda pair: pair[0].kind != NAMESPACE))
 
     def overwrites_annotation(self, edits: Iterable[Edit]) -> bool:
         """Say whether a manifest gives another value to an annotation that its object has."""
@@ -84,7 +86,10 @@ class Objects:
         if spec:
             return {**base, "spec": spec}
         annotations = dict(_get_annotations(body))
-        managers = {get_str(it, "manager") for it in get_maps(body, "metadata", "managedFields")}
+        managers = {
+            get_str(field_set, "manager")
+            for field_set in get_maps(body, "metadata", "managedFields")
+        }
         last_applied = annotations.pop(_LAST_APPLIED, "")
         is_applied_by_kubectl = last_applied or KUBECTL in managers or MANAGER in managers
         if not is_applied_by_kubectl:
@@ -100,11 +105,13 @@ class Objects:
 
     def check_printable(self, proposal: ProposedMove) -> None:
         """Raise a `CannotMoveError` if a manifest would be invalid, or may show a secret."""
-        for edit in (it for it in proposal.edits if it.spec):
+        for edit in (edit for edit in proposal.edits if edit.spec):
             for name in (edit.about.name, get_str(edit.spec, "ingressClassName")):
                 if name and not names.is_object_name(name):
                     raise CannotMoveError(f"Kubernetes would refuse the name {name} in an Ingress")
-        for edit in (it for it in proposal.edits if self._is_pending(it) and it.spec is None):
+        for edit in (
+            edit for edit in proposal.edits if self._is_pending(edit) and edit.spec is None
+        ):
             base = self._build_base_manifest(edit.about, spec=None)
             has_headers = "header" in json.dumps(base.get("spec")).lower()
             if has_headers or any(map(SECRET_NAME.search, _get_annotations(base))):
@@ -118,7 +125,7 @@ class Objects:
         """Return a reading of the cluster as it would be once the manifests are applied."""
         manifests = self.build_manifests(edits)
         objects = {
-            kind: [it for it in bodies if _make_ref(kind, it) not in manifests]
+            kind: [body for body in bodies if _make_ref(kind, body) not in manifests]
             for kind, bodies in raw.objects.items()
         }
         for about, manifest in manifests.items():

@@ -46,18 +46,22 @@ def compute_values(
         values["hostPolicy"] = _extend_policy(settings.host_policy, hosts)
     elif "gateways" in values or (has_controllers and settings.tenants is Tenants.MANY):
         # If the annotation of a new Gateway is reverted, only this keeps its other routes private.
-        for resource in (it for it in exposed if not it.port):
+        for resource in (resource for resource in exposed if not resource.port):
             namespaces = resource.tenants or [resource.namespace]
             hosts += [(namespace, resource.host) for namespace in namespaces]
         values["hostPolicy"] = _extend_policy({}, hosts)
     if ports := [(namespace, host) for namespace, host in asked if Port.parse(host)]:
         values["portPolicy"] = _extend_policy(settings.port_policy, ports)
-    if addresses := [address for it in proposals for address in it.addresses]:
+    if addresses := [address for proposal in proposals for address in proposal.addresses]:
         values["addressPolicy"] = _extend_policy(settings.address_policy, addresses)
     if cluster_sites:
         values["clusterSites"] = join_names(cluster_sites, ",")
-    values["takeOver"] = ",".join(sorted({*settings.take_over, *(it.host for it in proposals)}))
-    return {key: it if isinstance(it, str) else json.dumps(it) for key, it in values.items()}
+    values["takeOver"] = ",".join(
+        sorted({*settings.take_over, *(proposal.host for proposal in proposals)})
+    )
+    return {
+        key: value if isinstance(value, str) else json.dumps(value) for key, value in values.items()
+    }
 
 
 def list_cluster_sites(
@@ -80,12 +84,14 @@ def _build_proxy_settings(
     # A proxy can have only one entry, so the most common one wins. A host that reaches the proxy at
     # another port loses its proposal later, when the plan is checked.
     entries: dict[tuple[type, str], ControllerEntry | GatewayEntry] = {}
-    for entry, _ in Counter(it.entry for it in proposals if it.entry).most_common():
+    for entry, _ in Counter(
+        proposal.entry for proposal in proposals if proposal.entry
+    ).most_common():
         proxy_name = entry.class_name if isinstance(entry, ControllerEntry) else entry.gateway
         entries.setdefault((type(entry), proxy_name), entry)
-    if controllers := [it for it in entries.values() if isinstance(it, ControllerEntry)]:
+    if controllers := [entry for entry in entries.values() if isinstance(entry, ControllerEntry)]:
         values["controllers"] = list(map(_serialise_entry, (*settings.controllers, *controllers)))
-    if gateways := [it for it in entries.values() if isinstance(it, GatewayEntry)]:
+    if gateways := [entry for entry in entries.values() if isinstance(entry, GatewayEntry)]:
         values["gateways"] = list(map(_serialise_entry, (*settings.gateways, *gateways)))
         values["sources"] = ",".join(dict.fromkeys((*settings.sources, "httproute")))
     return values
@@ -93,14 +99,14 @@ def _build_proxy_settings(
 
 def _serialise_entry(entry: ControllerEntry | GatewayEntry) -> dict[str, object]:
     """Return an entry as the setting spells it: `class` for `class_name`, and no empty field."""
-    return {key.removesuffix("_name"): it for key, it in entry._asdict().items() if it}
+    return {key.removesuffix("_name"): value for key, value in entry._asdict().items() if value}
 
 
 def _extend_policy(
     policy: Mapping[str, Sequence[str]], allowed: Iterable[tuple[str, str]]
 ) -> Mapping[str, Sequence[str]]:
     """Return a policy that also allows each namespace its host, port or address."""
-    extended = {namespace: list(it) for namespace, it in policy.items()}
+    extended = {namespace: list(patterns) for namespace, patterns in policy.items()}
     for namespace, host in allowed:
         if host not in extended.setdefault(namespace, []):
             extended[namespace].append(host)

@@ -48,7 +48,7 @@ class Organisation:
     @property
     def listed(self) -> Published:
         """The resources that have a host, without details, as a deployment first lists them."""
-        rows = tuple(it for it in self.published.resources if it.host)
+        rows = tuple(row for row in self.published.resources if row.host)
         return replace(self.published, resources=rows, readings={})
 
 
@@ -85,7 +85,7 @@ def read(
         if len(rows) > BATCH:
             progress(f"reading the resources of Pangolin ({start} of {len(rows)} done)")
         batch = rows[start : start + BATCH]
-        questions = [Question(it, DetailLevel.WHOLE, _ALL_OPTIONS) for it in batch]
+        questions = [Question(row, DetailLevel.WHOLE, _ALL_OPTIONS) for row in batch]
         readings.update(host_reader.read(questions, ""))
     published = Published(
         url=settings.pangolin_url,
@@ -93,15 +93,15 @@ def read(
         sites=sites,
         domains=domains,
         # A resource without a reading was deleted meanwhile.
-        resources=tuple(it for it in rows if it.id in readings),
+        resources=tuple(row for row in rows if row.id in readings),
         readings=readings,
         members=members,
         resource_segment=reader.dialect.resource_segment,
         private_asked=True,
         response_headers=reader.dialect.response_headers,
     )
-    details = (it.detail for it in readings.values() if it.detail)
-    needs = Needs(providers=any(it.access.pass_through.provider for it in details))
+    details = (host_reading.detail for host_reading in readings.values() if host_reading.detail)
+    needs = Needs(providers=any(detail.access.pass_through.provider for detail in details))
     published = reading.fetch_needed_lists(reader, published, needs)
     hindrances = rules.find_takeover_hindrances(Snapshot(published=published))
     return Organisation(published, host_reader, {**unread, **members.unread}, hindrances)

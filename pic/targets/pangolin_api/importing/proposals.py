@@ -82,7 +82,7 @@ class ProposedMove:
         `edits` has the edits of every proposal, by host.
         """
         for edit in self.edits:
-            if others := [it for it in edit.hosts if edit not in edits.get(it, ())]:
+            if others := [host for host in edit.hosts if edit not in edits.get(host, ())]:
                 raise CannotMoveError(
                     f"{edit.about.title} also has {others[0]}, which cannot move with the same"
                     " annotations. Split that object"
@@ -111,7 +111,7 @@ def propose_move(
         raise CannotMoveError("it has no enabled target")
     if tunnel is None:
         raise CannotMoveError("its sites have different targets, and pic gives each the same")
-    matches = [reached.make_path_match(it) for it in backends]
+    matches = [reached.make_path_match(backend) for backend in backends]
     if len(set(matches)) < len(matches):
         raise CannotMoveError(
             "it has several targets for one path, and pic can give a path only one. Keep one of"
@@ -120,8 +120,8 @@ def propose_move(
     _check_cluster_domain(destination, settings)
 
     values: dict[str, object] = {}
-    has_own_tunnel = any(it.tunnel for it in settings.controllers) or any(
-        it.tunnel for it in settings.gateways
+    has_own_tunnel = any(controller.tunnel for controller in settings.controllers) or any(
+        gateway.tunnel for gateway in settings.gateways
     )
     # A plain address means something only at its site. So its tunnel is named, whatever the stack's
     # default will be.
@@ -182,7 +182,7 @@ def _propose_direct(
         if addresses.is_ipv4(address) or not settings.allow_external_name:
             check_port = backend.health.port if backend.health else None
             ports = (backend.port, check_port)
-            needed_addresses += [(namespace, f"{address}:{it}") for it in ports if it]
+            needed_addresses += [(namespace, f"{address}:{number}") for number in ports if number]
 
     edits = []
     if external.is_new and namespace == external.namespace:
@@ -203,7 +203,7 @@ def _choose_namespace(
     destination: Destination, settings: Settings, external: ExternalServices
 ) -> str:
     """Return the namespace of a resource's Services, or the chosen one if it leads to none."""
-    found = {it.service.namespace for it in destination.endpoints.values()}
+    found = {endpoint.service.namespace for endpoint in destination.endpoints.values()}
     if len(found) > 1:
         raise CannotMoveError("it leads to several namespaces, and an Ingress has only one")
     if found:
@@ -241,9 +241,9 @@ def _build_host_annotations(live: LiveResource) -> Values:
     }
     # In an annotation, a rule that lets everyone in would look intended.
     if not lets_everyone_in(policy.rules):
-        values["rules"] = "".join(f"- {_quote_list_item(str(it))}\n" for it in policy.rules)
+        values["rules"] = "".join(f"- {_quote_list_item(str(rule))}\n" for rule in policy.rules)
     options = live.spec.access.pass_through
-    values |= {it.annotation: value for it, value in options.items()}
+    values |= {option.annotation: value for option, value in options.items()}
     # `sso-provider` would turn on the login, and cannot name a provider by its id.
     if not policy.sso or options.provider.startswith(BY_ID):
         values["sso-provider"] = None
@@ -262,16 +262,18 @@ def _propose_behind_proxy(
     host = live.host
     proxy_service = _format_proxy_service(destination)
     scheme = SCHEMES.get(live.spec.targets[0].method)
-    routes = [it for it in destination.routes if it.host == host]
+    routes = [route for route in destination.routes if route.host == host]
     if not routes:
         raise CannotMoveError(f"its requests reach no route for {host} that pic can see")
     annotations = _serialise_annotations({"enabled": True, **values})
     annotations = {key: annotations[key] for key in without_reserved_annotations(annotations)}
-    sources = {it.about: it.source for it in routes}
-    edits = [Edit(about, annotations, hosts=it.hosts) for about, it in sources.items() if it]
+    sources = {route.about: route.source for route in routes}
+    edits = [
+        Edit(about, annotations, hosts=source.hosts) for about, source in sources.items() if source
+    ]
 
     classes = destination.proxy.classes if destination.proxy else ()
-    listeners = [it.listener for it in routes if it.listener]
+    listeners = [route.listener for route in routes if route.listener]
     if listeners and (len(listeners) == len(routes) or not classes):
         gateway = listeners[0].gateway.source.about
         if find_gateway_entry(
@@ -291,14 +293,16 @@ def _propose_behind_proxy(
     if not classes:
         raise CannotMoveError(f"pic knows no ingress class of the proxy at {proxy_service}")
 
-    class_name = next((it.class_name for it in routes if it.class_name in classes), classes[0])
+    class_name = next(
+        (route.class_name for route in routes if route.class_name in classes), classes[0]
+    )
     ingress = routes[0].source
     if not (ingress and len(sources) == 1 and _can_annotate(ingress, host, class_name)):
         # An Ingress without `http` opts in the whole host, and no other host of those objects.
         about = Ref(names.INGRESS, routes[0].about.namespace, f"pangolin-{host}")
         spec = {"ingressClassName": class_name, "rules": [{"host": host}]}
         edits = [Edit(about, annotations, spec)]
-    if any(it.class_name == class_name for it in settings.controllers):
+    if any(controller.class_name == class_name for controller in settings.controllers):
         return ProposedMove(host, edits)
     return ProposedMove(host, edits, ControllerEntry(class_name, proxy_service, scheme=scheme))
 
@@ -318,9 +322,9 @@ def _can_annotate(source: Ingress, host: str, class_name: str) -> bool:
 
 def _format_proxy_service(destination: Destination) -> str:
     """Return the Service of a host's proxy as the settings name it, such as `edge/traefik:443`."""
-    endpoints = [destination.get_endpoint(it) for it in destination.backends]
+    endpoints = [destination.get_endpoint(backend) for backend in destination.backends]
     endpoint = endpoints[0]
-    if endpoint is None or any(it != endpoint for it in endpoints):
+    if endpoint is None or any(other != endpoint for other in endpoints):
         raise CannotMoveError("it leads to a proxy and elsewhere, and a proxy gets the whole host")
     return f"{endpoint.service.namespace}/{endpoint.service.name}:{endpoint.port}"
 
@@ -351,7 +355,11 @@ def _build_new_ingresses(
 
 def _serialise_annotations(values: Values) -> dict[str, str]:
     """Return values as annotations with their full keys. Empty and false values are left out."""
-    return {PREFIX + key: "true" if it is True else str(it) for key, it in values.items() if it}
+    return {
+        PREFIX + key: "true" if value is True else str(value)
+        for key, value in values.items()
+        if value
+    }
 
 
 def join_names(sites: Sequence[str], separator: str) -> str:

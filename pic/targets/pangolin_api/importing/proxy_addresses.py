@@ -37,12 +37,17 @@ class WaysToProxies:
         self._objects = objects
         self._services = snapshot.index_services()
         self._routes = ProxyRoutes(snapshot)
-        self._proxies = {(it.backend.namespace, it.backend.service) for it in settings.controllers}
+        self._proxies = {
+            (controller.backend.namespace, controller.backend.service)
+            for controller in settings.controllers
+        }
         self._proxies.update(*ProxyIndex(snapshot, settings).services.values())
         # A proxy in the network of its nodes shows its addresses only in a status. That includes
         # the Ingresses that this stack does not expose (`unchosen`). An address that pic has
         # written into a status itself (`has_own_address`) is no proxy's.
-        self._status_addresses = {address for it in snapshot.gateways for address in it.addresses}
+        self._status_addresses = {
+            address for gateway in snapshot.gateways for address in gateway.addresses
+        }
         for ingress in (*snapshot.ingresses, *snapshot.unchosen):
             if ingress.kind == names.INGRESS and not ingress.has_own_address:
                 self._status_addresses.update(ingress.addresses)
@@ -54,7 +59,9 @@ class WaysToProxies:
                 continue
             address = self._resolve_external_name(backend.ip.lower())
             found = [
-                it for it in sorted(self._proxies) if self._may_lead_to(it, address, backend.port)
+                key
+                for key in sorted(self._proxies)
+                if self._may_lead_to(key, address, backend.port)
             ]
             if found or self._is_of_unknown_proxy(address, backend.port):
                 proxy = found[0] if found else None
@@ -77,7 +84,7 @@ class WaysToProxies:
             return True
         spec = get_map(self._objects.get_body(Ref(names.SERVICE, namespace, name)), "spec")
         # pic does not read the nodes, so a node's port counts at every address.
-        if any(it.get("nodePort") == port for it in get_maps(spec, "ports")):
+        if any(port_spec.get("nodePort") == port for port_spec in get_maps(spec, "ports")):
             return True
         service = self._services.get(key)
         if service is None:
@@ -86,7 +93,9 @@ class WaysToProxies:
         external_ips = spec.get("externalIPs")
         if isinstance(external_ips, list):
             spellings += external_ips
-        return address in spellings and any(port in (it.port, it.target) for it in service.ports)
+        return address in spellings and any(
+            port in (service_port.port, service_port.target) for service_port in service.ports
+        )
 
     def _is_of_unknown_proxy(self, address: str, port: int) -> bool:
         """Say whether port 80 or 443 of an address may be a proxy whose Service pic does not know.
@@ -98,7 +107,7 @@ class WaysToProxies:
             return False
         if address in self._status_addresses:
             return True
-        return any(it.host == address for it in self._routes.find_routes(address))
+        return any(route.host == address for route in self._routes.find_routes(address))
 
     def _describe_refusal(
         self, backend: Backend, proxy: Key | None, destination: Destination
@@ -109,7 +118,9 @@ class WaysToProxies:
             f"{backend.ip}:{backend.port} may be {whose}, and pic checks a proxy's routes only for a"
             " host that leads to its Service"
         )
-        outside = [choose_site_title(self._published, it.id) for it in destination.outside_sites]
+        outside = [
+            choose_site_title(self._published, site.id) for site in destination.outside_sites
+        ]
         condition = f"If the site {' and '.join(outside)} resolves the cluster's names"
         if outside and cluster_addresses.find_backend_service(
             backend, self._services.values(), None

@@ -132,10 +132,12 @@ def _rewrite_path(middleware: _Middleware, path: str) -> str:
     found = re.match(middleware.pattern, path)
     if found is None:
         return path
-    groups = {str(number): it or "" for number, it in enumerate((found[0], *found.groups()))}
-    start = _GROUP_REFERENCE.sub(lambda it: groups.get(it[1], ""), middleware.replacement)
+    groups = {str(number): group or "" for number, group in enumerate((found[0], *found.groups()))}
+    start = _GROUP_REFERENCE.sub(
+        lambda reference: groups.get(reference[1], ""), middleware.replacement
+    )
     return (start + path[found.end() :]) or "/"
 
 
 def _split_path(path: str) -> list[str]:
-    return [it for it in path.split("/") if it]
+    return [segment for segment in path.split("/") if segment]

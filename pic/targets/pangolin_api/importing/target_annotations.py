@@ -10,7 +10,7 @@ from pic.settings.parse import Settings
 
 # Annotations without their prefix. One whose value is empty or false is left out.
 Values = Mapping[str, object]
-SCHEMES: Mapping[str | None, Scheme] = {it.value: it for it in Scheme}
+SCHEMES: Mapping[str | None, Scheme] = {scheme.value: scheme for scheme in Scheme}
 _EXPRESSION = "ImplementationSpecific"
 
 
@@ -49,7 +49,9 @@ def _choose_scheme(backend: Backend, service: Service, settings: Settings) -> Sc
 
     A Service with an `appProtocol` could override the default, so its scheme is always named.
     """
-    if backend.method != settings.backend_scheme or any(it.app_protocol for it in service.ports):
+    if backend.method != settings.backend_scheme or any(
+        port.app_protocol for port in service.ports
+    ):
         return SCHEMES.get(backend.method)
     return None
 

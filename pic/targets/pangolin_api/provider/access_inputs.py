@@ -50,8 +50,11 @@ FIELDS: Mapping[str, Mapping[str, object]] = {
     HEADERS: {"type": "array", "items": _TEXT, "description": "Request headers, as Name: value."},
     RESPONSE_HEADERS: {"type": "array", "items": _TEXT, "description": "The same for responses."},
     **{
-        it.field: {**_SCHEMAS[it.type.python], "description": f"The annotation {it.annotation}."}
-        for it in OPTIONS
+        option.field: {
+            **_SCHEMAS[option.type.python],
+            "description": f"The annotation {option.annotation}.",
+        }
+        for option in OPTIONS
     },
 }
 
@@ -79,7 +82,7 @@ def encode(wanted: Wanted) -> dict[str, Any]:
     }
     return {
         RULES: None if wanted.rules is None else [*map(_encode_rule, sorted(wanted.rules))],
-        **{name: None if it is None else sorted(it) for name, it in lists.items()},
+        **{name: None if entries is None else sorted(entries) for name, entries in lists.items()},
         **wanted.pass_through.index_by_field(),
     }
 
@@ -108,7 +111,9 @@ def decode(properties: Raw) -> Parts:
         "emails": None if emails is None else frozenset(map(as_str, emails)),
         "headers": _decode_header_lines(headers),
         "response_headers": _decode_header_lines(response_headers),
-        "pass_through": OptionValues({it: it.type.from_json(properties[it.field]) for it in given}),
+        "pass_through": OptionValues(
+            {option: option.type.from_json(properties[option.field]) for option in given}
+        ),
     }
 
 
@@ -158,7 +163,9 @@ def normalise(properties: Raw) -> dict[str, object]:
     """Return the properties as the state stores them: sets sorted, and empty values left out."""
     parts = decode(properties)
     values: dict[str, object] = {
-        RULES: [{**_encode_rule(it), "value": it.planned.value} for it in parts["rules"] or ()],
+        RULES: [
+            {**_encode_rule(rule), "value": rule.planned.value} for rule in parts["rules"] or ()
+        ],
         ROLES: sorted(parts["roles"] or ()),
         USERS: sorted(parts["users"] or ()),
         EMAILS: sorted(parts["emails"] or ()),

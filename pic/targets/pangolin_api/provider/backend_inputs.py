@@ -108,7 +108,7 @@ def normalise(properties: Raw) -> list[dict[str, object]]:
 def _normalise_backend(backend: Backend) -> dict[str, object]:
     """Return one backend as the state stores it, without required properties that are empty."""
     encoded = encode(backend)
-    row = {name: it for name, it in encoded.items() if it or name not in _REQUIRED}
+    row = {name: value for name, value in encoded.items() if value or name not in _REQUIRED}
     # The priority comes last, and the default one is left out.
     if row.pop("priority", targets.DEFAULT_PRIORITY) != targets.DEFAULT_PRIORITY:
         row["priority"] = backend.priority
@@ -125,7 +125,7 @@ def with_removals(before: Raw, properties: Raw) -> Raw:
         return properties
     return {
         **properties,
-        BACKENDS: [encode(_with_explicit_status(it)) for it in decode(properties)],
+        BACKENDS: [encode(_with_explicit_status(backend)) for backend in decode(properties)],
     }
 
 

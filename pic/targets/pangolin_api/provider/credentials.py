@@ -27,7 +27,10 @@ def parse_stamps(properties: Raw) -> dict[str, str]:
     Raises:
         MalformedError: The property `locks` is no map.
     """
-    return {name: as_str(it) for name, it in sorted(as_map(properties.get(STAMPS), STAMPS).items())}
+    return {
+        name: as_str(stamp)
+        for name, stamp in sorted(as_map(properties.get(STAMPS), STAMPS).items())
+    }
 
 
 def check_stamps(value: object) -> Iterator[str]:
@@ -39,7 +42,8 @@ def check_stamps(value: object) -> Iterator[str]:
 
 def _parse_stored_ids(state: Raw) -> dict[str, int | None]:
     return {
-        name: as_int(it) for name, it in as_map(state.get(CREDENTIAL_IDS), CREDENTIAL_IDS).items()
+        name: as_int(raw_id)
+        for name, raw_id in as_map(state.get(CREDENTIAL_IDS), CREDENTIAL_IDS).items()
     }
 
 
@@ -82,7 +86,11 @@ def build_unfinished_outputs(state: Raw, properties: Raw, new: Ids) -> dict[str,
     """
     before = parse_stamps(state)
     asked = parse_stamps(properties)
-    ids = {name: it for name, it in _parse_stored_ids(state).items() if it is not None}
+    ids = {
+        name: stored_id
+        for name, stored_id in _parse_stored_ids(state).items()
+        if stored_id is not None
+    }
     old_stamps = {name: stamp for name, stamp in before.items() if stamp}
     written_stamps = {name: asked[name] for name in new}
     return _build_outputs({**asked, **old_stamps, **written_stamps}, {**ids, **new})

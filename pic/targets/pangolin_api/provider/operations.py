@@ -121,9 +121,9 @@ def create_resource(link: SharedClient, properties: Raw) -> tuple[ResourceId, Ra
     # Read the Secrets first, so that an unusable one fails before anything is created. All locks
     # are written, because the values that a killed run may have left are unknown.
     values = {
-        credential: link.read_secret(credential, it)
-        for credential, it in wanted.credentials.items()
-        if it
+        credential: link.read_secret(credential, stamp)
+        for credential, stamp in wanted.credentials.items()
+        if stamp
     }
     wanted = replace(
         wanted, renewed=frozenset(values), read_credential=lambda credential, _: values[credential]
@@ -249,9 +249,9 @@ def update_resource(link: SharedClient, number: ResourceId, state: Raw, properti
             _fetch_credential_ids(client, number, wanted.host) if old_credential_ids else {}
         )
         written = {
-            credential: it
-            for credential, it in new_credential_ids.items()
-            if credential in old_credential_ids and old_credential_ids[credential] != it
+            credential: new_id
+            for credential, new_id in new_credential_ids.items()
+            if credential in old_credential_ids and old_credential_ids[credential] != new_id
         }
         raise _make_partial_error(error, properties, before=state, written=written) from error
     return {
@@ -274,7 +274,9 @@ def _select_credentials_to_write(
     unknown_to_state = live.credentials.keys() - credentials.parse_stamps(state).keys()
     renewed -= unknown_to_state
     unwritable = {
-        it for it in renewed.intersection(live.credentials) if not _can_read_credential(wanted, it)
+        name
+        for name in renewed.intersection(live.credentials)
+        if not _can_read_credential(wanted, name)
     }
     return renewed - unwritable
 
@@ -315,7 +317,7 @@ def _without_widening_removals(wanted: Wanted, declared: Wanted, live: Live) -> 
     in_force = live.in_force
     as_judged = declared.declared.with_unmanaged_from(in_force)
     with_removals = wanted.declared.with_unmanaged_from(in_force)
-    opened = {it.part for it in find_widenings(as_judged, with_removals)}
+    opened = {widening.part for widening in find_widenings(as_judged, with_removals)}
     if Part.RULES in opened:
         wanted = replace(wanted, rules=declared.rules)
     if Part.SSO in opened:

@@ -262,7 +262,7 @@ def build_live_outputs(live: Live, state: Raw) -> dict[str, object]:
         **notes,
     }
 
-    fields = {name: it for name, it in live.fields.items() if name not in access_inputs.NAMES}
+    fields = {name: value for name, value in live.fields.items() if name not in access_inputs.NAMES}
     found = _normalise_properties(
         {**fields, **domain, **overrides, **access_inputs.encode_live(live, state)}
     )
@@ -282,7 +282,9 @@ def build_live_inputs(found: Raw, given: Raw) -> dict[str, object]:
         found: What `build_live_outputs` returned.
         given: The inputs in the state; empty for an import.
     """
-    found = {name: it for name, it in found.items() if name not in (CREDENTIAL_IDS, UNCLAIMED)}
+    found = {
+        name: value for name, value in found.items() if name not in (CREDENTIAL_IDS, UNCLAIMED)
+    }
     if not given:
         return found
     before = _normalise_properties(given)

@@ -50,7 +50,7 @@ def read_password(environment: Environment) -> str:
         problem = f"pic cannot read the password of Pi-hole ({error}), so set {place}"
         raise PiholeError(problem, kind=FailureClass.AUTH) from error
     # A file that a secret is read from often ends with a line break.
-    secrets = {it.rstrip("\r\n") for it in (given, environment.get(TOKEN, ""))} - {""}
+    secrets = {secret.rstrip("\r\n") for secret in (given, environment.get(TOKEN, ""))} - {""}
     if not secrets:
         raise PiholeError(
             f"{place} is not set: set it (or {TOKEN}) to a password of Pi-hole, preferably an"

@@ -273,7 +273,9 @@ def _plan_line_change(
     if ours:
         # An interrupted update may have left several lines. The correct one stays where it is.
         correct = (
-            at for at, it in ours.items() if it.ip == ip and count_written_names(it, rules.marker)
+            at
+            for at, line in ours.items()
+            if line.ip == ip and count_written_names(line, rules.marker)
         )
         keep = next(correct, None)
         others = {index: line for index, line in ours.items() if index != keep}
@@ -282,7 +284,7 @@ def _plan_line_change(
         return LineChange(edit, text)
     may_replace = all(map(rules.may_take_over, foreign.values()))
     if may_replace and all(
-        rules.identify_maker(it) is Maker.OTHER_STACK for it in foreign.values()
+        rules.identify_maker(line) is Maker.OTHER_STACK for line in foreign.values()
     ):
         return LineChange(edit, text, tuple(foreign))  # this stack may have had that id before
     # The host resolves as wanted already; a second line with the same address adds nothing.

@@ -120,7 +120,7 @@ def _group_additions_by_line(
         key: change for change in changes for key in _parse_names_with_address(change.put or "")
     }
     added = {
-        text: tuple(by_name[it] for it in _parse_names_with_address(text) if it in by_name)
+        text: tuple(by_name[key] for key in _parse_names_with_address(text) if key in by_name)
         for text in lines
     }
     return {text: its_changes for text, its_changes in added.items() if its_changes}

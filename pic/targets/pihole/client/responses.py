@@ -150,4 +150,4 @@ def _get_error_field(response: PiholeResponse, field: str) -> str:
 
 def _quote_response(response: PiholeResponse) -> str:
     parts = (get_error_message(response), _get_error_field(response, "hint"), response.text)
-    return " ".join([str(response.status), *(f"({it})" for it in parts if it)])
+    return " ".join([str(response.status), *(f"({detail})" for detail in parts if detail)])
