@@ -57,7 +57,7 @@ def is_absent(url: str, stack: str) -> bool:
 
 
 def parse_export(content: bytes) -> Raw | None:
-    """Return what `pulumi stack export` makes of such a file; None to ask the CLI."""
+    """Return a state file in the form of `pulumi stack export`; None to ask the CLI."""
     try:
         return {"deployment": json.loads(content)["checkpoint"]["latest"]}
     except (ValueError, LookupError, TypeError):
@@ -65,7 +65,7 @@ def parse_export(content: bytes) -> Raw | None:
 
 
 def parse_outputs(content: bytes) -> Raw | None:
-    """Return the outputs in such a file, without decoding its hosts; None to ask the CLI."""
+    """Return the outputs in a state file, without decoding its hosts; None to ask the CLI."""
     if not content[-8:].rstrip().endswith(b"}"):
         return None
     found = (_find_outputs(content[:size].decode(errors="replace")) for size in _HEADS)

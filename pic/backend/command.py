@@ -100,7 +100,7 @@ class Command:
         on_output: OnOutput | None = None,
         on_error: OnOutput | None = None,
     ) -> CommandResult:
-        """Run a command to its end and return what it printed, whatever its exit code.
+        """Run a command to its end and return its output, whatever its exit code.
 
         Raises:
             EngineError: It printed nothing for `SILENCE_SECONDS`, and was stopped.
@@ -194,7 +194,7 @@ def _read_output(
 
 
 def require_success(result: CommandResult) -> CommandResult:
-    """Return an answer of the CLI, or raise its complaint as an `EngineError`."""
+    """Return the result of a command, or raise its complaint as an `EngineError`."""
     if result.code != 0:
         message = result.stderr.strip() or result.stdout.strip()
         raise EngineError(message.removeprefix("error: "))

@@ -1,4 +1,4 @@
-"""Finds each `pic.Exposure` in the state of a user's own stack, with what is below it. No I/O."""
+"""Finds each `pic.Exposure` in the state of a user's own stack, with its children. No I/O."""
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -19,14 +19,14 @@ SEPARATOR = "/"
 
 @dataclass(frozen=True, slots=True)
 class ComponentRecord:
-    """What a deployment of a component tells the next one, and the verbs.
+    """The record that a deployment of a component leaves for the next one, and for the verbs.
 
     Attributes:
-        urn: That of the component at that time.
-        identity: What stands for the name of a stack in labels and markers. An alias keeps it.
+        urn: The URN of the component at that time.
+        identity: Replaces the name of a stack in labels and markers. An alias keeps it.
         settings: Unparsed, as a stack file has them, with `clusterId` and `stackId`.
         sources: The Ingresses and HTTPRoutes that it was given; None if it reads all.
-        outputs: What a stack of pic has in its outputs, but for `hosts`.
+        outputs: The outputs that a stack of pic would have, without `hosts`.
     """
 
     urn: str

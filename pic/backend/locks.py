@@ -29,12 +29,12 @@ _OWNER = re.compile(
     r"created by (?P<user>.*)@(?P<host>[^@\s]+) \(pid (?P<pid>\d+)\) at (?P<time>\S+)"
 )
 _LOCKED = "the stack is currently locked by"
-# What the CLI adds to the answer 409 of a service, whatever its text is.
+# The text that the CLI adds to any response 409 of a service.
 _CONFLICT = re.compile(r"\[409\] Conflict: Another update|/update-conflicts\b|#conflict\b")
 
 
 class LockOwner(Enum):
-    """Says what became of the run that made a lock.
+    """The state of the run that made a lock.
 
     Attributes:
         UNKNOWN: This machine has no record of it, or cannot see its processes.
@@ -76,7 +76,7 @@ class Judge:
     proc: Path = PROC
 
     def classify_owner(self, lock: Lock) -> LockOwner:
-        """Say what became of the run that made a lock."""
+        """Return the state of the run that made a lock."""
         states = {
             processes.read_state(record.process, self.proc)
             for record in self.records
@@ -125,7 +125,7 @@ def parse_message(message: str) -> tuple[Lock, ...] | None:
 
 
 def describe_conflict(stack: str, message: str) -> str:
-    """Return what to tell if a message of the CLI says that a service has another update open."""
+    """Return advice if a message of the CLI says that a service has another update open."""
     if not _CONFLICT.search(message):
         return ""
     return (
@@ -137,7 +137,7 @@ def describe_conflict(stack: str, message: str) -> str:
 
 
 def parse_file(content: bytes | str) -> Lock:
-    """Read a lock file of the Pulumi CLI.
+    """Parse a lock file of the Pulumi CLI.
 
     Raises:
         ValueError: The content has another form.
@@ -161,7 +161,7 @@ def select_lock_files(names: Iterable[str]) -> list[str]:
 
 
 def read_all(store: Store, stack: str) -> Mapping[str, Lock]:
-    """Return the locks of a stack by file, without those that just went or cannot be read.
+    """Return the locks of a stack by file, skipping files that just went or cannot be read.
 
     Raises:
         EngineError: The store cannot be used.
@@ -176,9 +176,9 @@ def read_all(store: Store, stack: str) -> Mapping[str, Lock]:
 
 
 def remove_dead(store: Store, stack: str, judge: Judge) -> tuple[Lock, ...]:
-    """Read the locks of a stack again, remove exactly the dead ones, and return those.
+    """Read the locks of a stack again, and remove and return exactly the dead ones.
 
-    A lock file has a name of its own and is written once. So what is removed is what was judged.
+    A lock file has a name of its own and is written once. So the removed lock is the judged one.
 
     Raises:
         EngineError: The store cannot be used.

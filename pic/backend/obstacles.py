@@ -1,4 +1,4 @@
-"""Finds what keeps pic from running the engine on a state: parts of others, and damage. No I/O.
+"""Finds the obstacles to running the engine on a state: parts of others, and damage. No I/O.
 
 The verbs of pic give the engine pic's program in place of the project's `__main__.py`. So the
 engine would delete whatever else that file has declared, and drop its outputs.
@@ -19,8 +19,8 @@ from pic.model.plan import API_VERSION, KIND, OBJECT, PUBLIC_TYPE, RECORD_TYPE
 STACK_TYPE = "pulumi:pulumi:Stack"
 # Pulumi does not display an output whose name begins with two underscores.
 INTERNAL = "__internal"
-# What any release has exported, by itself or inside `INTERNAL`. A name must stay here when pic no
-# longer writes it.
+# The outputs that any release has exported, directly or inside `INTERNAL`. A name must stay here
+# when pic no longer writes it.
 OUTPUTS = frozenset(
     {
         "deepRead",
@@ -54,7 +54,7 @@ _OTHER_URN = f'"urn":\\s*"urn:pulumi:[^:]*::[^:]*(?=::)(?!(?:{_BOOKKEEPING}|{_HO
 # The CLI follows the first with a report for its makers, and a stack trace.
 _DAMAGED = "snapshot integrity"
 _UNREADABLE = "failed to load checkpoint"
-# What the decoders of a plain and of a compressed file say.
+# The error messages of the decoders of a plain and of a compressed file.
 _NOT_WHOLE = re.compile(r"json|\bEOF\b|invalid (character|header|input)|gzip:", re.IGNORECASE)
 _UNWRITABLE = re.compile(
     r"blob \(key .*\): (.*: (?:permission denied|read-only file system|no space left on device))"
@@ -64,7 +64,7 @@ KEY_VARIABLES = "PULUMI_CONFIG_PASSPHRASE or PULUMI_CONFIG_PASSPHRASE_FILE"
 
 @dataclass(frozen=True, slots=True)
 class Obstacles:
-    """What a state has that pic must not run the engine on.
+    """The parts of a state that keep pic from running the engine on it.
 
     Attributes:
         resources: The URNs of the resources that pic does not declare.
@@ -78,7 +78,7 @@ class Obstacles:
 
     @property
     def foreign(self) -> tuple[str, ...]:
-        """What pic does not declare, in words."""
+        """A description of each resource and output that pic does not declare."""
         resources = (" ".join(urn.split("::", 3)[2:]) for urn in self.resources)
         return (*resources, *(f"output {name}" for name in self.outputs))
 
@@ -86,7 +86,7 @@ class Obstacles:
         """Refuse a stack with any obstacle.
 
         Raises:
-            RefusedError: The state has what pic does not declare.
+            RefusedError: The state has resources or outputs that pic does not declare.
             EngineError: It is damaged.
         """
         if foreign := self.foreign:
@@ -130,7 +130,7 @@ def is_bookkeeping(urn: str) -> bool:
 
 
 def describe_damage(stack: str, cause: str) -> tuple[str, str]:
-    """Return what is wrong with a state that the engine can repair, and the remedy."""
+    """Return the problem and the remedy for a state that the engine can repair."""
     return (
         f"the state of stack {stack} is damaged ({cause})",
         f"run pulumi state repair --stack {stack} --yes, which changes nothing that is live, and"
@@ -139,7 +139,7 @@ def describe_damage(stack: str, cause: str) -> tuple[str, str]:
 
 
 def describe_rename(stack: str, label: str) -> tuple[str, str]:
-    """Return what is wrong with a stack whose state has an earlier stack label, and the remedy."""
+    """Return the problem and the remedy for a stack whose state has an earlier stack label."""
     earlier = label.partition(".")[2]
     return (
         f"stack {stack} was renamed from {earlier}, and its hosts still carry the old name",
@@ -149,7 +149,7 @@ def describe_rename(stack: str, label: str) -> tuple[str, str]:
 
 
 def diagnose_complaint(stack: str, complaint: str) -> tuple[str, str] | None:
-    """Return what is wrong and the remedy, if the CLI complains about a state or its key."""
+    """Return the problem and the remedy, if the CLI complains about a state or its key."""
     stack = stack.rpartition("/")[2]
     if "incorrect passphrase" in complaint:
         return (
@@ -191,7 +191,7 @@ def _find_foreign_urns(entries: Sequence[Raw]) -> Iterator[str]:
         urn = as_str(entry.get("urn"))
         kind = as_str(entry.get("type"))
         if kind.startswith(_PROVIDER):
-            # The engine makes a default provider by itself. What uses one is foreign anyway.
+            # The engine makes a default provider by itself. Its resources are foreign anyway.
             if urn not in providers and not re.search(r"::default(_\d.*)?$", urn):
                 yield urn
         elif kind != STACK_TYPE and not _is_declared(entry, providers):
@@ -232,7 +232,7 @@ def _get_provider_urn(entry: Raw) -> str:
 
 
 def _find_damage(entries: Sequence[Raw]) -> Iterator[str]:
-    """Yield what a failed destroy leaves: resources whose parent is gone."""
+    """Yield a cause for each resource whose parent is gone, as after a failed destroy."""
     urns = {"", *(as_str(entry.get("urn")) for entry in entries)}
     for entry in entries:
         if as_str(entry.get("parent")) not in urns:

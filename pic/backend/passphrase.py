@@ -13,7 +13,7 @@ MISSING = f"passphrase must be set with {VARIABLE} or {FILE_VARIABLE} environmen
 
 
 def make_variables(environment: Mapping[str, str]) -> dict[str, str]:
-    """Return what the CLI needs besides an environment; nothing if that has a passphrase."""
+    """Return the variables for an empty passphrase; none if the environment has a passphrase."""
     if VARIABLE in environment or environment.get(FILE_VARIABLE):
         return {}
     # If only the state has a salt, the CLI would otherwise replace it with a new one.

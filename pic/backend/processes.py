@@ -20,7 +20,7 @@ _LANGUAGE_HOST = "pulumi-languag"
 
 
 class ProcessState(Enum):
-    """Says what became of a process, as far as this process can see."""
+    """The state of a process, as far as this process can see."""
 
     RUNNING = "running"
     ENDED = "ended"
@@ -58,7 +58,7 @@ def identify_machine(proc: Path = PROC) -> Machine | None:
 
 
 def read_state(process: Process, proc: Path = PROC) -> ProcessState:
-    """Say what became of a process. What ran elsewhere, this process cannot see."""
+    """Return the state of a process, which is unknown if it ran on another machine."""
     if identify_machine(proc) != process.machine:
         return ProcessState.UNKNOWN
     return (
@@ -126,7 +126,7 @@ def is_targeted_update(arguments: Sequence[str]) -> bool:
 
 
 def _read_stat_fields(pid: int, proc: Path) -> list[str]:
-    """Return what the kernel tells about a process, from its state on; nothing if it has ended."""
+    """Return the fields of a process's `stat` file, from its state on; nothing if it has ended."""
     try:
         stat = (proc / str(pid) / "stat").read_text(errors="replace")
     except (FileNotFoundError, ProcessLookupError):

@@ -29,7 +29,7 @@ VARIABLE = "PIC_RUN_RECORD"  # as `core/supervisor` reads it
 MOST = 200
 # A CLI that has not reported an event has taken its lock within this time, if at all.
 GRACE_SECONDS = 60.0
-# A command with one of these words takes no lock, although it runs the program.
+# A command with one of these arguments takes no lock, although it runs the program.
 _WITHOUT_LOCK = ("pre", "preview", "--preview-only", "--preview-only=true")
 
 
@@ -63,7 +63,7 @@ class Recording:
     confirmed: bool = False
 
     def confirm(self) -> None:
-        """Record that the run holds the lock by now, and remove what earlier runs have left."""
+        """Record that the run holds the lock by now, and remove the records of earlier runs."""
         if self.path and not self.confirmed:
             self.confirmed = True
             with contextlib.suppress(OSError):

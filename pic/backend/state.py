@@ -30,13 +30,13 @@ class StateResource:
 
     Attributes:
         urn: The name of the resource in the engine.
-        key: Namespace and name of its object, or of what the register calls its host.
+        key: Namespace and name of its object, or the ones that the register has for its host.
         inputs: The object as the last deployment declared it.
         pangolin_id: The id that Pangolin knows it by; `NO_ID` if only an operator knows that.
         imported: Whether it was declared as something that is live already.
-        credential_ids: The id that each lock had when pic wrote it.
+        credential_ids: The id that each credential had when pic wrote it.
         unclaimed: Whether others made it, and no update has succeeded since its import.
-        stamps: The version of the Secret from which each of those locks was written.
+        stamps: The version of the Secret from which each of those credentials was written.
         repairs: Its count of repairs; empty if its last update was none.
     """
 
@@ -52,7 +52,7 @@ class StateResource:
 
     @property
     def identity(self) -> ResourceId | tuple[str, str]:
-        """The same as that of its live resource."""
+        """The id in Pangolin, or else namespace and name, as for its live resource."""
         return self.pangolin_id or self.key
 
 
@@ -80,7 +80,7 @@ class StackState:
         records: By id, such as `app.example.com/A`.
         buckets: The URN of the ConfigMap of each bucket of the register, by its digit.
         contexts: The contexts of a kubeconfig that the Kubernetes providers name.
-        inputs: What the last deployment declared, of all resources, by URN.
+        inputs: The inputs of all resources, as the last deployment declared them, by URN.
         engine: The version of the CLI that wrote it.
         is_settled: Whether the engine has no replacement or operation left to finish.
         unfinished: The URNs whose last change failed half way. The engine updates them again,
@@ -88,7 +88,7 @@ class StackState:
         tainted: The URNs that `pulumi state taint` has marked for replacement.
         pending: How many operations a killed run has begun, and not ended; 0 if one of them is
             about a resource of others, which only the user can judge.
-        obstacles: What keeps pic from running the engine on it. Resources of others are in
+        obstacles: The reasons not to run the engine on it. Resources of others are in
             `inputs` too, and nowhere else.
     """
 
@@ -138,12 +138,12 @@ class StackState:
 
     @property
     def identities(self) -> frozenset[ResourceId | tuple[str, str]]:
-        """What all resources are known by: an id in Pangolin, or namespace and name."""
+        """The identity of each resource: an id in Pangolin, or namespace and name."""
         return frozenset(resource.identity for resource in self.resources.values())
 
 
 def parse(export: Raw) -> StackState:
-    """Read the JSON of an export; a stack that was never deployed has an empty state.
+    """Parse the JSON of an export; a stack that was never deployed has an empty state.
 
     Raises:
         MalformedError: It has another shape.

@@ -1,4 +1,4 @@
-"""Holds what all verbs share: the common flags, the settings of a run, and progress lines."""
+"""Holds the parts that all verbs share: common flags, the settings of a run, and progress lines."""
 
 import argparse
 import contextlib
@@ -82,7 +82,7 @@ def add_verb(verbs: Verbs, name: str, description: str, examples: str) -> argpar
 def add_plain_verb(
     verbs: Verbs, name: str, description: str, examples: str
 ) -> argparse.ArgumentParser:
-    """Add the parser of a verb that is about no stack; arguments as in `add`."""
+    """Add the parser of a verb that is about no stack; arguments as in `add_verb`."""
     verb = verbs.add_parser(
         name,
         help=SUMMARIES[name],
@@ -112,7 +112,7 @@ def add_wait(verb: argparse.ArgumentParser, summary: str) -> None:
 
 
 def add_probe(verb: argparse.ArgumentParser) -> None:
-    """Add the flag that asks each host what it answers."""
+    """Add the flag that sends each host a request and shows the response."""
     verb.add_argument(
         "--probe",
         action="store_true",
@@ -122,7 +122,7 @@ def add_probe(verb: argparse.ArgumentParser) -> None:
 
 
 def print_progress(options: argparse.Namespace, action: str) -> None:
-    """Print on a terminal, or log, what pic does now."""
+    """Print pic's current action on a terminal, or log it."""
     if options.log_format:
         print_message(options, action)
         return
@@ -143,7 +143,7 @@ def load_stack(
 ) -> tuple[str, StackConfig]:
     """Return the stack and its settings as the common flags select them, and set the log level.
 
-    If they are those of a `pic.Exposure`, `options.component` has it from then on.
+    If the settings come from a `pic.Exposure`, this stores it in `options.component`.
 
     Args:
         options: The parsed flags.
@@ -212,7 +212,7 @@ def _choose_component(
 
 
 def check_snapshot(options: argparse.Namespace, cluster_id: str) -> None:
-    """Refuse a snapshot file of another cluster than that of a component; raises as it does."""
+    """Raise `RefusedError` if the snapshot file is of another cluster than the component."""
     if options.component and options.snapshot:
         options.component.check_cluster(cluster_id, "Take a snapshot of that cluster.")
 
@@ -270,7 +270,7 @@ def parse_namespace(value: str) -> str:
 
 
 def seconds(value: str) -> float:
-    """Read a number of seconds.
+    """Parse a number of seconds. argparse shows the name of this function in its error message.
 
     Raises:
         argparse.ArgumentTypeError: The number is negative or infinite.

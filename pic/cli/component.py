@@ -33,7 +33,7 @@ class Chosen:
         """Refuse another cluster, where each host would seem to be gone.
 
         Raises:
-            RefusedError: It is another one.
+            RefusedError: The component belongs to another cluster.
         """
         if (own := self.config.settings.cluster_id) != cluster_id:
             raise RefusedError(
@@ -83,7 +83,7 @@ def choose(project: Project, options: argparse.Namespace, environment: Mapping[s
 def choose_if_any(
     project: Project, options: argparse.Namespace, environment: Mapping[str, str]
 ) -> Chosen | None:
-    """Do the same for a stack that has a file in `stacks/`; None leaves it to that file."""
+    """Return the component of a stack that has a file in `stacks/`; None if that file applies."""
     try:
         return choose(project, options, environment)
     except AbsentError:

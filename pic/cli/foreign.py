@@ -1,4 +1,4 @@
-"""Says what pic can do in the folder of a user's own Pulumi project."""
+"""Recognises a user's own Pulumi project, and says which verbs of pic do not work there."""
 
 from dataclasses import dataclass
 from pathlib import Path
@@ -40,7 +40,7 @@ class Project:
         return [self.root / FOLDER / f"Pulumi.{name}.yaml" for name in names]
 
     def has_settings(self, stack: str | None) -> bool:
-        """Say whether such a file is there for pic, and not only for this project."""
+        """Say whether a file in `stacks/` is there for pic, and not only for this project."""
         return any(
             not self.shares_folder or _has_pic_settings(file)
             for file in self.list_stack_files(stack)
@@ -81,7 +81,7 @@ def read_project(root: Path) -> Project | None:
 
 
 def describe_alternatives() -> dict[str, str]:
-    """Return what takes the place of each verb that does not work for a `pic.Exposure`."""
+    """Return the alternative to each verb that does not work for a `pic.Exposure`."""
     pic = wording.get_renderer().program
     return {
         "up": "run pulumi up",
@@ -97,7 +97,7 @@ def describe_alternatives() -> dict[str, str]:
 
 
 def describe_unsupported_verb(found: Project, verb: str) -> str:
-    """Return why a verb does not work in a project, and what takes its place."""
+    """Return why a verb does not work in a project, and its alternative."""
     instead = (
         f"For a pic.Exposure in its program, {describe_alternatives()[verb]}. Or "
         if found.is_python

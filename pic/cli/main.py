@@ -118,7 +118,7 @@ def format_epilog() -> str:
 
 
 def _suggest_equivalent_verb(argument: str) -> str:
-    """Return what to run in place of another tool's verb; empty if the word is none."""
+    """Return advice for a user who typed another tool's verb; empty for any other argument."""
     pic = wording.get_renderer().program
     match argument:
         case "apply" | "deploy":
@@ -185,7 +185,7 @@ def build_parser(argv: Sequence[str]) -> Parser:
     Only the verb that it names is loaded: the others would take most of the time of `pic --help`.
     """
     chosen = next((argument for argument in argv if not argument.startswith("-")), "")
-    # After a verb, every word is for that verb: nothing can show the others.
+    # After a verb, every argument is for that verb: nothing can show the others.
     alone = chosen in SUMMARIES and chosen == argv[0] and chosen != "completion"
     top = Parser(
         prog=naming.get_program_name(),
@@ -217,8 +217,8 @@ def main(
     """Run a command line and return its exit code. An expected error is one clear message.
 
     Args:
-        arguments: The words after `pic`; None takes those of this process.
-        environment: The environment variables; None takes those of this process.
+        arguments: The arguments after `pic`; None takes them from this process.
+        environment: The environment variables; None takes them from this process.
     """
     argv = abbreviations.expand_flags(sys.argv[1:] if arguments is None else arguments)
     if environment is None:
@@ -259,7 +259,7 @@ def _log_exit_code_pages(code: int) -> None:
 
 
 def _report_usage(error: UsageError, argv: Sequence[str]) -> int:
-    # The flags are not parsed, so the words themselves must say whether to log.
+    # The flags are not parsed, so the raw arguments must say whether to log.
     log_format = next((entry for entry in LogFormat if _selects_log_format(entry, argv)), None)
     if log_format is None:
         message = wrapping.wrap_message(

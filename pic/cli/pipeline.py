@@ -149,7 +149,10 @@ def _enter_base_checkout(job: Job) -> Iterator[list[str]]:
 
 
 def _find_manifest_paths(job: Job) -> list[str]:
-    """Return those that either side has. A new project has none, and a branch may delete them."""
+    """Return the manifest paths that either side has.
+
+    A new project has none, and a branch may delete them.
+    """
     found = []
     for path in job.get_input_lines("manifests"):
         if os.path.lexists(path) or _run_git(
@@ -243,7 +246,7 @@ def _run_offline_diff(job: Job) -> int:
 
 
 def _is_committed(named: str) -> bool:
-    """Say whether git has the past of a path, unlike a submodule or what a step has rendered."""
+    """Say whether git has the past of a path, unlike a submodule or a step's rendered output."""
     repository = Repository(Path.cwd())
     path = Path(os.path.normpath(Path.cwd() / named))
     if not path.is_relative_to(repository.root):
@@ -284,7 +287,7 @@ def _run_diff_and_comment(job: Job) -> int:
 
 
 def _run_preview(job: Job) -> int:
-    # The target's settings count: a branch could name a kubeconfig that runs a program.
+    # The base's settings count: a branch could name a kubeconfig that runs a program.
     with _enter_base_checkout(job) as files:
         if not _make_stack_file_path(job).exists():
             print(
@@ -319,7 +322,7 @@ def _run_up(job: Job) -> int:
 
 
 def _fetch_approved_digests(job: Job) -> dict[str, str]:
-    """Return what reviewers acknowledged. A forge that fails must not stop the other changes."""
+    """Return the digests that reviewers approved. A failing forge must not stop other changes."""
     arguments = ["diff", f"--stack={job.stack}", "--quiet"]
     try:
         compared = reporting.compare_branch(
@@ -366,7 +369,7 @@ VERBS: Mapping[str, Callable[[Job], int]] = {
 
 @contextmanager
 def set_job_variables(environment: MutableMapping[str, str]) -> Iterator[None]:
-    """Change the variables in place, because the clients of the backends read those of the process.
+    """Change the variables in place, because the backends' clients read the process environment.
 
     Raises:
         SettingsError: The input `secrets` has a line that is no assignment.
@@ -393,6 +396,6 @@ def _parse_assignments(text: str) -> Iterator[tuple[str, str]]:
         if not (match := _ASSIGNMENT.fullmatch(line.lstrip().removesuffix("\r"))):
             problem = f"line {number} of the input secrets is not NAME=VALUE"
             raise SettingsError([f"{problem}. Pass a secret of several lines with env"])
-        # An empty one must not hide what an earlier step has set, such as the keys of a role.
+        # An empty value must not hide that of an earlier step, such as the keys of a role.
         if match[2]:
             yield match[1], match[2]

@@ -116,7 +116,7 @@ def _connect_to_stored_state(
 def _restore_and_save_state(
     stored: StoredState, stack: str, folder: Path, environment: MutableMapping[str, str]
 ) -> Iterator[None]:
-    """Make the folder a state backend with the stored state, and store what the run leaves.
+    """Make the folder a state backend with the stored state, and store the run's new state.
 
     A run without its state would write each password again, which signs all visitors out. It
     would also lack the copy from which pic restores a deleted register.

@@ -1,4 +1,4 @@
-"""Says how wide the screen of a user is, and wraps and colours what is printed there."""
+"""Says how wide the screen of a user is, and wraps and colours the text for it."""
 
 import os
 import re

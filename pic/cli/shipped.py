@@ -1,4 +1,4 @@
-"""Finds the files that come with pic: those of a project, the pipelines and the documentation."""
+"""Finds the files that come with pic: a project's files, the pipelines and the documentation."""
 
 from pathlib import Path
 

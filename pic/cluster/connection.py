@@ -1,6 +1,6 @@
 """Connects to a Kubernetes API server, sends requests to it, and streams watches from it.
 
-Answers are decoded JSON, without a client library: a run needs five verbs of the API, and the
+Responses are decoded JSON, without a client library: a run needs five verbs of the API, and the
 official client takes more memory than everything else in a watcher.
 """
 
@@ -30,13 +30,13 @@ from pic.settings.parse import Settings
 T = TypeVar("T", http.Response, http.OpenResponse)
 Timeouts: TypeAlias = http.Timeouts
 TIMEOUTS = Timeouts()
-# Bytes of an answer. A page has 500 objects, etcd takes 1.5 MiB for each, and JSON may write a byte
-# as six.
+# Bytes of a response. A page has 500 objects, etcd takes 1.5 MiB for each, and JSON may write a
+# byte as six.
 LARGEST = 500 * 9 * 2**20
 
 
 class StatusError(Exception):
-    """An answer of the API server with an error status; the text is the server's own message.
+    """A response of the API server with an error status; the text is the server's own message.
 
     Attributes:
         status: The HTTP status.
@@ -57,14 +57,14 @@ class Transport(Protocol):
 
         Raises:
             StatusError: The API server answered with an error status.
-            ClusterError: No answer arrived, or only a part of one.
+            ClusterError: No response arrived, or only a part of one.
         """
 
     def now(self) -> str:
-        """Return the time of the API server in RFC 3339, as its last answer gave it."""
+        """Return the time of the API server in RFC 3339, as its last response gave it."""
 
     def request(self, method: str, path: str, body: object) -> object:
-        """Send a body to a path and return the decoded JSON of the answer.
+        """Send a body to a path and return the decoded JSON of the response.
 
         Args:
             method: An HTTP method. PATCH sends a merge patch; APPLY is a server-side apply, which
@@ -74,7 +74,7 @@ class Transport(Protocol):
 
         Raises:
             StatusError: The API server answered with an error status.
-            ClusterError: No answer arrived, or only a part of one.
+            ClusterError: No response arrived, or only a part of one.
         """
 
 
@@ -124,9 +124,9 @@ class Credentials:
 
 @dataclass(slots=True)
 class ServerClock:
-    """Tells the time of the API server, from the `Date` of its answers.
+    """Tells the time of the API server, from the `Date` of its responses.
 
-    The clock of this machine may be wrong. What the register remembers must not expire for that.
+    The clock of this machine may be wrong. The register's entries must not expire for that.
 
     Attributes:
         ahead: How far the server's clock is ahead of the local one.
@@ -135,7 +135,7 @@ class ServerClock:
     ahead: timedelta = timedelta()
 
     def set(self, date: str | None) -> None:
-        """Set the clock from the header of an answer, if it has one."""
+        """Set the clock from the header of a response, if it has one."""
         with suppress(TypeError, ValueError):
             self.ahead = parsedate_to_datetime(date or "") - datetime.now(UTC)
 
@@ -163,7 +163,7 @@ class ApiTransport:
         return self.request("GET", path, None)
 
     def request(self, method: str, path: str, body: object) -> object:
-        """Send a body to a path and return the decoded JSON of the answer."""
+        """Send a body to a path and return the decoded JSON of the response."""
         policy = http.Policy(self.timeouts, LARGEST, repeated=("GET",))
         if "resourceVersionMatch=" in path:
             # A 504 says that the watch cache lags, after the server has waited three seconds for
@@ -209,7 +209,7 @@ class ApiTransport:
             return response
 
     def open_stream(self, path: str, silence: float) -> "Stream":
-        """Request an answer that arrives line by line, such as a watch.
+        """Request a response that arrives line by line, such as a watch.
 
         Args:
             path: The path and the query, without the server.
@@ -217,7 +217,7 @@ class ApiTransport:
 
         Raises:
             StatusError: The API server answered with an error status.
-            ClusterError: No answer arrived.
+            ClusterError: No response arrived.
         """
         # A watch has no end to wait for, and its caller decides when to try again.
         policy = http.Policy(replace(self.timeouts, read=silence, total=math.inf), LARGEST)
@@ -242,7 +242,7 @@ def _build_headers(access: ServerAccess, method: str) -> http.Headers:
 
 
 class Stream:
-    """An answer that stays open; each line is one JSON object."""
+    """A response that stays open; each line is one JSON object."""
 
     def __init__(self, response: http.OpenResponse, server: str) -> None:
         self._response = response
@@ -270,7 +270,7 @@ class Stream:
             return
 
     def close(self) -> None:
-        """Close the connection, which cannot be reused in the middle of an answer."""
+        """Close the connection, which cannot be reused in the middle of a response."""
         self._response.close()
 
 
@@ -295,11 +295,11 @@ def _parse_response(response: http.Response, url: str) -> object:
 
 
 def _decode_body(status: int, data: bytes, url: str) -> object:
-    """Return the JSON of an answer.
+    """Return the JSON of a response.
 
     Raises:
         StatusError: The status is an error, with or without JSON.
-        ClusterError: The answer is a success without JSON, as a captive portal sends it.
+        ClusterError: The response is a success without JSON, as a captive portal sends it.
     """
     try:
         decoded = http.decode_json(data)
@@ -331,7 +331,7 @@ def connect(
     *,
     service_account: Path = SERVICE_ACCOUNT,
 ) -> ApiTransport:
-    """Connect to the cluster that kubectl would use, as `access.resolve` finds it.
+    """Connect to the cluster that kubectl would use, as `resolve_access` finds it.
 
     Args:
         settings: Name the kubeconfig and the context.

@@ -1,4 +1,4 @@
-"""Reads what a pinned context says of its server and its user, by the rules of client-go.
+"""Reads the server and the credentials of a pinned context, by the rules of client-go.
 
 The engine's plugin reads the same context with client-go, so any other rule would give one run two
 identities. No error quotes a value, since it may be a secret.

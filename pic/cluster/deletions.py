@@ -28,7 +28,7 @@ def wait_until_gone(
         clock: Passes the time.
 
     Raises:
-        ClusterError: No answer arrived, or not a list of objects.
+        ClusterError: No response arrived, or not a list of objects.
     """
     end = clock.now() + deadline_seconds
     for live in objects:

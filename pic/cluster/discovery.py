@@ -38,7 +38,7 @@ class Discovery:
         return False
 
     def _fetch_cached(self, path: str) -> Raw | None:
-        """Return an answer; empty if there is no such path, and None after another error."""
+        """Return a response; empty if there is no such path, and None after another error."""
         if path not in self._responses:
             try:
                 self._responses[path] = get_map(self._transport.get(path))

@@ -1,4 +1,4 @@
-"""Creates Kubernetes Events for Ingresses, so that `kubectl describe` shows what pic did."""
+"""Creates Kubernetes Events for Ingresses, so that `kubectl describe` shows pic's changes."""
 
 import re
 import uuid
@@ -24,7 +24,7 @@ def post(transport: Transport, subject: Owner, level: Level, reason: str, messag
 
     Raises:
         StatusError: The API server answered with an error status.
-        ClusterError: No answer arrived.
+        ClusterError: No response arrived.
     """
     # The same thing may happen again, so the name is random.
     _create_event(
@@ -40,7 +40,7 @@ def post_warning(transport: Transport, warning: EventText, since: str = "") -> N
 
     Raises:
         StatusError: The API server answered with an error status other than a conflict.
-        ClusterError: No answer arrived.
+        ClusterError: No response arrived.
     """
     body = _build_event_body(warning.level, warning.reason, warning.text)
     try:

@@ -15,7 +15,7 @@ from pic.cluster.pinned import WRONG_FORM, Pinned, make_no_access_error
 from pic.core import yaml_text
 from pic.core.errors import ClusterError
 
-# What the client raises for a value of the wrong form; its text may contain the value.
+# The client's errors for a value of the wrong form; their text may contain the value.
 _MALFORMED = (ValueError, KeyError, TypeError, AttributeError)
 
 
@@ -53,7 +53,7 @@ def _fetch_with_client(text: str) -> str:
 
 
 def fetch_authorization_in_subprocess(pinned: Pinned, environment: Mapping[str, str]) -> str:
-    """Return what `read` returns, read by a process of its own.
+    """Return the same header as `fetch_authorization`, fetched by a process of its own.
 
     Raises:
         ClusterError: The provider gives no token.

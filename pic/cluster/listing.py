@@ -1,4 +1,4 @@
-"""Reads everything that a run needs from the Kubernetes API, complete or not at all.
+"""Reads the objects that a run needs from the Kubernetes API, completely or not at all.
 
 A plan from half a cluster would remove the other half. So a listing is read to its last page at one
 resource version, and anything less raises an error that names the scope and a remedy.
@@ -118,7 +118,7 @@ class ForbiddenError(ClusterError):
     """The account may not list a collection.
 
     Attributes:
-        denied: What pic cannot do, without the cause and the remedy.
+        denied: The denied action, without the cause and the remedy.
     """
 
     def __init__(self, denied: str, why: str) -> None:
@@ -191,7 +191,7 @@ def read_snapshot(transport: Transport, settings: Settings) -> RawSnapshot:
 def read_resources(
     transport: Transport, settings: Settings, register: Mapping[str, list[Raw]] | None = None
 ) -> list[Raw]:
-    """Return the PangolinResources, but for those of neighbours outside `pic:namespaces`.
+    """Return the PangolinResources, except the neighbours' objects outside `pic:namespaces`.
 
     `register` saves a call of `read_register`.
 
@@ -218,7 +218,7 @@ def read_resources(
     ]
     read = partial(list_objects, transport)
     first, second = _read_in_parallel(read, cached)
-    # What a run may change must be current, and ours remain where it read Ingresses before.
+    # Objects that a run may change must be current. Ours remain where it read Ingresses before.
     outside = [(*_get_namespace_and_stack_id(body), body) for body in (*first, *second)]
     former = sorted({place for place, stack_id, _ in outside if stack_id == settings.stack_id})
     inside += _read_in_parallel(read, [Listing(kind, namespace) for namespace in former])
@@ -227,7 +227,6 @@ def read_resources(
 
 
 def _get_namespace_and_stack_id(body: Raw) -> tuple[str, str]:
-    """Return the namespace and the stack id of an object."""
     metadata = as_map(body.get("metadata"), "metadata")
     labels = as_map(metadata.get("labels"), "labels")
     return as_str(metadata.get("namespace")), as_str(labels.get(names.STACK_ID_LABEL))
@@ -326,7 +325,7 @@ def read_optional_objects(transport: Transport, settings: Settings) -> dict[str,
 def map_optional_objects(
     transport: Transport, settings: Settings, keep: Callable[[str, Raw], T]
 ) -> dict[str, list[T]]:
-    """Return what `keep` makes of each object that a run reads only if RBAC allows, by kind.
+    """Return the result of `keep` for each object that a run reads only if RBAC allows, by kind.
 
     Where RBAC forbids a kind that the cluster has, one more object stands for the unread ones.
 
@@ -338,7 +337,7 @@ def map_optional_objects(
     discovery = Discovery(transport)
 
     def read_kind(kind: Kind) -> list[T]:
-        # The run has those of these namespaces from the listings that it needs.
+        # Skip namespaces that the required listings cover.
         known = kind.list_needed_namespaces(settings)
 
         def convert_page(page: "ListPage") -> list[T]:
@@ -391,7 +390,7 @@ def read_cluster_id(transport: Transport, settings: Settings) -> str:
 
 
 def read_schema(transport: Transport, settings: Settings) -> Schema:
-    """Return what the installed CRD of PangolinResource can hold.
+    """Return the schema of the installed CRD of PangolinResource.
 
     The setting pic:resourceSchema replaces the lookup.
 
@@ -482,7 +481,7 @@ def _read_pages(transport: Transport, listing: Listing) -> list["ListPage"]:
 
 
 def map_pages(transport: Transport, listing: Listing, keep: Callable[["ListPage"], T]) -> list[T]:
-    """Return what `keep` makes of each page, so that only one page need be in memory.
+    """Return the result of `keep` for each page, so that only one page need be in memory.
 
     Raises:
         ClusterError: The collection could not be read completely.
@@ -541,7 +540,7 @@ def list_pages(transport: Transport, listing: Listing, size: int = PAGE_SIZE) ->
 
     Raises:
         StatusError: The API server answered with an error; 410 if the listing has expired.
-        ClusterError: An answer is missing, or is not a page of this collection.
+        ClusterError: A response is missing, or is not a page of this collection.
     """
     # Without a resource version, the API server returns the most recent state. All further pages
     # have the version of the first one.
@@ -586,8 +585,8 @@ def make_listing_error(listing: Listing, verb: str, error: StatusError) -> Clust
 
     Args:
         listing: The collection.
-        verb: What was tried, as RBAC calls it: `list` or `watch`.
-        error: The answer of the API server.
+        verb: The action that was tried, as RBAC calls it: `list` or `watch`.
+        error: The response of the API server.
     """
     return _make_refusal_error(str(listing), verb, error, wording.render(listing.kind.remedy))
 

@@ -35,7 +35,7 @@ class Approval:
 
 @dataclass(frozen=True, slots=True)
 class Mailbox:
-    """The ConfigMaps of one stack. Each method raises what `Transport.request` raises.
+    """The ConfigMaps of one stack. Each method raises the errors of `Transport.request`.
 
     Attributes:
         stack: The name of the stack as a label value, without the project.
@@ -123,7 +123,11 @@ def read_published_statuses(transport: Transport, namespace: str) -> dict[str, b
 
 
 def list_watched_stacks(transport: Transport, namespace: str) -> list[str]:
-    """Return the stacks whose watcher has a note in a namespace; raises as `published` does."""
+    """Return the stacks whose watcher has a note in a namespace.
+
+    Raises:
+        StatusError: The API server refuses.
+    """
     notes = _fetch_config_maps(transport, namespace, labelSelector=names.WATCHER_LABEL)
     labels = (as_str_map(_get_metadata(note).get("labels"), "labels") for note in notes)
     return sorted(of_note[names.WATCHER_LABEL] for of_note in labels)

@@ -26,7 +26,7 @@ _CONFLICT = 409
 
 @dataclass(frozen=True, slots=True)
 class NewtCredentials:
-    """With which newt signs in to Pangolin.
+    """The id and the secret with which newt signs in to Pangolin.
 
     Attributes:
         site: The site that pic has seen with them, as `organisation/id`; empty before that.
@@ -63,7 +63,7 @@ class NewtSecret:
             raise ClusterError(f"cannot read the {self}: {error}") from error
 
     def create(self) -> NewtCredentials:
-        """Store new credentials, and return those that the Secret then has."""
+        """Store new credentials, and return the credentials that the Secret then has."""
         values = {
             ID_KEY: _generate_random_text(_ID_LENGTH),
             SECRET_KEY: _generate_random_text(_SECRET_LENGTH),

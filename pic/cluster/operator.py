@@ -42,7 +42,7 @@ def fetch_deployments(transport: Transport) -> list[Raw] | None:
 
 
 def parse_deployment(body: Raw) -> OperatorDeployment:
-    """Return what a Deployment says of its replicas."""
+    """Return the name of a Deployment and the numbers of its replicas."""
     metadata = as_map(body.get("metadata"), "metadata")
     replicas = as_int(as_map(body.get("spec"), "spec").get("replicas"))
     running = as_int(as_map(body.get("status"), "status").get("replicas"))

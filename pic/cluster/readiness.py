@@ -1,8 +1,8 @@
-"""Judges from the status of a PangolinResource whether Pangolin serves what its spec says. No I/O.
+"""Judges from the status of a PangolinResource whether Pangolin serves its spec. No I/O.
 
-An operator may write `Ready` before it has done everything. One that could not create a target only
-logs that. One may also publish a host on another domain. So pic compares what the status reports
-with the spec, as far as the status reports it.
+An operator may write `Ready` before it has done everything. One that could not create a backend
+only logs that. One may also publish a host on another domain. So pic compares the status with the
+spec, as far as the status has the fields.
 """
 
 from urllib.parse import urlsplit
@@ -14,7 +14,7 @@ from pic.snapshot.operator_object import OperatorObject
 
 
 def judge(live: OperatorObject, status: Raw) -> tuple[ReadyState, str]:
-    """Return what pic concludes from the status of an object, and the message for it.
+    """Return the readiness that pic concludes from the status of an object, and its message.
 
     Args:
         live: The object.
@@ -85,7 +85,7 @@ def _parse_published_host(status: Raw) -> str:
 
 def _describe_wrong_backend_count(live: OperatorObject, count: int) -> str:
     backends = live.spec.targets
-    # An operator that ignores paths makes one target of all paths that lead to the same backend.
+    # An operator that ignores paths makes one backend of all paths that lead to the same address.
     fewest = len({(backend.ip, backend.port, backend.method) for backend in backends})
     if count < fewest:
         missing = f"Pangolin has {count} of {fewest} targets"

@@ -1,4 +1,4 @@
-"""Asks the API server which kinds it serves and what pic may do."""
+"""Asks the API server which kinds it serves and which permissions pic has."""
 
 from pic.cluster import listing
 from pic.cluster.listing import Transport

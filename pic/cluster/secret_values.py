@@ -39,7 +39,7 @@ def is_hash(value: str) -> bool:
 
 
 def describe_flaw(value: str) -> str:
-    """Return what a value is in place of clear text, with the remedy; empty for clear text."""
+    """Return why a value is not clear text, with the remedy; empty for clear text."""
     start = value[:_LONGEST].strip()
     if is_hash(value):
         return (

@@ -1,7 +1,7 @@
 """Gets the Secrets with passwords, PINs and basic logins, and judges them.
 
-A value leaves this module only through `login`, for the provider. No text made here has a value, a
-part of one or its length.
+A value leaves this module only through `read_credential`, for the provider. No text made here has
+a value, a part of one or its length.
 """
 
 import base64
@@ -28,12 +28,12 @@ _RETYPE = "Type the value again, for example with printf %s or --from-literal"
 
 
 class SecretError(ClusterError):
-    """A Secret does not serve a lock, or is no longer the one that the plan has seen."""
+    """A Secret does not serve a credential, or is no longer the one that the plan has seen."""
 
 
 @dataclass(frozen=True, slots=True)
 class Login:
-    """The value of a lock.
+    """The value of a credential.
 
     Attributes:
         user: Empty but for a basic login.
@@ -44,29 +44,29 @@ class Login:
 
 
 def read(transport: Transport, namespace: str, name: str) -> Secret:
-    """Get a Secret and judge it. Whatever goes wrong is its `problem`."""
+    """Get a Secret and judge it. Any failure becomes its `problem`."""
     return _fetch_secret(transport, namespace, name)[0]
 
 
 def read_all(
     transport: Transport, named: Iterable[tuple[str, str]]
 ) -> dict[tuple[str, str], Secret]:
-    """Do as `read` for each namespace and name, several at a time."""
+    """Get and judge the Secret of each namespace and name, several at a time."""
     keys = sorted(set(named))
     with ThreadPoolExecutor(_AT_ONCE) as pool:
         return dict(zip(keys, pool.map(lambda key: read(transport, *key), keys), strict=True))
 
 
 def read_credential(transport: Transport, stamp: Stamp, credential: str) -> Login:
-    """Return the value of a lock from exactly the version of a Secret that the plan has seen.
+    """Return the value of a credential from exactly the version of a Secret that the plan has seen.
 
     Args:
         transport: Leads to the cluster.
         stamp: The version.
-        credential: One of `access.LOCKS`.
+        credential: One of `CREDENTIALS`.
 
     Raises:
-        SecretError: The Secret cannot be read, has changed, or does not serve the lock.
+        SecretError: The Secret cannot be read, has changed, or does not serve the credential.
     """
     secret, data = _fetch_secret(transport, stamp.namespace, stamp.name)
     if secret.problem:
@@ -82,7 +82,10 @@ def read_credential(transport: Transport, stamp: Stamp, credential: str) -> Logi
 
 
 def _fetch_secret(transport: Transport, namespace: str, name: str) -> tuple[Secret, Raw]:
-    """Return the verdict and the data. No error is handed on: its cause may hold the answer."""
+    """Return the judged Secret and its data.
+
+    No error is handed on: its cause may hold the response.
+    """
     what = f"the Secret {namespace}/{name}"
     body = None
     try:

@@ -1,4 +1,4 @@
-"""Holds the rows of a status, makes those of an operator's objects, and renders them. No I/O."""
+"""Holds the rows of a status, builds them from an operator's objects, and renders them. No I/O."""
 
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
@@ -37,7 +37,7 @@ class StatusRow(HostOrPort):
 
     Attributes:
         host: The public host; empty if the object cannot be read.
-        readiness: What pic concludes from the status.
+        readiness: The state that pic concludes from the status.
         phase: `status.status` as the operator wrote it, such as `Creating`; empty before that.
         message: The operator's reason, or why pic does not trust the phase yet.
         url: The public URL in Pangolin; empty until the operator has written it.
@@ -45,12 +45,12 @@ class StatusRow(HostOrPort):
             bound an existing one.
         access: Who can open the host by the live object; empty if it cannot be read.
         path: A path that the host serves by its live object; empty if pic knows none.
-        probe: What a request over HTTPS has found; empty without `--probe`.
+        probe: The result of a request over HTTPS; empty without `--probe`.
         ruled: Whether rules decide by address or path, so that a visitor may be refused.
         sites: Each site of a host that has several, with its state, such as `offline`.
         is_direct: Whether the host is in Pangolin itself, so that no object has `name`.
-        problems: What `readiness` and `message` sum up, in the order of `HostProblem.order`. A
-            status that an earlier release has published has only those two.
+        problems: The details behind `readiness` and `message`, in the order of `HostProblem.order`.
+            A status that an earlier release has published has only those two fields.
         owners: The namespaces that own the host. Behind a Gateway, `namespace` is the Gateway's.
         knowledge: How pic knows its `access` and its `paths`, each by its least certain part.
         age: The seconds since the oldest part was read; 0 for just now, or if pic cannot say.
@@ -86,7 +86,7 @@ class StatusRow(HostOrPort):
 
     @property
     def caveat(self) -> str:
-        """What limits its state and its access; empty if pic has read all of it just now."""
+        """A remark on how certain the row is; empty if pic has read the whole host just now."""
         if self.is_remembered:
             return (
                 f"last read in full {format_duration(self.age)} ago" if self.age else "remembered"
@@ -195,7 +195,7 @@ def _build_unreadable_row(
 
 
 def build_object_row(live: OperatorObject, raw: Raw) -> StatusRow:
-    """Return what the operator says of an object. With an empty `raw`, that is only its phase."""
+    """Return the row for the status of an object. With an empty `raw`, that is only its phase."""
     status = as_map(raw.get("status"), "status")
     ready_state, message = readiness.judge(live, status)
     advice = "" if live.status or live.going else "Check that the Pangolin operator is running"
@@ -223,9 +223,9 @@ def format_report(
     Args:
         report: The report.
         width: As `render_table` takes it.
-        none: What to say without rows.
+        none: The text for a report without rows.
         whole: Whether the messages are pic's own, which end in a remedy and are not cut.
-        waiting: The word `held` or `kept`, for each host that is so.
+        waiting: The label `held` or `kept`, for each host that is so.
     """
     if not report.rows:
         return none
@@ -279,7 +279,7 @@ def _format_cells(row: StatusRow, *, whole: bool) -> dict[str, str]:
 
 def _format_message(row: StatusRow, *, whole: bool) -> str:
     if row.readiness is ReadyState.READY:
-        # What an operator says of a ready object adds nothing.
+        # An operator's message about a ready object adds nothing.
         return format_one_line("; ".join(problem.message for problem in row.problems))
     is_own = whole or any(
         problem.link is not Link.RESOURCE or problem.advice for problem in row.problems
@@ -293,7 +293,7 @@ def format_one_line(message: str) -> str:
 
 
 def format_short_line(message: str) -> str:
-    """Return the same, cut to fit a table."""
+    """Return a message as one safe line, cut to fit a table."""
     return shorten_middle(format_one_line(message), LONGEST_MESSAGE)
 
 

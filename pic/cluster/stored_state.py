@@ -9,7 +9,7 @@ from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.core.json_values import as_map, as_str
 
-# What Kubernetes allows for the values of a ConfigMap.
+# The bytes that Kubernetes allows for the values of a ConfigMap.
 LARGEST = 2**20
 _KEY = "checkpoint.json.xz"
 

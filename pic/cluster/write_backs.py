@@ -1,4 +1,4 @@
-"""Writes back to Ingresses what became of them: an annotation, and an address in the status.
+"""Writes the outcome of a run back to Ingresses: an annotation, and an address in the status.
 
 Both only inform. So a failure is reported, and does not end the run.
 """
@@ -43,7 +43,7 @@ class IngressAddress:
 
     @property
     def applied(self) -> Mapping[str, object]:
-        """What an apply sends."""
+        """The fields that an apply sends."""
         if not self.address:
             return {"status": {}}
         key = "ip" if _is_ip(self.address) else "hostname"
@@ -57,7 +57,9 @@ def find_stale_addresses(
     removed: Collection[LiveResource] = (),
     unsure: Collection[str] = (),
 ) -> tuple[IngressAddress, ...]:
-    """Return the statuses that differ from what is exposed; the arguments are those of `stale`.
+    """Return the statuses whose address does not match the exposed hosts.
+
+    The arguments are the same as for `find_stale_fields`.
 
     external-dns deletes the public records of an Ingress that loses its address. So pic removes one
     only if it knows that no public host of the Ingress is left.
@@ -182,7 +184,7 @@ class HostsAnnotation:
 
     @property
     def applied(self) -> Mapping[str, object]:
-        """What an apply sends. Without the annotation it removes the one that pic applied."""
+        """The fields that an apply sends. Without hosts, the apply removes pic's annotation."""
         return {"metadata": {"annotations": {DNS_MANAGED_HOSTS: self.value} if self.hosts else {}}}
 
     @property
@@ -215,7 +217,7 @@ def find_stale_annotations(
 
 
 class WriteBack(Protocol):
-    """Something that pic applies to an Ingress, under a field manager of its own."""
+    """A field that pic applies to an Ingress, under a field manager of its own."""
 
     @property
     def ingress(self) -> Ingress:
@@ -235,11 +237,11 @@ class WriteBack(Protocol):
 
     @property
     def what(self) -> str:
-        """What it writes, as messages say it."""
+        """The name of the written field, for messages."""
 
     @property
     def applied(self) -> Mapping[str, object]:
-        """What the apply sends, beside what identifies the Ingress."""
+        """The fields that the apply sends, beside the identity of the Ingress."""
 
 
 def find_stale_fields(
@@ -249,11 +251,11 @@ def find_stale_fields(
     removed: Collection[LiveResource] = (),
     unsure: Collection[str] = (),
 ) -> tuple[WriteBack, ...]:
-    """Return what differs from what is deployed.
+    """Return a write-back for each annotation and status that does not match the deployment.
 
     Args:
         snapshot: The Ingresses, and the hosts that were live before the run.
-        plan: What is deployed, except for what is unsure.
+        plan: The deployed hosts and records, except for the unsure ones.
         settings: The settings of the run.
         removed: The live hosts that the run removes.
         unsure: The Pulumi names of the hosts and records that failed, or may have been skipped.
@@ -270,12 +272,12 @@ def find_stale_fields(
 def write(
     transport: Transport, write_backs: Sequence[WriteBack], tell: Callable[[str], None]
 ) -> None:
-    """Write, and report what cannot be written.
+    """Apply write-backs to their Ingresses, and report the failures.
 
     Args:
         transport: The connection to the cluster.
-        write_backs: What to write.
-        tell: Takes one line for each thing that could not be written everywhere.
+        write_backs: The annotations and statuses to write.
+        tell: Takes one line for each field that could not be written everywhere.
     """
     problems: dict[str, list[str]] = {}
     with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:

@@ -27,7 +27,7 @@ _OPTIONS = ("provider", "providers", "parent", "dependsOn", "protect", "aliases"
 
 
 def select_settings(given: Mapping[str, object]) -> dict[str, object]:
-    """Return those of the arguments that are settings and not None, by the key of the setting."""
+    """Return the arguments that are settings and not None, by the key of the setting."""
     return {key: given[name] for name, key in _KEYS.items() if given.get(name) is not None}
 
 
@@ -37,7 +37,7 @@ def check(
     others: Mapping[str, object],
     ingresses: object = None,
 ) -> None:
-    """Check all that is known before an Output resolves.
+    """Check the arguments that are known before an Output resolves.
 
     Args:
         name: The name of the component.
@@ -111,7 +111,7 @@ def _check_ingresses(ingresses: object) -> Iterator[str]:
 
 
 def _describe_unknown_argument(name: str) -> str:
-    """Say what is wrong with an argument, and never its value: that may be a secret."""
+    """Return why an argument is refused, and never its value: that may be a secret."""
     renderer = component_wording.get_renderer()
     simple = name.lower().replace("_", "")
     if reason := next((why for key, why in REFUSED.items() if key.replace("_", "") == simple), ""):
@@ -147,7 +147,7 @@ def _is_known(value: object) -> bool:
 
 
 def _convert_to_plain(value: object) -> object:
-    """Return a value as YAML would give it. What has no such form is left for its reader."""
+    """Return a value as YAML would give it. A value without such a form is left for its reader."""
     if isinstance(value, Mapping):
         return {_convert_scalar(key): _convert_to_plain(item) for key, item in value.items()}
     if isinstance(value, AbstractSet):

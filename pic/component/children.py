@@ -1,4 +1,4 @@
-"""Registers what is below one component: what it plans, or else what the state has."""
+"""Registers the children of one component, from its plan or else from the state."""
 
 import asyncio
 from collections.abc import Callable, Collection, Mapping, Sequence
@@ -37,7 +37,7 @@ class Children:
 
     Attributes:
         warn: Logs a warning at the component, like `info` a message. Any thread may call them.
-        errors: Why the run has to fail, although all that was planned is registered.
+        errors: Why the run has to fail, although every planned resource is registered.
     """
 
     def __init__(
@@ -65,10 +65,10 @@ class Children:
     async def register_unchanged(
         self, past: ComponentState, cluster: ProviderCluster, objects: Sequence[Object]
     ) -> None:
-        """Declare what the state has, where there is nothing to plan from or no use for a plan.
+        """Declare the children as the state has them, where a plan is impossible or of no use.
 
         Raises:
-            RefusedError: The state has it under another URN.
+            RefusedError: The state has them under another URN.
         """
         self._check_moved(past, ())
         if past.children:

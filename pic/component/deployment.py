@@ -1,4 +1,4 @@
-"""Runs one `pic.Exposure` inside its program: waits for what it is given, and then deploys."""
+"""Runs one `pic.Exposure` inside its program: waits for its arguments, and then deploys."""
 
 import asyncio
 from collections.abc import Mapping
@@ -200,7 +200,7 @@ def _is_known(cluster: ProviderCluster) -> bool:
 
 
 def _report_incomplete_plan(children: Children, outputs: Raw, what: str) -> Raw:
-    """Return the outputs of a run that could not plan all hosts."""
+    """Log that the run could not plan all hosts, and return its outputs."""
     if not pulumi.runtime.is_dry_run():
         children.warn(
             f"this run has not created {what}, so the hosts that depend on it stay unchanged"

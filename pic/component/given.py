@@ -1,4 +1,4 @@
-"""Finds out from the engine what a program has given a component: objects, and their clusters."""
+"""Asks the engine for the objects that a program has given a component, and for their clusters."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -73,11 +73,11 @@ class Object:
 
 @dataclass
 class Given:
-    """What a component has been given.
+    """The objects that a component has been given.
 
     Attributes:
         look_up: Returns a resource by its URN, as `fetch_resource` does.
-        unknown: What only a deployment will know, by the name of its resource.
+        unknown: The names of the resources that only a deployment will know in full.
         is_complete: Whether the names of all sources are known.
         released: The Services of Helm releases.
         has_unnamed_service: Whether the name of a Service is unknown.
@@ -307,7 +307,7 @@ def _parse_release_refs(kind: str, names: object, release: Raw) -> list[Ref]:
 
 
 def select_declared_fields(body: Raw) -> Sequence[object]:
-    """Return what a program decides of an object."""
+    """Return the fields of an object that a program decides."""
     return [*map(get_map(body, "metadata").get, _SHAPING), body.get("spec")]
 
 

@@ -47,10 +47,10 @@ def plan_hosts_output(
     """Return the output `hosts` as a first deployment would have it, and warn as that would.
 
     Args:
-        name: That of the component.
+        name: The name of the component.
         values: The unparsed settings.
-        listed: What is in `ingresses`; None without that argument.
-        awaited: What is in `depends_on`.
+        listed: The objects in `ingresses`; None without that argument.
+        awaited: The objects in `depends_on`.
         warn: Takes each warning.
 
     Raises:

@@ -1,4 +1,4 @@
-"""Finds what a component has deployed before, and refuses what would lose it. No I/O."""
+"""Finds the deployed resources of a component, and refuses a run that would lose them. No I/O."""
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -16,13 +16,13 @@ from pic.snapshot import register
 
 @dataclass(frozen=True, slots=True)
 class ComponentState:
-    """What the state of the stack has of a component.
+    """The part of the stack's state that concerns one component.
 
     Attributes:
-        urn: That of the component in this run.
+        urn: The URN of the component in this run.
         outputs: Its outputs, as `record` is a part of them.
         children: Its entries in the state.
-        state: The same as a stack of pic would have them.
+        state: The same entries, as a stack of pic would have them.
         entries: All entries of the state.
         others: The other components.
     """
@@ -67,7 +67,7 @@ class ComponentState:
 
 
 def parse_component_state(urn: str, outputs: Raw, export: Raw | None) -> ComponentState:
-    """Return the past of a component.
+    """Return the stored state of a component.
 
     Args:
         urn: Its URN in this run.
@@ -133,8 +133,8 @@ def check_moved(
     """Refuse to go on where the engine would delete this component's hosts under an earlier URN.
 
     Args:
-        past: That of the component.
-        hosts: What it asks for.
+        past: The stored state of the component.
+        hosts: The hosts that it asks for.
         names: The other components of this program, each with the names in its aliases.
         is_stored: Whether this run stores the component even if it fails, as no preview does.
 

@@ -1,4 +1,4 @@
-"""Reads and plans for one component, as a stack of pic would, and refuses what it cannot trust."""
+"""Reads and plans for one component, as a stack of pic would, and refuses unreliable input."""
 
 import contextlib
 import secrets
@@ -39,15 +39,15 @@ Connect: TypeAlias = Callable[[Settings, Mapping[str, str]], Transport]
 
 @dataclass(frozen=True, slots=True)
 class ComponentRequest:
-    """All that a program says of one component, with its Outputs resolved.
+    """The arguments and the circumstances of one component, with its Outputs resolved.
 
     Attributes:
         identity: As in a `ComponentRecord`.
         values: The unparsed settings.
         sources: The only Ingresses and HTTPRoutes that count; None for all.
-        objects: Those of `ingresses`.
-        awaited: Those of `depends_on` that belong into this cluster.
-        elsewhere: The clusters of those that have a provider with other settings, each with one.
+        objects: The objects of `ingresses`.
+        awaited: The objects of `depends_on` that belong into this cluster.
+        elsewhere: The clusters of objects whose provider has other settings, each with one object.
         is_preview: Whether the engine has made nothing of the program.
         may_refresh: Whether the engine may find a block from outside pic. It would lift one that
             the guard has not seen.
@@ -67,7 +67,7 @@ class ComponentRequest:
 
 @dataclass(frozen=True, slots=True)
 class ComponentReader:
-    """Reads for components.
+    """Reads the cluster and the targets for components.
 
     Attributes:
         environment: Holds the credentials, and the kubeconfig of a provider that names none.
@@ -80,7 +80,7 @@ class ComponentReader:
     connect: Connect = listing.connect
 
     def read_and_plan(self, request: ComponentRequest) -> tuple[FinalPlan, ComponentRecord]:
-        """Return what a component should declare, and its record but for the outputs.
+        """Return the final plan of a component, and its record without the outputs.
 
         Raises:
             PicError: A setting is wrong, something was not read, or this is another cluster.
@@ -115,7 +115,7 @@ class ComponentReader:
                 f"the state does not have {', '.join(untracked.hosts)}, which nothing asks for."
                 " This run imports it, and the next pulumi up deletes it"
             )
-        # An acknowledgement is for one run, and would make the verbs hide what is held.
+        # An acknowledgement is for one run, and would make the verbs hide held changes.
         published = {key: value for key, value in values.items() if key != "acknowledge"}
         return final, replace(record, settings=published)
 
@@ -190,7 +190,7 @@ def _build_cluster_settings(cluster: ProviderCluster) -> dict[str, object]:
 
 
 def check_route_settings(objects: Sequence[Object], settings: Settings) -> Iterator[str]:
-    """Yield what the settings lack for the HTTPRoutes that the program names."""
+    """Yield a problem if the settings do not cover the HTTPRoutes that the program names."""
     if settings.capabilities.records and settings.reads_kind(HTTP_ROUTE):
         # A DNS record needs no entry in pic:gateways, which would expose the routes of the Gateway.
         objects = [

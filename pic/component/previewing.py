@@ -22,7 +22,7 @@ def select_changing_objects(objects: Sequence[Object], entries: Sequence[Raw]) -
     """Return the objects that the engine will write. The others stay as they are live.
 
     Args:
-        objects: Those of the program.
+        objects: The objects of the program.
         entries: The resources of the state.
     """
     stored = {

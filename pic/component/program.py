@@ -1,4 +1,4 @@
-"""Keeps what all components of one run of a program share."""
+"""Keeps the state that all components of one run of a program share."""
 
 import asyncio
 import os
@@ -34,12 +34,12 @@ def _get_root_directory() -> Path:
 
 @dataclass(frozen=True, slots=True)
 class Outside:
-    """What a component reaches beyond the engine.
+    """The dependencies of a component beyond the engine.
 
     Attributes:
         exported: Reads the state of the stack.
         install: Installs pic's plugins, and returns their version.
-        command_line: Returns that of the CLI; None if the system hides it.
+        command_line: Returns the command line of the CLI; None if the system hides it.
         is_mocked: Whether Pulumi's mocks stand in for the engine. Nothing is reached then.
     """
 
@@ -61,7 +61,7 @@ class Program:
     """One run of a program.
 
     Attributes:
-        names: Those of its components, each with the names in its aliases.
+        names: The names of its components, each with the names in its aliases.
         turn: One component reads only after another has written, so that an overlap is a conflict.
     """
 

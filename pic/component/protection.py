@@ -22,7 +22,7 @@ TYPE = "pic:index:Protection"
 
 
 def is_stored(past: ComponentState) -> bool:
-    """Say whether the state has that child, or a protection that the component has inherited."""
+    """Say whether the state has the protecting child, or the component has inherited protection."""
     own = {past.urn, past.record.urn if past.record else past.urn}
     return any(
         (resource.get("urn") in own and resource.get("protect"))
@@ -34,11 +34,11 @@ def is_stored(past: ComponentState) -> bool:
 async def register(
     component: pulumi.Resource, urn: str, declared: Sequence[Declarations], sources: Sequence[str]
 ) -> None:
-    """Register that child, after all others.
+    """Register the protecting child, after all other children.
 
     Args:
         component: Its parent.
-        urn: That of the component.
+        urn: The URN of the component.
         declared: The other children.
         sources: The URNs of the Ingresses, with which Kubernetes would delete their hosts.
     """

@@ -1,4 +1,4 @@
-"""Makes the engine repair what others changed or deleted, without a refresh. No I/O.
+"""Makes the engine repair resources that others changed or deleted, without a refresh. No I/O.
 
 The engine compares a declaration with its state alone. So a declaration counts its repairs: in its
 replacement trigger those of a deletion, and in an input those of an edit. Later runs keep both.
@@ -22,14 +22,14 @@ from pic.targets.base.interface import Declaration, Declarations, Provider
 _PROVIDER = "pulumi:providers:"
 # Without a trigger in the state, the engine would ignore the next one.
 _FIRST = "0"
-# The engine first deletes what is lost. That is quick, unless it fails and the engine hangs.
+# The engine first deletes a lost resource. That is quick, unless it fails and the engine hangs.
 _REPAIR_SECONDS = 60
 
 
 def with_repair_counts(
     declared: Sequence[Declarations], context: RunContext, past: ComponentState
 ) -> list[Declarations]:
-    """Return declarations that differ from the state wherever what is live differs from both."""
+    """Return declarations that differ from the state wherever a live resource differs from both."""
     stored = {
         (child.get("type"), components.get_child_name(child)): child for child in past.children
     }
@@ -38,7 +38,7 @@ def with_repair_counts(
         host for host, resource in past.state.resources.items() if resource.identity not in live
     }
     missing_hosts |= find_old_names(context, past.state)
-    # What a run keeps as the state has it, it has not read. That is not gone.
+    # A run has not read the hosts that it keeps as the state has them. They are not gone.
     missing_hosts -= {declaration.name for kept in context.kept.values() for declaration in kept}
     changes = context.changes
     edited = {
@@ -86,7 +86,7 @@ def with_repair_counts(
 def build_stored_declarations(
     children: Sequence[Raw], kubernetes: Provider
 ) -> Iterator[Declarations]:
-    """Yield all that the state has of a component, as it has it."""
+    """Yield the declarations of a component's children, exactly as the state has them."""
     providers = {"kubernetes": kubernetes}
     groups: dict[str, list[Raw]] = {}
     for entry in children:

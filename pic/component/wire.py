@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from pulumi.resource import DependencyResource
 
-# What the engine sends for a value that only a deployment will know.
+# The engine's placeholder for a value that only a deployment will know.
 UNKNOWN = "04da6b54-80e4-46f7-96ec-b56ff0331ba9"
 # A map with this key is no plain map. The value of the key says what it is.
 _SIGNATURE = "4dabf18193072939515e22adb298388d"

@@ -1,1 +1,1 @@
-"""Has what knows nothing of hosts: errors, logs, text, YAML and child processes."""
+"""Has the utilities that know nothing of hosts: errors, logs, text, YAML and child processes."""

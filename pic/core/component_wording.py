@@ -1,4 +1,4 @@
-"""Words advice for a user of `pic.Exposure`, who has arguments in place of a stack file."""
+"""Formats advice for a user of `pic.Exposure`, who has arguments in place of a stack file."""
 
 from pic.core import wording
 from pic.core.remedies import Adopt, Approve, Init, Remedy
@@ -65,7 +65,7 @@ class ComponentRenderer(wording.Renderer):
         return "pass pulumi.Output.unsecret(…)"
 
     def describe_chart_objects(self) -> str:
-        """Return what `ingresses` takes for the objects of a chart."""
+        """Describe the value that `ingresses` takes for the objects of a chart."""
         return "the Chart, ConfigFile or ConfigGroup"
 
 
@@ -89,7 +89,7 @@ class Package(ComponentRenderer):
         return "pass it without the mark as a secret"
 
     def describe_chart_objects(self) -> str:
-        """Return what `ingresses` takes for the objects of a chart."""
+        """Describe the value that `ingresses` takes for the objects of a chart."""
         return "the output resources of the chart"
 
 

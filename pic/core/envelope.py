@@ -14,7 +14,7 @@ from pic.core.errors import FailureClass, PicError, TargetError
 CLASS = "class"
 RETRY_AFTER = "retryAfter"
 WAITS_FOR = "waitsFor"
-# The engine puts words of its own before a text, so the fields come last.
+# The engine puts a prefix of its own before a text, so the fields come last.
 _FIELDS = re.compile(r" \[pic (\w+=[^\s\]]*)\]\s*\Z")
 _CLASSES = "|".join(kind.value for kind in FailureClass)
 _CLASS = re.compile(rf" \[({_CLASSES})(?:, retry after (\d+) s)?\]\s*\Z")
@@ -33,7 +33,7 @@ def pack(message: str, fields: Mapping[str, object]) -> str:
 
 
 def unpack(packed: str) -> tuple[str, Mapping[str, str]]:
-    """Return the message and the fields of a text. That of another program has no fields."""
+    """Return the message and the fields of a text. A text of another program has no fields."""
     fields = {}
     if match := _CLASS.search(packed):
         packed = packed[: match.start()]

@@ -59,7 +59,7 @@ INTERRUPTED = 130
 
 
 class PicError(Exception):
-    """An expected error: its text says what is wrong and what to do, without a traceback.
+    """An expected error: its text names the problem and the remedy, without a traceback.
 
     Attributes:
         exit_code: The exit code of the process.
@@ -177,4 +177,4 @@ class FailedError(PicError):
 
 
 class InterruptedRunError(PicError):
-    """A signal, or the user, ended the run; the engine has saved what it had done."""
+    """A signal, or the user, ended the run; the engine has saved its finished steps."""

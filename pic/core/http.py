@@ -1,8 +1,8 @@
-"""Sends HTTP requests, with TLS, retries, and limits on the time and the size of an answer.
+"""Sends HTTP requests, with TLS, retries, and limits on the time and the size of a response.
 
-Each client brings a `Policy` and words its own errors. No proxy is used and no redirect is followed
-unless the client asks for it, because both show a secret to another host. Whatever keeps an answer
-from arriving whole is raised as `NoResponseError`.
+Each client brings a `Policy` and writes its own error messages. No proxy is used and no redirect is
+followed unless the client asks for it, because both show a secret to another host. Any failure that
+keeps a response from arriving whole is raised as `NoResponseError`.
 """
 
 import base64
@@ -32,7 +32,7 @@ OpenResponse: TypeAlias = urllib3.BaseHTTPResponse
 Dial: TypeAlias = Callable[[str, int, Any], socket.socket]  # takes host, port and timeout
 
 CHUNK = 64 * 1024  # bytes to read at once, at most
-LONGEST_QUOTE = 200  # characters of an answer in a message
+LONGEST_QUOTE = 200  # characters of a response in a message
 SERVER_FAULTS = (500, 502, 503, 504)
 _MOST_REDIRECTS = 10
 
@@ -43,8 +43,8 @@ class Timeouts:
 
     Attributes:
         connect: Until a connection is open.
-        read: Until the next byte of an answer arrives.
-        total: Until an answer is complete; None is five times `read`.
+        read: Until the next byte of a response arrives.
+        total: Until a response is complete; None is five times `read`.
         retry_after: The longest `Retry-After` to honour.
         backoff: The wait before the second retry; each further retry doubles it.
         retries: The number of retries of one request.
@@ -60,12 +60,12 @@ class Timeouts:
 
 @dataclass(frozen=True, slots=True)
 class Policy:
-    """What a client allows.
+    """The limits and the retry rules of a client.
 
     Attributes:
         largest: The bytes of a body.
         repeated: The methods that may arrive twice. The server may have done any other although its
-            answer was lost, so that is tried again only while no connection exists.
+            response was lost, so that is tried again only while no connection exists.
         busy: The statuses that are worth a retry.
         reuse: Whether a connection may serve another request.
     """
@@ -89,7 +89,7 @@ class Request:
 
 @dataclass(frozen=True, slots=True)
 class Response:
-    """A complete answer of any status."""
+    """A complete response of any status."""
 
     status: int
     headers: Mapping[str, str]
@@ -97,7 +97,7 @@ class Response:
 
     @property
     def redirect(self) -> str:
-        """Where a redirect leads, for a message; empty if the answer is none."""
+        """The destination of a redirect, for a message; empty for any other response."""
         location = self.headers.get("Location") or "nowhere"
         return location[:LONGEST_QUOTE] if 300 <= self.status < 400 else ""
 
@@ -113,11 +113,11 @@ class Response:
 
 
 class NoResponseError(Exception):
-    """No complete answer arrived.
+    """No complete response arrived.
 
     Attributes:
         root: The error of the socket, of TLS or of the parser that it began with.
-        name: The kind of the error, in a word of urllib3.
+        name: The name of the error's class in urllib3.
         unconnected: Whether no connection came about.
     """
 
@@ -138,15 +138,15 @@ class NoResponseError(Exception):
 
 
 class LimitError(NoResponseError):
-    """An answer exceeds a limit of the policy. Another try would only cost as much again."""
+    """A response exceeds a limit of the policy. Another try would only cost as much again."""
 
 
 class TooLateError(LimitError):
-    """An answer was not complete in time."""
+    """A response was not complete in time."""
 
 
 class TooLargeError(LimitError):
-    """An answer has too many bytes."""
+    """A response has too many bytes."""
 
 
 def decode_json(content: bytes) -> Any:
@@ -177,7 +177,7 @@ def make_tls_context(
     """
     context = create_urllib3_context(cert_reqs=ssl.CERT_REQUIRED if verify else ssl.CERT_NONE)
     context.hostname_checks_common_name = common_name
-    # As in Go, what is trusted may be an intermediate or the certificate of the server itself, and
+    # As in Go, a trusted certificate may be an intermediate or that of the server itself, and
     # need not have the extensions that Python asks for since 3.13.
     context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     context.verify_flags &= ~ssl.VERIFY_X509_STRICT
@@ -203,7 +203,7 @@ def make_pool(
         proxy: The URL of an HTTP or HTTPS proxy, which may have a login.
         dial: Opens the socket of a connection.
         quiet: Whether to leave out the warning that a certificate is not verified.
-        options: Those of `urllib3.PoolManager`.
+        options: The arguments of `urllib3.PoolManager`.
 
     Raises:
         ValueError: The URL of the proxy is malformed. The text may have its password.
@@ -248,7 +248,7 @@ def _make_proxy_pool(url: str, options: dict[str, Any]) -> Pool:
 
 
 def send(connections: Pool, policy: Policy, request: Request) -> Response:
-    """Send a request, as often as the policy allows, and return the last answer."""
+    """Send a request, as often as the policy allows, and return the last response."""
     more = None if request.method in policy.repeated else 0
     retries = urllib3.Retry(
         total=policy.timeouts.retries,
@@ -291,7 +291,7 @@ def follow_redirects(ask: Callable[[str], Response], url: str, *, to_any_host: b
 
 
 def open_response(connections: Pool, policy: Policy, request: Request) -> OpenResponse:
-    """Send a request once, and return its answer before the body. The caller closes it."""
+    """Send a request once, and return its response before the body. The caller closes it."""
     with _translate_errors():
         return _send_request(connections, policy, request, retries=False)
 
@@ -303,7 +303,7 @@ def read_chunk(response: OpenResponse, most: int = CHUNK) -> bytes:
 
 
 def finish_response(response: OpenResponse, largest: int) -> Response:
-    """Read the rest of an answer."""
+    """Read the rest of a response."""
     with _translate_errors():
         return _read_body(response, largest)
 
@@ -332,7 +332,7 @@ def _send_request(
             retries=retries,
             redirect=False,
             preload_content=False,
-            # No request offers to take a compressed answer.
+            # No request offers to take a compressed response.
             decode_content=False,
         )
     finally:
@@ -349,12 +349,12 @@ def _read_body(response: OpenResponse, largest: int) -> Response:
     raise TooLargeError(ValueError(f"the answer has more than {largest:,} bytes"))
 
 
-# urllib3 passes nothing of a request on to the class that reads its answer.
+# urllib3 passes nothing of a request on to the class that reads its response.
 _policy: ContextVar[Policy] = ContextVar("policy")
 
 
 class _Response(http.client.HTTPResponse):
-    """Reads an answer, head and body, by the policy of its request."""
+    """Reads a response, head and body, by the policy of its request."""
 
     def __init__(self, sock: socket.socket, *args: Any, **options: Any) -> None:
         super().__init__(sock, *args, **options)
@@ -373,7 +373,7 @@ class _Response(http.client.HTTPResponse):
 class _Deadline(io.RawIOBase):
     """Reads from a socket for a limited time.
 
-    The timeout of a socket restarts with each byte, so it alone never ends an answer that trickles.
+    The timeout of a socket restarts with each byte, so it never ends a response that trickles.
     """
 
     def __init__(self, raw: Any, sock: socket.socket, seconds: float) -> None:

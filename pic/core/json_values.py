@@ -72,7 +72,7 @@ def as_list(value: object, where: str) -> Sequence[object]:
 
 
 def as_maps(value: object, where: str) -> list[Raw]:
-    """Return a list of maps; arguments and errors as in `sequence`."""
+    """Return a list of maps; arguments and errors as in `as_list`."""
     return [as_map(item, f"{where}[{at}]") for at, item in enumerate(as_list(value, where))]
 
 
@@ -115,6 +115,6 @@ def as_int(value: object) -> int | None:
 
 
 def _describe_type(value: object) -> str:
-    # The words of JSON and YAML, because the author of a file does not know Python's.
+    # The type names of JSON and YAML, because the author of a file does not know Python's.
     kinds = {str: "text", bool: "a boolean", list: "a list", dict: "a map"}
     return kinds.get(type(value), "a number")

@@ -84,7 +84,7 @@ def log(level: int, message: str, /, **fields: Field) -> None:
 
 
 def show_progress(text: str) -> bool:
-    """Show what pic does now in place of the last such line, and say whether a terminal got it.
+    """Show a progress line in place of the last one, and say whether a terminal got it.
 
     The next log line replaces the line. Call `end_progress` before printing anything else.
     """
@@ -215,7 +215,7 @@ def _format_fields(record: logging.LogRecord) -> str:
 
 
 def _format_value(value: Field) -> str:
-    """Return a value as one word, in quotes if it has spaces, quotes or `=`, or is empty."""
+    """Return a value as one token, in quotes if it has spaces, quotes or `=`, or is empty."""
     text = _join_lines(str(value))
     return text if text and not set(text) & set(' "=') else json.dumps(text, ensure_ascii=False)
 

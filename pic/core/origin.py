@@ -22,7 +22,7 @@ _SCP_LIKE = re.compile(r"(?P<host>[^/]+?):(?!//)(?P<path>.+)")
 
 @dataclass(frozen=True, slots=True)
 class Origin:
-    """The source of an installation. What is not known is empty."""
+    """The source of an installation. Unknown fields are empty."""
 
     kind: Literal["git", "wheel", "checkout", "unknown"]
     url: str = ""  # of the repository (of a checkout: its remote `origin`) or of the wheel
@@ -42,7 +42,7 @@ class Origin:
 
 
 def find_origin() -> Origin:
-    """Say where the running pic came from. No URL in the answer holds a credential."""
+    """Say where the running pic came from. No URL in the result holds a credential."""
     if (_ROOT / "pyproject.toml").is_file() and not (_ROOT / "pic_files").is_dir():
         return inspect_checkout(_ROOT)
     try:

@@ -1,4 +1,4 @@
-"""Words advice for a stack that a watcher, or another pod of the Helm chart, deploys."""
+"""Formats advice for a stack that a watcher, or another pod of the Helm chart, deploys."""
 
 import json
 from collections.abc import Mapping
@@ -58,7 +58,7 @@ class Chart:
     Attributes:
         secret: The name of the Secret with the API key; empty without the Integration API.
         sites: The sites that the pod creates.
-        workload: What `kubectl exec` takes to reach the watcher; empty for a CronJob.
+        workload: The argument of `kubectl exec` that reaches the watcher; empty for a CronJob.
         pihole_secret: The name of the Secret with the password of Pi-hole.
         claim: The name of the PersistentVolumeClaim with the state; empty if there is none.
     """

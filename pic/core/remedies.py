@@ -1,4 +1,4 @@
-"""Defines what a user can do about a problem. `pic.core.wording` puts these values into words."""
+"""Defines the remedies for problems. `pic.core.wording` turns these values into text."""
 
 from dataclasses import dataclass
 

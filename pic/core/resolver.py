@@ -18,7 +18,7 @@ def resolve(
     seconds: float,
     lookup: Callable[..., Sequence[Any]] = socket.getaddrinfo,
 ) -> Mapping[str, frozenset[str]]:
-    """Ask for all names at the same time, and return the answers that came in time."""
+    """Look up all names at the same time, and return the addresses that came in time."""
     addresses: dict[str, frozenset[str]] = {}
 
     def look_up_name(name: str) -> None:

@@ -27,8 +27,8 @@ PR_SET_CHILD_SUBREAPER = 36
 # The time between SIGTERM and SIGKILL, and between one SIGKILL and the next.
 GRACE_SECONDS = 3.0
 REPEAT_SECONDS = 0.1
-# Blocked, so that `wait_for_child` can wait for both. A handler alone would miss a SIGTERM that arrives
-# just before a blocking waitpid: Python runs handlers between two of its own instructions only.
+# Blocked, so that `wait_for_child` can wait for both. A handler alone would miss a SIGTERM that
+# arrives just before a blocking waitpid: Python runs handlers only between its own instructions.
 WAITED_FOR = (signal.SIGCHLD, signal.SIGTERM)
 Mask = tuple[int, ...]
 # The parent and the session of each process.
@@ -131,7 +131,7 @@ class SystemCalls:
     wait = staticmethod(os.waitpid)
 
     def set_mask(self, signals: "Mask") -> "Mask":
-        """Block some signals and no others, and return those that were blocked before."""
+        """Block some signals and no others, and return the previous mask."""
         return tuple(signal.pthread_sigmask(signal.SIG_SETMASK, signals))
 
     def wait_for_child(self) -> tuple[int, int]:
@@ -208,7 +208,7 @@ class PortableCalls(SystemCalls):
 
 
 class ProcessTree:
-    """The processes below one process, and those in a session that one of them has begun.
+    """The descendants of one process, and the processes in a session that one of them has begun.
 
     An orphan loses its parent, but keeps its session, which has the pid of its first process.
     """
@@ -250,7 +250,7 @@ def read_parent_pid(pid: int) -> int:
 
 
 def read_stat_fields(pid: int) -> list[str]:
-    """Return what the kernel tells about a process, from its state on."""
+    """Return the fields of a process's `stat` file, from its state on."""
     with open(f"/proc/{pid}/stat") as stat:  # noqa: PTH123 - pathlib is slow to import
         # The second field is the name of the program, in parentheses. It may contain spaces and
         # parentheses itself, so the rest begins after the last one.

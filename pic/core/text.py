@@ -33,7 +33,7 @@ def take_last_words(text: str, longest: int) -> str:
 
 
 def shorten_middle(text: str, longest: int) -> str:
-    """Return a message without its middle if it is too long, because its end says what to do."""
+    """Return a message without its middle if it is too long, because its end has the remedy."""
     if len(text) <= longest:
         return text
     end = take_last_words(text, longest // 4)
@@ -58,7 +58,7 @@ _LONGEST = 80
 
 
 def join_with_and(phrases: Sequence[str]) -> str:
-    """Return at least one word as a part of a sentence, such as "a, b and c"."""
+    """Join one or more phrases as a part of a sentence, such as "a, b and c"."""
     if len(phrases) == 1:
         return phrases[0]
     return f"{', '.join(phrases[:-1])} and {phrases[-1]}"
@@ -85,7 +85,7 @@ def find_variable(text: str) -> str:
 
 
 def describe_unfilled(text: str) -> str:
-    """Return what to say about the first variable in a text; an empty text if there is none."""
+    """Return a message about the first variable in a text; an empty text if there is none."""
     variable = find_variable(text)
     return f"variable not filled in: {variable}" if variable else ""
 
@@ -93,7 +93,7 @@ def describe_unfilled(text: str) -> str:
 # Two spaces separate columns. A column is never narrower than this, even if the table gets wider.
 GAP = 2
 NARROWEST = 8
-# What tabulate adds to the width of a header.
+# The padding that tabulate adds to the width of a header.
 MIN_PADDING = 2
 # The columns that are wrapped last, in this order. Their cells have no spaces to break at.
 WHOLE = {"TIME": 1, "HOST": 2}
@@ -136,7 +136,6 @@ def _drop_empty_columns(rows: Sequence[Row]) -> Sequence[Row]:
 
 
 def _compute_width_limits(rows: Sequence[Row], width: int) -> list[int]:
-    """Return how wide each column may be."""
     least = [max(len(name) + MIN_PADDING, NARROWEST) for name in rows[0]]
     pairs = zip(_measure_columns(rows), least, strict=True)
     widths = [min(natural, max(width, floor)) for natural, floor in pairs]

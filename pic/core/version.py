@@ -16,7 +16,7 @@ def installed_version(package: Path = _PACKAGE) -> str:
     """Return a version such as `0.6.0+1f3a9c2e`, which is the same wherever one commit runs."""
     digest = hashlib.sha256()
     for name in sorted(_list_sources(package)):
-        with open(f"{package}/{name}", "rb", buffering=0) as file:  # noqa: PTH123 - see _sources
+        with open(f"{package}/{name}", "rb", buffering=0) as file:  # noqa: PTH123 - it is faster
             digest.update(b"\0".join((name.encode(), file.read(), b"")))
     return f"{RELEASE}+{digest.hexdigest()[:8]}"
 

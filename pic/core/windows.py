@@ -1,4 +1,4 @@
-"""Refuses on Windows what needs the signals, the file locks or the shell of Unix."""
+"""Refuses on Windows the features that need the signals, file locks or shell of Unix."""
 
 import sys
 

@@ -1,6 +1,6 @@
-"""Words remedies, settings and commands for the way in which this process runs pic.
+"""Formats remedies, settings and commands for the way in which this process runs pic.
 
-The entry point chooses one renderer, as it would choose a locale. A message asks for the words when
+The entry point chooses one renderer, as it would choose a locale. A message calls the renderer when
 it is made, so it cannot be a constant of a module. Nothing changes a message afterwards.
 
 No code searches a message either: a fact such as the digest is in the `remedy` of a notice or an
@@ -46,7 +46,7 @@ Quote = Callable[[str], str]
 
 @dataclass(frozen=True, kw_only=True)
 class Renderer:
-    """Advises the user of the command. The other ways to run override what differs for them.
+    """Advises the user of the command. Subclasses adapt the advice to the other ways to run pic.
 
     Attributes:
         program: The name by which the user has started pic.
@@ -105,7 +105,7 @@ class Renderer:
         return self.format_command("plan", "--all")
 
     def name_deployer(self) -> str:
-        """Return what deploys the stack, as the subject of a sentence."""
+        """Name the command or process that deploys the stack, as the subject of a sentence."""
         return self.format_command("up")
 
     def format_approval(self, digest: str) -> str:
@@ -113,7 +113,7 @@ class Renderer:
         return self.format_command("up", f"--acknowledge {digest}")
 
     def advise_approval(self, digest: str) -> str:
-        """Return what follows a lead such as `To approve:`. A command needs no more words."""
+        """Return the text that follows a lead such as `To approve:`. A command alone is enough."""
         return self.format_approval(digest)
 
     def advise_passing_check(self, digest: str, quote: Quote = str) -> str:
@@ -193,7 +193,7 @@ class Schedule(Renderer):
 
 
 class GitLabSchedule(Schedule):
-    """The same on GitLab, where a project may forbid the variables of a single pipeline."""
+    """Advises for a job on GitLab, whose projects may forbid the variables of a single pipeline."""
 
     place = "project's CI/CD variable PIC_ACKNOWLEDGE"
 
@@ -215,7 +215,7 @@ def get_renderer() -> Renderer:
 
 
 def set_renderer(renderer: Renderer) -> None:
-    """Word all further messages of this process with a renderer."""
+    """Format all further messages of this process with a renderer."""
     global _renderer  # noqa: PLW0603 - a process has one way to run
     _renderer = renderer
 
@@ -237,7 +237,7 @@ def is_component() -> bool:
 
 
 def render(text: Text) -> str:
-    """Return the words of a text from a table."""
+    """Return a text from a table as a string, by calling it if it is a function."""
     return text if isinstance(text, str) else text()
 
 
@@ -273,12 +273,12 @@ def format_stack_command(verb: str, arguments: str = "") -> str:
 
 
 def name_deployer() -> str:
-    """Return what deploys the stack, such as `pic up`."""
+    """Name the command or process that deploys the stack, such as `pic up`."""
     return _renderer.name_deployer()
 
 
 def name_local_deployer() -> str:
-    """Return what deploys with the tools and the state that this process sees. A job has others."""
+    """Name the deployer that has the tools and the state of this process. A job has others."""
     return f"{_renderer.program} up" if _renderer.is_scheduled else name_deployer()
 
 

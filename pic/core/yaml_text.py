@@ -1,7 +1,7 @@
-"""Parses YAML, and says what is wrong with it by problem, line and column, never by its text.
+"""Parses YAML, and reports an error by its problem, line and column, never by the file's text.
 
 A file that does not parse may hold a token or a password. The messages of the YAML library quote
-the line, and some name the word at which they stop. So only the fixed words of a message are kept.
+the line, and some name the value at which they stop. So only the fixed part of a message is kept.
 """
 
 import codecs
@@ -13,11 +13,11 @@ from pathlib import Path
 
 import yaml
 
-# What a message of the library quotes is from the text, except for the signs of YAML.
+# The quotations in a message of the library are from the text, except for the signs of YAML.
 _QUOTED = re.compile(r"('(?:[,:\]}]|<[a-z ]+>)')|'[^']*'|\"[^\"]*\"")
 _NOT_ALLOWED = "YAML does not allow this character"
 _WRONG_VALUE = "the value does not fit its type"
-# What the library raises for a scalar such as `!!int word` or `2026-13-01`.
+# The errors that the library raises for a scalar such as `!!int word` or `2026-13-01`.
 _BAD_SCALAR = (ValueError, KeyError, TypeError, AttributeError, OverflowError)
 _ODD_SPACE = re.compile(r"[\u00a0\u2000-\u200b\u202f\u2060\u3000\ufeff]")
 
@@ -141,11 +141,11 @@ def _read_utf8(path: Path) -> str:
 
 
 def describe_problem(error: yaml.MarkedYAMLError, text: str = "") -> str:
-    """Return the problem in the words of the library, without those of the text.
+    """Return the library's description of the problem, without any quotation from the text.
 
     Args:
-        error: What the library raised.
-        text: What it parsed, in which to look for a cause that an editor does not show.
+        error: The error that the library raised.
+        text: The parsed text, in which to look for a cause that an editor does not show.
     """
     problem = error.problem or error.context or "this is not YAML"
     if problem == "but found another document":

@@ -1,6 +1,6 @@
-"""Compares what the last deployment declared with what is live now.
+"""Compares the hosts and records that the last deployment declared with the live ones.
 
-It ignores Ingresses: what they request since that deployment is a change, not drift.
+It ignores Ingresses: an edit of one since that deployment is a change, not drift.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -92,7 +92,7 @@ class Drift:
 
 
 def find(state: StackState, context: RunContext) -> Drift:
-    """Compare the objects and the records of the last deployment with what is live."""
+    """Compare the objects and the records of the last deployment with the live ones."""
     snapshot = context.snapshot
     silent = context.unread_targets
     is_blind = bool(snapshot.private_unread)
@@ -144,7 +144,7 @@ def find_objects(
 def find_records(
     state: StackState, records: Sequence[LiveRecord] | None
 ) -> tuple[DriftedRecord, ...]:
-    """Compare the records of the last deployment with those in Pi-hole, by host and family.
+    """Compare the records of the last deployment with Pi-hole's records, by host and family.
 
     Args:
         state: The state of the stack.
@@ -203,9 +203,9 @@ def _compare_declared_objects(
 
 
 def _find_bypassed_protection(declared: Resource, live: LiveResource) -> Iterator[FieldChange]:
-    """Yield that a protection has no effect because of something that pic did not set."""
+    """Yield a difference if a protection has no effect because of a value that pic did not set."""
     asked = declared.policy
-    # What pic has set and someone has removed is a difference of its own.
+    # A protection that pic has set and someone has removed is a difference of its own.
     is_intact = not is_bypassed(live.spec.policy, asked) or live.policy.shared
     if (
         is_intact
@@ -229,7 +229,7 @@ def format_text(drift: Drift, kind: HostKind = OF_OPERATOR) -> str:
 
     Args:
         drift: The drift.
-        kind: What the stack makes of a host.
+        kind: The kind of resource that the stack makes for a host.
     """
     lines = [_format_object_line(drifted, kind) for drifted in drift.objects]
     lines += map(_format_record_line, drift.records)

@@ -1,6 +1,6 @@
 """Runs the program of a plain `pulumi up`: reads, plans, makes the plan final, and declares.
 
-It holds all that concerns the whole process: the configuration, the command line and the records.
+It holds the concerns of the whole process: the configuration, the command line and the records.
 """
 
 import gc
@@ -70,7 +70,7 @@ def run(
     new_engine: NewEngine = Engine,
     service_account: Path = access.SERVICE_ACCOUNT,
 ) -> None:
-    """Declare what the cluster's Ingresses request. The entry point for `pulumi up`.
+    """Declare the hosts that the cluster's Ingresses request. The entry point for `pulumi up`.
 
     In a destroy it only registers the hooks. PIC_RELEASE=1 says that it is one where the system
     hides the command line, and makes it refuse an update.
@@ -196,11 +196,14 @@ def _refuse_shared_records(config: StackConfig, registers: Mapping[str, Register
 
 
 def _begin_pass(final: FinalPlan, checks: Checks) -> tuple[EnginePass, Mapping[str, object]]:
-    """Return what to declare, and the outputs that differ from those of a whole deployment."""
+    """Return the pass to declare, and the outputs that differ from a whole deployment's.
+
+    In an update, this records the pending writes.
+    """
     stored = final.state.outputs
     whole = EnginePass.for_deployment(final)
     if checks.is_refresh:
-        # The engine stores what the program of a refresh exports, though it deploys nothing.
+        # The engine stores the outputs of the program of a refresh, though it deploys nothing.
         kept = {name: stored[name] for name in stored if name in obstacles.OUTPUTS}
         return whole, {stack_outputs.DIGEST: "", fingerprint.HELD: None, **kept}
     if pulumi.runtime.is_dry_run():
@@ -242,7 +245,7 @@ def _prune_history(settings: Settings, environment: Mapping[str, str]) -> None:
 
 
 async def _refuse_update(settings: Settings) -> None:
-    """Fail any operation that would deploy, before it deletes what the program leaves out.
+    """Fail any operation that would deploy, before it deletes the undeclared resources.
 
     The engine does not tell a program its operation. But a destroy creates nothing, while an update
     calls the hook of this ConfigMap before it would create it.

@@ -1,1 +1,1 @@
-"""Talks to GitHub, GitLab and Gitea: posts reports, and reads who acknowledged what."""
+"""Talks to GitHub, GitLab and Gitea: posts reports, and reads who acknowledged which changes."""

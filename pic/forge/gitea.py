@@ -74,7 +74,7 @@ class Gitea(GitHub):
             yield from pulls
 
     def fetch_report(self, pull: PullRequest, stack: str) -> Report:
-        """Return what this job has written, or else what the run that has ended left."""
+        """Return the report that this job has written, or else that of the run that has ended."""
         if not self._event.get("pull_request"):
             report = super().fetch_report(pull, stack)
             return Report(report.content, report.failed_run, may_be_posted=True)

@@ -122,7 +122,7 @@ class GitHub:
         return f"{self._event['repository']['html_url']}/actions/runs/{run}"
 
     def fetch_report(self, pull: PullRequest, stack: str) -> Report:
-        """Return what the run that has ended left."""
+        """Return the report of the run that has ended."""
         run = self._run
         if pull.commit != run["head_sha"]:
             return Report()
@@ -140,7 +140,7 @@ class GitHub:
             return None
 
     def fetch_merged_pull_requests(self, since: datetime) -> Iterator[PullRequest]:
-        """Yield what was merged into the branch of this job."""
+        """Yield the pull requests that were merged into the branch of this job."""
         base = require_variable(self._environment, "GITHUB_REF_NAME")
         latest = self._api.fetch_items(
             "pulls", state="closed", base=base, sort="updated", direction="desc"

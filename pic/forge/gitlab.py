@@ -66,7 +66,7 @@ class GitLab:
         return self._api.fetch_items(self._requests, target_branch=target_branch, **query)
 
     def fetch_report(self, pull: PullRequest, stack: str) -> Report:
-        """Return what the newest job for the commit left."""
+        """Return the report of the newest job for the commit."""
         job = next(
             (job for job in self._fetch_jobs(pull) if job["name"] == f"pic-diff-{stack}"), None
         )
@@ -103,7 +103,7 @@ class GitLab:
         return bool(merge["parent_ids"][1:] == [pull.commit])
 
     def fetch_merged_pull_requests(self, since: datetime) -> Iterator[PullRequest]:
-        """Yield what was merged into the default branch."""
+        """Yield the merge requests that were merged into the default branch."""
         for request in self._fetch_merge_requests(state="merged", updated_after=since.isoformat()):
             if request["merged_at"] and datetime.fromisoformat(request["merged_at"]) >= since:
                 yield PullRequest(request["iid"], request["sha"])

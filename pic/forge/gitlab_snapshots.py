@@ -66,7 +66,7 @@ class Snapshots:
         return why
 
     def share(self, snapshot: bytes) -> str:
-        """Make a snapshot the only file of its package, and say what happened."""
+        """Make a snapshot the only file of its package, and return a line for the log."""
         without = "On the free tier, and before GitLab 18.10, reviews may get no snapshot"
         if not self._may_share:
             return (

@@ -21,11 +21,11 @@ Json = dict[str, Any]
 
 
 class MissingError(ForgeError):
-    """The forge does not have it, or hides it from this token."""
+    """The forge does not have the requested object, or hides it from this token."""
 
 
 class DeniedError(ForgeError):
-    """The forge does not allow it to this token."""
+    """The forge does not allow the request to this token."""
 
 
 class RateLimitError(ForgeError):
@@ -38,7 +38,7 @@ class RateLimitError(ForgeError):
 
 
 class ResponseTooLargeError(ForgeError):
-    """An answer is larger than pic accepts."""
+    """A response is larger than pic accepts."""
 
 
 _KINDS: dict[int, type[ForgeError]] = {
@@ -57,10 +57,10 @@ class ForgeClient:
     token: tuple[str, str] = field(repr=False)
 
     def send(self, method: str, path: str, body: object = None, limit: int = LARGEST) -> bytes:
-        """Return the body of the answer. A body that is not bytes is sent as JSON.
+        """Return the body of the response. A body that is not bytes is sent as JSON.
 
         Raises:
-            ForgeError: There is no answer, or it is an error, or it exceeds the limit.
+            ForgeError: There is no response, or it is an error, or it exceeds the limit.
         """
         for _ in range(RETRIES):
             try:
@@ -101,7 +101,7 @@ class ForgeClient:
         return response.content
 
     def get(self, path: str, **query: object) -> Any:
-        """Return an answer in JSON."""
+        """Send a GET request, and return the decoded JSON of the response."""
         try:
             return http.decode_json(
                 self.send("GET", f"{path}?{urlencode(query)}" if query else path)

@@ -1,4 +1,4 @@
-"""Defines what pic needs from a forge. A merge request of GitLab is a pull request here."""
+"""Defines the interface of a forge. A merge request of GitLab is a pull request here."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
@@ -24,7 +24,7 @@ class PullRequest:
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """What the review of a commit left.
+    """The result of the review of a commit.
 
     Attributes:
         content: Its artifact, which the author may have forged; empty if there is none.
@@ -58,7 +58,7 @@ class Comment:
 class Forge(Protocol):
     """One repository. Each method raises ForgeError if the forge fails."""
 
-    # Why `snapshot` returned None, and what to do, as Markdown.
+    # Why `fetch_snapshot` returned None, and the remedy, as Markdown.
     absence: str
     # How to acknowledge a change where no label or comment can; otherwise empty.
     instead_of_label: str
@@ -79,7 +79,7 @@ class Forge(Protocol):
         """Return the report of exactly the commit of this pull request."""
 
     def fetch_merged_pull_requests(self, since: datetime) -> Iterator[PullRequest]:
-        """Yield what was merged into the branch of this job."""
+        """Yield the pull requests that were merged into the branch of this job."""
 
     def fetch_comments(self, number: int) -> Iterator[Comment]:
         """Yield the comments of a pull request, the oldest first."""

@@ -70,7 +70,7 @@ def format_comment(stack: str, commit: str, report: str, instead_of_label: str =
 
 
 def _split_report(report: str) -> tuple[list[str], list[str], list[str]]:
-    """Return what stands above the table, the rows, and the rest, all of them inert."""
+    """Return the lines above the table, the rows, and the rest, all of them inert."""
     above, table, below = report.partition(_TABLE)
     lead = list(inert.split_and_escape(above))
     is_short = len(lead) <= _MOST_LEAD_LINES and lead == _select_fitting_pieces(lead, _LONGEST_LEAD)
@@ -137,7 +137,7 @@ def format_failure_comment(stack: str, commit: str, run: str) -> str:
 
 
 def format_outdated_comment(stack: str, commit: str) -> str:
-    """Return what replaces the comment of an earlier commit while this one has no report."""
+    """Return the comment that replaces an earlier commit's while this commit has no report."""
     return (
         f"{format_marker(stack)}**Stack `{stack}` has no report** for commit {commit}, so there is nothing"
         " to approve. If no review is running, start one."

@@ -32,7 +32,7 @@ def detect_forge(environment: Mapping[str, str]) -> Forge:
 
 
 def post_reports(forge: Forge, stack: str) -> Iterator[str]:
-    """Give each pull request one comment with its report, and yield what happened.
+    """Give each pull request one comment with its report, and yield a line with the outcome.
 
     Raises:
         ForgeError: A pull request did not get its comment. The others did, short of a rate limit.
@@ -52,7 +52,7 @@ def post_reports(forge: Forge, stack: str) -> Iterator[str]:
 
 
 def post_own_report(forge: Forge, stack: str, content: bytes) -> str:
-    """Post the report that this job has written, or that it has none; return what happened.
+    """Post the report that this job has written, or that it has none; return the outcome.
 
     Raises:
         SettingsError: This is not the job of a pull request, or the report is of another stack.

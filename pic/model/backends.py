@@ -1,8 +1,8 @@
 """Defines a backend and its health check, and the JSON keys of a backend. No I/O.
 
-Pangolin and its operators call a backend a *target*. A plan, a PangolinResource, the inputs of the
-provider and the Integration API all use the keys of `serialise_route`. Each adds its own form of the
-site and the health check.
+Pangolin and its operators keep backends under the key `targets`. A plan, a PangolinResource, the
+inputs of the provider and the Integration API all use the keys of `serialise_route`. Each adds its
+own form of the site and the health check.
 """
 
 from dataclasses import dataclass, replace
@@ -14,8 +14,8 @@ from pic.core.json_values import Raw, as_int, as_str
 # Stands for a named port of a Service that the files of a review lack. It is never deployed.
 UNKNOWN_PORT = 0
 
-# The scheme that each word of `appProtocol` and of the annotation `backend-scheme` stands for, in
-# lower case. The words below kubernetes.io are those of Kubernetes, and the others those that
+# The scheme that each value of `appProtocol` and of the annotation `backend-scheme` stands for, in
+# lower case. The values below kubernetes.io are those of Kubernetes, and the others those that
 # people write. WebSockets begin as HTTP requests.
 SCHEME_ALIASES = {
     **dict.fromkeys(("http", "ws", "kubernetes.io/ws"), "http"),
@@ -31,7 +31,7 @@ class MatchType(StrEnum):
 
     Attributes:
         EXACT: `/api` matches only `/api`.
-        PREFIX: `/api` matches all that begins with it, `/apix` too.
+        PREFIX: `/api` matches every path that begins with it, `/apix` too.
         REGEX: The path is a regular expression.
     """
 
@@ -46,7 +46,7 @@ class RewriteType(StrEnum):
     Attributes:
         PREFIX: The prefix that matched. The rest of the path stays.
         EXACT: The whole path.
-        REGEX: What the expression matched. The replacement may use its groups, such as `$1`.
+        REGEX: The match of the expression. The replacement may use its groups, such as `$1`.
         STRIP_PREFIX: The prefix that matched is removed, so a replacement is optional.
     """
 
@@ -77,7 +77,7 @@ class HealthCheck:
     status: int | None = None
 
     def is_met_by(self, live: "HealthCheck | None") -> bool:
-        """Say whether a live check already has all that this planned one says."""
+        """Say whether a live check already has every setting of this planned one."""
         if live is None:
             return False
         interval = live.interval if self.interval is None else self.interval

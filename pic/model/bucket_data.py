@@ -1,12 +1,9 @@
-"""Writes the data of the ConfigMap of one bucket of the register, and measures it. No I/O.
+"""Serialises the ConfigMap of one of the register's up to 16 buckets, and measures it. No I/O.
 
 Each host has a key, whose value is a map in JSON, so that `kubectl get configmap -o yaml` shows one
-readable line for each host. A key that is no host name, `_bucket`, holds what is about the bucket
-itself. In a large bucket it also holds the long lists of all hosts, compressed together, since
-hosts share many of their rules.
-
-The register is pic's record of its hosts and DNS records, with one entry for each. A bucket is one
-of its up to 16 ConfigMaps, and the value of `_bucket` is called its head.
+readable line for each host. A key that is no host name, `_bucket`, holds the head, which describes
+the bucket itself. In a large bucket it also holds the long lists of all hosts, compressed together,
+since hosts share many of their rules.
 """
 
 import base64
@@ -30,8 +27,8 @@ _PACKED = "packed"
 def serialise(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
     """Return the `data` of the ConfigMap for a bucket with these entries.
 
-    If the readable form takes more than half of what a ConfigMap holds, the emails and rules of all
-    hosts move into the head, compressed. They stay in place if `unpacked` would refuse their size.
+    If the readable form fills more than half of a ConfigMap, the emails and rules of all hosts move
+    into the head, compressed. They stay in place if `unpack_lists` would refuse their size.
     """
     entries = sorted(entries, key=lambda entry: entry.host)
     readable = _build_config_map_data(_serialise_head(bucket), entries)
@@ -59,7 +56,7 @@ def serialise(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
 
 
 def unpack_lists(head: Raw) -> Raw:
-    """Return the emails and rules that `data` has compressed into a bucket's head, by host.
+    """Return the emails and rules that `serialise` has compressed into a bucket's head, by host.
 
     The result is empty if the head has none.
 
@@ -111,7 +108,7 @@ def parse_host_key(key: str) -> str:
 def make_usual_name(namespace: str, source: str, host: str) -> str:
     """Return the name that pic gives the object of a host. An entry stores only other names.
 
-    `source` is the kind and name of what asks for the host, such as `Ingress/web`.
+    `source` is the kind and name of the object that asks for the host, such as `Ingress/web`.
     """
     return names.make_object_name(namespace, source.partition("/")[2], host)
 
@@ -169,7 +166,7 @@ def _serialise_host(entry: HostEntry) -> dict[str, object]:
 
 
 def _serialise_proxy(proxy: ProxyEntry) -> dict[str, object]:
-    """Return, in stored form, what pic last saw at a host's ingress controller or Gateway."""
+    """Return the last known state of a host's ingress controller or Gateway, in stored form."""
     return _drop_empty_fields(
         address=proxy.address,
         logins=proxy.logins,

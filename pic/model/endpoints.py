@@ -1,4 +1,4 @@
-"""Defines what stands behind the Services of a cluster. Only explanations use it. No I/O."""
+"""Defines the endpoints behind the Services of a cluster. Only explanations use them. No I/O."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -25,7 +25,7 @@ class Endpoints:
     Attributes:
         of_service: By namespace and name, like `selectors`.
         selectors: As kubectl takes them, such as `app=web`. A Service without one is absent.
-        unread: Why pic has not listed those of a namespace. The empty name stands for all.
+        unread: Why pic has not listed the endpoints of a namespace. The empty name stands for all.
     """
 
     of_service: Mapping[tuple[str, str], Sequence[Endpoint]] = field(default_factory=dict)

@@ -29,7 +29,7 @@ _SECTION = re.compile(r"^spec\.(httpConfig\.|access\.)?")
 
 
 class BackendField(NamedTuple):
-    """What a path says about the backends of a host.
+    """The backend and the key that a path names.
 
     Attributes:
         position: The place of the backend in the list, from 0. It is 0 if the path names none.
@@ -54,7 +54,7 @@ def make_access_path(key: str) -> str:
 
 
 def make_credential_path(credential: str) -> str:
-    """Return the path of a password, a PIN code or basic authentication; see `access.LOCKS`."""
+    """Return the path of a password, a PIN or basic authentication; see `access.CREDENTIALS`."""
     return make_access_path(NAMES[credential])
 
 

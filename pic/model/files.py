@@ -1,9 +1,7 @@
-"""Defines what pic reports about the manifest files that a plan comes from. No I/O.
+"""Defines the facts that pic reports about the manifest files that a plan comes from. No I/O.
 
-A *review* compares two *sides*: the files of a pull request's branch, and those of its target
-branch. A *tool*, such as Helm or Kustomize, *renders* charts and other inputs into the objects that
-it applies. pic can only plan objects that are in the files, so it lists each change whose effect it
-cannot see as `Unrendered`.
+pic can only plan objects that are in the files, which may lack the output of a tool such as Helm or
+Kustomize. So a review lists each change whose effect it cannot see as `Unrendered`.
 """
 
 import shlex
@@ -61,7 +59,7 @@ class Misspelt:
 
 
 class OutputVisibility(StrEnum):
-    """How much the files show of what a producer makes.
+    """How much of a producer's output the files show.
 
     SHOWN: They have its output.
     IMPLIED: They seem to have the folder that it applies.
@@ -97,13 +95,13 @@ class Producer:
 
 
 class EntryRole(StrEnum):
-    """What something in the files is to pic.
+    """The role that an object or a file has for pic.
 
     PLANNED: An object that pic plans.
     IGNORED: An object of a kind that pic knows, and that the settings leave out.
     OUTPUT: Another object that a tool has rendered.
     INPUT: Any other object.
-    FILE: What a file has besides objects.
+    FILE: The content of a file besides objects.
     """
 
     PLANNED = "planned"
@@ -130,7 +128,7 @@ class FileEntry:
 
 
 class Change(StrEnum):
-    """What a branch does to an object or a file. JSON has these words."""
+    """The change that a branch makes to an object or a file. JSON has these values."""
 
     ADDED = "added"
     CHANGED = "changed"
@@ -140,7 +138,7 @@ class Change(StrEnum):
 
 
 class Urgency(IntEnum):
-    """What a change that is not reviewed seems to be about, the most urgent first."""
+    """The likely topic of a change that is not reviewed, the most urgent first."""
 
     ROUTING = 0
     UNKNOWN = 1
@@ -174,14 +172,14 @@ class Unrendered:
 
 @dataclass(frozen=True, slots=True)
 class FilesRead:
-    """What pic read from the files of `--manifests`.
+    """A summary of the files of `--manifests`, as pic has read them.
 
     Attributes:
         partial: Whether an object that the files do not have may exist all the same.
         files: The number of files that were read.
         objects: The number of objects in them, of any kind.
         excluded: The number of files that `--exclude` left out.
-        skipped: What `--skip-broken` left out.
+        skipped: The files and objects that `--skip-broken` left out.
         assumed: The number of objects that name no namespace, and for which the user named none.
         guessed: The objects whose namespace is a guess, each with its forms on both sides.
         namesakes: Those of them that pic cannot tell from another object of the same name.
@@ -190,15 +188,15 @@ class FilesRead:
         routes: The number of HTTPRoutes, whether pic reads them or not.
         namespaces: The namespaces that the files create.
         misspelt: The objects that pic does not read as their authors meant them.
-        producers: What tools make Ingresses of.
-        unrendered: Those of them whose output a report does not show, and with `has_base` every
+        producers: The objects from which tools make Ingresses.
+        unrendered: The producers whose output a report does not show, and with `has_base` every
             change that is not reviewed.
         entries: All objects and files, if they are to be compared with those of another side.
         has_base: Whether they have been compared, so that `unrendered` is a complete account.
         changed: What the branch does to each object that pic plans.
         is_rendered: Whether pic has had all of them rendered by a tool.
         chooses_by_path: Whether a tool applies files by their paths.
-        transformers: What may make a tool apply an object otherwise than it is written.
+        transformers: The inputs that may make a tool apply an object otherwise than it is written.
         render_failure: Why the output of `--render-command` may be incomplete; else empty.
         fails_anew: Whether that is so on only one side.
         has_failed: Whether the command has failed on a side, and not only left something out.
@@ -206,7 +204,7 @@ class FilesRead:
         unused: The objects that are no sources, and may be meant for pic.
         secrets: Whether each Secret has pic's label; None where a controller makes the Secret.
         unquoted: Each annotation that a variable turns into a number or a boolean, with its object.
-        compared: Whether the plan of other files stands in for what is deployed.
+        compared: Whether the plan of other files stands in for the deployed hosts.
         absent: The objects that only the other side has. They do not exist on this side.
         annotated: The routes, the Gateways and the objects with pic's annotations, whether or not
             the settings select them.

@@ -7,20 +7,20 @@ from pic.model.operators import Schema
 
 @dataclass(frozen=True, slots=True)
 class HostKind:
-    """What a target makes of a host, and the words in which reports speak of that.
+    """The kind of resource that a target makes for a host, and the phrases of reports about it.
 
     Attributes:
-        target: What a review without settings says that it assumes.
-        name: What a notice calls it.
+        target: The target that a review without settings says that it assumes.
+        name: Its name in a notice.
         object_kind: The kind of its object in the cluster; empty if it has none.
         place: Where it is, as a template for its namespace and name.
-        tunnel: What it reaches its backends through.
+        tunnel: The term for its connection to the backends.
         exists: Says that it is there and has no problem.
         absent: Says that a host has none.
-        unfinished: What to do if it stays unfinished; empty if the target says that itself.
-        removed: What becomes of a host when pic removes it.
+        unfinished: The advice if it stays unfinished; empty if the target gives its own.
+        removed: Says how a host ends when pic removes it.
         deleted: Says that it was gone before a run wanted to delete it.
-        schema: What it can hold; None if a CRD or `pic:resourceSchema` says that.
+        schema: Its capabilities; None if a CRD or `pic:resourceSchema` gives them.
         moves_in_place: Whether only the register has its namespace, so that a move is an update.
         unpublishes: Whether its deletion takes the host offline, at once and for certain.
     """

@@ -1,11 +1,8 @@
-"""Defines the sources of hosts: Ingresses, objects of the Gateway API, and what they name. No I/O.
+"""Defines the sources of hosts, such as Ingresses and HTTPRoutes, and related objects. No I/O.
 
-`pic.model.plan` has the other values. Everything here is as the cluster or a manifest file has it:
-hosts and paths are not normalised, and a backend may not exist.
-
-A *source* is an object that asks pic for hosts or ports, and a *route* is an HTTPRoute. A *notice*
-is a warning or remark about one object. The *register* is the set of ConfigMaps in which pic
-remembers each host and its owner.
+`pic.model.gateways` has the Gateways, and `pic.model.plan` the other values. Everything here is as
+the cluster or a manifest file has it: hosts and paths are not normalised, and a backend may not
+exist.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -36,7 +33,7 @@ class Deletion:
 
     Attributes:
         since: `metadata.deletionTimestamp` in RFC 3339 and UTC; empty if it cannot be read.
-        finalizers: What the deletion waits for; empty while Kubernetes deletes the namespace.
+        finalizers: The deletion waits for them; empty while Kubernetes deletes the namespace.
     """
 
     since: str = ""
@@ -86,7 +83,7 @@ class ServiceBackend:
     Attributes:
         service: The name of the Service.
         port: A port number or a port name; None if the Ingress has neither or both.
-        namespace: That of the Service; empty for that of the Ingress.
+        namespace: The namespace of the Service; empty for that of the Ingress.
     """
 
     service: str
@@ -136,7 +133,7 @@ class IngressPath:
         backend: None if absent, which the API server refuses but a manifest file may have.
         where: Its place in the Ingress, such as `spec.rules[0].http.paths[1]`.
         others: More backends, which get equal shares of the requests. Only a route has them.
-        rewrite: What a filter of a route makes of the path.
+        rewrite: The change that a filter of a route makes to the path.
     """
 
     path: str
@@ -182,7 +179,7 @@ class PortRules:
 
 @dataclass(frozen=True, slots=True)
 class AnnotationMistakes:
-    """What is wrong with the way in which a file writes the annotations of an Ingress.
+    """The mistakes in the way in which a file writes the annotations of an Ingress.
 
     Attributes:
         not_text: The keys whose value YAML does not read as text, in the order of the file.
@@ -209,15 +206,15 @@ class Ingress:
         annotations: A value is None if a manifest file has a null.
         addresses: The names and addresses in `status.loadBalancer`. They decide nothing.
         going: The deletion of the Ingress or of its namespace; None if neither is being deleted.
-        mistakes: What is wrong with its annotations in a file; nothing for a live Ingress.
+        mistakes: The mistakes in its annotations in a file; none for a live Ingress.
         origin: The file and the line that it comes from; empty for a live Ingress. It decides
             nothing, so it does not make two Ingresses differ.
-        route: What only an HTTPRoute has. Its rules have only its hostnames.
+        route: The fields that only an HTTPRoute has. Its rules have only its hostnames.
         gateway: The Gateway that owns its hosts in its place, with `target: gateway`.
         misplaced: Protecting annotations of ours on its Services, class, namespace or ListenerSets.
-        filters: What policies, and the fields of a Gateway, put in front of a route or a listener.
+        filters: The filters of policies, and of a Gateway's fields, before a route or a listener.
             Of the harmless ones it has only a SecurityPolicy that replaces that of the Gateway.
-        foreign_protections: What limits its visitors under other tools, besides its own
+        foreign_protections: The limits on its visitors under other tools, besides its own
             annotations: a field, or an annotation of a backend.
         has_tls: Whether it has `spec.tls`.
         controller: The class of the ingress controller that its hosts lead to; empty for none.
@@ -254,12 +251,12 @@ class Ingress:
 
     @property
     def owner(self) -> Owner:
-        """The owner of what pic makes for it."""
+        """The owner of the resources and records that pic makes for it."""
         return self.gateway or Owner(self.namespace, self.name, self.uid, self.kind)
 
     @property
     def home(self) -> str:
-        """The namespace of what pic makes for it."""
+        """The namespace of the resources and records that pic makes for it."""
         return self.gateway.namespace if self.gateway else self.namespace
 
     @property
@@ -283,14 +280,14 @@ class Ingress:
 
     @property
     def age(self) -> tuple[bool, str, str, bool, str]:
-        """Sort key: the oldest first, those without a creation time last; then by key."""
+        """Sort key: the oldest first, sources without a creation time last; then by key."""
         # Kubernetes stores whole seconds, and one `kubectl apply` creates several objects in one.
         # So the key has to decide between equal times.
         return not self.created, self.created, self.namespace, bool(self.route), self.name
 
     @property
     def precedence(self) -> str:
-        """The words for a source that wins by `age`, such as `the oldest Ingress`.
+        """The phrase for a source that wins by `age`, such as `the oldest Ingress`.
 
         A source from a file may have no creation time, and then wins by its name.
         """
@@ -320,7 +317,7 @@ class Middleware:
         chain: The middlewares that it calls, as an annotation would name them.
         ranges: The addresses that its allow list admits; empty if pic cannot tell.
         plugins: The names of its plugins.
-        spec_hash: A hash of what a snapshot keeps of its spec.
+        spec_hash: A hash of the part of its spec that a snapshot keeps.
     """
 
     namespace: str
@@ -465,11 +462,11 @@ class ParentRef(NamedTuple):
 
 
 class Installation(NamedTuple):
-    """What a GatewayClass says about its controller. No tenant can write such an object.
+    """The installation of a controller, from its GatewayClass. No tenant can write such an object.
 
     Attributes:
-        namespaces: That of its Helm release, and that of its parameters.
-        labels: Those by which a chart marks its objects.
+        namespaces: The namespaces of its Helm release and of its parameters.
+        labels: The labels by which a chart marks its objects.
     """
 
     namespaces: tuple[str, ...] = ()
@@ -531,7 +528,7 @@ def is_granted(backend: ServiceBackend, namespace: str, grants: Iterable[Grant])
 
 
 class Acceptance(NamedTuple):
-    """What one controller says of a route at one parent.
+    """The status that one controller reports for a route at one parent.
 
     Attributes:
         refusal: Why it has not accepted the route; empty if it has.
@@ -555,7 +552,7 @@ class RouteRule(NamedTuple):
         host_header: The host that backends see; None for that of the request.
         headers: The request headers that it sets, as sorted lines; one without a value is removed.
         response_headers: The same for responses.
-        mistakes: What the API server would refuse, each with its reason.
+        mistakes: The values that the API server would refuse, each with its reason.
     """
 
     where: str
@@ -579,10 +576,10 @@ class RouteRule(NamedTuple):
 
 
 class HttpRoute(NamedTuple):
-    """What an HTTPRoute has and an Ingress has not.
+    """The fields that an HTTPRoute has and an Ingress has not.
 
     Attributes:
-        rules: Without those that only redirect to HTTPS, which Pangolin does anyway.
+        rules: Without the rules that only redirect to HTTPS, which Pangolin does anyway.
         status: None for a route of a branch, which no controller has seen yet.
         proxy_rules: All rules, as its Gateway serves them.
         tls_policies: The BackendTLSPolicies of its backends, as messages name them.

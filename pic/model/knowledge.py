@@ -9,7 +9,7 @@ class Basis(StrEnum):
 
     READ: The target has said it.
     REMEMBERED: pic has not asked. The value is the one in the register.
-    UNKNOWN: pic has asked, and has got no answer that it can use.
+    UNKNOWN: pic has asked, and has got no response that it can use.
     """
 
     READ = "read"

@@ -261,7 +261,7 @@ def _encode_idna(host: str) -> str:
 
 
 def _find_host_problem(host: str) -> str:
-    """Return what is wrong with a lower-case ASCII host; an empty string if it is valid."""
+    """Return the problem with a lower-case ASCII host; an empty string if it is valid."""
     has_host_syntax = _HOST_SYNTAX.fullmatch(host) is not None
     if has_host_syntax and len(host) <= 253 and not host[-1].isdigit():
         return ""  # Takes almost every host past the slow check for an address.
@@ -342,5 +342,5 @@ def _load_public_suffixes() -> "PublicSuffixList":
 
 
 def strip_domain(host: str, domain: str) -> str | None:
-    """Return what precedes the domain in the host; None for the domain itself."""
+    """Return the subdomain that precedes the domain in the host; None for the domain itself."""
     return None if host == domain else host.removesuffix(f".{domain}")

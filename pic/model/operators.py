@@ -130,7 +130,7 @@ class Organization:
 
 @dataclass(frozen=True, slots=True)
 class Schema:
-    """What the target of the hosts can do: the installed CRD of PangolinResource, or Pangolin.
+    """The capabilities of the hosts' target: the installed CRD of PangolinResource, or Pangolin.
 
     The API server drops fields that the CRD does not have, so planning must know them.
 
@@ -140,7 +140,7 @@ class Schema:
         tunnel_namespace: It has `spec.tunnelRef.namespace`.
         protection: It has `sso` and `blockAccess` in `spec.httpConfig`.
         domain_id: It has `domainId` there.
-        access: It can say what access as code asks for, as only Pangolin itself can.
+        access: It supports access as code, as only Pangolin itself does.
         h2c: It forwards HTTP/2 without TLS.
         routes_by_path: It is known to route by path, which an operator may ignore.
         namespaced: Its hosts and tunnels are objects in namespaces, and can have owner references.

@@ -33,7 +33,7 @@ class ValueType:
         python: The type of a value. Its empty value ("", False or 0) unsets the field.
         allowed: Completes "must be …" in a message.
         example: A valid annotation, for the self-test and the tests.
-        pattern: What the whole annotation must match, in the syntax that Python and RE2 share. A
+        pattern: The whole annotation must match it. It has the syntax that Python and RE2 share. A
             boolean needs none.
         longest: The most characters that the annotation may have; 0 for no limit of its own.
         lower: Whether pic converts the text to lower case.
@@ -87,7 +87,7 @@ class Option:
         annotation: Its name, without the prefix.
         field: The field of Pangolin's resource, and the input of the provider.
         meaning: What the annotation does, for docs/annotations.md.
-        title: What the report of a take-over calls the field.
+        title: The name of the field in the report of a take-over.
         self_test: The name under which `pic doctor --self-test` tries the option. Leave it empty
             for a field that some supported version of Pangolin lacks.
         stored_as: Its key in the register and in JSON reports, if that differs from `field`.

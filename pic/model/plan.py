@@ -1,20 +1,11 @@
-"""Defines the values that every layer works with: the dictionary of the project. No I/O.
+"""Defines the hosts and DNS records that are live, and the plan of how they should be. No I/O.
 
-Three groups of values follow each other, as in a run:
-
-- what the cluster and Pi-hole contain: `LiveResource`, `LiveRecord`, the Ingresses of
-  `pic.model.ingress` and the kinds of `pic.model.operators`, together in a `Snapshot`;
-- what should exist: `Resource` and `Record`, together in a `Plan`;
-- what both are made of: `Spec`, `Family`, and `Backend` of `pic.model.backends`.
+- The targets contain `LiveResource` and `LiveRecord`, which a `Snapshot` collects.
+- A `Plan` has each `Resource` and `Record` that should exist.
+- Both are made of `Family`, `Spec` of `pic.model.spec`, and `Backend` of `pic.model.backends`.
 
 Every value is frozen and equal to another one with equal fields, so plans can be compared. Parsing
-has checked the types, and each docstring says what stands for an absent field.
-
-A *target* is a system that pic deploys to, such as Pangolin or Pi-hole. In a `Spec`, `targets` is
-Pangolin's word for the backends of a host. *Live* is what a target has now, and *ours* is what this
-stack has made. A *source* is an Ingress, an HTTPRoute or a Service that asks for hosts. The
-*register* is the set of ConfigMaps in which pic remembers each host and its owner. A *held* change
-waits until a user approves its *digest*, a hash of the change.
+has checked the types, and each docstring names the value that stands for an absent field.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -83,7 +74,7 @@ class Unreadable:
 
 @dataclass(frozen=True, slots=True)
 class UnresponsiveTarget:
-    """A target that did not say what it has, and the reason.
+    """A target that did not list its contents, and the reason.
 
     Attributes:
         url: Its address, without credentials.
@@ -99,7 +90,7 @@ class ReadFailure:
 
     Attributes:
         target: Its name in `pic:targets`.
-        partly: Whether it answered, and withheld only something that a host depends on.
+        partly: Whether it answered, and left out only a detail that a host depends on.
     """
 
     target: str
@@ -119,7 +110,7 @@ def are_hosts_unread(read_failures: Sequence[ReadFailure]) -> bool:
 
 
 def require_read(read_failures: Sequence[ReadFailure]) -> None:
-    """Fail if a target was not read. A command calls this after showing what it could read.
+    """Fail if a target was not read. A command calls this after showing its partial result.
 
     Raises:
         TargetError: A target was not read.
@@ -158,10 +149,10 @@ PUBLIC_TYPE = "pangolin:index:PublicResource"
 OBJECT = "object"
 # Its property that counts the updates in which the engine alone would see no change.
 REPAIRS = "repairs"
-# Its output with the id of each lock that pic wrote, and its input while it stops being private.
+# Its output with the id of each credential that pic wrote, and its input while it becomes public.
 CREDENTIAL_IDS = "lockIds"
 WAS_PRIVATE = "wasPrivate"
-# Its output from the import of what others made until the first update that succeeds.
+# Its output from the import of a resource that others made until the first update that succeeds.
 UNCLAIMED = "unclaimed"
 # The input of its provider without which that reaches no cluster.
 READS_SECRETS = "readsSecrets"
@@ -178,7 +169,7 @@ class TunnelRef:
 
     Attributes:
         name: The stored form, as the object, the register and the plan have it.
-        sites: The names in it. In Pangolin itself there may be several, and each target is then on
+        sites: The names in it. In Pangolin itself there may be several, and each backend is then on
             each of them.
     """
 
@@ -240,7 +231,7 @@ class Spec:
 
     Attributes:
         http: `httpConfig`; all its fields are None if it is absent.
-        single: Whether the object has the older field `target` with one target, not `targets`.
+        single: Whether the object has the older field `target` with one backend, not `targets`.
         access: Access as code, which no operator knows.
     """
 
@@ -304,9 +295,9 @@ UNKNOWN_ACCESS = FieldChange(field_paths.ACCESS, "unknown", "as asked")
 
 @dataclass(frozen=True, slots=True)
 class LiveResource(HostOrPort):
-    """A host as its target has it, ours or not. This is all that other code may know of it.
+    """A host as its target has it, ours or not. Other code may rely only on this interface.
 
-    Each target has a subclass with the rest of what it reads: `OperatorObject` for a
+    Each target has a subclass with the other fields that it reads: `OperatorObject` for a
     PangolinResource in the cluster, and `PangolinHost` for a resource in Pangolin itself.
     `pic.planning.ownership.memory` tells whose it is.
 
@@ -318,18 +309,18 @@ class LiveResource(HostOrPort):
         going: The deletion of the object or of its namespace; None if neither is being deleted.
         routing: How pic knows the paths and the other settings of its backends. Unless it has read
             them, `spec` has only the address of each backend.
-        access: Whether pic knows who gets in at all. If not, `spec` has what pic remembers.
+        access: Whether pic knows who gets in at all. If not, `spec` has the remembered access.
         ambiguity: Why a second resource with its host may decide who gets in; empty without one.
         pangolin_id: The id that Pangolin knows it by; `NO_ID` if only an operator knows that.
-        credential_ids: The id of its password, PIN code and basic authentication, by lock.
+        credential_ids: The id of its password, PIN code and basic authentication, by credential.
         former_host: The host that its marker still names, if pic follows its rename to `host`.
         offered: Whether others made it, and `pic:takeOver` names its host.
         refusal: Why pic does not take it over, although `pic:takeOver` names its host; else empty.
         headers: The headers that it sets, whoever has added them; none unless `routing` is read.
         read_failure: Why Pangolin failed to show a part of it that the key may read; else empty.
-        kind: What its target makes of a host, and the words for that.
-        is_observed: Whether pic has read what is in force, which only administrators can change.
-            Otherwise it knows only what an object asks for, and tenants may have edited that.
+        kind: The kind of resource that its target makes for a host, with the phrases for reports.
+        is_observed: Whether pic has read the settings in force, which only administrators can
+            change. Otherwise it knows only the spec of an object, which tenants may have edited.
     """
 
     namespace: str
@@ -425,12 +416,12 @@ class LiveResource(HostOrPort):
 
     @property
     def about(self) -> Ref:
-        """What a notice about it names."""
+        """The object that a notice about it names."""
         return Ref(KIND, *self.key)
 
     @property
     def identity(self) -> ResourceId | Key:
-        """What the engine's state knows it by: its id in Pangolin, or namespace and name."""
+        """Its identity in the engine's state: its id in Pangolin, or namespace and name."""
         return self.pangolin_id or self.key
 
 
@@ -513,31 +504,31 @@ class Snapshot:
         gateways: The Gateways and the ListenerSets.
         grants: The ReferenceGrants.
         unreadable: The objects of any kind that could not be parsed.
-        namespaces: Those that pic may read: all of them, or those of `pic:namespaces`.
+        namespaces: The namespaces that pic may read: all of them, or those of `pic:namespaces`.
         live: The PangolinResources in the cluster.
-        schema: What the CRD of PangolinResource can hold.
+        schema: The capabilities of the CRD of PangolinResource.
         records: The records in Pi-hole; None if the run did not read them, or could not.
-        unread: Why targets did not say what they have, by their names in `pic:targets`.
-        shadows: What Pi-hole answers for a host instead of its record, such as a CNAME, by host.
+        unread: Why targets did not list their contents, by their names in `pic:targets`.
+        shadows: The setting of Pi-hole that overrides a host's record, such as a CNAME, by host.
         registers: The register of each stack, by its label; None if they were not read.
         now: The time of the API server, in RFC 3339; empty if it is unknown.
-        state: What the engine's state knows; None if the run did not need it.
-        files: What pic read from manifest files; None without such files.
-        published: What Pangolin has; None if the run did not read it, or could not.
+        state: The last deployment, from the engine's state; None if the run did not need it.
+        files: A summary of the manifest files; None without such files.
+        published: The contents of Pangolin; None if the run did not read them, or could not.
         operated: Our PangolinResources, where pic changes Pangolin itself and no longer needs them.
         failures: Why changes have failed, by the label of the stack and by host or record.
         unlisted: How many PangolinResources of other stacks were not listed, by their registers.
         is_chosen: Whether a program has named the sources, so that one that is absent was dropped.
         secrets: The Secrets that sources name, by namespace and name, as far as the run has asked.
-        servers: What pic depends on and no setting names, by `servers.key_of` of each name.
+        servers: The servers that pic depends on and no setting names, by `servers.make_key`.
         writes: The record of writes of each stack, by its label.
         unused: The Services, Namespaces, IngressClasses and Gateways with annotations of pic.
-        middlewares: Those of Traefik, as far as pic may read them.
+        middlewares: Traefik's Middlewares, as far as pic may read them.
         unchosen: The Ingresses and HTTPRoutes that are no sources, because `pic:sources` lacks
             their kind or a program has not named them. Their proxy serves them anyway.
-        unchosen_unreadable: Like `unreadable`, for what pic reads only to judge other routes.
+        unchosen_unreadable: Like `unreadable`, for objects that serve only to judge other routes.
         gateway_classes: The `controllerName` of each GatewayClass.
-        ingress_routes: Those of Traefik.
+        ingress_routes: Traefik's IngressRoutes.
         traefik_services: The backends and Middlewares of each, by namespace and name.
     """
 
@@ -586,7 +577,7 @@ class Snapshot:
 
     @property
     def knows_deployed_hosts(self) -> bool:
-        """Whether the snapshot says what is deployed, which the files of one commit do not."""
+        """Whether the snapshot shows the deployed hosts, which the files of one commit do not."""
         return bool(self.cluster_id or (self.files and self.files.compared))
 
     @property
@@ -596,7 +587,7 @@ class Snapshot:
 
     @property
     def all_unreadable(self) -> tuple[Unreadable, ...]:
-        """All that pic could not parse or may not list, whether or not it is a source."""
+        """All objects that pic could not parse or may not list, whether or not they are sources."""
         return (*self.unreadable, *self.unchosen_unreadable)
 
     @property
@@ -630,7 +621,7 @@ class Resource(HostOrPort):
         unmanaged: The protection of others that its resource in Pangolin keeps.
         leaves: It is only imported so that the engine can delete it, and must get no other write.
         keeps_rename: If someone has given it another host in the dashboard, it keeps that one.
-        losses: What its update deletes of the dashboard's settings, where no field shows that.
+        losses: The dashboard's settings that its update deletes, where no field shows that.
         requires_login: Whether a source has the annotation `require-login`.
     """
 
@@ -692,7 +683,7 @@ class Record:
 
 @dataclass(frozen=True, slots=True)
 class Plan:
-    """Everything that should exist, and what the user should know about it.
+    """The resources and records that should exist, with the notices and holds about them.
 
     It depends on the snapshot and the settings alone, so equal inputs give an equal plan.
 
@@ -700,14 +691,14 @@ class Plan:
         resources: Sorted by host.
         records: Sorted by host and family.
         notices: Sorted by the object that they are about.
-        held: The changes that wait for an acknowledgement, sorted by host. What they would change
-            is planned as it is.
-        register: What the register should be; None if this plan keeps no register.
+        held: The changes that wait for an acknowledgement, sorted by host. The values that they
+            would change are planned as they are.
+        register: The register as it should be; None if this plan keeps no register.
         no_host_survives: Whether pic would remove every host. Such a plan is refused as a whole,
             so it holds no removal.
         no_record_survives: The same for the DNS records.
         next_change: When time alone next changes the plan, in RFC 3339; empty for never.
-        sources: What became of each Ingress, whatever its class is; empty without a full log.
+        sources: The outcome of each Ingress, whatever its class is; empty without a full log.
         removal_reasons: Why live objects of ours are not planned, by namespace and name, and live
             DNS records, by host and family.
         widening_reasons: Why hosts lose login or block, by host.
@@ -715,7 +706,7 @@ class Plan:
         asked: The access as code that the sources of each host ask for, if a change of it waits.
         held_earlier: The held changes with the digests that earlier releases printed for them.
         at_stake: The hosts for which the guard has to know all that their deletion would lose.
-        deletion_losses: What is lost with each port and each switched-off host that the run
+        deletion_losses: The settings lost with each port and each switched-off host that the run
             deletes, by host.
         closing: The open hosts that pic closes in place of removing them, unless their deletion is
             approved. Each has the version of its entry in the register.
@@ -729,7 +720,7 @@ class Plan:
     no_host_survives: bool = False
     no_record_survives: bool = False
     next_change: str = ""
-    # These say why and not what, so two plans do not differ by them.
+    # These fields only explain the plan, so two plans do not differ by them.
     sources: tuple[SourceAccount, ...] = field(default=(), compare=False)
     removal_reasons: Mapping[Key, str] = field(default_factory=dict, compare=False)
     widening_reasons: Mapping[str, str] = field(default_factory=dict, compare=False)
@@ -764,7 +755,7 @@ def make_record_id(record: _RecordKey) -> str:
 
 
 class OutsideChange(StrEnum):
-    """What a branch does to a PangolinResource in its files, an `OutsideExposure`."""
+    """The change that a branch makes to a PangolinResource in its files, an `OutsideExposure`."""
 
     ADDED = "added"
     CHANGED = "changed"
@@ -781,7 +772,7 @@ class OutsideExposure:
         resource: The object with the branch, or without it if the branch removes it; None if it
             cannot be read.
         before: The object without the branch; None if there is none, or it cannot be read.
-        remark: What a reviewer should know about the object; empty if there is nothing.
+        remark: A note about the object for a reviewer; empty if there is none.
     """
 
     change: OutsideChange

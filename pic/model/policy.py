@@ -3,9 +3,7 @@
 Pangolin decides in this order: whether the host is served, the client certificate, the block, the
 rules, and then any one login method. `pic.model.widening` compares two policies.
 
-A *declaration* is what pic plans to write for a host. pic *manages* the parts that it declares, and
-leaves the others as they are in Pangolin. A rule is *total* if it fits every request, as `path /*`
-does.
+pic manages the parts that it declares, and leaves the others as they are in Pangolin.
 """
 
 from collections.abc import Iterable, Mapping
@@ -51,7 +49,7 @@ SECRETS = tuple(map(Part, CREDENTIALS))
 LOGINS = frozenset({Part.SSO, *MEMBERS, Part.EMAILS, *SECRETS})
 # A declaration sets these only if an annotation names them.
 OPTIONAL = (Part.RULES, *MEMBERS, Part.EMAILS, *SECRETS)
-# What reports call the parts that list or count something.
+# The names in reports of the parts that list or count something.
 PART_LABELS = {
     Part.ROLES: "roles",
     Part.USERS: "users",
@@ -86,7 +84,7 @@ class AccessPolicy:
 
     Attributes:
         private: Whether only Pangolin's clients reach it, for `roles`, `users` and `clients`.
-        rules: Those that Pangolin applies, in their order.
+        rules: The rules that Pangolin applies, in their order.
         sso: Whether administrators, `roles` and `users` can log in.
         clients: How many machine clients reach a private host.
         emails: The addresses of the whitelist; None if it is off. An empty one lets nobody pass.
@@ -97,8 +95,8 @@ class AccessPolicy:
         shared: The id of the shared policy that login and rules come from; 0 for none.
         managed: The parts that pic sets.
         remembered: The parts that pic has not asked for. They are as the register has them.
-        unknown: Why pic failed to read a part. The part then has what pic remembers, or nothing.
-        unlistable: Those of the unknown parts that the API key may not list.
+        unknown: Why pic failed to read a part. The part then has its remembered value, or none.
+        unlistable: The unknown parts that the API key may not list.
         was_read_without_login: Whether Pangolin has shown that the live host has no login. Neither
             annotations nor the register can rule out a login from the dashboard.
         unseen_login: Whether it counts as having a login that pic has not seen, because of the
@@ -210,10 +208,9 @@ class AccessPolicy:
         return replace(found, managed=_NO_PARTS).with_parts_from(self, self.managed)
 
     def to_access(self, access: Access) -> Access:
-        """Return a copy of `access` with the rules, members, whitelist and locks of this policy.
+        """Return a copy of `access` with this policy's rules, members, whitelist and credentials.
 
-        The locks are the password, the PIN and the basic login. A part that this policy does not
-        manage becomes None.
+        A part that this policy does not manage becomes None.
         """
         values: dict[str, Any] = {}
         for part in OPTIONAL:
@@ -336,7 +333,7 @@ def _classify_login_and_rules(policy: AccessPolicy) -> AccessLevel:
 
 
 def _is_allow_list(rules: tuple[AccessRule, ...]) -> bool:
-    """Say whether rules refuse every visitor but those whom they name by address."""
+    """Say whether rules refuse every visitor whom they do not name by address."""
     if not is_exhaustive(rules):
         return False
     opening = [rule for rule in rules if rule.action != DENY]

@@ -22,7 +22,7 @@ class Port(NamedTuple):
 
     @property
     def name(self) -> str:
-        """What stands for its host, such as `tcp:5432`."""
+        """The name that stands in place of a host, such as `tcp:5432`."""
         return f"{self.protocol}:{self.number}"
 
     @classmethod

@@ -1,4 +1,4 @@
-"""Defines what can be wrong with a live host, and where on the way of a request. No I/O."""
+"""Defines the problems of a live host, and their places on the way of a request. No I/O."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
@@ -44,7 +44,7 @@ class Link(StrEnum):
     RESOURCE: The resource in Pangolin with its paths, or the operator's object.
     PROTECTION: The block, the rules and the login.
     PROXY: The ingress controller or the Gateway.
-    ENDPOINTS: What answers behind the Service.
+    ENDPOINTS: The pods or addresses behind the Service.
     PROBE: The whole way, as a request of `--probe` has found it.
     """
 
@@ -58,7 +58,7 @@ class Link(StrEnum):
 
 
 class Risk(StrEnum):
-    """What a problem means for a protection that is asked for. JSON contains the values."""
+    """The effect of a problem on a protection that is asked for. JSON contains the values."""
 
     NONE = ""
     NOT_IN_FORCE = "not-in-force"
@@ -72,7 +72,7 @@ class HostProblem:
     Attributes:
         advice: What to do, as a sentence without its end; empty if the message says it.
         remedy: The step that `advice` names, for code that must know it.
-        reason: That of the notice that it stands for; empty for none.
+        reason: The reason of the notice that it stands for; empty for none.
         may_stop: Whether it can be why requests fail, even if it is no error.
         repeats: The notice or stop of the plan that says the same, so that reports show it once.
     """
@@ -124,7 +124,7 @@ def make_unverified(message: str) -> HostProblem:
 
 
 def make_remark(message: str, advice: str = "") -> HostProblem:
-    """Return something about the protection of a host that leaves the host ready."""
+    """Return a remark about the protection of a host, which leaves the host ready."""
     return HostProblem(Link.PROTECTION, ReadyState.READY, message, advice=advice)
 
 

@@ -1,7 +1,4 @@
-"""Defines the routes of a proxy in the cluster, and what stands in front of them. No I/O.
-
-A proxy is an ingress controller, or a Gateway with `target: gateway`.
-"""
+"""Defines the routes of a proxy in the cluster, and the filters in front of them. No I/O."""
 
 import re
 from collections.abc import Iterable
@@ -54,7 +51,7 @@ def coarsen_ranges(written: Iterable[str]) -> tuple[str, ...]:
 
 
 class FilterKind(StrEnum):
-    """What a filter means for a visitor who comes through the tunnel.
+    """The effect of a filter on a visitor who comes through the tunnel.
 
     Attributes:
         HARMLESS: It treats all addresses alike, and asks nobody who they are.
@@ -84,9 +81,9 @@ class Filter:
         name: The key of an annotation, the full name of a Middleware, or `Kind namespace/name`.
             An unread proxy has that of its class, such as `GatewayClass istio`.
         detail: Why it has its kind, as it completes "NAME, which …"; empty if the name says it.
-        content: A hash or a summary of what it holds, so that an approval ends when that changes.
+        content: A hash or a summary of its settings, so that an approval ends when they change.
         spec_hash: A hash of its whole configuration; empty if `content` covers that.
-        ranges: What a list admits, from `coarsen_ranges`; empty if pic cannot tell.
+        ranges: The addresses that a list admits, from `coarsen_ranges`; empty if pic cannot tell.
         section: The listener or the rule that a policy names; empty for the whole object.
         whole_host: Whether it also applies to the other routes of the host.
         is_unread: Whether pic cannot find or read the object that defines it.
@@ -156,14 +153,14 @@ class ProxyRule:
     """A rule of an HTTPRoute or an IngressRoute, whether or not Pangolin could express it.
 
     Attributes:
-        name: What the `sectionName` of a policy calls it.
+        name: Its name in the `sectionName` of a policy.
         paths: The matches of an HTTPRoute.
         expression: The `match` of an IngressRoute.
         extensions: The Middlewares and the ExtensionRefs of the rule and of its backends.
         backends: Its Services, and its backends of other kinds.
         filters: Its other filters that are not harmless.
         redirects: Whether it redirects to HTTPS.
-        priority: That of a rule of an IngressRoute; 0 if it has none.
+        priority: The priority of a rule of an IngressRoute; 0 if it has none.
     """
 
     name: str = ""
@@ -184,7 +181,7 @@ class IngressRoute:
         class_name: From `spec.ingressClassName` or from the older annotation; empty for none.
         entry_points: Empty for all of them.
         parents: The IngressRoutes whose requests it gets, from `spec.parentRefs`.
-        annotations: Those of pic, by key.
+        annotations: pic's annotations, by key.
     """
 
     namespace: str

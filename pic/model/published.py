@@ -1,11 +1,10 @@
-"""Defines what a Pangolin organisation has, as planning needs it. No I/O.
+"""Defines the contents of a Pangolin organisation, as planning needs them. No I/O.
 
-`pic.targets.pangolin_api.client` reads it over the Integration API, and
-`pic.targets.pangolin_api.live` makes live resources of it.
+`pic.targets.pangolin_api.client` reads them over the Integration API, and
+`pic.targets.pangolin_api.live` makes live resources of them.
 
-*The list* is Pangolin's list of all resources, which leaves out paths and much of the protection.
-For those, pic asks a `Question` about one resource, and gets a `HostReading`. *Ours* are the
-resources that this stack has made. A *target* is Pangolin's word for a backend.
+Pangolin's list of all resources leaves out paths and much of the protection. For those, pic asks a
+`Question` about one resource, and gets a `HostReading`.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -31,7 +30,7 @@ class Site:
     Attributes:
         online: Whether it is connected; always true for a kind that does not report it.
         checks: Whether it is of the kind newt, which alone checks health and has private hosts.
-        wireguard: Whether it is of that kind, whose targets must be addresses of its own subnet.
+        wireguard: Whether it is of that kind, whose backends must be addresses of its own subnet.
     """
 
     id: int
@@ -43,7 +42,7 @@ class Site:
 
     @property
     def reference(self) -> str:
-        """What a `TunnelRef` calls it: its niceId, unless that would read as a list or an id."""
+        """Its name in a `TunnelRef`: its niceId, unless that would read as a list or an id."""
         is_plain = "," not in self.nice_id and not self.nice_id.startswith(BY_ID)
         return self.nice_id if is_plain else f"{BY_ID}{self.id}"
 
@@ -72,10 +71,10 @@ class User:
 
 @dataclass(frozen=True, slots=True)
 class Members:
-    """Who can be named to pass a login.
+    """The roles and users that can be named to pass a login.
 
     Attributes:
-        unread: Why Pangolin did not list its `roles` or its `users`, by that word.
+        unread: Why Pangolin did not list its `roles` or its `users`, by that name.
     """
 
     roles: tuple[Role, ...] = ()
@@ -99,7 +98,7 @@ class BaseDomain:
 
 @dataclass(frozen=True, slots=True)
 class PublicBackend:
-    """What the list says of a target.
+    """A backend, as Pangolin's list of resources shows it.
 
     Attributes:
         site: The id of its site.
@@ -117,7 +116,7 @@ class PublicBackend:
 
 @dataclass(frozen=True, slots=True)
 class ListedSite:
-    """What the list of resources says of a site.
+    """A site, as Pangolin's list of resources shows it.
 
     Attributes:
         online: None if this version of Pangolin does not say.
@@ -130,7 +129,7 @@ class ListedSite:
 
 @dataclass(frozen=True, slots=True)
 class PublicResource(HostOrPort):
-    """What the list says of a resource; neither its block nor its paths are in it.
+    """A row in Pangolin's list of resources, which has neither the block nor the paths.
 
     Attributes:
         nice_id: Marks ours: `pic.targets.pangolin_api.client.naming` makes it.
@@ -138,11 +137,11 @@ class PublicResource(HostOrPort):
         sso: The login that the proxy uses; None if the list does not say it.
         whitelist: The same for the list of emails.
         domain_id: The id of its base domain; empty if that does not exist any more.
-        credentials: Which of `access.LOCKS` it has.
+        credentials: Which of `access.CREDENTIALS` it has.
         ssl: Whether it is served over HTTPS.
         http: Whether it carries HTTP, and not SSH or the like.
-        sites: Those of its targets; they confirm what pic remembers, and no snapshot file has them.
-        credential_ids: The id of each of `locks`, which changes with its value; in no file either.
+        sites: The sites of its backends; they confirm pic's memory, and no snapshot file has them.
+        credential_ids: The id of each credential, which changes with its value; in no file either.
         certificate: Whether visitors need a client certificate.
         blocked: Whether a private resource is blocked; None for a public one, or if unknown.
         scheme: How a private resource reaches its backend; no snapshot file has it.
@@ -179,7 +178,7 @@ class PublicResource(HostOrPort):
 
 @dataclass(frozen=True, slots=True)
 class Detail:
-    """What only a reading of the one resource shows.
+    """The settings of a resource that only a reading of that one resource shows.
 
     Attributes:
         domain_id: The id of its base domain.
@@ -188,11 +187,11 @@ class Detail:
         policy: The id of the shared policy that decides who passes; 0 for none.
         hides_users: Whether more users may pass than `access` has.
         role_ids: The roles of `access` by their ids, like `user_ids`: a name may not say which.
-        forwarding: How a report words each setting that changes requests, by Pangolin's field.
+        forwarding: A report's phrase for each setting that changes requests, by Pangolin's field.
         disabled_rules: The rules that are not in force. They are read only if pic sets the rules.
         headers: The headers that the resource sets, whoever has added them.
         vital_checks: The parts of health checks that no annotation can say, and without which they
-            may fail, by the address, port and path of their target.
+            may fail, by the address, port and path of their backend.
     """
 
     enabled: bool
@@ -211,7 +210,7 @@ class Detail:
 
 
 class DetailLevel(IntEnum):
-    """How much pic reads of one resource. Each level includes those before it.
+    """How much pic reads of one resource. Each level includes the levels before it.
 
     LIST: Its row in the list of resources.
     RULES: Its block and its rules.
@@ -229,7 +228,7 @@ class DetailLevel(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """What to read of one resource.
+    """A request to read one resource at a level of detail.
 
     Attributes:
         managed: The parts of access as code that pic sets. They are read from level SETTINGS on.
@@ -242,7 +241,7 @@ class Question:
 
 @dataclass(frozen=True, slots=True)
 class HostReading:
-    """What Pangolin has answered about one resource.
+    """The result of reading one resource from Pangolin.
 
     Attributes:
         at: When it was read, in RFC 3339.
@@ -260,7 +259,7 @@ class HostReading:
     failure: str = ""
 
     def covers(self, question: Question) -> bool:
-        """Say whether this reading has all that a question asks for, so pic need not read again."""
+        """Say whether this reading has every part that a question asks for, to save a new one."""
         asked = self.question
         if asked.level < question.level or asked.row != question.row:
             return False
@@ -274,14 +273,15 @@ class HostReading:
 
 @dataclass(frozen=True, slots=True)
 class Published:
-    """What one organisation has.
+    """The sites, domains, resources and members of one organisation.
 
     Attributes:
         url: The Integration API that was asked, for messages.
-        resources: All that have a host, ours or not.
-        readings: What was read of single resources, by their id.
+        resources: All resources that have a host, ours or not.
+        readings: The readings of single resources, by their id.
         members: Who can be named; None if no Ingress names anyone, so that it was not read.
-        resource_segment: What this version of Pangolin calls a resource in the URL paths of its API.
+        resource_segment: The segment for a resource in the API's URL paths, which depends on the
+            version of Pangolin.
         deep_read: When a deployment last read all of ours on their own; empty if unknown.
         due: Whether it is time to read all of ours on their own.
         private_asked: Whether pic has asked for the list of private resources too.
@@ -327,7 +327,7 @@ class Published:
         return reading.detail if reading else None
 
     def find_sites_by_name(self, text: str) -> tuple[Site, ...]:
-        """Return the sites whose niceId is `text`, or else those whose name is.
+        """Return the sites whose niceId is `text`, or else the sites with that name.
 
         Several sites can have one name, and the text is then ambiguous.
         """
@@ -349,7 +349,7 @@ class Published:
 
 @dataclass(frozen=True, slots=True)
 class Known:
-    """What pic remembers of an organisation.
+    """The facts that pic remembers of an organisation.
 
     Attributes:
         url: The Integration API, as in `Published`, like `org` and `resource_segment`.

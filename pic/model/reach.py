@@ -1,7 +1,7 @@
 """Compares which paths of a host lead to which backends, before and after a change. No I/O.
 
-`gained` is the only function that says whether visitors reach something new. Like `widenings`, it
-may report too much but never too little.
+`find_gained_routes` is the only function that says whether visitors reach something new. Like
+`find_widenings`, it may report too much but never too little.
 """
 
 from collections.abc import Collection, Iterable
@@ -33,7 +33,7 @@ def find_gained_routes(
 ) -> list[PathRoute]:
     """Return the routes of `after` by which a request may reach a backend that it did not reach.
 
-    Such a request had no answer `before`, or went to another backend. Routes with the same match
+    Such a request had no route `before`, or went to another backend. Routes with the same match
     and priority share its requests.
     """
     paths = _list_sample_paths((*before, *after))

@@ -21,7 +21,7 @@ class Level(StrEnum):
 
 
 class ReasonOutcome(StrEnum):
-    """What happens to a live object when this reason takes away the last usable path of its host.
+    """The outcome for a live object when a reason takes away the last usable path of its host.
 
     HELD means that it is declared again as it is. NONE means that the reason takes no path away.
     """
@@ -33,7 +33,7 @@ class ReasonOutcome(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Advice:
-    """What pic says about a reason: what happened, and what the user can do."""
+    """The cause and the remedy that pic gives for a reason."""
 
     cause: str
     remedy_text: wording.Text
@@ -41,7 +41,7 @@ class Advice:
 
     @property
     def remedy(self) -> str:
-        """What the user can do. Unlike the cause, it also appears in reports."""
+        """The steps that the user can take. Unlike the cause, they also appear in reports."""
         return wording.render(self.remedy_text)
 
 
@@ -79,7 +79,7 @@ class Reason(StrEnum):
 
     Attributes:
         level: The level of its notices, unless a notice is marked as urgent.
-        advice: What `pic help`, `pic explain` and `pic doctor` say about it.
+        advice: Its explanation in `pic help`, `pic explain` and `pic doctor`.
     """
 
     level: Level

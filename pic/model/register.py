@@ -1,16 +1,10 @@
-"""Defines the register: what pic remembers of each host and DNS record that it exposes. No I/O.
+"""Defines the register: pic's entry for each host and DNS record that it exposes. No I/O.
 
 A live object can be deleted and written by the people of its namespace. The register is in a
 namespace where only the platform team may write, so it also says who had a host that is gone
-(docs/safety.md).
+(docs/safety.md). Its entries are spread over up to 16 ConfigMaps.
 
 Times are text in RFC 3339 and UTC, as the API server writes them, so they sort and compare as text.
-
-The register has one entry for each host and DNS record, spread over up to 16 ConfigMaps, the
-buckets. A source is an Ingress, an HTTPRoute or a Service that asks for a host. The guard is the
-step of planning that holds a risky change until a user approves it. A proxy is an ingress
-controller or a Gateway that is the backend of a whole host, and a filter is a login, an address
-list or a plugin in front of one of its routes.
 """
 
 import hashlib
@@ -41,7 +35,7 @@ _LATEST = datetime(9000, 1, 1, tzinfo=UTC)
 
 
 class GoneBy(StrEnum):
-    """Why a host is gone. The guard counts only what pic removed without being told.
+    """Why a host is gone. The guard counts only the hosts that pic removed without being told.
 
     PIC: No Ingress asked for it any more.
     KUBERNETES: Kubernetes deleted its object, together with its Ingress. A host of the Integration
@@ -86,10 +80,9 @@ class PassedFilter(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class ProxyEntry:
-    """What pic last saw at the proxy that a host leads to.
+    """The routes and filters that pic last saw at the proxy that a host leads to.
 
     A mark is a short hash that stands for a route or the like, since the register has little room.
-    A stranger is a visitor without credentials.
 
     Attributes:
         address: The proxy's Service and port.
@@ -121,11 +114,11 @@ class ProxyEntry:
 
 @dataclass(frozen=True, slots=True)
 class HostEntry(HostOrPort):
-    """What pic remembers of a public host.
+    """The register's entry for a public host.
 
     Attributes:
         name: The name of its PangolinResource.
-        source: The kind and the name of what asks for it, such as `Ingress/web`.
+        source: The kind and the name of the object that asks for it, such as `Ingress/web`.
         tunnel: The namespace and the name of its tunnel, such as `pangolin/default`.
         since: When this entry began.
         serial: Rises whenever this entry changes.
@@ -154,15 +147,15 @@ class HostEntry(HostOrPort):
             `INFERRED` or `AWAITED` (`guard.hold_marks`).
         proxy: None if it leads to no proxy, or a release before 0.3.0 has written the entry.
         login_by_default: Whether its login came from `pic:defaultLogin`, and not from the
-            annotation `sso`. Only the words of a hold depend on it.
+            annotation `sso`. Only the message of a hold depends on it.
         closed: When pic blocked the host in place of deleting it; empty if it has not. The entry
             is then as it was before, and `gone_by` says who would have removed the host.
         reopened: Whether its last write was to lift the block of a closed or withheld host. It
             matters only as long as that write is unconfirmed.
         requires_login: Whether it was deployed with the annotation `require-login`.
-        annotations: Those with which its access was last deployed; empty if they are unknown.
-        former_annotations: Those before the last write, if `pic:autoApprove` has approved it. They
-            matter only as long as that write is unconfirmed.
+        annotations: The annotations with which its access was last deployed; empty if unknown.
+        former_annotations: The annotations before the last write, if `pic:autoApprove` has approved
+            it. They matter only as long as that write is unconfirmed.
     """
 
     host: str
@@ -234,7 +227,7 @@ class HostEntry(HostOrPort):
 
     @property
     def policy(self) -> AccessPolicy:
-        """The host's whole access policy: what pic has set, plus the protection set by others."""
+        """The host's whole access policy: pic's parts, plus the protection set by others."""
         others = self.unmanaged
         sso = self.sso or others.sso
         blocked = self.block_access or others.blocked
@@ -276,7 +269,7 @@ class HostEntry(HostOrPort):
 
 @dataclass(frozen=True, slots=True)
 class RecordEntry:
-    """What pic remembers of a DNS record.
+    """The register's entry for a DNS record.
 
     Attributes:
         record: The id of the record, such as `app.example.com/A`.
@@ -322,7 +315,7 @@ class Bucket:
 
 
 class RegisterStatus(StrEnum):
-    """What a run knows of the register.
+    """Whether a run has read the register, or why it has not.
 
     UNSET: No setting names its namespace, or the run plans from files alone.
     FORBIDDEN: pic may not read it.
@@ -345,7 +338,7 @@ class Register:
         records: The entries by record, such as `app.example.com/A`.
         buckets: The buckets that exist, by their hexadecimal digit.
         unreadable: The digits of the buckets whose ConfigMap has another shape.
-        known: What pic remembers of the organisation in Pangolin; None if it changes no Pangolin.
+        known: The remembered facts of the Pangolin organisation; None if pic changes no Pangolin.
     """
 
     status: RegisterStatus = RegisterStatus.UNSET
@@ -378,7 +371,7 @@ class Register:
 
 @dataclass(frozen=True, slots=True)
 class StateMemory:
-    """What Pulumi's state knows of the last deployment.
+    """The hosts, records and buckets of the last deployment, as Pulumi's state has them.
 
     Attributes:
         serials: The serial of each bucket that the last deployment wrote, by its digit.

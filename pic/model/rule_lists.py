@@ -4,8 +4,7 @@ Rules count in their order, before the login. So it matters which rules come and
 two kept ones comes first. Where it is unclear whether any visitor profits, a change counts as
 opening: an acknowledgement is cheaper than an open host.
 
-`allow` lets a visitor in, `deny` refuses, and `pass` sends the visitor on to the login. A *kept*
-rule is in both lists. A *digest* is the hash with which a user approves a change.
+`allow` lets a visitor in, `deny` refuses, and `pass` sends the visitor on to the login.
 """
 
 from collections.abc import Iterator, Sequence

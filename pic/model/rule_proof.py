@@ -47,7 +47,7 @@ def admits_no_more(old: Rules, new: Rules, *, may_have_login: bool) -> bool:
 
 
 def _list_decisions(rules: Rules, other: Rules) -> list[_Decision]:
-    """Return the decisions of a list, without those that no request gets to."""
+    """Return the decisions of a list that a request can get to."""
     decisions = []
     for position, rule in enumerate((*rules, None)):
         if _find_last_position(rules, rule) == position:

@@ -28,7 +28,7 @@ _M49 = """
     002 005 009 011 013 014 015 017 018 019 021 029 030 034 035 039 053 054 057 061 142 143 145 150
     151 154 155
 """
-# The methods of HTTP, of WebDAV and its extensions, and of caches. Pangolin takes any word, so a
+# The methods of HTTP, of WebDAV and its extensions, and of caches. Pangolin takes any name, so a
 # misspelt method would be accepted, and its `deny` would refuse nothing.
 _METHODS = """
     GET HEAD POST PUT PATCH DELETE OPTIONS TRACE CONNECT QUERY

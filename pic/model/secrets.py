@@ -1,8 +1,4 @@
-"""Defines what pic knows of a Secret with a password, a PIN or a basic login: never its value.
-
-A *lock* is one of these three login methods. A *source* is an object that asks for hosts, such as
-an Ingress.
-"""
+"""Describes a Secret with a password, a PIN or a basic login, but never holds its value."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -10,21 +6,21 @@ from typing import NamedTuple
 
 # Only a Secret with this label and the value `true` is pic's to read.
 LABEL = "pic.ingress.k8s.io/secret"
-# The keys that a Secret needs for each kind of lock.
+# The keys that a Secret needs for each kind of credential.
 KEYS = {"password": ("password",), "pincode": ("pincode",), "basic_auth": ("username", "password")}
 
 
 @dataclass(frozen=True, slots=True)
 class Secret:
-    """What a run has found out about a Secret that a source names.
+    """The version and the problems of a Secret that a source names, as a run has found them.
 
     Attributes:
         uid: Empty if it has a `problem`, or if a snapshot file has only its `warnings`.
         version: Its resourceVersion.
-        problem: Why it serves no lock, with the remedy; empty if it may serve one.
-        flaws: Why it does not serve a lock, with the remedy, by the names of `access.LOCKS`.
+        problem: Why it serves no credential, with the remedy; empty if it may serve one.
+        flaws: Why it does not serve a credential, with the remedy, by key of `access.CREDENTIALS`.
         is_forbidden: Whether the problem is that this account may not get it.
-        warnings: Why visitors may fail at a lock that it serves, with the remedy, by lock.
+        warnings: Why visitors may fail to log in with it, with the remedy, by credential.
     """
 
     uid: str = ""
@@ -36,7 +32,7 @@ class Secret:
 
 
 class Stamp(NamedTuple):
-    """Names one version of a Secret. As text, it is the value of a lock in `Access`.
+    """Names one version of a Secret. As text, it is the value of a credential in `Access`.
 
     Attributes:
         uid: Empty, like `version`, if the run has not read the Secret, as a review need not.
@@ -57,7 +53,7 @@ class Stamp(NamedTuple):
 
     @property
     def title(self) -> str:
-        """What a report calls it."""
+        """The name and the version of the Secret, as a report shows them."""
         if self.version:
             return f"Secret {self.secret} version {self.version}"
         return f"Secret {self.secret}"

@@ -1,8 +1,4 @@
-"""Turns planned values into JSON, for the Kubernetes API, `pic plan` and the register.
-
-The *register* is the set of ConfigMaps in which pic remembers each host. A *target* is Pangolin's
-word for a backend, and a *source* is an object that asks for hosts, such as an Ingress.
-"""
+"""Turns planned values into JSON, for the Kubernetes API, `pic plan` and the register."""
 
 import hashlib
 import json
@@ -71,7 +67,7 @@ def format_spec_value(value: object) -> str:
 
 
 def drop_absent(fields: Mapping[str, object]) -> Json:
-    """Return the fields without those that are None, an empty map or an empty list."""
+    """Return the fields that are not None, an empty map or an empty list."""
     # An empty field that the API server drops would differ from the live object in every run.
     return {key: value for key, value in fields.items() if value or value not in _ABSENT}
 
@@ -166,7 +162,7 @@ Order = tuple[int, str, str, str, int]
 
 
 def rank_backend(backend: Backend) -> Order:
-    """Sort by descending priority, then by path; the target of the whole host comes last."""
+    """Sort by descending priority, then by path; the backend of the whole host comes last."""
     return (
         -(backend.priority or 0),
         backend.path or "",
@@ -176,8 +172,8 @@ def rank_backend(backend: Backend) -> Order:
     )
 
 
-# Pangolin's list of resources shows only the addresses of targets, and nothing of `Access`. So the
-# register keeps a `hash_spec` of both for each host, and pic reads a resource on its own if the
+# Pangolin's list of resources shows only the addresses of backends, and nothing of `Access`. So the
+# register keeps a `spec_hash` of both for each host, and pic reads a resource on its own if the
 # plan has another hash.
 
 _LENGTH = 12  # hexadecimal digits
@@ -191,7 +187,7 @@ EDITED = "-edited"
 
 
 def hash_spec(spec: Spec) -> str:
-    """Return a hash of a spec's targets, in any order, and of the access that is in force."""
+    """Return a hash of a spec's backends, in any order, and of the access that is in force."""
     content = list(map(dump_backend, sorted(spec.targets, key=rank_backend)))
     if stored_access := access.as_stored(spec.access.in_force):
         content.append(stored_access)
@@ -200,7 +196,7 @@ def hash_spec(spec: Spec) -> str:
 
 
 def parse_deployed_hash(text: str) -> str:
-    """Return the hash of what pic has deployed, from the `hash_spec` that the register has.
+    """Return the hash of the deployed spec, from the `spec_hash` that the register has.
 
     The result is empty if the text has no such hash, as for `UNSETTLED` or release 0.1.0.
     """
@@ -209,7 +205,7 @@ def parse_deployed_hash(text: str) -> str:
 
 
 def is_of_old_release(text: str) -> bool:
-    """Say whether release 0.1.0 wrote a `hash_spec` of the register.
+    """Say whether release 0.1.0 wrote a `spec_hash` of the register.
 
     That release left Pangolin's default login on at a new host, so the host may have a login that
     no Ingress ever asked for.

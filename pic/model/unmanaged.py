@@ -1,9 +1,8 @@
-"""Defines what the register keeps of protection that pic has not set, and its stored form. No I/O.
+"""Selects the protection that pic has not set, and defines its form in the register. No I/O.
 
-The *register* is the set of ConfigMaps in which pic remembers each host. If someone adds a password
-in Pangolin's dashboard, and the resource is deleted later, that password is lost. Only this memory
-lets pic wait for an approval before the host returns without it. Roles, users and share links only
-let visitors in, so they are not kept. A *lock* is a password, a PIN or a basic login.
+If someone adds a password in Pangolin's dashboard, and the resource is deleted later, that password
+is lost. Only this memory lets pic wait for an approval before the host returns without it. Roles,
+users and share links only let visitors in, so they are not kept.
 """
 
 from collections.abc import Iterator
@@ -23,13 +22,13 @@ def select_protection(found: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
     """Return the protection of a host in the parts that pic does not manage.
 
     Args:
-        found: What is in force.
-        own: What pic has set.
+        found: The policy in force.
+        own: The policy that pic has set.
     """
     if found is OPEN:
         return OPEN
     unmanaged = {part for part in (Part.RULES, Part.EMAILS, *SECRETS) if part not in own.managed}
-    # An empty value says that the lock exists, and that pic has not set it from a Secret.
+    # An empty value says that the credential exists, and that pic has not set it from a Secret.
     credentials: dict[str, Any] = {
         part.value: "" for part in found.credentials if part in unmanaged
     }

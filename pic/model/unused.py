@@ -8,7 +8,7 @@ from pic.model.notices import Ref
 
 @dataclass(frozen=True, slots=True)
 class Unused:
-    """What such an object says. Only planning knows the settings, and so whether pic is meant.
+    """An unplanned object. Only planning knows the settings, and so whether it is meant for pic.
 
     Attributes:
         keys: Its annotations with a prefix of pic, sorted.

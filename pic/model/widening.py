@@ -1,10 +1,7 @@
-"""Says whether a change of a policy lets in anyone new, and what remains of it without that.
+"""Finds the widenings in a change of a policy, and builds the policy without them.
 
-A *policy* is everything that decides who gets into a host, in *parts* such as the block, the rules
-and the roles. A *widening* is a change that may let in someone new. pic *holds* such a change: it
-waits until a user approves its *digest*, a hash of the change. The *locks* of a policy are its
-password, PIN and basic login. The *stamp* of a lock names the Secret that pic has set it from, and
-is empty if someone else has set the lock.
+pic holds a widening until a user approves its digest. The stamp of a credential is empty if someone
+other than pic has set that credential.
 
 No other code decides whether a change opens a host. No I/O.
 """
@@ -29,9 +26,9 @@ class Widening:
     """One reason why a visitor might get in who could not before.
 
     Attributes:
-        part: What changes. The end of the last login method counts as one of `sso`.
+        part: The part that changes. The end of the last login method counts as a change of `sso`.
         token: Names the change in a digest, such as `role Devs added`.
-        remark: What a reader needs to know besides; no digest has it.
+        remark: A further explanation for the reader; no digest has it.
         way_in: The login method or the member alone, such as `role Devs`; empty for other parts.
     """
 
@@ -47,7 +44,7 @@ class Widening:
 def find_widenings(before: AccessPolicy, after: AccessPolicy) -> list[Widening]:
     """Return the reasons why a visitor might get in who could not before.
 
-    If there is none, there is no such visitor. It may report too much: what changes behind a block
+    If there is none, there is no such visitor. It may report too much: a change behind a block
     counts too, since the block can be lifted later. Another value of a password that pic has set
     is a rotation, and no widening.
     """
@@ -61,7 +58,7 @@ def find_widenings(before: AccessPolicy, after: AccessPolicy) -> list[Widening]:
 
 
 def find_widenings_to_approve(before: AccessPolicy, wanted: AccessPolicy) -> list[Widening]:
-    """Return the widenings of a change without those that docs/safety.md names as allowed."""
+    """Return the widenings of a change that docs/safety.md does not name as allowed."""
     return [
         widening
         for widening in find_widenings(before, wanted)
@@ -192,7 +189,7 @@ def _find_opened_rules(before: AccessPolicy, after: AccessPolicy) -> Iterator[Wi
 
 
 def restrict_policy(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:
-    """Return what to deploy while a change is held.
+    """Return the policy to deploy while a change is held.
 
     It has no widening against `before`, and every part of `wanted` that only closes. The rules are
     one part: if their change opens anything, the old list stays as a whole.
@@ -233,7 +230,7 @@ def _intersect_logins(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolic
         if was_in_force and common != getattr(before, part):
             kept = kept.with_part(part, common)
         else:
-            # `taking` keeps who manages the list, so a list of others does not become pic's.
+            # This keeps who manages the list, so a list of others does not become pic's.
             kept = kept.with_parts_from(before, [part])
     return kept if kept.has_login else before
 

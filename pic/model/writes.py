@@ -1,11 +1,9 @@
 """Defines the record of writes, which names the hosts whose last write is unconfirmed. No I/O.
 
-pic writes the register, its record with one entry for each host, before it writes the hosts. Until
-Pulumi has written a host, the entry only says what pic meant to do. If that write was to remove a
-password and failed, the entry no longer names the password. So this record keeps the parts of the
-access that the write was to remove, each with an empty value.
-
-A lock is a password, a PIN or basic authentication.
+pic writes the register before it writes the hosts. Until Pulumi has written a host, its entry only
+shows pic's intention. If that write was to remove a password and failed, the entry no longer names
+the password. So this record keeps the parts of the access that the write was to remove, each with
+an empty value.
 """
 
 import contextlib
@@ -28,13 +26,13 @@ _UNCONFIRMED_PREFIX = "2-unnoted"
 
 @dataclass(frozen=True, slots=True)
 class Writes:
-    """The unconfirmed writes of one stack, and the ids that Pangolin gave to its locks.
+    """The unconfirmed writes of one stack, and the ids that Pangolin gave to its credentials.
 
     Attributes:
         unconfirmed: The hosts whose last write no run has seen complete. Each has an empty value
             for the parts of its access that this write removes.
         is_all: Whether those hosts were too many to name, so that every host counts as unconfirmed.
-        credential_ids: The id of each lock as pic wrote it, by the id of its resource.
+        credential_ids: The id of each credential as pic wrote it, by the id of its resource.
         is_stored: Whether the cluster has all of this; if not, some of it is from the state.
     """
 
@@ -61,7 +59,7 @@ def make_unconfirmed_hash(ended: Access) -> str:
     """Return a `spec_hash` by which a host's entry itself says that its write is unconfirmed.
 
     pic uses it if it cannot store the record of writes. `ended` has the parts of the access that
-    the write is to remove. They follow the prefix as JSON, and `parse_access_to_clear` reads them back.
+    the write is to remove. They follow the prefix as JSON, which `parse_access_to_clear` reads.
     """
     parts = access.as_json(ended)
     if not parts:

@@ -19,4 +19,4 @@ def main(argv: Sequence[str]) -> None:
 
 
 async def _ignore_cancellation() -> None:
-    """The providers of the children make every change, and the engine cancels those."""
+    """Do nothing: the children's providers make every change, and the engine cancels them."""

@@ -77,7 +77,7 @@ _OF_CONTROLLER = {
 
 
 def build_schema(version: str) -> Raw:
-    """Return the schema. It has no enums, so that a wrong word gets pic's own message."""
+    """Return the schema. It has no enums, so that a wrong value gets pic's own message."""
     hints = get_type_hints(Settings)
     inputs = {
         field.key: {

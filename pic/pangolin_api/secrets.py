@@ -1,4 +1,4 @@
-"""Gives the provider the value of a lock, from the cluster that the Kubernetes plugin reaches."""
+"""Reads a credential for the provider, from the cluster that the Kubernetes plugin reaches."""
 
 import contextlib
 from collections.abc import Mapping
@@ -28,7 +28,7 @@ class Secrets:
         self._transport: connection.Transport | None = None
 
     def __call__(self, credential: str, stamp: str) -> secrets.Login:
-        """Return the value of exactly this version. Its uid also proves the cluster.
+        """Return a credential from the stamped version of a Secret, whose uid proves the cluster.
 
         Raises:
             PangolinError: It cannot be read.

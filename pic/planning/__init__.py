@@ -1,1 +1,1 @@
-"""Decides what should exist, what would change and what is refused. No I/O."""
+"""Plans the hosts and DNS records, computes their changes, and guards them. No I/O."""

@@ -1,10 +1,10 @@
-"""Compares our live objects and records with the plan: what a run would create, change and remove.
+"""Compares our live objects and records with the plan, to find the changes that a run would make.
 
 A planned resource belongs to the live object with the same namespace and name. If no object has
 that name but one of ours serves the host elsewhere, the host moves. The digest names the dangerous
 part of the changes, so that an acknowledgement covers exactly that.
 
-`between` is the entry point. `classification` judges its result for the reports.
+`compute_changes` is the entry point. `classification` judges its result for the reports.
 """
 
 import hashlib
@@ -54,7 +54,7 @@ class RecordUpdate:
 
 @dataclass(frozen=True, slots=True)
 class RecordChanges:
-    """What would change in Pi-hole, each part sorted by host, family and address.
+    """The changes of DNS records in Pi-hole, each part sorted by host, family and address.
 
     Attributes:
         live_count: How many records are live and ours; 0 if Pi-hole was not read.
@@ -134,7 +134,7 @@ def _format_path_as_written(backend: Backend) -> str:
     return format_as_written(backend.path and strip_added_groups(backend.path), backend.match)
 
 
-# What two backends must share to count as one, the strongest sign first.
+# The values that two backends must share to count as one, the strongest sign first.
 _PAIRING: tuple[Callable[[Backend], object], ...] = (
     attrgetter("path", "match", "ip", "port"),
     attrgetter("path", "match"),
@@ -170,9 +170,9 @@ def align_backends(new: Sequence[Backend], old: Sequence[Backend]) -> tuple[Back
 
 
 def serialise_for_comparison(spec: Spec) -> Json:
-    """Return a spec as JSON, with an explicit `path: None` in each target that has no path.
+    """Return a spec as JSON, with an explicit `path: None` in each backend that has no path.
 
-    Only the planned keys are compared. Without that key, a target that loses its path, and so
+    Only the planned keys are compared. Without that key, a backend that loses its path, and so
     serves the whole host, would look unchanged.
     """
     view = serialise.dump_spec(spec)
@@ -196,8 +196,8 @@ def specs_agree(planned: Spec, live: Spec) -> bool:
 
 
 def _backend_agrees(planned: Backend, live: Backend) -> bool:
-    """Say whether a live target has the planned path, and every other value that the plan sets."""
-    # The CRD fills in defaults, such as the priority of a target of the whole host.
+    """Say whether a live backend has the planned path, and every other value that the plan sets."""
+    # The CRD fills in defaults, such as the priority of a backend of the whole host.
     for new, old in zip(_BACKEND_FIELDS(planned), _BACKEND_FIELDS(live), strict=True):
         if new is not None and new != old:
             return False
@@ -219,13 +219,12 @@ def find_unequal_fields(
     elif _is_list_of_mappings(new) and _is_list_of_mappings(old) and len(new) == len(old):
         for index, value in enumerate(new):
             yield from find_unequal_fields(value, old[index], f"{path}[{index}]")
-    # The list of targets is atomic in the CRD: whoever applies it owns all of it, its length too.
+    # The list of backends is atomic in the CRD: whoever applies it owns all of it, its length too.
     elif new != old:
         yield path, (new, old)
 
 
 def _is_list_of_mappings(value: object) -> TypeGuard[list[Mapping[str, object]]]:
-    """Say whether a value is a list of mappings."""
     return isinstance(value, list) and all(isinstance(member, Mapping) for member in value)
 
 
@@ -296,7 +295,7 @@ class Weakening:
 
 @dataclass(frozen=True, slots=True)
 class Changes:
-    """Everything that would change, each part sorted by host.
+    """All changes that a run would make, each part sorted by host.
 
     Attributes:
         live_count: How many live objects are ours, or are taken over from an earlier stack.
@@ -308,7 +307,7 @@ class Changes:
         same_marker_stack: Another stack with our marker in Pangolin; empty without one.
         held: The changes that wait for an acknowledgement. They are in no other part.
         register: The buckets of the register that a run writes or deletes, by their digit.
-        records: What would change in Pi-hole. Everything else here is in the cluster.
+        records: The changes in Pi-hole. Everything else here is in the cluster.
         going: Objects of ours that Kubernetes is deleting. They count as gone.
         waiting: The planned resources that must wait until an object in `going` is deleted.
             They are also in `created` or `moved`.
@@ -342,7 +341,7 @@ class Changes:
     records: RecordChanges = field(default_factory=RecordChanges)
     going: tuple[LiveResource, ...] = ()
     waiting: tuple[Waiting, ...] = ()
-    # These say why and not what, so changes do not differ by them.
+    # These fields only explain the changes, so comparisons ignore them.
     removal_reasons: Mapping[Key, str] = field(default_factory=dict, compare=False)
     widening_reasons: Mapping[str, str] = field(default_factory=dict, compare=False)
     same_marker_stack: str = ""
@@ -440,7 +439,7 @@ class Changes:
 
     @property
     def acknowledge_all(self) -> str:
-        """The digest that acknowledges everything that is held; empty if nothing is."""
+        """The digest that acknowledges all held changes; empty if there are none."""
         return format_approval_digests(self.held)
 
     @property
@@ -461,13 +460,13 @@ def compute_changes(
     *,
     owner_references: bool = True,
 ) -> Changes:
-    """Return what a run must change so that our live objects and records match the plan.
+    """Return the changes after which our live objects and records match the plan.
 
     Args:
         snapshot: The snapshot whose live objects and records are compared.
-        plan: What should exist.
+        plan: The resources and records that should exist.
         stack: The value of the stack label.
-        memory: What pic remembers, and so which live objects are ours.
+        memory: Says which live objects are ours.
         owner_references: Whether pic declares objects with ownerReferences.
     """
     changes = _compute_host_changes(
@@ -541,7 +540,7 @@ def _compute_host_changes(
 def _find_adopted_objects(
     snapshot: Snapshot, plan: Plan, inventory: Inventory
 ) -> dict[Key, LiveResource]:
-    """Return the live objects that the plan takes over: those that the stack does not own yet."""
+    """Return the live objects that the plan takes over, and that the stack does not own yet."""
     keys = {resource.key for resource in plan.resources if resource.adopts} - {
         live.key for live in inventory.ours
     }

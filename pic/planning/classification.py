@@ -1,4 +1,4 @@
-"""Classifies each change of a host: its action, its access before and after, and what it loses.
+"""Classifies each change of a host: its action, its access before and after, and lost protection.
 
 The terminal, the pull-request comment, the page and the JSON report all render this
 classification, so that they agree on which hosts become public. No I/O.
@@ -19,7 +19,7 @@ _PROTECTION = {"sso": "login", "blockAccess": "block"}
 
 
 class Action(StrEnum):
-    """What a deployment does to a host or a DNS record. The page shows the values.
+    """The action of a deployment on a host or a DNS record. The page shows the values.
 
     KEEP: The host's resource stays as it is. The host still loses protection, because a second,
         stricter resource for it is deleted.
@@ -67,7 +67,7 @@ class HostChange:
 
 def classify_changes(changes: Changes) -> list[HostChange]:
     """Return the change of each host, in this order: created, updated, moved, kept, removed."""
-    # The protections that each host loses, in the words of reports: `login` for `sso`.
+    # The protections that each host loses, as reports name them: `login` for `sso`.
     losses: dict[str, list[str]] = {}
     for weakening in changes.weakened:
         losses.setdefault(weakening.host, []).append(

@@ -1,4 +1,4 @@
-"""Keeps what planning has logged, so that reports can read it once the plan is decided."""
+"""Keeps the notices and decisions of planning, for reports to read once the plan is decided."""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
@@ -71,7 +71,7 @@ class DecisionLog(NoticeLog):
         self.details.add(notice)
 
     def clear(self) -> None:
-        """Forget all that was logged, before a plan is made again."""
+        """Forget all notices, before a plan is made again."""
         self.details.clear()
         self._notices.clear()
         self._topics.clear()

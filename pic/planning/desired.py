@@ -1,4 +1,4 @@
-"""Defines the desired state: what the sources ask for, before the guard has judged it."""
+"""Defines the desired state: the hosts and records that sources ask for, before the guard runs."""
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields
@@ -65,7 +65,7 @@ class ProtectionRequest(NamedTuple):
     """A source that asks to keep strangers out of a host.
 
     Attributes:
-        cause: The words after "because", in case pic has to block or refuse the host.
+        cause: The clause after "because", in case pic has to block or refuse the host.
     """
 
     source: Ref
@@ -74,7 +74,7 @@ class ProtectionRequest(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Desired:
-    """The resources and DNS records that should exist, with all that later steps need to know.
+    """The resources and DNS records that should exist, with the facts that later steps need.
 
     Attributes:
         ignored: Why sources do not count, by their key.

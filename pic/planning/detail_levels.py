@@ -20,7 +20,7 @@ from pic.planning.ownership.memory import USABLE, Memory
 
 
 class ReadMode(Enum):
-    """What a run needs the live hosts for. This sets the least that it reads of each host.
+    """The purpose for which a run reads the live hosts. It sets their lowest detail level.
 
     PLAN: To deploy or to review a change.
     WATCH: To see whether a run is due. The deep read of `pic:deepReadHours` is left to that run.
@@ -59,10 +59,10 @@ def choose_details_to_read(
 ) -> list[Question]:
     """Return the resources of which a plan needs more than Pangolin's list shows, and how much.
 
-    A `Question` names a resource and a detail level. An answer may change the plan, so a run calls
-    this again until it has all answers.
+    A `Question` names a resource and a detail level. A response may change the plan, so a run calls
+    this again until it has all responses.
     """
-    # What the Integration API has listed; None if it was not read.
+    # The listing of the Integration API; None if it was not read.
     listed = snapshot.published
     if listed is None:
         return []

@@ -1,7 +1,7 @@
-"""Decides which remarks are doubts, and when a deployment shows them. No I/O.
+"""Decides when a deployment shows the doubts about whether a host works. No I/O.
 
-A *doubt* is a remark that a host may not work. Many users never read a plan, so a deployment shows
-the doubts about what it creates or changes. That needs no memory of earlier runs.
+Many users never read a plan, so a deployment shows the doubts about the hosts and records that it
+creates or changes. That needs no memory of earlier runs.
 """
 
 from collections.abc import Iterable, Iterator
@@ -39,9 +39,9 @@ def select_doubts(plan: Plan, details: Iterable[Notice], changes: Changes) -> li
     """Return the doubts about the hosts and DNS records that a run creates or changes, sorted.
 
     Args:
-        plan: What the run declares.
+        plan: The resources and records that the run declares.
         details: The notices that the plan only sums up.
-        changes: What the run changes.
+        changes: The changes that the run makes.
     """
     # A held host keeps its backends, even if the run blocks it.
     planned_hosts = {resource.host for resource in plan.resources if not resource.held}

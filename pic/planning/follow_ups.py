@@ -1,4 +1,4 @@
-"""Finds what the guard would hold once the offer of a move is approved, so the offer can say it.
+"""Finds the changes that would be held once an offered move is approved, for the offer to name.
 
 An offer is made before the guard has seen the host in its new namespace. So pic plans once more, as
 if the offer were approved. If a hold would then keep the host where it is, the offer has the digest
@@ -20,7 +20,7 @@ def find_follow_ups(
     """Return the holds that each offer would raise, by its digest. Most offers raise none.
 
     Args:
-        request: What the plan was made for.
+        request: The input from which the plan was made.
         desired: Has the offers.
         plan: Has the held changes that the user sees anyway.
         decide: Plans another request, and logs nothing.

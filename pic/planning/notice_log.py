@@ -40,7 +40,7 @@ class NoticeLog:
         """Add a notice that a plan leaves out, because another notice sums it up."""
 
     def record_decision(self, subject: Key | str, decision: object) -> None:
-        """Record what a step has decided about a source or a host."""
+        """Record a step's decision about a source or a host."""
 
     def add(self, ingress: Ingress, *problems: Problem) -> None:
         """Add notices about a source, or about single hosts of it.

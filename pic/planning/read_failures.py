@@ -13,7 +13,7 @@ def list_read_failures(
     """Return a read failure for each target that did not answer, or answered only in part.
 
     Args:
-        snapshot: What the run has read.
+        snapshot: The data that the run has read.
         unread_lists: Why lists of Pangolin that a planned host needs were not read. A list that no
             host needs is no failure.
     """

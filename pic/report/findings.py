@@ -1,4 +1,4 @@
-"""Holds what the checks of `pic doctor` find, and shows it as text or JSON. No I/O."""
+"""Holds the findings of `pic doctor`, and shows them as text or JSON. No I/O."""
 
 import textwrap
 from collections import Counter
@@ -36,7 +36,7 @@ class Finding:
     Attributes:
         remedy: What to do if the check failed; advice if it passed.
         exit_code: The exit code of a run that fails for this reason; 0 if the check did not fail.
-        is_warning: The check passed, but found a risk. Its verdict stays `pass`, on which readers
+        is_warning: The check passed, but found a risk. Its result stays `pass`, on which readers
             of the JSON rely.
         is_needed: False for a check of an operator that the stack does not use.
         ends_checks: The checks that follow make no sense after this failure.
@@ -58,7 +58,7 @@ class Finding:
 
     @property
     def level(self) -> str:
-        """The word that the user sees: `warn`, or else the verdict."""
+        """The label that the user sees: `warn`, or else the result."""
         return WARN if self.is_warning else self.result.value
 
     @property
@@ -119,7 +119,7 @@ def as_text(findings: Sequence[Finding], columns: int = 0) -> str:
     """Return each finding, and a last line with their counts.
 
     Args:
-        findings: What the checks found.
+        findings: The results of the checks.
         columns: The width of the terminal. With 0, each finding is one line, as grep needs it.
     """
     # These checks are of an operator, which the stack does not use. The JSON keeps them.

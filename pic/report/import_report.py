@@ -1,4 +1,4 @@
-"""Defines what `pic import` has found, and words it as text, JSON and manifests. No I/O.
+"""Defines the result of `pic import`, and renders it as text, JSON and manifests. No I/O.
 
 Names come from Pangolin, where anyone with access to the dashboard has chosen them. Each form keeps
 them text: a line has no invisible character, and a command quotes its values.
@@ -36,7 +36,7 @@ _WIDTH = 100
 _FLAG_WIDTH = 40
 # The settings that grow with the organisation, and whose readers take line breaks.
 _LISTS = ("takeOver", "hostPolicy", "portPolicy", "addressPolicy", "controllers", "gateways")
-# How many targets of a resource its one line shows.
+# How many backends of a resource its one line shows.
 _MOST_BACKENDS = 2
 _DO_NOT_DELETE = (
     "Never run kubectl delete -f with this file. It would delete the objects that are marked as",
@@ -45,7 +45,7 @@ _DO_NOT_DELETE = (
 
 
 class Flaw(StrEnum):
-    """What is wrong with a resource, the worst first. The values are public: JSON has them."""
+    """A flaw of a resource, the worst first. The values are public: JSON has them."""
 
     OPEN = "open"
     FORGOTTEN = "forgotten"
@@ -61,7 +61,7 @@ class Movability(StrEnum):
     MANAGED = "managed"
 
 
-# The words beside a host, and those after a count in the first line.
+# The label beside a host, and the label after a count in the first line.
 _LABELS = {
     Flaw.OPEN: ("OPEN: every visitor skips its login", "open despite a login"),
     Flaw.FORGOTTEN: ("FORGOTTEN: its Service is gone", "forgotten"),
@@ -80,8 +80,8 @@ class Entry:
     Attributes:
         host: Empty if it has none, as a private range of addresses.
         access: Who gets in, as `AccessMethods.as_json` says it.
-        leads_to: Its targets, and the routes of a proxy behind them.
-        level: One word for who gets in, as `pic status` has it.
+        leads_to: Its backends, and the routes of a proxy behind them.
+        level: Its access level, as `pic status` shows it.
         partly_read: Whether Pangolin has refused to show a part of it. `access` says why.
         reason: Why it has no proposal; empty if the cluster was not read.
         annotations: The proposed ones, by the title of their object.
@@ -117,7 +117,7 @@ class Import:
     """The result of an import.
 
     Attributes:
-        unread: Why a list of Pangolin, or the cluster, was not read, by the words for it.
+        unread: Why a list of Pangolin, or the cluster, was not read, by its label.
         sites: The niceIds of the sites that are known to resolve the cluster's names.
         site_names: The same sites as the dashboard calls them.
         own_objects: The titles of those `manifests` that only add annotations to a user's object.
@@ -162,7 +162,7 @@ def _format_head(found: Import) -> list[str]:
 
 
 def render_text(found: Import, *, verbose: bool = False) -> str:
-    """Return the verdict and all resources, those with a flaw first."""
+    """Return the headline and all resources, the flawed ones first."""
     lines = _format_head(found)
     if "cluster" not in found.unread:
         lines.append(_describe_sites(found))
@@ -212,7 +212,7 @@ def _format_table(entries: Sequence[Entry]) -> Iterator[str]:
 
 
 def _summarise_entry(entry: Entry) -> str:
-    """Return the first targets of a resource, and what a move would store differently."""
+    """Return the first backends of a resource, and the values that a move stores differently."""
     backends = [
         destination for destination in entry.leads_to if not destination.startswith("then ")
     ]
@@ -345,7 +345,7 @@ def _to_camel_case(name: str) -> str:
 
 
 class _Dumper(yaml.SafeDumper):
-    """Writes rules as a block, and quotes what Kubernetes would take for a boolean or a number."""
+    """Writes rules as a block, and quotes strings that look like a boolean or a number."""
 
     def represent_str(self, data: str) -> yaml.ScalarNode:
         style = None if len(data) > 1 and data[0].isalpha() else "'"
@@ -360,7 +360,7 @@ _Dumper.add_representer(str, _Dumper.represent_str)
 
 
 def render_yaml(found: Import, steps: Sequence[str]) -> str:
-    """Return the manifests, with the verdict, a warning and the next steps as comments."""
+    """Return the manifests, with the headline, a warning and the next steps as comments."""
     head = _format_head(found)
     if found.manifests:
         way_back = f"{wording.format_command('help')} migrating#leave-pic-and-keep-the-hosts"

@@ -65,8 +65,8 @@ def render(shown: ExposureReport, review: Review | None = None) -> str:
     """Return the page.
 
     Args:
-        shown: What it shows.
-        review: The changes that it is about; None for a page of what is.
+        shown: The content of the page.
+        review: The changes that it is about; None for a page of the live hosts.
     """
     columns = _COLUMNS if review is None else (*_COLUMNS[:1], _CHANGE, *_COLUMNS[1:])
     has_who = review is None and any(row.who for row in shown.rows)
@@ -191,7 +191,7 @@ def _build_held_blocks(review: Review) -> list[Block]:
 
 
 def _build_sections(shown: ExposureReport, review: Review | None) -> Sequence[Section]:
-    """Return the tables besides that of the hosts."""
+    """Return all tables but the table of hosts."""
     if review is None:
         return list(tables.build_notice_sections("Other notices", shown.notices))
     is_wanted = review.all_sources and review.sources
@@ -199,5 +199,5 @@ def _build_sections(shown: ExposureReport, review: Review | None) -> Sequence[Se
 
 
 def _build_history_rows(shown: ExposureReport) -> Sequence[Mapping[str, str]]:
-    """Return the latest of what happened."""
+    """Return the latest rows of the history."""
     return list(history.build_rows(shown.past.happenings[:MOST_HAPPENINGS])) if shown.past else []

@@ -1,7 +1,7 @@
-"""Compares a plan with what the watcher's audit has read of each host, possibly hours ago.
+"""Compares a plan with the audit's readings of the hosts, which may be hours old.
 
-No plan is made from such a reading. Where one differs from the plan, the host is *doubted*: the
-watcher and its next run read it again, and plan from that. So both arrive at the same plan.
+No plan is made from such a reading. Where one differs from the plan, the watcher and its next run
+read the host again, and plan from that. So both arrive at the same plan.
 """
 
 from collections.abc import Mapping
@@ -35,8 +35,8 @@ class AuditComparison:
 def compare_with_audit(context: RunContext, audited: Readings) -> AuditComparison:
     """Compare a plan with the details that the watcher's audit has read of hosts earlier.
 
-    If such a reading differs from the plan, the host is *doubted*: pic reads it again and plans
-    anew. `context` has the plan, and `audited` has the audit's readings.
+    If such a reading differs from the plan, pic reads the host again and plans anew. `context` has
+    the plan, and `audited` has the audit's readings.
     """
     with_audit = with_readings(context, _choose_best_readings(context, audited))
     doubted = _find_doubted_resources(context, with_audit)
@@ -109,7 +109,7 @@ def _without_health(row: PublicResource) -> PublicResource:
 
 
 def _readings_agree(detailed: HostReading, brief: HostReading) -> bool:
-    """Say whether a detailed and a brief reading of a resource agree in all that both cover."""
+    """Say whether a detailed and a brief reading of a resource agree in their common parts."""
     if detailed.policy is None or brief.policy is None:
         return False
     if brief.question.level >= DetailLevel.SETTINGS and _extract_settings(
@@ -122,7 +122,7 @@ def _readings_agree(detailed: HostReading, brief: HostReading) -> bool:
 
 
 def _extract_settings(reading: HostReading) -> object:
-    """Return what two readings at the level SETTINGS must share: problem, backends and access."""
+    """Return the problem, backends and access, which readings at the level SETTINGS must share."""
     if reading.detail is None:
         return reading.problem
     return reading.problem, reading.detail.targets, reading.detail.access

@@ -21,7 +21,7 @@ from pic.settings.stack_file import PROJECT
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """The plan for the cluster with a branch's files applied, and what its review needs.
+    """The plan for the cluster with a branch's files applied, and the other inputs of its review.
 
     Attributes:
         notices_before: The notices that the cluster has without the branch. The review hides them.

@@ -1,4 +1,4 @@
-"""Gathers what `pic explain` and the page need: a run context, and each live host's status."""
+"""Gathers the inputs of `pic explain` and the page: a run context, and each live host's status."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
@@ -52,7 +52,7 @@ class StackStatus:
         return self.rows.get(explained.live.key) if explained.live else None
 
     def trace_request(self, explained: Explanation) -> list[LinkResult]:
-        """Return what pic finds at each link between a visitor and a host's backend.
+        """Return the result of each link between a visitor and a host's backend.
 
         A snapshot file (`is_recorded`) may be out of date, so a link that worked then is shown as
         not checked.
@@ -128,10 +128,10 @@ def read_all_access(stack_status: StackStatus, explained: Iterable[Explanation])
 
 
 def build_explainer(context: RunContext, next_run: RunContext | None = None) -> Explainer:
-    """Return what explains each host of a context that was gathered with a `FullDecisionLog`.
+    """Return the explainer of a context that was gathered with a `FullDecisionLog`.
 
     Args:
-        context: All that was read.
+        context: The snapshot and the plan to explain.
         next_run: The context of the next `pic up`, if that reads fewer details than `context`.
             Explanations offer only the digests that this run would accept.
     """

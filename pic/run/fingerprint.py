@@ -1,4 +1,4 @@
-"""Identifies a deployment: what it declares, and the conditions under which it does so.
+"""Identifies a deployment by its declared resources, and by its versions and settings.
 
 The stack outputs hold this fingerprint. The next run compares it with its own, and does nothing if
 both are equal and nothing has changed in the cluster. Such a run never imports Pulumi.
@@ -77,7 +77,7 @@ def _is_unread(name: str, context: RunContext) -> bool:
 
 
 def collect_conditions(context: RunContext) -> dict[str, object]:
-    """Return the versions and settings that decide what the engine makes of the same plan.
+    """Return the versions and settings that decide how the engine deploys the same plan.
 
     If one of them differs from the last deployment, the next run asks the engine for a preview.
     """
@@ -108,7 +108,7 @@ def get_deep_read_time(plan: Plan) -> str | None:
 def compute_digest(
     plan: Plan, settings: Settings, going: Iterable[LiveResource] = (), held: Iterable[Raw] = ()
 ) -> str:
-    """Return a digest of everything that a plan declares, and of the version of pic.
+    """Return a digest of a plan's hosts, records and holds, and of the version of pic.
 
     Args:
         plan: What should exist.

@@ -52,7 +52,7 @@ def find_hidden_changes(files: FilesRead, context: RunContext, base: Plan) -> It
 
 
 class _Guesses:
-    """Knows what the two plans have made of the objects whose namespace is a guess."""
+    """Knows how the two plans treat the objects whose namespace is a guess."""
 
     def __init__(self, files: FilesRead, context: RunContext, base: Plan) -> None:
         self._files = files

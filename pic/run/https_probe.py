@@ -1,4 +1,4 @@
-"""Asks hosts over HTTPS what they answer, as a visitor without a login would, for `--probe`.
+"""Sends HTTPS requests to hosts as a visitor without a login would, for `--probe`.
 
 Each host gets one request. No redirect is followed, certificates are verified, and both the number
 of hosts and the time have a limit.
@@ -44,7 +44,7 @@ Ask = Callable[[str, str], "ProbeResult"]
 
 
 class ProbeOutcome(StrEnum):
-    """What answers at a host."""
+    """The kind of response that a host gives."""
 
     LOGIN = "login page"
     BACKEND = "backend"
@@ -67,7 +67,7 @@ _EXPECTED: Mapping[str, set[ProbeOutcome]] = {
 
 @dataclass(frozen=True, slots=True)
 class ProbeResult:
-    """What a host answers, and how pic knows.
+    """The outcome of a request to a host, with the detail that shows it.
 
     Attributes:
         is_inconclusive: Whether the request has failed in a way that shows no refusal by Pangolin.
@@ -85,7 +85,7 @@ class ProbeResult:
 
 
 def read_and_probe(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
-    """Return a status report in which each row says what its host answers over HTTPS.
+    """Return a status report in which each row has the result of an HTTPS request to its host.
 
     Args:
         read: Reads the report.
@@ -94,7 +94,7 @@ def read_and_probe(read: Read, ask: Ask, namespace: str = "") -> StatusReport:
     """
     report = read()
     in_namespace = [row for row in report.rows if row.host and row.is_in_namespace(namespace)]
-    # Each row first says why it gets no request. An answer replaces that below.
+    # Each row first says why it gets no request. A result replaces that below.
     rows = {
         row.key: replace(row, probe=NO_TRAFFIC if row.port else NOT_ASKED) for row in in_namespace
     }
@@ -116,7 +116,7 @@ def select_rows_to_probe(report: StatusReport, namespace: str = "") -> list[Stat
 
 
 def make_prober(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS) -> Ask:
-    """Return a function that requests a path from a host over HTTPS, and classifies the answer."""
+    """Return a function that requests a host's path over HTTPS, and classifies the response."""
     # At first, read only enough of a body to recognise Traefik's "404 page not found".
     limits = http.Policy(timeouts, len(_NO_ROUTE), reuse=False)
     return partial(
@@ -125,7 +125,7 @@ def make_prober(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUT
 
 
 def _probe_host(pool: http.Pool, limits: http.Policy, host: str, path: str) -> ProbeResult:
-    """Send one GET request to a host, and return what has answered.
+    """Send one GET request to a host, and classify the response.
 
     If the request fails, the outcome is NOTHING. That is inconclusive, because it does not show
     that Pangolin refuses visitors.
@@ -191,7 +191,7 @@ def classify_response(code: int, location: str, start: bytes) -> ProbeResult:
 
 
 def _describe_failure(failure: Exception, cause: BaseException, timeouts: http.Timeouts) -> str:
-    """Return in words why a request has failed. `cause` is the root cause of `failure`."""
+    """Say why a request has failed. `cause` is the root cause of `failure`."""
     if isinstance(cause, ssl.SSLCertVerificationError):
         return f"its certificate is not valid: {cause.verify_message}"
     # One read has timed out. `TooLateError` would mean that the whole request took too long.
@@ -225,7 +225,7 @@ def _with_result(row: StatusRow, result: ProbeResult) -> StatusRow:
 
 
 def _describe_mismatch(row: StatusRow, result: ProbeResult) -> str:
-    """Return the message for a host whose answer to the probe contradicts its access level."""
+    """Return the message for a host whose response to the probe contradicts its access level."""
     if (
         row.access in (AccessLevel.LOGIN, AccessLevel.LOGIN_OR_RULE)
         and result.kind is ProbeOutcome.BACKEND

@@ -50,13 +50,13 @@ EXTERNAL_NAMESPACE = "pic-external"
 
 @dataclass(frozen=True, slots=True)
 class ImportRequest:
-    """What an import depends on, besides Pangolin and the cluster.
+    """The inputs of an import, besides Pangolin and the cluster.
 
     Attributes:
         stack: Empty outside a project.
         stored: The settings of the stack file, before they are parsed.
-        given: Those of the command line.
-        sites: The sites that resolve the cluster's names by the user's word, with commas.
+        given: The settings of the command line.
+        sites: The sites that resolve the cluster's names according to the user, with commas.
         namespace: Where the objects of a host go that leads to no Service.
     """
 
@@ -148,7 +148,7 @@ def _check_sites(published: Published, named: Iterable[str]) -> None:
 def _choose_default_tunnel(
     published: Published, named: Sequence[str], known: Collection[int]
 ) -> str:
-    """Return the sites of a new stack: the named ones, or else the one with most targets.
+    """Return the sites of a new stack: the named ones, or else the one with most backends.
 
     A site that is `known` to resolve the cluster's names comes first, since a new Ingress needs it.
     """
@@ -191,7 +191,7 @@ def _read_cluster(
 
 
 class _Proof:
-    """Collects the resources, and keeps those proposals that a plan confirms."""
+    """Collects the resources, and keeps the proposals that a plan confirms."""
 
     def __init__(
         self,
@@ -282,7 +282,7 @@ class _Proof:
     def _prove_or_drop_proposals(
         self, trial: Trial, desired: Mapping[str, Resource], changed: Sequence[str]
     ) -> dict[int, Entry]:
-        """Return the entries of the proposals if all pass. Otherwise drop those that fail.
+        """Return the entries of the proposals if all pass. Otherwise drop the failing proposals.
 
         `changed` has the hosts without a proposal that the plan would expose, change or remove.
         """
@@ -311,7 +311,7 @@ class _Proof:
         return {} if failed else proved
 
     def _read_and_plan(self, proposed: Mapping[str, str]) -> RunContext:
-        """Return what `pic up` would plan with some settings, and with the proposals if any."""
+        """Return the context of `pic up` with some settings, and with the proposals if any."""
         settings = self._request.parse_settings(proposed)
         # Outside a project, these stand for what `pic init` will choose. Pi-hole does not matter.
         settings = replace(

@@ -17,7 +17,7 @@ from pic.targets import registry as targets
 
 
 def build_memory(config: StackConfig, snapshot: Snapshot) -> Memory:
-    """Return what a snapshot's register and state say about the stack's earlier runs."""
+    """Return the memory of the stack's earlier runs, from a snapshot's register and state."""
     return assemble_memory(snapshot, config.ownership, config.settings)
 
 
@@ -64,7 +64,7 @@ def _restrict_sources(snapshot: Snapshot, sources: frozenset[Ref]) -> Snapshot:
 
 
 def build_plan(config: StackConfig, snapshot: Snapshot, log: DecisionLog | None = None) -> Plan:
-    """Return what should exist; the log gets the decisions."""
+    """Return the plan for a snapshot; the log gets the decisions."""
     return targets.build_plan(
         snapshot,
         config.settings,
@@ -76,7 +76,7 @@ def build_plan(config: StackConfig, snapshot: Snapshot, log: DecisionLog | None 
 
 
 def compute_changes(config: StackConfig, snapshot: Snapshot, plan: Plan) -> Changes:
-    """Return what has to be created, updated and removed to make the live hosts match a plan.
+    """Return the creations, updates and removals that make the live hosts match a plan.
 
     The result also names two things that the guard needs to know: another stack with our marker in
     Pangolin, and the register's namespace if the cluster lacks it.

@@ -89,7 +89,7 @@ def select_reusable_readings(
 def build_report(
     context: RunContext, objects: Sequence[Raw] = (), *, by_plan: bool = True
 ) -> StatusReport:
-    """Return the status report of the stack's live hosts, from what was read already. No I/O.
+    """Return the status report of the stack's live hosts, from the context's snapshot. No I/O.
 
     Args:
         context: What was read and planned.
@@ -108,10 +108,10 @@ def build_report(
 def fetch_remaining_hosts(
     context: RunContext, lives: Collection[LiveResource]
 ) -> tuple[list[str], list[str]]:
-    """Ask Pangolin what is left of some removed resources.
+    """Ask Pangolin which hosts of some removed resources it still has.
 
     Returns:
-        The hosts whose resource still exists, and those that another resource has.
+        The hosts whose resource still exists, and the hosts that another resource has.
 
     Raises:
         TargetError: Pangolin does not answer.
@@ -127,7 +127,7 @@ def _read_operator_report(context: RunContext) -> StatusReport:
     objects = listing.read_resources(context.transport, context.settings)
     lives = []
     for raw in objects:
-        # Skip a malformed object here. `report` gets all objects, and gives it a row anyway.
+        # Skip a malformed object here. `build_report` gets all objects, and gives it a row.
         with suppress(MalformedError):
             lives.append(pangolin.parse_live_resource(raw))
     snapshot = replace(context.snapshot, live=tuple(lives))

@@ -25,7 +25,7 @@ from pic.targets.base.interface import DetailRequest, HostReader, ReadTimeouts
 
 @dataclass(frozen=True, slots=True)
 class DetailReader:
-    """Reads what Pangolin's list of resources does not show of a host, such as rules and paths.
+    """Reads the details of a host that Pangolin's list of resources lacks, such as rules and paths.
 
     Attributes:
         environment: Holds the credentials of the targets. With None, this reader reads nothing.
@@ -175,7 +175,7 @@ def read_targets(
     environment: Mapping[str, str],
     timeouts: ReadTimeouts | None = None,
 ) -> RawSnapshot:
-    """Add the contents of the active targets, such as DNS records, to those of the cluster.
+    """Return the raw snapshot with the contents of the active targets, such as DNS records.
 
     If a target does not answer, the snapshot has the reason instead.
 

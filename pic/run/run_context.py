@@ -1,7 +1,7 @@
-"""Gathers everything that a run decides on: settings, snapshot, plan and changes.
+"""Gathers the context of a run: settings, snapshot, plan and changes.
 
-Every verb that plans calls `gather`. So a review, a deployment and the watcher always make the
-same plan for the same cluster.
+Every verb that plans calls `gather_context`. So a review, a deployment and the watcher always make
+the same plan for the same cluster.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
@@ -36,7 +36,7 @@ from pic.targets.base.interface import Declaration
 
 @dataclass(frozen=True, slots=True)
 class RunContext:
-    """Everything that a run has read and planned before it declares anything.
+    """The snapshot, the plan and the changes of a run, before it declares anything.
 
     Attributes:
         reported_warnings: Digests of the warnings that the last run reported as Events.
@@ -67,12 +67,12 @@ class RunContext:
 
     @property
     def memory(self) -> Memory:
-        """What pic remembers of earlier runs, from the register and the state in the snapshot."""
+        """The memory of earlier runs, from the register and the state in the snapshot."""
         return plan_steps.build_memory(self.config, self.snapshot)
 
     @property
     def size(self) -> int:
-        """The number of hosts that the engine handles: those that stay, come or go."""
+        """The number of hosts that the engine handles, whether they stay, come or go."""
         return len(self.plan.resources) + len(self.changes.removed)
 
     @property
@@ -201,7 +201,7 @@ def read_and_plan(
     read_options: ReadOptions | None = None,
     deploys: bool = True,
 ) -> RunContext:
-    """Return what `gather` finds in a cluster. The keyword arguments go to the `DetailReader`."""
+    """Return the context of a run on a cluster. The keyword arguments go to the `DetailReader`."""
     detail_reader = DetailReader(
         environment, read_options=read_options or ReadOptions(), deploys=deploys
     )
@@ -209,7 +209,7 @@ def read_and_plan(
 
 
 def with_state_memory(context: RunContext, memory: StateMemory) -> RunContext:
-    """Return the context planned again, with what Pulumi's state remembers of earlier runs."""
+    """Return the context planned again, with the memory of earlier runs from Pulumi's state."""
     snapshot = replace(context.snapshot, state=memory)
     return _replan_context(context, plan_steps.with_ownership(context.config, snapshot))
 
@@ -311,7 +311,7 @@ def fetch_published_resources(context: RunContext) -> Sequence[PublicResource]:
 
 def _replan_context(context: RunContext, snapshot: Snapshot) -> RunContext:
     """Return the context with a new plan for a snapshot, after reading the details it needs."""
-    # The stack's own hosts and records are marked already, so `observed` makes `gather` skip that.
+    # The stack's own hosts and records are marked already, so `observed` skips that step.
     source = Reading(snapshot, context.transport, context.detail_reader, observed=True)
     new = gather_context(context.config, source, type(context.log))
     return replace(context, snapshot=new.snapshot, plan=new.plan, changes=new.changes, log=new.log)

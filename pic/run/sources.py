@@ -1,4 +1,4 @@
-"""Reads what the flags of a verb name: the cluster or a snapshot file, and manifest files."""
+"""Reads the inputs that a verb's flags name: the cluster or a snapshot file, and manifest files."""
 
 import sys
 from collections.abc import Mapping

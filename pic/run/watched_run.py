@@ -1,4 +1,4 @@
-"""Passes to `pic up` what it needs to know from the watcher that starts it.
+"""Passes the doubted resources from the watcher to the `pic up` that it starts.
 
 A variable says that a watcher has started the run. One line on the standard input then names the
 resources in which the watcher's audit has found a difference.
@@ -15,7 +15,7 @@ _FIRST_TOKEN = "go"
 
 
 def format_start_line(doubted: Iterable[ResourceId] = ()) -> str:
-    """Return the line, such as `go 7 12`, by which the watcher tells `pic up` what to read again.
+    """Return the line, such as `go 7 12`, that tells `pic up` which resources to read again.
 
     `doubted` are the resources in which the watcher's audit has found a difference.
     """

@@ -1,8 +1,9 @@
 """Keeps the record of writes: a ConfigMap with the unconfirmed hosts and the failed changes.
 
 pic writes the register before the hosts, so for a while an entry is only an intention. A run calls
-`begin` before it writes the register, and `end` after the hosts. In between, and for good if the
-run is killed, the record names these hosts as unconfirmed. Verbs that read no state rely on it.
+`record_unconfirmed_hosts` before it writes the register, and `record_outcome` after the hosts. In
+between, and for good if the run is killed, the record names these hosts as unconfirmed. Verbs that
+read no state rely on it.
 """
 
 import contextlib
@@ -51,7 +52,7 @@ def record_unconfirmed_hosts(
         context: What the run has planned, and the guard has allowed.
         warn: Gets a message if the record cannot be written.
         keeps_reasons: Whether to keep the reasons of these hosts' earlier failures. False suits a
-            plain `pulumi up`: it may never call `end`, and an old reason would then look new.
+            plain `pulumi up`: it may never record its outcome, and an old reason would look new.
     """
     memory = context.memory
     changes = context.changes
@@ -59,7 +60,7 @@ def record_unconfirmed_hosts(
         resource.host: _find_access_to_clear(resource, memory) for resource in changes.written
     }
     writes = memory.writes
-    # A write can give a lock a new id, so the known ids of these resources are dropped.
+    # A write can give a credential a new id, so the known ids of these resources are dropped.
     rewritten = {change.live.pangolin_id for change in changes.rewritten}
     writes = replace(
         writes,
@@ -125,7 +126,7 @@ def record_outcome(
     """Record which hosts a run has confirmed and which changes failed. This never fails the run.
 
     Args:
-        context: The result of `begin`, or the context of a run with nothing to do.
+        context: The result of `record_unconfirmed_hosts`, or the context of an idle run.
         failed: Why changes failed, by host or record.
         done: The hosts and records that the engine is known to have written or deleted.
         warn: Gets a message if the record cannot be written.
@@ -151,7 +152,7 @@ def record_outcome(
 def record_destroy_outcome(
     context: RunContext, failed: Mapping[str, str], *, is_whole: bool
 ) -> None:
-    """Delete the record of writes after a complete destroy, or else store what has failed."""
+    """Delete the record of writes after a complete destroy, or else store the failures."""
     writes = NO_WRITES if is_whole else context.memory.writes
     _store_if_changed(context, _select_planned_failures(context, failed), writes, LOG)
 
@@ -159,7 +160,7 @@ def record_destroy_outcome(
 def _build_record_after_run(
     context: RunContext, done: Collection[str], *, wrote_register: bool
 ) -> Writes:
-    """Return the record of writes after a run: the hosts still unconfirmed, and the lock ids.
+    """Return the hosts still unconfirmed after a run, with credential ids read from Pangolin.
 
     Args:
         context: What the run has planned.
@@ -193,7 +194,7 @@ def _build_record_after_run(
         ):
             return True
         if host in done:
-            # A host with a password or PIN is confirmed only once pic knows the ids of those locks.
+            # A host with a password or PIN is confirmed only once pic knows their ids.
             return bool(resource and resource.spec.access.credentials) and host not in new_ids
         if host in changing or not wrote_register:
             return True
@@ -205,7 +206,7 @@ def _build_record_after_run(
     # `is_all` says that the hosts were too many to name, so every host counts as unconfirmed.
     if writes.is_all:
         hosts.update(memory.register.hosts)
-    # A host that was not written keeps the known ids of the locks that it still has.
+    # A host that was not written keeps the known ids of the credentials that it still has.
     credential_ids = {}
     for host, live in lives.items():
         if host not in done and (known := writes.credential_ids.get(live.pangolin_id)):
@@ -234,7 +235,7 @@ def _read_credential_ids(
     `protected` are those hosts, and `own_lives` has the stack's own live resources by host.
 
     Returns:
-        For each host, the id of its resource and the id of each lock.
+        For each host, the id of its resource and the id of each credential.
     """
     credentials = {resource.host: resource.spec.access.credentials for resource in protected}
     # Another resource may have the same host name as one of ours.
@@ -242,7 +243,7 @@ def _read_credential_ids(
         live.pangolin_id for live in context.snapshot.live if live is not own_lives.get(live.host)
     }
     found = {}
-    # Without an answer the hosts stay unconfirmed, and the next run takes the ids from the state.
+    # Without a response the hosts stay unconfirmed, and the next run takes the ids from the state.
     with contextlib.suppress(TargetError):
         for row in fetch_published_resources(context) if credentials else ():
             if row.host in credentials and row.id not in ids_of_others:
@@ -261,7 +262,7 @@ def _select_planned_failures(context: RunContext, failed: Mapping[str, str]) -> 
 
 
 def _select_pending_failures(context: RunContext, besides: Collection[str]) -> dict[str, str]:
-    """Return the recorded failures of changes that are still pending, except those in `besides`."""
+    """Return the recorded failures of changes that are still pending, and not in `besides`."""
     before = context.snapshot.failures.get(context.config.label, {})
     # If a target was not read, pic cannot tell what is pending, and keeps every failure.
     pending = before.keys() if context.changes.unread else context.changes.names

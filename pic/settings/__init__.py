@@ -1,1 +1,1 @@
-"""Reads what the platform team decided, and checks all of it at once."""
+"""Reads the settings that the platform team has chosen, and checks all of them at once."""

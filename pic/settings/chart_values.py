@@ -1,7 +1,8 @@
 """Derives the settings of a pod from the values of the Helm chart, as its templates do. No I/O.
 
-The result lacks what only the pod has and no plan depends on: the ids of the cluster and the stack,
-the namespace of the register, the path of the certificate, and the timeout of the state's lock.
+The result lacks the settings that only the pod has and no plan depends on: the ids of the cluster
+and the stack, the namespace of the register, the path of the certificate, and the timeout of the
+state's lock.
 """
 
 from collections.abc import Iterator
@@ -55,7 +56,7 @@ def derive_settings(values: Raw, release: str = "pic") -> dict[str, object]:
     """Return the unparsed settings that the pod runs with, without the prefix `pic:`.
 
     Args:
-        values: What the user gives to Helm, without the chart's defaults.
+        values: The values that the user gives to Helm, without the chart's defaults.
         release: The name of the release, which is the default name of the site.
 
     Raises:

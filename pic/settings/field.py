@@ -1,4 +1,4 @@
-"""Defines what a setting is, and the words that some settings allow. No I/O."""
+"""Defines the declaration of a setting, and the choices that some settings allow. No I/O."""
 
 import dataclasses
 from dataclasses import dataclass
@@ -38,9 +38,9 @@ class PathRouting(StrEnum):
 
 
 class ForeignProtection(StrEnum):
-    """What to do about a host that only an annotation of another controller would protect.
+    """The treatment of a host that only an annotation of another controller would protect.
 
-    The default has no word. It is like WARN, but refuses a new host that would be public.
+    The default has no name. It is like WARN, but refuses a new host that would be public.
     """
 
     WARN = "warn"
@@ -56,7 +56,7 @@ class AutoApprove(StrEnum):
 
 
 class Unpublish(StrEnum):
-    """What happens in Pangolin before pic deletes the object of a host."""
+    """The step that pic takes in Pangolin before it deletes the object of a host."""
 
     OFF = "off"
     BLOCK = "block"
@@ -82,8 +82,8 @@ class TakeOver(StrEnum):
     """Which lines in Pi-hole pic may replace, if this stack did not make them.
 
     NONE: No line.
-    PIC: Those that pic made in another cluster or for another stack.
-    ALL: Those that no other stack of this cluster made.
+    PIC: The lines that pic made in another cluster or for another stack.
+    ALL: The lines that no other stack of this cluster made.
     """
 
     NONE = "false"

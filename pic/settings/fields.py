@@ -73,7 +73,7 @@ class GatewayEntry(NamedTuple):
         gateway: A pattern for `namespace/name`.
         tunnel: Empty for `pic:defaultTunnel`.
         service: `[namespace/]name:port` of the Gateway's Service; empty lets pic find it.
-        scheme: What Pangolin speaks to the backends; None leaves it to listener or Service.
+        scheme: The protocol towards the backends; None leaves it to listener or Service.
         status: None requires it where the Gateway has conditions.
         trusted: As in `ControllerEntry`.
     """
@@ -125,7 +125,7 @@ class ControllerEntry(NamedTuple):
     Attributes:
         service: `namespace/name:port` of the controller's Service.
         tunnel: Empty for `pic:defaultTunnel`.
-        scheme: What Pangolin speaks to it; None leaves that to the port.
+        scheme: The protocol that Pangolin speaks to it; None leaves that to the port.
         trusted: The filters and unread proxies that let nobody in for having a local address.
     """
 
@@ -217,7 +217,7 @@ def _parse_target_ip(value: object) -> str:
 
 
 def _parse_ingress_status(value: object) -> str:
-    # As in _unpublish: YAML reads `off` as a boolean.
+    # As in `_parse_unpublish`: YAML reads `off` as a boolean.
     if value is False or parse_text(value).lower() in ("", "off", "false"):
         return ""
     try:
@@ -363,7 +363,7 @@ class Settings:
         "Set it to trusted if your operator can send the paths of one host to different backends."
         " pic then stops warning about them.",
     )
-    # None lies between WARN and HOLD. `Merger._restrained_claims` has that rule.
+    # None lies between WARN and HOLD. `pic.planning.hosts.foreign_protection` has that rule.
     foreign_protection: ForeignProtection | None = setting(
         None,
         Values(allow_empty(make_enum_reader(ForeignProtection), None), "warn, hold or ignore"),
@@ -820,7 +820,7 @@ class Settings:
 
     @property
     def capabilities(self) -> Capabilities:
-        """What the active targets can do."""
+        """The capabilities of the active targets."""
         return merge_capabilities(self.targets)
 
     @property

@@ -168,10 +168,10 @@ class Kind:
         needed: Returns whether a run with these settings must read it. The watcher follows these.
         wanted: Returns whether a run that does not need it reads it if RBAC allows.
         wanted_everywhere: Whether such a run reads it in all namespaces, also if it needs some.
-        remedy: What to change in the settings if RBAC forbids to list it.
+        remedy: The change of the settings that helps if RBAC forbids to list it.
         namespaced: Whether its objects live in namespaces.
         earlier_groups: API groups under which old manifest files still declare it.
-        earlier_versions: What to ask for if the cluster does not serve `version`.
+        earlier_versions: The versions to ask for if the cluster does not serve `version`.
         optional: Whether a cluster that does not serve it just has none.
         source: The kind in `pic:sources` without which pic ignores it in files; empty for none.
         twin_group: An older API group in which a cluster may have more objects of this kind.
@@ -200,11 +200,11 @@ class Kind:
         return (self.group, self.twin_group) if self.twin_group else (self.group,)
 
     def list_needed_namespaces(self, settings: Settings) -> Sequence[str]:
-        """Return the namespaces in which a run must read it."""
+        """Return the namespaces in which a run must read this kind."""
         return self.namespaces(settings) if self.needed(settings) else ()
 
     def list_optional_namespaces(self, settings: Settings) -> Sequence[str]:
-        """Return the namespaces in which a run reads it only if RBAC allows."""
+        """Return the namespaces in which a run reads this kind only if RBAC allows."""
         if not self.wanted(settings):
             return ()
         places = ("",) if self.wanted_everywhere else self.namespaces(settings)

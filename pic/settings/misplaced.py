@@ -1,4 +1,4 @@
-"""Finds what its author meant as a setting in a stack file, and pic would not take. No I/O."""
+"""Finds the keys in a stack file that are meant as settings, but that pic would miss. No I/O."""
 
 import difflib
 import re
@@ -19,7 +19,7 @@ _NO_KEY = re.compile(rf"\s*{PREFIX}(\w+)(?!.*:(\s|$))")
 
 
 def find_problems(content: Raw) -> Iterator[tuple[KeyPath, str]]:
-    """Yield the place of each such key, with what is wrong."""
+    """Yield the place of each key that pic would not take as a setting, with its problem."""
     yield from find_lost_settings(content)
     if content.get("environment"):
         unread = "Pulumi takes settings from the ESC environments here, and pic cannot open them"
@@ -30,7 +30,7 @@ def find_problems(content: Raw) -> Iterator[tuple[KeyPath, str]]:
 
 
 def find_lost_settings(content: Raw) -> Iterator[tuple[KeyPath, str]]:
-    """Yield those of the problems for which a plain `pulumi up` does not get the setting either."""
+    """Yield the problems for which a plain `pulumi up` does not get the setting either."""
     config = get_config(content)
     for key, value in content.items():
         # Such as the anchor of a merge key.
@@ -56,7 +56,7 @@ def find_keyless_lines(text: str) -> Iterator[tuple[int, str]]:
 
 
 def get_config(content: Raw) -> dict[str, object]:
-    """Return what a stack file has below `config`."""
+    """Return the map below `config` in a stack file."""
     config = content.get(_CONFIG)
     return {str(key): value for key, value in config.items()} if isinstance(config, dict) else {}
 
@@ -124,7 +124,7 @@ def _is_secret(value: object) -> bool:
 
 
 def _walk_values(top: KeyPath, value: object) -> Iterator[tuple[KeyPath, object]]:
-    """Yield a value and all that it holds, with their places. Aliases count once."""
+    """Yield a value and all values nested in it, with their places. Aliases count once."""
     waiting = [(top, value)]
     seen = set()
     while waiting:

@@ -51,12 +51,12 @@ __all__ = [
 ]
 
 _CLOSE_ENOUGH = 0.6
-# What people try to set in a stack file, and the variable that it belongs into.
+# The secrets that people try to set in a stack file, each with the variable that it belongs into.
 _CREDENTIALS = {
     **dict.fromkeys(("pangolinapikey", "pangolinkey", "pangolintoken"), "PANGOLIN_API_KEY"),
     **dict.fromkeys(("piholepassword", "piholeapitoken"), "PIHOLE_PASSWORD"),
 }
-# What flags, annotations and Pangolin call a setting, if that is no spelling of its name.
+# The names of a setting in flags, annotations and Pangolin, if they are no spelling of its key.
 _OTHER_NAMES = {
     **dict.fromkeys(("site", "sites", "defaultsite", "tunnelname"), "defaultTunnel"),
     **dict.fromkeys(("org", "orgid", "organisation", "organization"), "pangolinOrg"),
@@ -69,10 +69,10 @@ _OTHER_NAMES = {
 def parse(
     values: Mapping[str, object], environment: Mapping[str, str]
 ) -> tuple[Settings, tuple[Notice, ...]]:
-    """Parse the values of a stack, and environment variables for those that it does not set.
+    """Parse the values of a stack, and environment variables for the settings that it lacks.
 
     Args:
-        values: The stack's values by key, without `pic:`: text, or what YAML made of it. None
+        values: The stack's values by key, without `pic:`: text, or a parsed YAML value. None
             counts as not set.
         environment: The environment variables. An empty variable counts as not set.
 
@@ -89,7 +89,7 @@ def parse(
 
 
 def find_value_problems(values: Mapping[str, object]) -> list[str]:
-    """Return what `parse` has against some values."""
+    """Return the problems that `parse` would report for some values."""
     return _Parsing(values, {}).problems
 
 
@@ -109,7 +109,7 @@ def build_settings_table() -> list[tuple[str, str, str, str, str]]:
 
 
 def _format_default(default: object) -> str:
-    """Return a default in the words of its allowed values."""
+    """Return a default as the list of its allowed values spells it."""
     # The value of this member is "false", because Pulumi's state has it so.
     return "none" if default is TakeOver.NONE else format_value(default)
 
@@ -220,7 +220,7 @@ def guess_setting(name: str) -> str:
 
 
 def describe_unknown_key(key: str) -> str:
-    """Return what to say about a key that is no setting; an empty text for a setting."""
+    """Return the message about a key that is no setting; an empty text for a setting."""
     if key in _SPELLINGS.values():
         return ""
     if variable := _CREDENTIALS.get(_simplify_key(key)):

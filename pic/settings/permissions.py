@@ -58,7 +58,7 @@ class Permission:
 
 
 def list_read_permissions(settings: Settings) -> Iterator[Permission]:
-    """Yield what every verb needs that reads the cluster, such as `diff` and `status`."""
+    """Yield the permissions for every verb that reads the cluster, such as `diff` and `status`."""
     for kind in select_needed_kinds(settings):
         for namespace in kind.namespaces(settings):
             yield Permission(kind.group, kind.plural, "list", kind.why, namespace)
@@ -90,7 +90,7 @@ def _make_optional_permission(kind: Kind, verb: str, namespace: str = "") -> Per
 
 
 def list_optional_permissions(settings: Settings) -> Iterator[Permission]:
-    """Yield what pic needs for the kinds that it reads only if it may."""
+    """Yield the permissions for the kinds that pic reads only if it may."""
     for kind in select_optional_kinds(settings):
         why = f"optional, {_OF_PROXIES.get(kind.name, kind.why)}"
         for group, namespace in product(kind.groups, kind.list_optional_namespaces(settings)):
@@ -98,21 +98,21 @@ def list_optional_permissions(settings: Settings) -> Iterator[Permission]:
 
 
 def list_register_permissions(settings: Settings) -> Iterator[Permission]:
-    """Yield what pic needs to write the register."""
+    """Yield the permissions that pic needs to write the register."""
     if namespace := choose_register_namespace(settings):
         for verb in ("get", "create", "patch", "delete"):
             yield Permission("", "configmaps", verb, "to write the register", namespace)
 
 
 def list_event_permissions(settings: Settings) -> Iterator[Permission]:
-    """Yield what pic needs to create Events."""
+    """Yield the permissions that pic needs to create Events."""
     if settings.events:
         for namespace in list_watched_namespaces(settings):
             yield Permission("", "events", "create", "to create Events on Ingresses", namespace)
 
 
 def list_status_permissions(settings: Settings) -> Iterator[Permission]:
-    """Yield what pic needs to write the status of Ingresses."""
+    """Yield the permissions that pic needs to write the status of Ingresses."""
     if settings.ingress_status:
         for namespace in list_watched_namespaces(settings):
             why = "to write the status of Ingresses"
@@ -120,7 +120,7 @@ def list_status_permissions(settings: Settings) -> Iterator[Permission]:
 
 
 def list_secret_permissions(settings: Settings) -> Iterator[Permission]:
-    """Yield what pic needs to deploy passwords, PINs and basic logins. A review needs none."""
+    """Yield the permissions to deploy passwords, PINs and basic logins. A review needs none."""
     if settings.reads_secrets:
         for namespace in list_watched_namespaces(settings):
             yield Permission("", "secrets", "get", "to read passwords and PINs", namespace)

@@ -1,4 +1,4 @@
-"""Turns the text of a list or a map, as a flag has it, into what a person would write. No I/O."""
+"""Turns the text of a list or a map, as a flag has it, into a plain value for YAML. No I/O."""
 
 from collections.abc import Mapping
 

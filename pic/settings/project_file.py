@@ -1,4 +1,4 @@
-"""Reads whose Pulumi project a folder is and what deploys it, and reads and sets its backend."""
+"""Reads the owner, the scheduled job and the backend of a Pulumi project, and sets its backend."""
 
 import json
 from contextlib import suppress
@@ -39,7 +39,7 @@ def refuse_foreign(root: Path) -> None:
 
 
 def explain_foreign(content: object) -> str:
-    """Return what shows that the content of a project file is not pic's; empty if nothing does."""
+    """Return the evidence that a project file's content is not pic's; empty if there is none."""
     project = content if isinstance(content, dict) else {}
     # The names of settings and of resources begin with it.
     if (name := project.get("name")) != PROJECT:

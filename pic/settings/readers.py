@@ -169,7 +169,7 @@ def _convert_text(convert: Callable[[str], T], text: str) -> T:
 
 
 def make_enum_reader(options: type[E]) -> Reader[E]:
-    """Return a reader of the words of an enumeration; upper and lower case are the same."""
+    """Return a reader of the values of an enumeration; upper and lower case are the same."""
 
     def read(value: object) -> E:
         return _convert_text(options, parse_text(value).lower())
@@ -191,7 +191,7 @@ def make_boolean_enum_reader(aliases: Mapping[str, str], options: type[E]) -> Re
     """Return a reader of an enumeration with the values `true` and `false`.
 
     Args:
-        aliases: The value for each word that is no boolean.
+        aliases: The value for each text that is no boolean.
         options: The enumeration.
     """
 

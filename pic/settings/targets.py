@@ -1,4 +1,4 @@
-"""Names the targets of `pic:targets`, and says what each one can do.
+"""Names the targets of `pic:targets`, and lists the capabilities of each one.
 
 Code outside a target's package asks for a capability, and never for a name. So a new target gets
 the right behaviour from its row here.
@@ -22,7 +22,7 @@ class TargetName(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Capabilities:
-    """What a target can do, or all targets of a stack together.
+    """The capabilities of a target, or of all targets of a stack together.
 
     Attributes:
         hosts: It exposes hosts to the internet.
@@ -51,7 +51,7 @@ class Capabilities:
 
     @property
     def host_kind(self) -> HostKind:
-        """What the stack makes of a host."""
+        """The kind of resource that the stack makes for a host."""
         return IN_PANGOLIN if self.direct else OF_OPERATOR
 
 
@@ -83,7 +83,7 @@ def select_active(listed: Collection[str]) -> tuple[str, ...]:
 
 @cache
 def merge_capabilities(listed: tuple[str, ...]) -> Capabilities:
-    """Return what at least one of the active targets can do."""
+    """Return the capabilities that at least one of the active targets has."""
     rows = [CAPABILITIES[name] for name in select_active(listed)]
     flags = (field.name for field in fields(Capabilities))
     return Capabilities(**{flag: any(getattr(row, flag) for row in rows) for flag in flags})

@@ -55,14 +55,14 @@ class RawSnapshot:
     Attributes:
         objects: The objects as JSON, by kind.
         cluster_id: The uid of the namespace kube-system; empty for files.
-        schema: What the installed CRD of PangolinResource can hold.
+        schema: The capabilities of the installed CRD of PangolinResource.
         records: The records in Pi-hole; None if Pi-hole is no target or did not answer.
         unread: Why targets did not answer, by their names in `pic:targets`.
-        shadows: What Pi-hole answers for a host instead of its record, by host.
+        shadows: The entry that Pi-hole prefers to a host's record, such as a CNAME, by host.
         now: The time of the API server, in RFC 3339; empty if it is unknown.
-        files: What pic read from the files of `--manifests`; None without such files.
+        files: The summary of the files of `--manifests`; None without such files.
         origins: The file and the line of objects that come from files, by `id`.
-        published: What Pangolin has; None if it is no target itself, or did not answer.
+        published: Pangolin's live state; None if it is no target itself, or did not answer.
         neighbours: The labels of the stacks that `pic.snapshot.neighbours` has found.
         servers: As in `Snapshot`.
         secrets: The Secrets that have warnings, for a snapshot file.
@@ -84,7 +84,7 @@ class RawSnapshot:
 
 
 def from_manifests(read: "Manifests", schema: Schema) -> RawSnapshot:
-    """Sort the objects of files by kind, and keep what was read and where."""
+    """Sort the objects of files by kind, and keep the files' summary and each object's origin."""
     raw = from_documents((document.body for document in read.documents), schema)
     # The Namespaces are for the labels that listeners select, and for misplaced logins.
     if namespaces := [
@@ -201,7 +201,7 @@ def _count_unlisted_hosts(
 
 
 def make_unlisted_placeholder(problem: str = "") -> Raw:
-    """Return what stands for the unread objects of a kind. Without a problem, RBAC forbade it."""
+    """Return the placeholder for a kind's unread objects. Without a problem, RBAC forbade it."""
     return {"metadata": {"name": UNLISTED}, "problem": problem}
 
 

@@ -21,7 +21,7 @@ from pic.snapshot.register import decode_value, get_data, list_buckets
 BUCKET = "failed"
 _KEY = "failures"
 _WRITES = "writes"
-# A ConfigMap holds 1 MiB. The reasons get up to 400 KB of it, the hosts 150, and the locks 480.
+# A ConfigMap holds 1 MiB. The reasons get up to 400 KB, the hosts 150, and the credentials 480.
 MOST = 500
 LONGEST = 500
 MOST_HOST_BYTES = 150_000

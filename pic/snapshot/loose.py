@@ -1,4 +1,4 @@
-"""Looks into objects whose schema pic does not know. What has another shape counts as absent."""
+"""Looks into objects whose schema pic does not know. A value of another type counts as absent."""
 
 from collections.abc import Iterator
 

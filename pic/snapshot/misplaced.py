@@ -90,7 +90,7 @@ def _select_protecting_keys(values: Raw) -> Iterator[str]:
 def with_misplaced_keys(
     sources: Sequence[Ingress], objects: Mapping[str, Sequence[Raw]]
 ) -> Sequence[Ingress]:
-    """Return the sources, each with what is misplaced on the objects that it uses."""
+    """Return the sources, each with the misplaced keys on the objects that it uses."""
     found = {
         make_object_key(kind, body): Misplaced(next(iter(guards))[: annotations.MOST_SHOWN])
         for kind in (SERVICE, INGRESS_CLASS, NAMESPACE, LISTENER_SET)

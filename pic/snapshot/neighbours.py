@@ -41,7 +41,7 @@ def find(config_maps: Iterable[Raw], settings: Settings) -> dict[str, str]:
 
 
 def with_neighbours(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
-    """Return a reading that names its neighbours."""
+    """Return a raw snapshot that names its neighbours."""
     return replace(raw, neighbours=frozenset(find(raw.objects.get(CONFIG_MAP, ()), settings)))
 
 

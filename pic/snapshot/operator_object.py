@@ -10,7 +10,7 @@ from pic.planning.changes import find_spec_changes
 
 @dataclass(frozen=True, slots=True)
 class OperatorObject(LiveResource):
-    """A PangolinResource. pic knows what it asks an operator for, and not what is in force.
+    """A PangolinResource. pic knows its request to an operator, and not the state in Pangolin.
 
     Attributes:
         owned: The spec fields that field manager `pic` owns, as dotted paths. It is None if the
@@ -29,7 +29,7 @@ class OperatorObject(LiveResource):
     status: str = ""
 
     def find_differences(self, resource: Resource) -> Iterator[FieldChange]:
-        """Yield what differs. Defaults of the CRD, and what others have written, do not count."""
+        """Yield the changed fields, without the CRD's defaults and other writers' fields."""
         yield from find_spec_changes(resource.spec, self.spec)
         if resource.labels != self.labels:
             for label, value in sorted(resource.labels.items()):

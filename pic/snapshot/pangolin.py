@@ -162,7 +162,7 @@ def _parse_optional_text(value: object) -> str | None:
 
 
 def parse_crd_schema(crd: Raw) -> Schema:
-    """Return what the installed CRD of PangolinResource can hold.
+    """Return the schema that says which fields the installed CRD of PangolinResource has.
 
     Raises:
         ClusterError: The CRD does not serve the version that pic writes.

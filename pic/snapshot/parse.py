@@ -142,7 +142,7 @@ def has_own_address(body: object) -> bool:
 
 
 def parse_source_metadata(body: Raw, kind: str) -> partial[Ingress]:
-    """Parse the metadata of a source, and return what makes the source of its other fields.
+    """Parse the metadata of a source, and return a constructor that takes its other fields.
 
     Raises:
         MalformedError: A field has the wrong type, or a name is not legal.
@@ -189,7 +189,6 @@ def parse_timestamp(value: object) -> str:
 
 
 def _find_annotation_mistakes(annotations: Raw) -> AnnotationMistakes:
-    """Return what is wrong with the annotations of a file."""
     return AnnotationMistakes(
         tuple(as_str(key) for key, item in annotations.items() if isinstance(item, _NO_TEXT)),
         annotations.repeated if isinstance(annotations, RepeatedKeys) else (),
@@ -321,7 +320,7 @@ def lists_ports(body: object) -> bool:
 
 
 def parse_port_source(body: Raw) -> Ingress:
-    """Parse such a Service into a source with a rule for each public port.
+    """Parse a Service that lists ports into a source with a rule for each public port.
 
     Raises:
         MalformedError: A field has the wrong type, or a name is not legal.

@@ -1,4 +1,4 @@
-"""Reduces objects of each kind to what planning reads, which is all that a snapshot file contains.
+"""Reduces objects to the fields that planning reads. A snapshot file contains no others.
 
 A projection drops every annotation that pic does not read
 (`kubectl.kubernetes.io/last-applied-configuration` contains whole objects), and the names of
@@ -38,7 +38,7 @@ _DEFAULTS = (
 
 
 def project_object(kind: str, body: Raw) -> Raw:
-    """Return what planning reads of an object."""
+    """Return an object with only the fields that planning reads."""
     return get_map(PROJECTIONS[kind](body))
 
 
@@ -111,7 +111,7 @@ def _keep_texts(
 
     Args:
         keys: The keys that keep their value.
-        kept: Returns what stays of the value of another key; None drops the key.
+        kept: Returns the value to store for another key; None drops the key.
     """
     with_value = frozenset(keys)
 
@@ -129,7 +129,7 @@ def _keep_texts(
 
 
 def _project_annotation(key: str, value: object) -> object:
-    """Return what stays of an annotation that pic does not know, but may report."""
+    """Return the stored value of an annotation that pic does not know, but may report."""
     if annotations.LOOK_ALIKES.resolve_typo(key):
         # A null stays one of the values that do not plainly say false.
         return "null" if value is None else _keep_scalar(value)
@@ -139,12 +139,12 @@ def _project_annotation(key: str, value: object) -> object:
 
 
 def _project_port_annotation(key: str, value: object) -> object:
-    """Return the same for a Service, which a slip of a list of ports makes a source too."""
+    """Project an annotation of a Service, which even a misspelt list of ports makes a source."""
     return "" if names.is_port_list(key) else _project_annotation(key, value)
 
 
 def _project_label(key: str, value: object) -> object:
-    """Return what stays of a label that was meant as an annotation of ours."""
+    """Return the stored value of a label that was meant as an annotation of ours."""
     if annotations.LOOK_ALIKES.resolve_key(key):
         return _keep_scalar(value)
     return "" if requests.guess_annotation_from_label(key) else None

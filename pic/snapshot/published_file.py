@@ -1,4 +1,4 @@
-"""Writes what Pangolin has to a snapshot file, and reads it from one.
+"""Writes Pangolin's live state to a snapshot file, and reads it from one.
 
 A file holds the resources that pic made, and those of others whose host a rule of an Ingress names.
 Of a password, a PIN or a basic login it says only that there is one.
@@ -31,10 +31,10 @@ T = TypeVar("T")
 
 
 def serialise_published(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, object]:
-    """Return what a file says of Pangolin, as JSON.
+    """Return a snapshot file's section on Pangolin, as JSON.
 
     Args:
-        raw: What the run read.
+        raw: The raw snapshot of the run.
         hosts: The hosts of the rules of all Ingresses.
     """
     why = raw.unread.get(PANGOLIN_API)
@@ -107,7 +107,7 @@ def _serialise_resource(row: PublicResource) -> dict[str, object]:
 
 
 def read(value: object) -> tuple[Published | None, UnresponsiveTarget | None]:
-    """Return what a file says of Pangolin.
+    """Parse a snapshot file's section on Pangolin: its state, or why it did not answer.
 
     Raises:
         MalformedError: It has another shape.
@@ -156,7 +156,7 @@ def _parse_members(body: Raw) -> Members:
 
 
 def _parse_rows(body: Raw, name: str, make: Callable[[Sequence[object]], T]) -> tuple[T, ...]:
-    """Return what each row of a list is made into."""
+    """Parse each row of the list `name` with `make`."""
     try:
         return tuple(make(as_list(row, name)) for row in as_list(body.get(name), name))
     except IndexError as error:

@@ -34,7 +34,7 @@ from pic.snapshot.strict import parse_list, parse_map
 
 T = TypeVar("T")
 KNOWN = "_organisation"
-# The keys of what the register says of an organisation, each with its attribute of `Known`.
+# The register's keys for an organisation, each with its attribute of `Known`.
 _OF_KNOWN = {
     "url": "url",
     "org": "org",
@@ -50,7 +50,7 @@ def read(config_maps: Iterable[Raw], lazy: Collection[str] = ()) -> dict[str, Re
 
     Args:
         config_maps: The ConfigMaps with a stack label in the namespace of the registers.
-        lazy: Stacks of `whole` whose entries are decoded only when they are looked up.
+        lazy: Stacks with a complete register, whose entries are decoded only on a lookup.
     """
     registers: dict[str, Register] = {}
     undecoded: dict[str, dict[str, Raw]] = {}
@@ -219,7 +219,7 @@ class _Undecoded:
 
 
 def parse_organisations(config_maps: Iterable[Raw]) -> tuple[Known, ...]:
-    """Return what the registers of all stacks say of organisations; arguments as in `read`."""
+    """Return the organisations that the registers of all stacks know; arguments as in `read`."""
     bodies = (body for _, digit, body in list_buckets(config_maps) if digit == ORGANISATION)
     return tuple(filter(None, (register.known for register in read(bodies).values())))
 
@@ -280,7 +280,7 @@ def _split_field(value: Raw, key: str) -> tuple[str, ...]:
 
 
 def decode_value(value: object) -> Raw:
-    """Return the map in a value of such data, which is JSON, or raise a `ValueError`."""
+    """Return the JSON map in a value of a ConfigMap's data, or raise a `ValueError`."""
     return as_map(json.loads(as_str(value) or "{}"), "value")
 
 

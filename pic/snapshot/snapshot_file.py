@@ -1,4 +1,4 @@
-"""Writes what a run read from the cluster to a file, and reads such a file.
+"""Writes a run's snapshot of the cluster to a file, and reads such a file.
 
 With a snapshot file, a run can plan without access to the cluster: for example on a pull request
 from a fork. Everyone who sees the pull request may see the file. So it contains only what planning
@@ -55,7 +55,7 @@ def render(raw: RawSnapshot, settings: Settings) -> str:
     """Return the text of a snapshot file: ASCII, one object per line, sorted.
 
     Args:
-        raw: What the run read.
+        raw: The raw snapshot of the run.
         settings: The settings of that run. The file records what they list, because a run with
             other settings may need more.
     """
@@ -84,7 +84,7 @@ def render(raw: RawSnapshot, settings: Settings) -> str:
 
 
 def _render_pangolin(raw: RawSnapshot, settings: Settings) -> str:
-    """Return what Pangolin has, or why it did not answer."""
+    """Return Pangolin's live state, or why Pangolin did not answer."""
     sources = with_sources_only(assemble.build_snapshot(raw), settings).ingresses
     hosts = {rule.host.lower() for source in sources for rule in source.rules}
     return f'"pangolin": {json.dumps(published_file.serialise_published(raw, frozenset(hosts)))}, '
@@ -149,7 +149,7 @@ def parse_write_time(content: bytes) -> datetime | None:
 
 
 def describe_listings(settings: Settings) -> list[str]:
-    """Return what a run with these settings lists, such as `services in prod`."""
+    """Return the listings of a run with these settings, such as `services in prod`."""
     return sorted(
         str(permission).removeprefix("list ")
         for permission in permissions.list_read_permissions(settings)
@@ -173,7 +173,7 @@ def read(path: str, settings: Settings, stdin: BinaryIO) -> RawSnapshot:
 
 
 def _parse_content(content: Raw, settings: Settings) -> RawSnapshot:
-    """Return what a file says, or raise a `MalformedError` with what is wrong in it."""
+    """Return the raw snapshot in a file, or raise a `MalformedError` that names the mistake."""
     content = _with_register(content, settings)
     _check_settings(content, settings)
     cluster_id = content.get("clusterId")
@@ -352,5 +352,5 @@ def _parse_objects(value: object) -> Mapping[str, Sequence[Raw]]:
 
 
 def describe_next_step() -> str:
-    """Return what to do about a file that cannot be used."""
+    """Return the advice for a file that cannot be used."""
     return f"run {wording.format_command('snapshot')} --out FILE to write a new one"

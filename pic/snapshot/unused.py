@@ -67,7 +67,7 @@ def get_class_name(body: Raw) -> str:
 
 
 def find_unused_objects(objects: Mapping[str, Sequence[Raw]]) -> Iterator[Unused]:
-    """Yield what the objects of a run say to pic, apart from the sources of hosts."""
+    """Yield the objects of a run that have pic's keys, but are no sources of hosts."""
     for kind in _LISTED:
         for body in objects.get(kind, ()):
             metadata = get_map(body, "metadata")
@@ -82,7 +82,7 @@ def find_unused_objects(objects: Mapping[str, Sequence[Raw]]) -> Iterator[Unused
 
 
 def parse_unused_object(body: Raw, namespace: str = "", origin: str = "") -> Unused | None:
-    """Return what an object that is no source of hosts says; None if that cannot concern pic.
+    """Summarise an object that is no source of hosts; None if it cannot concern pic.
 
     Args:
         body: The object.

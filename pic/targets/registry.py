@@ -30,13 +30,13 @@ from pic.targets.base.interface import DetailRequest, Target
 
 @dataclass(frozen=True, slots=True)
 class TargetEntry:
-    """What a run knows of a target without loading it. States store the token and the hook names.
+    """The facts about a target that need no import. States store the token and the hook names.
 
     Attributes:
         module: The module that has the `TARGET`.
         token: The Pulumi type token of its resources, such as `package:module:Type`. The package
             belongs to this target alone.
-        hook_prefix: What the names of its hooks begin with; empty if it has no hooks.
+        hook_prefix: The prefix of the names of its hooks; empty if it has no hooks.
         checks_writes: Whether it also has hooks before an adoption and before a replacement.
     """
 
@@ -71,7 +71,7 @@ def load_active_targets(settings: Settings) -> tuple[Target, ...]:
 
 
 def list_inactive_names(settings: Settings) -> list[str]:
-    """Return the names of all other targets."""
+    """Return the names of the targets that are not active."""
     return [str(name) for name in ENTRIES if name not in named.select_active(settings.targets)]
 
 
@@ -98,7 +98,7 @@ def load_host_target(settings: Settings) -> Target:
 
 
 def resolve_ownership(snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
-    """Return a snapshot in which each target has said which of its things are ours."""
+    """Return a snapshot in which each target has said which resources or records are ours."""
     for target in load_active_targets(settings):
         snapshot = target.resolve_ownership(snapshot, memory, settings)
     return snapshot
@@ -107,10 +107,10 @@ def resolve_ownership(snapshot: Snapshot, memory: Memory, settings: Settings) ->
 def read_details(
     snapshot: Snapshot, plan: Plan, settings: Settings, request: DetailRequest
 ) -> Snapshot:
-    """Return the snapshot with what the active targets had left open; the same one for nothing."""
+    """Return the snapshot with the active targets' missing details; the same one if none lacks."""
     for target in load_active_targets(settings):
         detailed = target.read_details(snapshot, plan, settings, request)
-        # Only this target observes again: another one would forget what the state has told it.
+        # Only this target resolves ownership again: another would forget what the state told it.
         if detailed is not snapshot:
             snapshot = target.resolve_ownership(detailed, request.memory, settings)
     return snapshot

@@ -1,4 +1,4 @@
-"""Plans from what the store holds, and says whether a run would do anything. Starts no run.
+"""Plans from the objects in the store, and says whether a run would do anything. Starts no run.
 
 The test is the same as that of `pic up`: no live object differs from the plan, and the digest of
 the plan is that of the last deployment. If everything was in sync at the last evaluation and
@@ -47,7 +47,7 @@ SECRETS_A_CHECK = 16
 
 @dataclass(frozen=True, slots=True)
 class TargetReading:
-    """What the targets hold themselves, or why they could not be read, as in a `RawSnapshot`."""
+    """The contents of the targets, or why they could not be read, as in a `RawSnapshot`."""
 
     records: tuple[LiveRecord, ...] | None = None
     unread: Mapping[str, UnresponsiveTarget] = field(default_factory=dict)
@@ -58,12 +58,12 @@ class TargetReading:
 
     @classmethod
     def of(cls, raw: RawSnapshot) -> "TargetReading":
-        """Return the part of a reading that is of the targets."""
+        """Return the part of a raw snapshot that comes from the targets."""
         ids = tuple(row.credential_ids for row in raw.published.resources) if raw.published else ()
         return cls(raw.records, raw.unread, raw.shadows, raw.published, ids)
 
     def complete_snapshot(self, raw: RawSnapshot) -> RawSnapshot:
-        """Return the contents of the cluster together with these."""
+        """Return a raw snapshot of the cluster together with the contents of the targets."""
         return replace(
             raw,
             records=self.records,
@@ -114,7 +114,7 @@ class Evaluator:
     full_at: str = ""
 
     def __post_init__(self) -> None:
-        """Set what the evaluator keeps between evaluations: nothing is read or planned yet."""
+        """Set up the state that lasts between evaluations: nothing is read or planned yet."""
         self.found = findings.UNKNOWN
         self._cluster: tuple[str, Schema] | None = None
         self._of_operator: Mapping[str, list[Raw]] = {}
@@ -123,7 +123,7 @@ class Evaluator:
         self._reading = TargetReading()
         self._version: Version | None = None
         self._next_change = ""
-        # Those of the last plan, the one that pic has asked for longest ago first.
+        # The Secrets of the last plan, the one that pic has asked for longest ago first.
         self._secrets: dict[tuple[str, str], Secret] = {}
         self._sites: frozenset[str] = frozenset()
         self._stack_conflicts = StackConflicts(self.config, self.transport)
@@ -172,7 +172,7 @@ class Evaluator:
 
     @property
     def awaited_secrets(self) -> list[tuple[str, str]]:
-        """The Secrets of the last plan that are missing, or that serve no lock."""
+        """The Secrets of the last plan that are missing, or that give no usable credential."""
         known = self._secrets.items()
         return [
             key for key, secret in known if secret.problem or len(secret.flaws) == len(CREDENTIALS)
@@ -213,7 +213,7 @@ class Evaluator:
         return found != before
 
     def evaluate(self, *, read_targets: bool = True) -> tuple[Evaluation, Plan | None]:
-        """Return what a run would do, and the plan if one had to be made.
+        """Return the evaluation of the store's objects, and the plan if one had to be made.
 
         Args:
             read_targets: Whether to read the records of the targets; if not, the last reading
@@ -261,7 +261,7 @@ class Evaluator:
         return self._compare_with_deployed(self._evaluation), context.plan
 
     def _read_inputs(self, *, read_targets: bool) -> tuple[RawSnapshot, Version]:
-        """Return everything that planning reads, and a version that changes with it."""
+        """Return the raw snapshot for planning, and a version that changes with it."""
         change_count, objects = self.store.list_objects()
         namespaces = self._read_namespaces()
         if namespaces is not None:
@@ -346,7 +346,7 @@ def _count_removals(changes: Changes) -> int:
 def _compute_work_digest(
     context: RunContext, stale: Sequence[WriteBack], deployment: Mapping[str, object]
 ) -> str:
-    """Return a digest of everything that a run would set out to do."""
+    """Return a digest of all changes that a run would set out to make."""
     changes = context.changes
     parts: list[object] = [
         deployment,

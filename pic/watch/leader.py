@@ -140,7 +140,7 @@ class Leader:
             self._raise_if_permanent(error)
             return False
         held = self.held
-        # The answer may have come so late that the next renewal is already overdue.
+        # The response may have come so late that the next renewal is already overdue.
         is_late = self._renewed_at is not None and not held
         self.problem = self.cause = _TOO_SLOW if is_late else ""
         return held
@@ -162,8 +162,8 @@ class Leader:
             self.problem = str(error)
 
     def _acquire_with_retry(self) -> bool:
-        # A conflict need not come from another contender. This one may have written, and the answer
-        # was lost.
+        # A conflict need not come from another contender. This one may have written, and the
+        # response was lost.
         try:
             return self._acquire_lease()
         except StatusError as error:

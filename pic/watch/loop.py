@@ -58,7 +58,7 @@ class StopReason(Enum):
 
 
 class _News(Enum):
-    """What has ended since the last evaluation, and calls for another one."""
+    """An activity that has ended since the last evaluation, and calls for another one."""
 
     RUN = "a run that may have changed Pangolin"
     AUDIT = "a turn of the audit"
@@ -71,7 +71,7 @@ class Loop:
     Attributes:
         leader: None if this is the only watcher.
         clock: Seconds that never go back.
-        settings_changed: Says whether the settings differ from those at the start, and are valid.
+        settings_changed: Says whether the settings have changed since the start, and are valid.
         renderer: Words an approval with the settings of this watcher.
         publisher: None if the watcher publishes no status. It then takes no approvals either.
         events: None with `pic:events: false`.
@@ -99,7 +99,7 @@ class Loop:
     state: ScheduleState = field(default_factory=ScheduleState)
 
     def __post_init__(self) -> None:
-        """Set what the loop keeps between its turns, as it is before the first one."""
+        """Set up the state that lasts between the rounds of the loop."""
         self._leading: bool | None = None
         self._lease_problem = ""
         self._has_planned = False
@@ -263,7 +263,7 @@ class Loop:
         self.state = schedule.with_readiness(self.state, ready=updates.complete and self._may_run)
 
     def _poll_unwatched(self) -> None:
-        """Ask for what the last plan waits for, and no follower watches."""
+        """Ask for the Secrets and hosts that the last plan waits for, and no follower watches."""
         evaluator = self.evaluator
         for task, period, awaited, has_changed in (
             ("secrets", SECRETS_SECONDS, evaluator.awaited_secrets, evaluator.poll_secrets),
@@ -351,7 +351,7 @@ class Loop:
             self._evaluate_cluster(has_lists=_News.RUN not in self._news)
 
     def _follow_schedule(self) -> float:
-        """Do what the schedule decides, and return when to decide again."""
+        """Evaluate or start a run as the schedule decides, and return when to decide again."""
         # A signal may come at any moment of a round, such as during the first evaluation.
         while not self.wakeup.stop_requested:
             decision = schedule.choose_action(self.state, self.clock(), self.intervals)
@@ -458,7 +458,7 @@ class Loop:
 
 
 def _contend_for_lease(leader: Leader) -> tuple[bool, str]:
-    """Return whether this watcher leads, and what keeps it from that, other than another holder."""
+    """Try to hold the Lease. Return whether that worked, and any obstacle but another holder."""
     try:
         leading = leader.hold()
     except ClusterError as error:

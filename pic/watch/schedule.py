@@ -17,7 +17,7 @@ NEVER = math.inf
 
 
 class LoopAction(Enum):
-    """What the loop does next."""
+    """The kind of the loop's next step."""
 
     WAIT = "wait"
     EVALUATE = "evaluate"
@@ -26,7 +26,7 @@ class LoopAction(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Decision:
-    """What the loop does now.
+    """The action that the loop takes now.
 
     Attributes:
         until: With WAIT, when to decide again at the latest.
@@ -62,7 +62,7 @@ class Intervals:
 
     @classmethod
     def of(cls, settings: Settings) -> "Intervals":
-        """Return those of a stack."""
+        """Return the intervals of a stack."""
         return cls(
             quiet=settings.quiet_max_ms / 1000,
             leading=settings.quiet_ms / 1000,
@@ -110,7 +110,7 @@ class RunSuppression:
     repeatable: bool = False
 
     def covers(self, evaluation: EvaluationResult, *, resync: bool) -> bool:
-        """Say whether a verdict gives no reason for a run.
+        """Say whether an evaluation gives no reason for a run.
 
         A refusal holds until it becomes a different one, or a host has to close. Work that a run
         could not do, or did twice without effect, is retried at each resync.
@@ -122,7 +122,7 @@ class RunSuppression:
 
 @dataclass(frozen=True, slots=True)
 class ScheduleState:
-    """What has happened so far.
+    """The changes, evaluations and runs so far, as far as the schedule depends on them.
 
     Attributes:
         ready: The whole cluster is known, and this watcher may start runs.
@@ -166,7 +166,7 @@ def with_wake_time(state: ScheduleState, at: float) -> ScheduleState:
 
 
 def choose_action(state: ScheduleState, now: float, intervals: Intervals) -> Decision:
-    """Return what to do now, or until when to wait."""
+    """Return the action to take now, or until when to wait."""
     # The end of a run wakes the loop. Before that, the live objects are neither old nor new.
     if state.running or not state.ready:
         return Decision(LoopAction.WAIT)

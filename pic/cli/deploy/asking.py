@@ -1,4 +1,4 @@
-"""Shows what a run would do and asks before it, but only at a terminal.
+"""Shows the changes of a run and asks before it makes them, but only at a terminal.
 
 An answer never bypasses the guard. A yes becomes the digest that `--acknowledge` would pass, and
 the run reads and plans again with it, so it approves nothing that has changed meanwhile.
@@ -156,6 +156,6 @@ class Dialogue:
 
 
 def _is_open_question(final: FinalPlan) -> bool:
-    """Say whether there is something to decide. What the guard refuses as a whole is not."""
+    """Say whether there is something to decide. A plan that is refused as a whole has nothing."""
     changes = final.context.changes
     return bool(changes or changes.held) and final.may_deploy

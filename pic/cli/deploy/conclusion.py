@@ -1,4 +1,4 @@
-"""Logs and prints what a deployment or a destroy has done."""
+"""Logs and prints the result of a deployment or a destroy."""
 
 import argparse
 import contextlib
@@ -59,7 +59,7 @@ class Output:
 
     @property
     def is_on_screen(self) -> bool:
-        """Whether standard output would repeat what the question has shown."""
+        """Whether standard output would repeat the plan that was shown above the question."""
         return self.was_shown and screen.is_terminal(sys.stdout)
 
     def make_view(self, context: RunContext) -> View:
@@ -95,7 +95,7 @@ def log_start(context: RunContext) -> None:
 def report_result(
     output: Output, context: RunContext, result: DeployResult, *, is_destroy: bool = False
 ) -> None:
-    """Log and print what the run did. For a destroy, the context has an empty plan.
+    """Log and print the result of the run. For a destroy, the context has an empty plan.
 
     Raises:
         PicError: A later pass of the engine could not do its work.
@@ -152,7 +152,7 @@ def _report_counts_and_failures(
     *,
     is_destroy: bool,
 ) -> None:
-    """Print the counts of a run, and raise what has failed."""
+    """Print the counts of a run, and raise an error if a part of it has failed."""
     changed = counting.count_distinct_changes(result)
     bookkeeping = counting.count_run_steps(result)[1]
     if is_destroy:
@@ -239,7 +239,7 @@ def list_holds_in_force(result: DeployResult) -> Sequence[Held]:
 
 
 def _exclude_changes(changes: Changes, failed: Collection[str]) -> Changes:
-    """Return the changes without those of some hosts and records."""
+    """Return the changes that concern none of the failed hosts and records."""
     records = replace(
         changes.records,
         created=tuple(
@@ -262,7 +262,7 @@ def _exclude_changes(changes: Changes, failed: Collection[str]) -> Changes:
 def _report_removed_hosts(
     output: Output, context: RunContext, lives: Sequence[LiveResource]
 ) -> Sequence[str]:
-    """Look whether Pangolin has given resources up, and return the hosts that are left."""
+    """Print whether Pangolin still has the removed hosts, and return the hosts that are left."""
     if not lives:
         return ()
     try:
@@ -295,7 +295,7 @@ def _print_held(output: Output, held: Sequence[Held]) -> None:
 
 
 def _print_deferred_deletions(output: Output, context: RunContext) -> None:
-    """Print what finalizers keep from being deleted, since there may be nothing else to tell."""
+    """Print the deletions that wait for finalizers, since there may be nothing else to tell."""
     notices = context.plan.notices
     for notice in [notice for notice in notices if notice.reason is Reason.HELD_BY_FINALIZER]:
         output.print_line(text_report.format_notice_text(notice))
@@ -321,7 +321,7 @@ def _raise_unread(result: DeployResult, *, said: Collection[str] = ()) -> None:
 def _log_outcome(
     output: Output, context: RunContext, result: DeployResult, outcome: Outcome
 ) -> None:
-    """Log what the run did. Without `--log-format`, the printed changes already show most of it."""
+    """Log the steps of the run. Without `--log-format`, the printed changes show most of them."""
     notices = [*context.config.remarks, *drop_doubts(context.plan.notices), *context.doubts]
     _show_notices(output, context, list(dict.fromkeys(notices)))
     # The program passes the notices to the engine as warnings, so they come back here.
@@ -351,7 +351,7 @@ def _log_idle(output: Output, context: RunContext) -> None:
     is_taking = settings.take_over or settings.adopt_from
     notices = plan.notices if is_taking else deploying.select_idle_warnings(context)
     going = [notice for notice in plan.notices if notice.reason is Reason.HELD_BY_FINALIZER]
-    # `_print_deferred_deletions` prints those.
+    # `_print_deferred_deletions` prints the notices about finalizers.
     others = [notice for notice in _select_warnings(plan, notices) if notice not in going]
     if output.log_only:
         held = [
@@ -362,7 +362,7 @@ def _log_idle(output: Output, context: RunContext) -> None:
 
 
 def _select_warnings(plan: Plan, notices: Sequence[Notice]) -> list[Notice]:
-    """Return the warnings among some notices of a plan, without those about held changes."""
+    """Return the warnings among some notices of a plan, unless they are about held changes."""
     return [
         notice
         for notice in groups.omit_hold_notices(plan.held, notices)
@@ -392,7 +392,7 @@ def _print_warnings(output: Output, context: RunContext, warnings: Sequence[Noti
             warning for warning in warnings if warning.reason is not Reason.PIHOLE_UNREADABLE
         ]
     if output.was_shown:
-        # The question has shown those of the plan.
+        # The question has shown the warnings of the plan.
         warnings = [warning for warning in warnings if warning not in context.plan.notices]
     if not (logs.is_enabled(logs.WARN) or screen.is_terminal(sys.stderr)):
         return
@@ -442,5 +442,5 @@ def _make_failure_error(result: DeployResult) -> FailedError:
     if result.changes.names.difference(failure.host for failure in failures):
         summary += "; the others are done"
     message = "\n".join([f"{summary}:", *describe_causes(failures)])
-    # The engine never got a host that was withheld, so no line of the log names it.
+    # The engine never got a host that was deferred, so no line of the log names it.
     return FailedError(message) if result.deferred else LoggedError(message, summary)

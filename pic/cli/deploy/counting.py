@@ -44,7 +44,7 @@ def find_state_only_updates(result: DeployResult) -> set[str]:
 
 
 def count_run_steps(result: DeployResult) -> tuple[dict[str, int], dict[str, int]]:
-    """Return the counts of `split` for a whole run."""
+    """Return the counts of `count_outcome_steps` for a whole run."""
     return count_outcome_steps(
         result.outcome or Outcome(), {*result.changes.names, *result.unexpected}
     )

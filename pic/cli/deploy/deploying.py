@@ -1,4 +1,4 @@
-"""Holds what the verbs that start an engine share: the stack, progress, signals and the report."""
+"""Gives the verbs that start an engine their stack, progress, signal handling and report."""
 
 import argparse
 import contextlib
@@ -39,7 +39,7 @@ NOTHING_TO_DO = "Nothing to do: everything is as it was deployed."
 
 @dataclass
 class RunOutcome:
-    """What `--report` says of a run, also of one that ends with an error."""
+    """The content of `--report` for a run, also for one that ends with an error."""
 
     context: RunContext | None = None
     result: DeployResult | None = None
@@ -70,7 +70,7 @@ def describe_idle_run(warnings: int, held: int = 0, refused: int = 0) -> str:
 
 
 def describe_open_issues(warnings: int, held: int, refused: int) -> list[str]:
-    """Return the counts of what still needs the user after a run."""
+    """Return the counts of held changes, refused hosts and warnings as texts, without zeros."""
     counts = (
         (held, "change held", "changes held"),
         (refused, "host refused", "hosts refused"),
@@ -145,9 +145,9 @@ def read_and_plan(
 
 
 def make_progress_reporter(options: argparse.Namespace) -> Callable[[str], None]:
-    """Return a function that says what pic does now: in the progress line, or in the log.
+    """Return a function that shows pic's current action: in the progress line, or in the log.
 
-    The next line replaces the progress line, so a problem goes to `common.say` instead.
+    The next line replaces the progress line, so a problem goes to `common.print_message` instead.
     """
 
     def report_progress(action: str) -> None:
@@ -200,14 +200,14 @@ def write_report(
     error: PicError | None,
     exit_code: int = 0,
 ) -> None:
-    """Write what happened as JSON, for a program that decides whether and when to retry.
+    """Write a run's result as JSON, for a program that decides whether and when to retry.
 
     An unexpected error writes nothing: the file stays empty. `version` changes when readers have
     to change.
 
     Args:
         path: The file; None writes nothing.
-        record: What the run was based on, and what the engine did.
+        record: The context of the run, and the result of the engine.
         error: Why the run failed; None if it succeeded.
         exit_code: The exit code of a run that did not fail.
     """

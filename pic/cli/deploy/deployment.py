@@ -34,7 +34,7 @@ def deploy(
     environment: Mapping[str, str],
     record: RunOutcome,
 ) -> int:
-    """Deploy what a run has planned, and return the exit code."""
+    """Deploy the plan of a run, and return the exit code."""
     # If a host needs an object to be gone, wait a moment, and read and plan again.
     context = pending_deletions.wait_and_replan(
         context, environment, Clock(partial(common.print_message, options))
@@ -89,7 +89,7 @@ def _confirm_plan_and_lock(
 
 
 def _report_deployment(output: conclusion.Output, final: FinalPlan, result: DeployResult) -> None:
-    """Print what the run did, and raise what has failed or is refused."""
+    """Print the result of the run, and raise its failure or its refusal."""
     if final.is_refused:
         try:
             conclusion.report_result(output, final.context, result)

@@ -1,4 +1,4 @@
-"""Shows on the page of an unattended job what its `pic up` has left undone.
+"""Shows on the page of an unattended job the changes that its `pic up` has left undone.
 
 A refused host does not fail the job, and nobody reads the log of a green job.
 """

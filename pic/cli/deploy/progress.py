@@ -1,4 +1,4 @@
-"""Says how far the engine is, and what it waits for: in one line on a terminal, else in a log."""
+"""Shows the engine's progress and the cause of a wait: in one line on a terminal, else in a log."""
 
 import argparse
 import time
@@ -13,7 +13,7 @@ from pic.model.plan import RECORD_TYPE, is_host
 from pic.planning.changes import Changes
 
 SECONDS = 1.0
-# For this long no step may begin or end before pic names those that are running.
+# For this long no step may begin or end before pic names the running steps.
 SILENCE_SECONDS = 8.0
 # A pipe gets the count this often at most.
 PIPE_SECONDS = 10.0
@@ -44,7 +44,7 @@ class Progress:
     _said: set[str] = field(default_factory=set)
 
     def print_update(self, outcome: Outcome) -> None:
-        """Print what is new, unless the last look is less than a second old."""
+        """Print the engine's new progress, unless the last look is less than a second old."""
         now = self.now()
         if now - self.last < SECONDS:
             return
@@ -90,14 +90,14 @@ class Progress:
                 common.print_message(self.options, line)
 
     def set_total(self, changes: Changes) -> None:
-        """Take the number of changes that a run sets out to make."""
+        """Store the number of changes that a run sets out to make."""
         hosts = (changes.created, changes.updated, changes.removed, changes.moved)
         records = (changes.records.created, changes.records.updated, changes.records.removed)
         self.total = sum(map(len, (*hosts, *records)))
 
 
 def _describe_current_wait(unexplained: Mapping[str, str], causes: list[str]) -> str:
-    """Name what the run waits for: a running step, else the last cause of a wait, else Pulumi."""
+    """Name a running step, else the last cause of a wait, else Pulumi."""
     if waits := _describe_running_steps(unexplained, most=1):
         return waits[0]
     if causes:

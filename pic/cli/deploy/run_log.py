@@ -1,4 +1,4 @@
-"""Describes what a run did as lines of a log: level, message and fields. No I/O.
+"""Describes the steps of a run as lines of a log: level, message and fields. No I/O.
 
 The lines about DNS records have the messages and fields of the Pi-hole operator that pic follows,
 so that existing log filters keep working.
@@ -40,13 +40,13 @@ RESULTS: Mapping[str, str] = {
 
 @dataclass(frozen=True, slots=True)
 class LogContext:
-    """What the log has to know of a run: the plan, the changes, and the Ingresses behind them.
+    """The input for the log of a run: the plan, the changes, and the Ingresses behind them.
 
     Attributes:
         ingresses: All Ingresses of the cluster, of any class.
         has_report: Whether a report beside the log says who can open each host.
         only_in_state: The URNs whose update has changed nothing but the state.
-        remembered: What the register had of each record before the run, by its id.
+        remembered: The register's entry for each record before the run, by its id.
     """
 
     plan: Plan

@@ -32,7 +32,7 @@ from pic.settings.targets import CAPABILITIES
 from pic.targets.base.doctor_context import DoctorContext
 from pic.targets.registry import list_up_permissions, load_target
 
-# Shorter than for a run: a user waits for the answer.
+# Shorter than for a run: a user waits for the result.
 TIMEOUTS = Timeouts(connect=5.0)
 OF_TARGETS = {
     target.cluster_check: target
@@ -47,7 +47,7 @@ def examine(
     """Yield the findings on the cluster of a stack.
 
     Args:
-        context: How long an answer may take, and the environment with KUBECONFIG.
+        context: How long a response may take, and the environment with KUBECONFIG.
         stack: The stack, as far as it could be read.
         timeouts: The other time limits.
     """
@@ -111,7 +111,7 @@ def _check_register(transport: Transport, settings: Settings) -> Iterator[Findin
 
 
 def _check_version(transport: Transport) -> Finding:
-    """Return the version of the cluster.
+    """Return a finding with the version of the cluster.
 
     Raises:
         ClusterError: The cluster does not answer, or rejects the credentials.

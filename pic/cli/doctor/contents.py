@@ -1,4 +1,4 @@
-"""Checks what the cluster has for the hosts: how many Ingresses count, tunnels and base domains.
+"""Checks the cluster's objects for the hosts: how many Ingresses count, tunnels and base domains.
 
 It plans as a run does, and reads the findings from the plan, so that no rule is decided twice.
 """
@@ -43,7 +43,7 @@ _DOMAIN_REASONS = (Reason.DOMAIN_NOT_VERIFIED,)
 def examine(
     transport: Transport, config: StackConfig, unreadable: str = "", resolve: Resolver | None = None
 ) -> Iterator[Finding]:
-    """Yield the findings.
+    """Yield the findings on Ingresses, public DNS, Gateways, tunnels and base domains.
 
     Args:
         transport: The connection to the cluster.

@@ -59,7 +59,7 @@ def examine(plan: Plan, settings: Settings, resolve: Resolver) -> Iterator[Findi
 
 
 def _choose_sample_hosts(hosts: Sequence[str]) -> list[str]:
-    """Return some hosts of each parent domain, since one wildcard record usually serves those."""
+    """Return some hosts of each parent domain, since one wildcard record usually serves it."""
     seen = Counter[str]()
     turns = dict[str, int]()
     for host in hosts:
@@ -113,7 +113,7 @@ def _check_addresses(
 
 
 def _have_common_addresses(found: frozenset[str], expected: frozenset[str]) -> bool:
-    """Say whether both have an address in common, in each version of IP that both have."""
+    """Say whether two sets have an address in common, in each version of IP that both have."""
     families = set(map(Family.of, found)) & set(map(Family.of, expected))
     return bool(families) and families == set(map(Family.of, found & expected))
 

@@ -40,7 +40,7 @@ Stacks = Mapping[str, Settings]
 def examine(
     context: DoctorContext, transport: Transport, stack: str, settings: Settings
 ) -> Iterator[Finding]:
-    """Yield the findings; none for an only stack that reads all namespaces."""
+    """Yield the findings on the stacks; none for an only stack that reads all namespaces."""
     own = stack_file.shorten_stack_name(stack)
     cluster_id = settings.cluster_id or listing.read_cluster_id(transport, settings)
     stacks = {own: settings}
@@ -98,7 +98,7 @@ def _covers_namespace(settings: Settings, namespace: str) -> bool:
 
 
 def _describe_shared_selector(first: Settings, second: Settings) -> str:
-    """Return a class or a Gateway that two stacks take, in words; empty if there is none."""
+    """Describe a class or a Gateway that two stacks take; empty if there is none."""
     classes = _find_common_patterns(first.ingress_classes, second.ingress_classes)
     if classes and first.reads_kind(INGRESS) and second.reads_kind(INGRESS):
         return f"class {classes[0]}" if classes[0] else "the default class"
@@ -111,7 +111,7 @@ def _describe_shared_selector(first: Settings, second: Settings) -> str:
 
 
 def _find_common_patterns(first: Sequence[str], second: Sequence[str]) -> list[str]:
-    """Return the patterns of either list that one of the other list includes."""
+    """Return the patterns of either list that a pattern of the other list includes."""
     pairs = (*product(first, second), *product(second, first))
     return [
         pattern

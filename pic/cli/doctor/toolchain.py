@@ -11,7 +11,7 @@ from pic.core import wording
 from pic.report.findings import Finding, make_failure, make_pass, make_skip, make_warning, run_check
 from pic.targets.base.doctor_context import DoctorContext
 
-# The first with an exit code for a stack that does not exist. Pulumi.yaml demands the same.
+# The first CLI with an exit code for a stack that does not exist. Pulumi.yaml demands the same.
 CLI_MINIMUM = (3, 227, 0)
 PLUGIN_MINIMUM = (4, 25, 0)
 PLUGIN_END = (5, 0, 0)

@@ -27,13 +27,13 @@ def find_reason(name: str) -> Reason | None:
 
 
 def format_reason_page(reason: Reason) -> str:
-    """Return what `pic help REASON` shows."""
+    """Return the text of `pic help REASON`."""
     paragraphs = [f"# {reason.value} ({_KINDS[reason.level]})", *describe_reason(reason)]
     return "\n\n".join(map(_wrap_paragraph, paragraphs)) + "\n"
 
 
 def describe_reason(reason: Reason) -> list[str]:
-    """Return the cause of a notice, what it does to a host, and the remedy."""
+    """Return paragraphs with the cause of a notice, its effect on a host, and the remedy."""
     advice = reason.advice
     paragraphs = [advice.cause]
     if reason is Reason.EXTERNAL_NAME_REFUSED:

@@ -23,7 +23,7 @@ _WHERE = "import importlib.util as it; print(it.find_spec('pic').submodule_searc
 
 
 def create(root: Path) -> Iterator[str]:
-    """Make the folder unless the project has one, and yield what was done."""
+    """Make the folder unless the project has one, and yield a line for the user."""
     if sys.prefix == sys.base_prefix or os.path.lexists(root / NAME):
         return
     if not (find_spec("pip") or find_spec("ensurepip")):
@@ -38,7 +38,7 @@ def create(root: Path) -> Iterator[str]:
 
 
 def repair(root: Path) -> Iterator[str]:
-    """Replace the link that an earlier release made, and yield what was done or is left to do."""
+    """Replace the link that an earlier release made, and yield the result or the next step."""
     link = root / NAME
     if not link.is_symlink():
         return

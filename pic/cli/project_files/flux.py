@@ -23,7 +23,7 @@ _API_VERSIONS = (
     "networking.k8s.io/v1/Ingress,gateway.networking.k8s.io/v1"
     ",gateway.networking.k8s.io/v1/HTTPRoute"
 )
-# What needs no quotes, in YAML and in a shell.
+# A path that needs no quotes, in YAML and in a shell.
 _PLAIN_PATH = re.compile(r"[\w./-]+")
 
 
@@ -39,7 +39,7 @@ def find_entry_folder(root: Path) -> str:
     found = list(_read_kustomizations(root))
     if not found:
         return ""
-    # One that applies no other may be part of a component, which is outside every such folder.
+    # A Kustomization that applies no other may be in a component, outside every such folder.
     parents = [
         kustomization
         for kustomization in found

@@ -61,7 +61,7 @@ def adapt_workflow(text: str, forge: str) -> str:
 
 
 def describe_workflow_obstacles(root: Path, forge: str) -> Iterator[str]:
-    """Yield what could keep the written workflows from starting."""
+    """Yield a line for each obstacle that could keep the written workflows from starting."""
     if forge in LIKE_GITEA:
         yield (
             "The runner needs the label ubuntu-24.04, Node, git, and Python 3.11 or newer with"

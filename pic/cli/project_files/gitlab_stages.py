@@ -19,7 +19,7 @@ def choose(root: Path, usual: str) -> str:
 
 
 def _read_stages(root: Path, file: Path, seen: set[Path]) -> list[object]:
-    """Return the stages that a file lists, or else those of the local files that it includes."""
+    """Return the stages that a file lists, or else the stages of its included local files."""
     if file in seen:
         return []
     seen.add(file)

@@ -25,7 +25,7 @@ _COPIES = {
 }
 # The workflows of the full pipeline that do the work of each choice of --only.
 _FULL_WORKFLOWS = {"review": "pic-preview.yml", "schedule": "pic-up.yml"}
-# What could not work on a forge: no job there reads a snapshot, and Forgejo has no workflow_run.
+# Workflows that cannot work: no job there reads a snapshot, and Forgejo has no workflow_run.
 _LEFT_OUT = {
     forges.GITEA: ("pic-snapshot.yml",),
     forges.FORGEJO: ("pic-snapshot.yml", "pic-comment.yml"),
@@ -38,7 +38,7 @@ _STACK = re.compile(r"""^ +stack: ["']?([\w.-]+)""", re.MULTILINE)
 
 
 def write(root: Path, stack: str, forge: str) -> Iterator[str]:
-    """Write the pipelines of a stack; yield a line for each file, then what is left to do.
+    """Write the pipelines of a stack; yield a line for each file, then the next steps.
 
     Raises:
         SettingsError: A file cannot be read or written.
@@ -175,7 +175,7 @@ def _make_file_name(file: str, second: str) -> str:
 
 
 def make_secret_suffix(stack: str) -> str:
-    """Return what ends the names of the secrets of a second stack, on GitHub."""
+    """Return the suffix for the names of a second stack's secrets, on GitHub."""
     return "_" + re.sub(r"\W", "_", stack).upper()
 
 

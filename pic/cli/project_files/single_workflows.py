@@ -28,7 +28,7 @@ _CREDENTIALS = {
     "https": ("PULUMI_ACCESS_TOKEN",),
     "http": ("PULUMI_ACCESS_TOKEN",),
 }
-# What needs no escaping, in YAML and between the double quotes of a shell.
+# A requirement that needs no escaping, in YAML and between the double quotes of a shell.
 _PLAIN_REQUIREMENT = re.compile(r"[\w-]+ @ [\w+:/@.%~#=\[\]-]+")
 
 _SECRET = re.compile(r"\{\{ *secrets\.(\w+)")
@@ -36,7 +36,7 @@ _STATE_NAMESPACE = re.compile(r"""^[^#\n]*--state-namespace[= ]["']?([a-z0-9-]+)
 
 
 def write_review(root: Path, stack: str, forge: str) -> Iterator[str]:
-    """Write the review; yield a line for each file, then what is left to do.
+    """Write the review; yield a line for each file, then the next steps.
 
     Raises:
         SettingsError: A job could not install this pic, or a file cannot be written.
@@ -78,7 +78,7 @@ def write_review(root: Path, stack: str, forge: str) -> Iterator[str]:
 
 
 def _provide_pic(root: Path) -> tuple[str, list[str]]:
-    """Return what pip installs in a review, and the lines for the user."""
+    """Return pic's requirement for a review, and the lines for the user. This may write a wheel."""
     found = origin.find_origin()
     is_usable = bool(_PLAIN_REQUIREMENT.fullmatch(found.requirement))
     installs = f"The job installs commit {found.commit[:12]} of {found.url}, and must reach it"
@@ -104,7 +104,7 @@ def _provide_pic(root: Path) -> tuple[str, list[str]]:
 def write_schedule(
     root: Path, stack: str, forge: str, settings: Settings, environment: Mapping[str, str]
 ) -> Iterator[str]:
-    """Write the schedule; yield a line for each file, then what the job does.
+    """Write the schedule; yield a line for each file, then remarks about the job.
 
     Raises:
         SettingsError: A file cannot be read or written.
@@ -151,7 +151,7 @@ def write_schedule(
 def describe_needed_secrets(
     root: Path, stack: str, forge: str, settings: Settings, environment: Mapping[str, str]
 ) -> Iterator[str]:
-    """Yield which secrets the written schedule needs, and what to do then.
+    """Yield which secrets the written schedule needs, and the next steps.
 
     Raises:
         SettingsError: The file cannot be read.
@@ -299,7 +299,7 @@ def _is_second_stack(root: Path, name: str, forge: str) -> bool:
 
 
 def _select_install_lines(text: str, root: Path, backend: str) -> str:
-    """Keep only the lines that install what this project needs."""
+    """Return a workflow that installs only the packages that this project needs."""
     if not backend.startswith(("s3://", "postgres://")):
         # With those packages, pic deletes old history.
         text = re.sub(r".*/backends.txt\n", "", text)

@@ -26,7 +26,7 @@ def find_file_name(site: Path = _SITE) -> str:
 
 
 def pack(site: Path = _SITE) -> bytes:
-    """Return the wheel that `name` names."""
+    """Return the content of the wheel that `find_file_name` names."""
     installed = _find_distribution(site)
     if installed is None:
         raise metadata.PackageNotFoundError(DISTRIBUTION)

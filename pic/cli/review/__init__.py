@@ -1,1 +1,1 @@
-"""Holds what the verbs share that read manifest files or review a pull request."""
+"""Holds the shared code of the verbs that read manifest files or review a pull request."""

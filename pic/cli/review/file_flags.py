@@ -92,7 +92,7 @@ def read_file_options(options: argparse.Namespace) -> FileOptions:
 
 
 def make_options_without_variables(options: argparse.Namespace) -> FileOptions:
-    """Return the same for a caller that reads the variables itself."""
+    """Return how to read manifest files, for a caller that reads the variables itself."""
     deleted = (getattr(options, flag, ()) for flag in ("base", "removed"))
     sources = variable_files.normalise_stdin_paths(options.substitute_from)
     check_stdin(options.manifests, *deleted, [options.snapshot], sources)

@@ -1,4 +1,4 @@
-"""Says on standard error what pic read from manifest files, where that may surprise a user."""
+"""Summarises on standard error the manifest files that pic read, where that may surprise a user."""
 
 import argparse
 import json

@@ -13,7 +13,7 @@ from pic.snapshot.files import branch, sides
 
 
 def review_branch(options: argparse.Namespace, environment: Mapping[str, str]) -> Review:
-    """Return what the branch changes.
+    """Return the review of the branch's changes.
 
     Raises:
         SettingsError: Flags or settings are wrong, or a side is missing or cannot be read.

@@ -43,7 +43,7 @@ class _Rendered:
 
     Attributes:
         sources: The files from which it was rendered.
-        failure: What the command has said, if it has failed.
+        failure: The message of the command, if it has failed.
     """
 
     side: _Side

@@ -1,4 +1,4 @@
-"""Holds what the verbs for a pull request share: their flags, the comparison, and the report."""
+"""Holds the shared parts of the verbs for a pull request: flags, the comparison, and the report."""
 
 import argparse
 import sys
@@ -125,7 +125,7 @@ def add_offline(verb: argparse.ArgumentParser) -> None:
 
 
 def prepare_sources(options: argparse.Namespace, environment: Mapping[str, str]) -> Sources:
-    """Return where to read what is shown, as the flags say, and print that pic reads it."""
+    """Return the sources of a report, as the flags say, and print that pic reads the cluster."""
     if not options.offline and not options.snapshot:
         common.print_progress(options, "reading the cluster")
     branch = Branch(options.manifests, options=file_flags.read_file_options(options))
@@ -133,10 +133,10 @@ def prepare_sources(options: argparse.Namespace, environment: Mapping[str, str])
 
 
 def check_sources(options: argparse.Namespace) -> None:
-    """Refuse flags that contradict each other about what to read.
+    """Refuse flags that contradict each other about the sources to read.
 
     Raises:
-        SettingsError: They do.
+        SettingsError: The flags contradict each other.
     """
     if options.offline and not options.manifests:
         raise SettingsError(["--offline needs --manifests, since it reads nothing else"])
@@ -200,7 +200,7 @@ def raise_if_unread(read_failures: Sequence[ReadFailure], *, is_shown: bool) -> 
     """End a verb whose report lacks a target.
 
     Args:
-        read_failures: What was not read.
+        read_failures: The targets that were not read, with their errors.
         is_shown: Whether standard output has just got the reasons, as text.
 
     Raises:

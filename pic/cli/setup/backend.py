@@ -103,7 +103,7 @@ def _ask_for_folder_or_url(root: Path, ask: Ask) -> str:
 
 
 def record_url(root: Path, url: str, *, has_schedule: bool = False) -> Iterator[str]:
-    """Write the URL into the project, make its folder if it has one, and yield what was done.
+    """Write the URL into the project, make its folder if it has one, and yield lines to print.
 
     Raises:
         SettingsError: A file cannot be written.
@@ -129,7 +129,7 @@ def record_url(root: Path, url: str, *, has_schedule: bool = False) -> Iterator[
 
 
 def list_advice(root: Path, environment: Mapping[str, str], *, has_pipeline: bool) -> Iterator[str]:
-    """Yield what the user must know about the backend that is now in force."""
+    """Yield the lines of advice about the backend that is now in force."""
     if not is_configured(root, environment) and location.has_encrypted_login(environment):
         yield (
             "Your Pulumi login is encrypted, and pic could not find out its state backend. Run"

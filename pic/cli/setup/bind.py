@@ -1,4 +1,4 @@
-"""Binds a stack to its cluster for `pic init`, and reports what the cluster lacks.
+"""Binds a stack to its cluster for `pic init`, and reports the cluster's missing prerequisites.
 
 The id of the cluster in the stack file is what later keeps a wrong kubeconfig from removing hosts:
 the guard refuses any other cluster.
@@ -82,7 +82,7 @@ def bind_stack(  # noqa: PLR0913 - the last five are optional
         ask: Asks the user a question; an empty answer leaves it open.
         is_asked: A user answers the questions. Then no new stack is written that exposes nothing.
         asked: The questions so far, to which `ask` adds. Flags may have left none to ask.
-        next_verbs: What to suggest if the stack is ready.
+        next_verbs: The verbs to suggest if the stack is ready.
         has_job: The account of a job is set up next, and with it the namespace of the register.
 
     Raises:
@@ -216,7 +216,7 @@ def write_stack_file(  # noqa: PLR0913 - the last eight are optional
 ) -> BindResult:
     """Write the stack file for a connected cluster, and check that cluster.
 
-    `objection` has the last word on a written stack that has passed all other checks.
+    `objection` is the last check, for a written stack that has passed all the others.
 
     Raises:
         SettingsError: The stack belongs to another cluster, or the file cannot be written.

@@ -50,7 +50,7 @@ def offer(transport: Transport, settings: Settings, ask: Ask) -> tuple[list[Entr
 
 
 def list_advice(settings: Settings) -> Sequence[str]:
-    """Return what the user of a stack with controllers has to know."""
+    """Return the lines that warn the user of a stack with controllers."""
     if not settings.controllers:
         return ()
     needs_policy = settings.tenants is Tenants.MANY and settings.host_policy is None

@@ -99,7 +99,7 @@ def is_written(file: Path, content: str) -> bool:
 
 
 def write(file: Path, content: str) -> None:
-    """Write a file that `place` has returned.
+    """Write a file that `resolve_safe_path` has returned.
 
     Raises:
         SettingsError: It cannot be written, or others could read it.

@@ -32,7 +32,7 @@ class JobObject:
 
     Attributes:
         namespace: Empty for an object of the whole cluster.
-        fields: What pic sets, besides the metadata.
+        fields: The fields that pic sets, besides the metadata.
     """
 
     kind: str
@@ -54,7 +54,7 @@ class JobObject:
 
     @property
     def path(self) -> str:
-        """Its path on the API server."""
+        """The path of the object on the API server."""
         return f"{self.collection}/{self.name}"
 
     def build_body(self) -> Raw:
@@ -78,7 +78,7 @@ def make_account_name(stack: str, settings: Settings) -> str:
 
 
 def list_permissions(settings: Settings, state_namespace: str) -> list[Permission]:
-    """Return what the job may do. `state_namespace` is empty with a shared state backend."""
+    """Return the job's permissions. `state_namespace` is empty with a shared state backend."""
     needed = list(list_up_permissions(settings))
     if state_namespace:
         # If it is another namespace, the register was there before, and the job has to move it.

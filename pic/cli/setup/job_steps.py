@@ -16,7 +16,7 @@ AS_ADMINISTRATOR = "This needs a kubeconfig that lets you administer the cluster
 
 
 class JobAction(StrEnum):
-    """What happens to an object."""
+    """The kind of a write to an object."""
 
     CREATE = "create"
     UPDATE = "update"

@@ -31,7 +31,7 @@ def wait_for_token(transport: Transport, secret: JobObject, pause: Pause = time.
     """Wait for the token in a Secret.
 
     Raises:
-        ClusterError: None comes.
+        ClusterError: The Secret gets no token in time.
     """
     for _ in _pace_attempts(pause):
         if token := read(transport, secret):

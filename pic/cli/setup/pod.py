@@ -48,7 +48,7 @@ FAILED = "SetupFailed"
 
 @dataclass(frozen=True, slots=True)
 class ChartValues:
-    """What the chart has derived from its values.
+    """The settings and sites that the chart has derived from its values.
 
     Attributes:
         settings: The settings of the stack, without the prefix `pic:`.
@@ -69,7 +69,7 @@ class ChartValues:
 
 
 def set_up(file: StackFile, path: Path, environment: Mapping[str, str]) -> None:
-    """Write the stack file from the chart's values, and provide what the stack needs.
+    """Write the stack file from the chart's values, check the targets, and create the sites.
 
     Raises:
         PicError: A value is wrong, or a server does not answer. An Event of the pod says so too.

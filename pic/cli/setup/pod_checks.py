@@ -1,4 +1,4 @@
-"""Checks what a pod of the Helm chart needs in the cluster: its volume, and its tunnel."""
+"""Checks the volume and the tunnel that a pod of the Helm chart needs in the cluster."""
 
 import errno
 import os
@@ -18,7 +18,7 @@ from pic.snapshot.parse import parse_identity
 
 
 def check_volume(root: Path, claim: str, environment: Mapping[str, str]) -> None:
-    """Write to each folder of a `file://` backend, and remove what was written.
+    """Write a temporary file to each folder of a `file://` backend, and remove it again.
 
     Args:
         root: The folder of the project.
@@ -46,7 +46,7 @@ def check_volume(root: Path, claim: str, environment: Mapping[str, str]) -> None
 
 
 def describe_volume_remedy(error: OSError) -> str:
-    """Return what to do about a failed write, as a clause."""
+    """Return the remedy for a failed write, as a clause."""
     if error.errno in (errno.ENOSPC, errno.EDQUOT):
         return "enlarge the volume, with state.volume.size"
     if error.errno == errno.EACCES:
@@ -61,7 +61,7 @@ def check_tunnels(transport: Transport, settings: Settings) -> None:
     """Check that the operator has the tunnel which a plain Ingress would get.
 
     Raises:
-        SettingsError: It does not.
+        SettingsError: The tunnel is missing, or its namespace is not set.
         ClusterError: The tunnels cannot be listed, as without the operator's CRDs.
     """
     namespace = settings.tunnel_namespace

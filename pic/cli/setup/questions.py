@@ -46,11 +46,11 @@ def is_yes(answer: str) -> bool:
 
 
 def find_yes_no_problem(answer: str) -> str:
-    """Return what to say about an answer that is neither; empty for yes and for no."""
+    """Return the message for an answer that is neither yes nor no; empty for a valid answer."""
     return "" if answer.lower() in (*_YES, *_NO) else "Answer y or n."
 
 
 def confirm(ask: Ask, question: str, *, default: bool = False, needed: str = "") -> bool:
-    """Ask until the user says yes or no, or takes the default; `needed` is as in `ask_until_valid`."""
+    """Ask for a yes or a no, with a default; `needed` is as in `ask_until_valid`."""
     answer = ask_until_valid(ask, question, find_yes_no_problem, needed=needed)
     return is_yes(answer) if answer else default

@@ -81,7 +81,7 @@ def ask_for_corrections(settings: Settings, problems: Sequence[str], ask: Ask) -
 
 
 def format_operator_warning(settings: Settings) -> Sequence[str]:
-    """Return what the user of an operator must read before anything else."""
+    """Return the warning that the user of an operator must read before anything else."""
     if not settings.capabilities.objects:
         return ()
     return (
@@ -92,7 +92,7 @@ def format_operator_warning(settings: Settings) -> Sequence[str]:
 
 
 def list_advice(settings: Settings) -> Iterator[str]:
-    """Yield what the user must know about settings of a target that is not in force."""
+    """Yield the lines of advice about settings of a target that is not in force."""
     if settings.pangolin_url and not settings.capabilities.direct:
         yield (
             f"pic sends nothing to {wording.name_setting('pangolinUrl')} until"

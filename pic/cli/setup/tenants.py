@@ -1,4 +1,4 @@
-"""Asks who uses the cluster, and says what `pic:tenants: one` allows if it stands alone."""
+"""Asks who uses the cluster, and warns about `pic:tenants: one` without `pic:maxWeakened`."""
 
 from collections.abc import Iterator, Mapping, Sequence
 

@@ -9,7 +9,7 @@ from pic.targets.base.setup import Ask
 
 
 def install_missing(environment: Mapping[str, str], ask: Ask, *, agreed: bool) -> Iterator[str]:
-    """Install what is missing if the user agrees, and yield what to tell them.
+    """Install the missing tools if the user agrees, and yield the lines for the user.
 
     Raises:
         EngineError: An installer failed.

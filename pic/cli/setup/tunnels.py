@@ -76,7 +76,7 @@ def describe_open_choice(tunnels: Tunnels, settings: Settings) -> Sequence[Line]
     """Return which choice about tunnels is still open, with the remedy; nothing if none is."""
     namespace = settings.tunnel_namespace
     default = settings.default_tunnel
-    # A namespace without tunnels is a choice too. `awaited` reports it.
+    # A namespace without tunnels is a choice too. `describe_missing_tunnel` reports it.
     if settings.tunnel_namespaces or (namespace and default in tunnels.get(namespace, (default,))):
         return ()
     if namespace:
@@ -98,7 +98,7 @@ def describe_open_choice(tunnels: Tunnels, settings: Settings) -> Sequence[Line]
 
 
 def describe_missing_tunnel(tunnels: Tunnels, settings: Settings) -> Sequence[Line]:
-    """Return what to do if none of the namespaces that the stack names has a tunnel yet."""
+    """Return the remedy if none of the namespaces that the stack names has a tunnel yet."""
     named = [
         namespace
         for namespace in (settings.tunnel_namespace, *settings.tunnel_namespaces)

@@ -26,7 +26,7 @@ _OF_PANGOLIN = ("PANGOLIN_URL", "PANGOLIN_ORG", credentials.API_KEY)
 
 
 def is_stack_from_variables(root: Path, environment: Mapping[str, str]) -> bool:
-    """Say whether the variables are all that describes a stack in this project."""
+    """Say whether only the variables describe a stack in this project."""
     if list_stacks(root) or not (root / "Pulumi.yaml").is_file():
         return False
     # Whoever names a Pangolin has lost a stack file, and must not get a watcher without hosts.
@@ -44,7 +44,7 @@ def enter_temporary_project(
 
     Args:
         root: The project, which stays as it is.
-        namespace: That of the pod, where the register goes; empty outside a pod.
+        namespace: The pod's namespace, where the register goes; empty outside a pod.
         pairs: The settings of the `--config` flags.
         environment: Holds the variables.
 

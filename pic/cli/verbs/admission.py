@@ -1,4 +1,4 @@
-"""Implements `pic admission`: prints policies with which the API server refuses what pic would."""
+"""Implements `pic admission`: prints policies that make the API server refuse invalid sources."""
 
 import argparse
 from collections.abc import Mapping

@@ -63,7 +63,7 @@ def run(options: argparse.Namespace, _environment: Mapping[str, str]) -> int:
 
 
 def _set_value_completion(action: argparse.Action) -> None:
-    """Tell shtab what to offer as the value of an argument."""
+    """Tell shtab which values to offer for an argument."""
     if action.dest == "stack":
         vars(action)["complete"] = _STACKS
     elif action.metavar in ("FILE", "PATH"):

@@ -1,4 +1,4 @@
-"""Implements `pic diff`: shows what a deployment would change, without Pulumi and its state."""
+"""Implements `pic diff`: shows the changes of the next deployment, without Pulumi and its state."""
 
 import argparse
 from collections.abc import Mapping

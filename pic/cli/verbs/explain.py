@@ -187,7 +187,7 @@ def _build_explanations(
         # The target that did not answer may have it.
         return None, []
     if explainer.snapshot.hosts_unread:
-        source = None  # without an answer of Pangolin, planning has not looked at it
+        source = None  # without a response of Pangolin, planning has not looked at it
     return source, [explainer.explain(name) for name in names]
 
 
@@ -321,7 +321,7 @@ def _render_report(  # noqa: PLR0913 - the parts of the report, and its format
 
 
 def _list_help_pages(explanations: Sequence[Explanation]) -> list[str]:
-    """Return the pages that explain what stopped the hosts, what is held, and the notices."""
+    """Return the pages that explain the hosts' stop reasons, held changes and notices."""
     reasons = [
         reason
         for explanation in explanations

@@ -74,7 +74,7 @@ def _print_page_list() -> None:
 
 
 def _render_topic(asked: str) -> str:
-    """Return what to show for a topic.
+    """Return the text to show for a topic.
 
     Raises:
         SettingsError: There is no such topic.

@@ -71,7 +71,7 @@ def add(verbs: common.Verbs) -> None:
 
 
 def _parse_day(value: str) -> str:
-    """Read a day.
+    """Parse a day.
 
     Raises:
         argparse.ArgumentTypeError: It is no day.
@@ -83,7 +83,7 @@ def _parse_day(value: str) -> str:
 
 
 def count(value: str) -> int:
-    """Read how many deployments to show.
+    """Parse how many deployments to show. argparse shows this function's name in its error message.
 
     Raises:
         argparse.ArgumentTypeError: It is out of range.
@@ -118,14 +118,14 @@ def read_history(
     last: int,
     remarks: Sequence[str] = (),
 ) -> HostHistory:
-    """Return what the backend and the register know.
+    """Return the history of the hosts, from the state backend and the register.
 
     Args:
         stack: The stack.
         register: Its register.
         environment: Holds the credentials of the backend.
         last: How many deployments to read.
-        remarks: What could not be read so far.
+        remarks: A line for each thing that could not be read so far.
     """
     windows.refuse("reading the history of a stack")
     # These need Unix, and Windows loads this verb too.

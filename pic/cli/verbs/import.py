@@ -1,4 +1,4 @@
-"""Implements `pic import`: lists all that Pangolin has, and prints how it can move to pic."""
+"""Implements `pic import`: lists Pangolin's resources, and prints how they can move to pic."""
 
 # ruff: noqa: N999 - the module of a verb has its name
 

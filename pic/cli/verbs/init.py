@@ -177,7 +177,7 @@ def add(verbs: common.Verbs) -> None:
 
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
-    """Write the project and the stack file, and print what is still missing."""
+    """Write the project and the stack file, and print the missing prerequisites."""
     _check_flags(options)
     if options.plugins:
         return _install_plugins(options, environment)

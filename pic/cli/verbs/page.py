@@ -138,7 +138,7 @@ def _read_host_history(
     options: argparse.Namespace,
     environment: Mapping[str, str],
 ) -> HostHistory | None:
-    """Return what happened to the hosts; None for files alone, which have no past."""
+    """Return the history of the hosts; None for files alone, which have no past."""
     if options.offline:
         return None
     if options.snapshot:

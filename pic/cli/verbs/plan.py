@@ -1,6 +1,6 @@
-"""Implements `pic plan`: prints what should exist.
+"""Implements `pic plan`: prints the hosts and records that should exist.
 
-With `--from`, it prints what changes for Ingresses that come from another controller.
+With `--from`, it prints the changes for Ingresses that come from another controller.
 """
 
 import argparse
@@ -117,7 +117,7 @@ def _read_sources(
 def _print_moves(
     options: argparse.Namespace, environment: Mapping[str, str], of_stack: Settings
 ) -> None:
-    """Print what changes for the sources of the controller that `--from` names."""
+    """Print the changes for the sources of the controller that `--from` names."""
     # These load every kind of source, whatever the stack reads.
     from pic.planning.explain import moving  # noqa: PLC0415
     from pic.report.explain import move_report  # noqa: PLC0415

@@ -1,4 +1,4 @@
-"""Implements `pic preview`: shows what a deployment would do, and asks the engine to confirm it."""
+"""Implements `pic preview`: shows a deployment's changes, and asks the engine to confirm them."""
 
 import argparse
 from collections.abc import Mapping
@@ -39,7 +39,7 @@ def add(verbs: common.Verbs) -> None:
 
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
-    """Print the report, and what the engine says."""
+    """Print the report, and whether the engine agrees with it."""
     if options.snapshot:
         raise SettingsError(
             [
@@ -78,7 +78,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         common.print_message(options, f"the engine was not asked: {why}")
         return code
     state.obstacles.require_none(stack)
-    # The engine is asked about what the report shows, even if the guard refuses that.
+    # The engine is asked about the changes in the report, even if the guard refuses them.
     whole = EnginePass.for_preview(FinalPlan(context, state, RunMode.PIC))
     result = run_preview(engine, whole, repair.find_urns_to_refresh_first(whole.context, state))
     code = reporting.deliver_report(
@@ -118,7 +118,7 @@ def _report_engine_agreement(
 
 
 def _find_second_pass_names(context: RunContext, state: StackState) -> set[str]:
-    """Return what a deployment changes only after it has imported it, or changed its provider."""
+    """Return the hosts and records that change only after an import or a change of provider."""
     untracked = repair.Untracked.from_changes(context.changes, state, context.settings)
     names = {live.host for live in untracked.resources}
     names.update(map(make_record_id, untracked.records))

@@ -59,7 +59,7 @@ def add(verbs: common.Verbs) -> None:
 
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
-    """Create what is missing, and print the manifest."""
+    """Create the site and its Secret if they are missing, and print the manifest."""
     settings = _load_settings(options, environment)
     if problems := _find_flag_problems(options, settings):
         raise SettingsError(problems)
@@ -87,7 +87,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
 
 def _load_settings(options: argparse.Namespace, environment: Mapping[str, str]) -> Settings:
-    """Return the settings of the stack, if there is one, with those of the flags."""
+    """Return the settings of the stack, if there is one, overridden by the flags."""
     root = Path.cwd()
     stack = options.stack or (
         stack_config.find_only_stack(root, environment) if list_stacks(root) else None

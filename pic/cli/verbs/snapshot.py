@@ -1,4 +1,4 @@
-"""Implements `pic snapshot`: writes what the cluster contains, for runs without credentials."""
+"""Implements `pic snapshot`: saves the cluster's objects, for runs without credentials."""
 
 import argparse
 import sys

@@ -1,4 +1,4 @@
-"""Implements `pic up`: deploys what the Ingresses want."""
+"""Implements `pic up`: deploys the hosts and records that the Ingresses ask for."""
 
 import argparse
 import sys
@@ -129,7 +129,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
 
 def _read_from_watcher() -> tuple[ResourceId, ...] | None:
     """Return the resources that the watcher doubts; None if it does not want the run."""
-    from pic.cli.deploy import deployment  # noqa: PLC0415 - as in `up`
+    from pic.cli.deploy import deployment  # noqa: PLC0415 - as in `plan_and_deploy`
 
     # A watcher starts a run only if there is work, so the engine's modules will be needed.
     deployment.start_module_imports()

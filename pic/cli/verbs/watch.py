@@ -1,4 +1,4 @@
-"""Implements `pic watch`: stays, follows the cluster, and deploys what its Ingresses ask for."""
+"""Implements `pic watch`: stays, follows the cluster, and deploys each change of its Ingresses."""
 
 import argparse
 import gc
@@ -199,7 +199,7 @@ def _build_run_arguments(
     """
     quiet = ["--quiet"] if options.quiet else []
     steal = ["--steal-locks"] if _needs_lease(options, environment) else []
-    # The watcher itself reports what is held, once for each digest.
+    # The watcher itself reports the held changes, once for each digest.
     return [
         "up",
         "--stack",
@@ -282,7 +282,7 @@ def _serve_health(
 def _provide_pages(
     options: argparse.Namespace, stack: str, watch_config: WatchConfig
 ) -> Iterator[Pages]:
-    """Yield the pages beside those of the health; serve one that has an address of its own."""
+    """Yield the extra pages for the health server; serve a page with its own address here."""
     if not (options.page and (options.listen or options.page_listen)):
         yield {}
         return

@@ -1,4 +1,4 @@
-"""Holds what `pic status` shows, and prints it as text or JSON."""
+"""Holds the content of `pic status`, and prints it as text or JSON."""
 
 import argparse
 from collections.abc import Collection, Mapping, Sequence
@@ -34,14 +34,14 @@ _UNSEEN = (accounts.PLANNED, accounts.UNKNOWN)
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """What `pic status` prints.
+    """The hosts, records, holds and warnings that `pic status` prints.
 
     Attributes:
         asked: The hosts that Ingresses ask for, and that are not exposed as asked.
-        absent: The planned hosts that are not live, each with the word for it.
+        absent: The planned hosts that are not live, each with the label of its state.
         is_direct: Whether the rows are of Pangolin itself, and not of the operator.
         warnings: About hosts that may be ready all the same.
-        offers: What a user may approve besides the held changes.
+        offers: The warnings that a user may approve besides the held changes.
         dns_only: The hosts that have a planned DNS record, and that pic does not expose.
         doubts: The warnings about the register, on which all the rest depends.
     """
@@ -61,7 +61,7 @@ class Shown:
 
     @classmethod
     def of(cls, context: RunContext, report: StatusReport) -> "Shown":
-        """Return the state of the live hosts together with what a plan says about the others."""
+        """Return the state of the live hosts, with the plan's account of the other hosts."""
         plan = context.plan
         changes = context.changes
         return cls(
@@ -105,12 +105,12 @@ class Shown:
         return self.report.is_ready
 
     def with_added_age(self, seconds: int) -> "Shown":
-        """Return the same for a later reader, to whom each earlier reading is older still."""
+        """Return a copy for a later reader, to whom each earlier reading is older still."""
         rows = (replace(row, age=row.age + seconds) if row.age else row for row in self.report.rows)
         return replace(self, report=StatusReport(tuple(rows)))
 
     def select_hosts(self, namespace: str, access: str) -> "Shown":
-        """Return what a user wants to see; an empty text wants all.
+        """Return the part of the status that matches the filters; an empty filter matches all.
 
         Args:
             namespace: Only this namespace.
@@ -148,10 +148,10 @@ class Shown:
         )
 
     def format_text(self, none: str, view: View) -> str:
-        """Return all of it as text.
+        """Return the whole status as text.
 
         Args:
-            none: What to say without a live object.
+            none: The line to show without a live object.
             view: How much a reader wants to see.
         """
         # A hold has its own lines below, with its digest.
@@ -342,7 +342,7 @@ def _format_unexposed_hosts(hosts: Sequence[Json], kept: Collection[str], width:
 
 
 def _format_source(host: Json) -> str:
-    """Return what asks for a host, such as `Service apps/game`. Only an Ingress has no kind."""
+    """Return the source of a host, such as `Service apps/game`. Only an Ingress has no kind."""
     kind, _, name = str(host["ingress"]).rpartition("/")
     place = f"{host['namespace']}/{name}".removeprefix("/")
     return f"{kind or 'Ingress'} {place}"

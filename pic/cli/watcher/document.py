@@ -27,7 +27,7 @@ _LARGEST_JSON = 256 * 2**20
 
 @dataclass(frozen=True, slots=True)
 class Explained:
-    """What `pic explain` prints for one host."""
+    """The output of `pic explain` for one host."""
 
     text: str
     json: Json
@@ -35,14 +35,14 @@ class Explained:
 
 @dataclass(frozen=True, slots=True)
 class Status:
-    """What a watcher publishes.
+    """The status of a stack, as its watcher publishes it.
 
     Attributes:
         at: When it was read, by the clock of the API server.
         until: When a running watcher has certainly published a newer one.
         explanations: By host.
         hosts_of: The hosts of each source, by its title.
-        offers: What each digest would approve.
+        offers: A description of the change that each digest would approve.
         trouble: Why the guard refuses the next run, or why the last one has failed.
         is_cut: Whether the explanations were too large to store.
     """
@@ -83,7 +83,7 @@ def dump(status: Status, largest: int = mailbox.LARGEST) -> bytes:
 
 
 def _select_stored_fields(fields: list[tuple[str, object]]) -> Json:
-    """Return the fields of a dataclass without those that no reader needs."""
+    """Return the fields of a dataclass that a reader needs."""
     return {name: value for name, value in fields if name not in ("repeats", "member_lists")}
 
 

@@ -60,7 +60,7 @@ class FoundStatus:
 
     @property
     def heading(self) -> str:
-        """The lines that say whose status this is, how old it is, and what stops the watcher."""
+        """The lines that name the watcher, the age of its status, and any trouble."""
         status = self.status
         where = self.mailbox.namespace
         first = f"The watcher in namespace {where} published this for stack {status.stack}"
@@ -70,7 +70,7 @@ class FoundStatus:
 
     @property
     def as_json(self) -> Mapping[str, object]:
-        """The same as a key of a JSON document."""
+        """The facts of the heading, as a key of a JSON document."""
         status = self.status
         watcher = {
             "namespace": self.mailbox.namespace,
@@ -147,7 +147,7 @@ def find_status(options: argparse.Namespace, environment: Mapping[str, str]) -> 
 def fetch_matching_statuses(
     options: argparse.Namespace, environment: Mapping[str, str], *, with_unpublished: bool = False
 ) -> list[FoundStatus]:
-    """Return the status of each stack that the flags may mean; raises as `find` does.
+    """Return the status of each stack that the flags may mean; raises as `find_status` does.
 
     Once there is one, the advice of this process is for the user of that watcher.
     `with_unpublished` is as for `read_statuses`.
@@ -181,7 +181,7 @@ def fetch_matching_statuses(
 def read_statuses(
     transport: Transport, namespace: str, *, with_unpublished: bool = False
 ) -> list[FoundStatus]:
-    """Return what the watchers have published in a namespace.
+    """Return the statuses that the watchers have published in a namespace.
 
     With `with_unpublished`, a watcher that has yet to publish its first status gets an empty one.
 

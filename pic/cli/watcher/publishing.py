@@ -1,4 +1,4 @@
-"""Reads what `pic status` and `pic explain` would show, and stores it in the cluster."""
+"""Reads the content of `pic status` and `pic explain`, and stores it in the cluster."""
 
 import argparse
 import sys
@@ -67,7 +67,7 @@ def publish_status(options: argparse.Namespace, environment: Mapping[str, str]) 
 def _read_stack_status(
     config: StackConfig, environment: Mapping[str, str]
 ) -> tuple[RunContext, StackStatus]:
-    """Return the context as the next run plans it, and all that is known of the hosts."""
+    """Return the context as the next run plans it, and the observed status of the hosts."""
     handed = receive(sys.stdin.buffer) if environment.get(HANDOVER_VARIABLE) else None
     transport = listing.connect(config.settings, environment)
     raw = listing.read_snapshot(transport, config.settings)
@@ -129,7 +129,7 @@ def build_status(
 
 
 def _list_approvable_digests(shown: Shown, refused: str) -> Iterator[tuple[str, str]]:
-    """Yield each digest that a user may approve, with what it is for."""
+    """Yield each digest that a user may approve, with a description of its change."""
     offers = [(refused, "the run that the guard has refused")]
     offers.append((format_approval_digests(shown.held), f"all {len(shown.held):,} held changes"))
     offers += [(offer.digest, offer.what) for offer in shown.offers]

@@ -1,4 +1,4 @@
-"""Groups the declarations of a target with all that the engine needs to register them."""
+"""Groups the declarations of a target with the provider and the hooks that register them."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
@@ -17,7 +17,7 @@ class ResourcePlace:
         parent: A component; None for the stack.
         prefix: Comes before each name.
         inputs: More inputs of the providers, by package.
-        version: That of pic's own plugins; empty if Pulumi.yaml names them.
+        version: The version of pic's own plugins; empty if Pulumi.yaml names them.
     """
 
     parent: pulumi.Resource | None = None

@@ -14,14 +14,14 @@ from pic.run.run_context import RunContext
 
 @dataclass(frozen=True, slots=True)
 class EnginePass:
-    """What the program declares in one pass of the engine.
+    """The plan that the program declares in one pass of the engine.
 
     Attributes:
         context: Has the plan of this pass.
         state: The state of the stack that the plan was made with.
-        final: The final plan that the pass deploys, with the guard's answer. None for `pic preview`
-            and for the import before a destroy. The program asks the guard itself before it lets
-            such a pass write.
+        final: The final plan that the pass deploys, with the guard's decision. None for
+            `pic preview` and for the import before a destroy. The program asks the guard itself
+            before it lets such a pass write.
         unrecorded: The Pulumi names of the planned resources that the state does not have. It is
             empty unless `pic up` drives the engine.
         scope: The part of the plan that a targeted pass declares; None for all of it.
@@ -40,7 +40,7 @@ class EnginePass:
 
     @classmethod
     def for_preview(cls, final: FinalPlan) -> "EnginePass":
-        """Return the pass that previews what the sources ask for, even if the guard refuses it."""
+        """Return the pass that previews the requested plan, even if the guard refuses it."""
         return cls(final.requested, final.state)
 
     @property

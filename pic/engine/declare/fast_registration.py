@@ -101,7 +101,7 @@ def _register_resource(
     """Register a resource, and return whether it succeeded. The engine reports the reason."""
     request = Request()
     request.CopyFrom(shared)
-    # Else the engine would create what exists already, and then delete it as the old resource.
+    # Else the engine would create an object that exists already, and then delete it as the old one.
     request.deleteBeforeReplace = not declaration.creates_first
     request.name = prefix + declaration.name
     request.importId = declaration.import_id

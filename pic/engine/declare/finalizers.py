@@ -16,7 +16,7 @@ from pic.core.errors import ClusterError
 from pic.model.plan import LiveResource
 from pic.planning.sources import deletions
 
-# An object is named at the second look that finds it going, since most go within a second.
+# An object is named at the second poll that finds it going, since most go within a second.
 PAUSE_SECONDS = 3.0
 # A run may delete thousands of objects. Those that are gone leave the queue, and the rest rotates.
 OBJECTS_A_POLL = 20
@@ -25,7 +25,7 @@ OBJECTS_A_POLL = 20
 def start_polling_deletions(
     transport: Transport, leaving: Iterable[LiveResource], tell: Callable[[str], None]
 ) -> None:
-    """Begin to look at the objects that the run deletes, and tell once about each that stays."""
+    """Start to poll the objects that the run deletes, and tell once about each that stays."""
     queue = deque(live for live in leaving if live.kind.object_kind)
     loop = asyncio.get_running_loop()
 
@@ -46,7 +46,7 @@ def start_polling_deletions(
 
 
 def poll_deletions(transport: Transport, queue: deque[LiveResource]) -> list[str]:
-    """Read the next objects, and return a message for each that was going at the last look too."""
+    """Read the next objects, and return a message for each that was going at the last poll too."""
     messages = []
     polled = [queue.popleft() for _ in range(min(len(queue), OBJECTS_A_POLL))]
     for before in polled:

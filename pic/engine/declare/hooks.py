@@ -37,7 +37,7 @@ WORKERS = 8
 NAMED = 5
 T = TypeVar("T")
 Callback = Callable[[ResourceHookArgs], Awaitable[None]]
-# The ends of the names of hooks. The registry has what each target's names begin with.
+# The suffixes of the names of hooks. The registry has each target's prefix.
 AFTER_CREATE = "after-create"
 AFTER_UPDATE = "after-update"
 AFTER_DELETE = "after-delete"
@@ -52,7 +52,7 @@ class Bindings:
 
     Attributes:
         adopting: For the objects of the Go controller.
-        replacing: For the resources whose create removes what they replace.
+        replacing: For the resources whose create removes their predecessor.
     """
 
     usual: ResourceHookBinding
@@ -137,7 +137,7 @@ class Hooks:
         self._context = context
 
     async def post_warnings(self, warnings: Sequence[EventText], since: str) -> int:
-        """Post warnings as `events.warn` does, and return how many could not be posted in time."""
+        """Post warnings as Events, and return how many could not be posted in time."""
         context = self._context
         if context is None:
             return len(warnings)
@@ -227,7 +227,7 @@ class EventShares:
 
     @property
     def message(self) -> str:
-        """What to log; empty if every change becomes an Event."""
+        """The message to log; empty if every change becomes an Event."""
         if not self.quiet:
             return ""
         names = sorted(self.quiet)
@@ -247,7 +247,7 @@ def compute_event_shares(
     changes better. The other namespaces keep theirs.
 
     Args:
-        changes: What the run changes.
+        changes: The changes of the run.
         owners: The Ingresses of DNS records, by host.
         unrecorded: The planned resources that the state does not have, by Pulumi name.
     """
@@ -256,7 +256,7 @@ def compute_event_shares(
     given = _count_by_namespace(shares.select_fair_share(expected, EVENTS_A_RUN, itemgetter(0)))
     quiet = frozenset(name for name, count in counts.items() if given[name] < count)
     silent = {name for namespace, name in expected if namespace in quiet}
-    # What is unrecorded and does not change is only imported.
+    # An unrecorded resource that does not change is only imported.
     imported = unrecorded - {name for _, name in expected}
     if len(imported) > EVENTS_A_RUN:
         silent |= imported

@@ -1,4 +1,4 @@
-"""Chooses what a program logs about its plan: the notices, the changes, and what is held."""
+"""Chooses the messages that a program logs about its plan: notices, changes and held changes."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
@@ -38,7 +38,7 @@ class PlanView:
 def build_messages(
     context: RunContext, final: FinalPlan | None, view: PlanView | None
 ) -> list[Message]:
-    """Return what a pass logs, in its order: only the notices without a final plan or a view."""
+    """Return the messages of a pass, in order: only the notices without a final plan or a view."""
     notices = [*context.config.remarks, *drop_doubts(context.plan.notices)]
     held = context.changes.held
     if final is None or view is None:
@@ -54,7 +54,7 @@ def build_messages(
 
 
 def _escape_colour_codes(text: str) -> str:
-    """Escape the start of Pulumi's colour codes. A path with one would hide all that follows."""
+    """Escape the start of Pulumi's colour codes. A path with one would hide the text after it."""
     return text.replace("<{%", r"\u003c{%")
 
 
@@ -108,7 +108,10 @@ def _without_waiting(context: RunContext) -> Changes:
 
 
 def _without_untracked(final: FinalPlan, changes: Changes) -> Changes:
-    """Leave out what the engine cannot delete because the state lacks it. A warning names it."""
+    """Leave out the removals of resources that the state lacks.
+
+    The engine cannot delete them. A warning names them.
+    """
     if not final.has_state:
         return changes
     untracked = Untracked.from_changes(changes, final.state, final.context.settings)

@@ -14,7 +14,7 @@ from pic.targets.base.interface import Declaration
 
 
 async def register(batch: Batch) -> frozenset[str]:
-    """Register the resources of one target, and return the names of those that failed.
+    """Register the resources of one target, and return the names of the failed ones.
 
     Raises:
         Exception: The engine refuses a registration or ends.
@@ -30,7 +30,7 @@ async def register(batch: Batch) -> frozenset[str]:
     try:
         results = zip(declarations, await asyncio.gather(*tasks), strict=True)
     finally:
-        # After an error, what still waits for its turn is not registered.
+        # After an error, a resource that still waits for its turn is not registered.
         for task in tasks:
             task.cancel()
     return frozenset(declaration.name for declaration, succeeded in results if not succeeded)
@@ -58,7 +58,7 @@ def _build_resource_options(batch: Batch, declaration: Declaration) -> pulumi.Re
         version=declarations.version,
         hooks=batch.get_hook_binding(declaration),
         custom_timeouts=pulumi.CustomTimeouts(delete=declarations.delete_timeout),
-        # Else the engine would create what exists already, and then delete it as the old resource.
+        # Else the engine would create an existing object, and then delete it as the old resource.
         delete_before_replace=not declaration.creates_first,
         ignore_changes=list(declaration.ignored),
         import_=declaration.import_id,

@@ -22,15 +22,15 @@ _UPSERT = "upsert_existing_objects"
 
 @dataclass(frozen=True, slots=True)
 class Order:
-    """What is registered when.
+    """The order in which batches are registered.
 
     Attributes:
-        first: What comes first.
-        then: What comes after that.
-        meanwhile: What waits for nothing.
-        stop: The error that ends the program instead of `then`, if something of `first` fails.
+        first: The batches that come first.
+        then: The batches that come after `first`.
+        meanwhile: The batches that wait for nothing.
+        stop: The error that ends the program instead of `then`, if a resource of `first` fails.
             Without one, the program goes on.
-        last: What comes after `then`.
+        last: The batches that come after `then`.
     """
 
     first: Sequence[Batch] = ()

@@ -1,4 +1,4 @@
-"""Finds the hosts that stay more open than asked, because Pangolin withholds a list. No I/O.
+"""Finds the hosts that stay more open than asked, because a list of Pangolin is unread. No I/O.
 
 `pic up` fails whenever a list is missing. A program only warns, unless it leaves such a host.
 """
@@ -20,7 +20,7 @@ _LEFT = {
 
 
 def describe_hosts_left_open(context: RunContext) -> str:
-    """Return the error about these hosts; empty if there is none."""
+    """Return the error about the hosts that stay more open than asked; empty if there is none."""
     snapshot = context.snapshot
     published = context.snapshot.published
     lists = [*published.members.unread.values()] if published and published.members else []
@@ -49,7 +49,7 @@ def _describe_remaining_access(kept: Spec, asked: Spec | None) -> Iterator[str]:
     if asked is None:
         yield "exists, although no Ingress asks for it"
         return
-    # What is kept is more open than what is asked if going back from there would open the host.
+    # The kept policy is more open than the asked one if going back to it would open the host.
     wanted = asked.policy
     policy = kept.policy
     parts = {widening.part for widening in find_widenings(wanted, policy)}
@@ -57,7 +57,7 @@ def _describe_remaining_access(kept: Spec, asked: Spec | None) -> Iterator[str]:
     for part in sorted(parts.intersection((*MEMBERS, Part.EMAILS))):
         dropped = sorted({*getattr(policy, part)} - {*(getattr(wanted, part) or ())})
         yield f"admits {', '.join(dropped)}, which its Ingress no longer names"
-    # That includes the old value of one that was rotated.
+    # That includes the old value of a credential that was rotated.
     if policy.credentials.items() - wanted.credentials.items():
         yield "accepts a password or a PIN that its Ingress no longer names"
     if parts:

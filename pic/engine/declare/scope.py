@@ -1,8 +1,8 @@
-"""Decides whether a pass of the engine needs all resources, or only those that differ. No I/O.
+"""Decides whether a pass of the engine needs all resources, or only the differing ones. No I/O.
 
 pic compares each declaration with the state, as the engine would. So it trusts no report of an
-earlier run: what a failed or killed run has left undone still differs. Giving the engine only a
-part of the state would be faster, but pic would have to merge states.
+earlier run: a resource that a failed or killed run has not written still differs. Giving the engine
+only a part of the state would be faster, but pic would have to merge states.
 """
 
 import hashlib
@@ -29,15 +29,15 @@ SMALL = 40
 # So many may always differ, or else this share.
 FEW = 50
 SHARE = 0.1
-# Each target is an argument of the CLI, and the system limits their length.
+# Each targeted URN is an argument of the CLI, and the system limits their length.
 MOST = 1000
 
 
 class Scope(NamedTuple):
-    """What a targeted pass is about.
+    """The resources of a targeted pass.
 
     Attributes:
-        urns: What the engine may create, change and delete.
+        urns: The resources that the engine may create, change and delete.
         declared: The declarations among them.
         since: The value of the output `SINCE`.
     """
@@ -48,7 +48,7 @@ class Scope(NamedTuple):
 
 
 def build_declarations(context: RunContext) -> list[Declarations]:
-    """Return all that a run declares: the register, and what each target plans or keeps."""
+    """Return a run's declarations: the register, and each target's planned and kept resources."""
     plan = context.plan
     snapshot = context.snapshot
     settings = context.settings
@@ -84,7 +84,7 @@ def _with_repair_count(declaration: Declaration, repairs: Mapping[str, str]) -> 
 
 
 def compute_shared_digest(context: RunContext) -> str:
-    """Return a digest of what all resources share: the inputs of the providers, and the hooks."""
+    """Return a digest of the inputs of the providers and the hooks, which all resources share."""
     settings = context.settings
     empty = (
         target.declare(Plan(), context.snapshot, settings)
@@ -102,10 +102,10 @@ def is_large(context: RunContext) -> bool:
 def compute_scope(
     context: RunContext, state: StackState, refreshed: Collection[str]
 ) -> Scope | None:
-    """Return what differs from the state; None if only a full pass will do.
+    """Return the resources that differ from the state; None if only a full pass will do.
 
     Args:
-        context: What the run declares.
+        context: Has the plan that the run declares.
         state: The state before the run.
         refreshed: The URNs that the run has refreshed since.
     """
@@ -137,12 +137,12 @@ def compute_scope(
         if declared_inputs != state.inputs.get(urn) or parse_resource_name(urn) in named
     }
     differing |= state.unfinished & inputs.keys()
-    # The engine takes a target for one that may go, with all that depends on it. So neither the
-    # stack nor a provider can be one.
+    # The engine assumes that a targeted resource may go, with its dependants. So neither the stack
+    # nor a provider can be targeted.
     urns = frozenset(differing | (state.inputs.keys() - {stack, *providers, *inputs}))
     if providers != {urn for urn in state.inputs if "::pulumi:providers:" in urn}:
         return None
-    # With a `*`, a target is a pattern, and the engine would delete all else that it matches.
+    # With a `*`, a URN is a pattern, and the engine would delete all else that it matches.
     if sum(map(_is_host_or_record, urns)) > min(
         max(FEW, SHARE * len(inputs)), MOST
     ) or "*" in "".join(urns):
@@ -162,7 +162,7 @@ def compute_scope(
 
 
 def find_unexpected_changes(expected: Scope, outcome: Outcome) -> tuple[str, ...]:
-    """Return what a full pass has changed, and a targeted pass would have missed."""
+    """Return the names that a full pass has changed, and a targeted pass would have missed."""
     changed = {urn for op, urns in outcome.steps.items() if op not in UNCHANGED for urn in urns}
     return tuple(sorted(map(parse_resource_name, changed - expected.urns)))
 

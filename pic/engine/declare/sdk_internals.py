@@ -26,7 +26,7 @@ MESSAGES = {
 
 
 def find_changed_internals() -> list[str]:
-    """Return the names of those that are missing, or that have another form than pic expects."""
+    """Return the names of the internals that are missing, or have another form than pic expects."""
     names = [name for name, arguments in FUNCTIONS.items() if not _has_signature(name, arguments)]
     names += [name for name, fields in MESSAGES.items() if not _has_fields(name, fields)]
     return [f"{_RUNTIME}.{name.replace(':', '.')}" for name in names]

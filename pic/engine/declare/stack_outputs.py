@@ -1,4 +1,4 @@
-"""Makes the outputs of a stack, in which a run tells the next one what it has deployed.
+"""Makes the outputs of a stack, in which a run describes its deployment to the next run.
 
 They also remember which warnings became Events, because Events expire, and an annotation would
 change the Ingresses of tenants.
@@ -48,7 +48,7 @@ def build_hosts_output(context: RunContext, failed: Collection[str] | None) -> M
     """Return the output `hosts`, in which a change counts only once the engine has made it.
 
     Args:
-        context: What the run declares.
+        context: Has the plan that the run declares.
         failed: The hosts whose change failed; None if it is open which changes are made.
     """
     if context.lacks_hosts:
@@ -80,7 +80,7 @@ def build_hosts_output(context: RunContext, failed: Collection[str] | None) -> M
 def make_exporter() -> Export:
     """Return a function that sets outputs. The engine gets their last values at the program's end.
 
-    All that only pic reads goes into one output, which Pulumi does not display.
+    The values that only pic reads go into one output, which Pulumi does not display.
     """
     internal: dict[str, object] = {}
 
@@ -103,7 +103,7 @@ def collect_written_hosts(changes: Changes) -> frozenset[str]:
 async def clear_digest_on_failure(
     registering: Awaitable[frozenset[str]], export: Export
 ) -> frozenset[str]:
-    """Return the names that fail to register, and withdraw the digest unless all succeed.
+    """Await a registration, return the names that fail, and clear the digest unless all succeed.
 
     Only the digest tells the next run of a failure that leaves everything looking as planned: an
     import into the state, or a block or a path, which the list of Pangolin does not show.

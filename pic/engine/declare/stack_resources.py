@@ -51,12 +51,13 @@ def _raise_run_error(message: str) -> None:
 
 @dataclass(frozen=True, slots=True)
 class Checks:
-    """What a plain `pulumi up` does around the declarations.
+    """The checks and reports of a plain `pulumi up` around the declarations.
 
     Attributes:
         check_cluster: Raises an error if the engine may have reached another cluster.
         plan_view: How to log the changes; None where pic prints them itself, and in a refresh.
-        notes_failures: Whether the program keeps the record of writes; then it calls `begun` first.
+        notes_failures: Whether the program keeps the record of writes; then it calls
+            `record_pending_writes` first.
         may_skip: Whether the engine may answer a step that it skips like one that it has done.
             The run then stores no digest, and confirms no host.
         is_refresh: Whether it skips all steps.
@@ -82,7 +83,7 @@ NO_CHECKS = Checks()
 
 
 def bind_hook_context(engine_pass: EnginePass, hooks: Hooks) -> None:
-    """Give the hooks what they have to know of a pass."""
+    """Give the hooks the context of a pass."""
     context = engine_pass.context
     settings = context.settings
     owners = _collect_owners(context)
@@ -100,7 +101,7 @@ def bind_hook_context(engine_pass: EnginePass, hooks: Hooks) -> None:
 
 
 def _collect_owners(context: RunContext) -> dict[str, Owners]:
-    """Return the Ingresses by target and host, also of what is removed."""
+    """Return the Ingresses by target and host, also of the removed hosts."""
     return {
         str(target.name): hooks.owners(context.snapshot, context.plan)
         for target in targets.load_active_targets(context.settings)
@@ -143,7 +144,7 @@ def prepare_full_deletion(
 
 
 def declare_kept_resources(declarations: Declarations, hooks: Hooks) -> None:
-    """Declare what has to stay while the engine deletes everything else."""
+    """Declare the resources that have to stay while the engine deletes all others."""
     batch = _build_batch(declarations, hooks, registration.declare_provider(declarations.provider))
     pulumi.run(partial(_register_batch, batch))
 
@@ -169,9 +170,9 @@ def declare(
     """Declare a plan if the guard agrees.
 
     Args:
-        engine_pass: What to declare.
+        engine_pass: The pass to declare.
         hooks: The hooks of the run.
-        checks: What else a plain `pulumi up` does, which `pic up` does itself.
+        checks: The further steps of a plain `pulumi up`, which `pic up` takes itself.
         shown: Outputs that take the place of those that a whole deployment would store.
 
     Raises:
@@ -195,7 +196,10 @@ def declare(
 def check_plan_and_declare_providers(
     engine_pass: EnginePass, declared: Sequence[Declarations], hooks: Hooks, checks: Checks
 ) -> list[Batch]:
-    """Show the plan and any refusal, and declare the providers; raises as `declare` does."""
+    """Show the plan and any refusal, declare the providers, and return the batches to register.
+
+    It raises as `declare` does.
+    """
     context = engine_pass.context
     settings = context.settings
     for level, message in build_messages(context, engine_pass.final, checks.plan_view):
@@ -214,7 +218,7 @@ def check_plan_and_declare_providers(
 def declare_providers(
     declared: Sequence[Declarations], hooks: Hooks, place: ResourcePlace, *, events: bool
 ) -> list[Batch]:
-    """Declare one provider for each package, and return the resources with theirs."""
+    """Declare one provider for each package, and return the batches that use them."""
     wanted = {group.provider.package: group.provider for group in declared}
     providers = {
         name: registration.declare_provider(provider, place) for name, provider in wanted.items()
@@ -245,7 +249,7 @@ def _build_batch(
 async def register(
     engine_pass: EnginePass, batches: Sequence[Batch], hooks: Hooks, checks: Checks
 ) -> None:
-    """Register what `guarded` has returned, and report on it."""
+    """Register the batches from `check_plan_and_declare_providers`, and report the outcome."""
     context = engine_pass.context
     order = _order_batches(batches, context)
     if checks.is_refresh:
@@ -280,7 +284,7 @@ async def register(
 
 
 async def _finish_pass(engine_pass: EnginePass, failed: Collection[str], checks: Checks) -> None:
-    """Write back to the Ingresses, and fail a program that has not done all that they ask for."""
+    """Write back to the Ingresses, and fail a program that has not made every requested change."""
     context = engine_pass.context
     final = engine_pass.final
     if not engine_pass.is_refused and (stale := _find_write_backs(context, failed, checks)):
@@ -354,7 +358,7 @@ def _fail_if_incomplete(context: RunContext, checks: Checks) -> None:
 def _record_write_outcomes(context: RunContext, failed: Collection[str], checks: Checks) -> None:
     """Confirm the hosts that the engine has written. It tells a program no reason of a failure."""
     reasons = dict.fromkeys(failed, write_record.describe_unexplained_failure())
-    # What it may have skipped stays unconfirmed, until a later run has read it.
+    # A host that it may have skipped stays unconfirmed, until a later run has read it.
     declared = () if checks.may_skip else context.plan.hosts
     done = stack_outputs.collect_written_hosts(context.changes).intersection(declared)
     write_record.record_outcome(context, reasons, done, checks.warn, is_whole=not checks.may_skip)
@@ -364,7 +368,7 @@ def _record_write_outcomes(context: RunContext, failed: Collection[str], checks:
 async def _register_for_preview(order: Order, checks: Checks) -> None:
     failed = None
     try:
-        # A preview writes nothing, so it can show the register after what the reader looks for.
+        # A preview writes nothing, so it can show the hosts before the register, for the reader.
         reordered = replace(
             order, first=[*order.then, *order.last], then=order.first, stop="", last=()
         )
@@ -375,11 +379,12 @@ async def _register_for_preview(order: Order, checks: Checks) -> None:
 
 
 def _order_batches(batches: Sequence[Batch], context: RunContext) -> Order:
-    """Return what the engine gets first, after that, and meanwhile.
+    """Return the batches that the engine gets first, after that, and meanwhile.
 
-    The register comes before what changes: a run that is killed must not have forgotten what it
-    exposed. A host that stays as it is is exposed already, so it waits for nothing. Moves come
-    last, since others can hold up their deletions, and a failure may end a plain `pulumi up`.
+    The register comes before the changing hosts: a run that is killed must not have forgotten a
+    host that it exposed. A host that stays as it is is exposed already, so it waits for nothing.
+    Moves come last, since others can hold up their deletions, and a failure may end a plain
+    `pulumi up`.
     """
     changes = context.changes
     # Only the register can say of a host in the state that its owner is unknown.

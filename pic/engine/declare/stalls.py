@@ -18,7 +18,7 @@ _last_response_time = 0.0
 
 
 def send_registration(register: Callable[[Any], Any], request: Any, patience: float) -> Any:
-    """Return the engine's answer to a registration.
+    """Send a registration, and return the engine's response.
 
     Raises:
         pulumi.RunError: The engine has answered no registration for `patience` seconds.
@@ -44,7 +44,7 @@ async def wait_for_registration(
     registration: Awaitable[object], name: str, patience: float
 ) -> None:
     """Wait for a registration of the SDK, and report it if it stalls. The SDK cannot cancel one."""
-    global _last_response_time  # noqa: PLW0603 - as in `call`
+    global _last_response_time  # noqa: PLW0603 - as in `send_registration`
     pending = asyncio.ensure_future(registration)
     began = time.monotonic()
     while (

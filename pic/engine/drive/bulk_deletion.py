@@ -41,7 +41,7 @@ def is_suitable(context: RunContext, removal: Changes) -> bool:
 def delete_objects(
     engine: Engine, transport: Transport, removal: Changes, state: StackState
 ) -> tuple[Outcome, Changes]:
-    """Delete the objects that the state has; return that, and what is left for the engine."""
+    """Delete the objects that the state has; return the outcome, and the remaining removals."""
     urns = {resource.key: resource.urn for resource in state.resources.values()}
     listed = dict(_fetch_metadata(transport, {live.namespace for live in removal.removed}))
     objects = [
@@ -79,7 +79,7 @@ def _is_same_object(live: LiveResource, metadata: Raw) -> bool:
 
 
 def _delete_object(transport: Transport, live: LiveResource, metadata: Raw) -> bool:
-    """Say whether an object is gone, or no longer ours."""
+    """Delete an object, and say whether it is gone or no longer ours."""
     # A deletion by label would also take the objects of tenants who have copied our labels.
     same = {"uid": live.uid, "resourceVersion": metadata.get("resourceVersion")}
     path = build_object_path(live)

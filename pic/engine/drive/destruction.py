@@ -160,7 +160,7 @@ class Destruction:
         stored = (context.snapshot.registers or {}).get(context.config.label)
         if stored is None or state.buckets:
             return stored
-        # Without a state, a destroy for some targets alone leaves the others, and what they need.
+        # Without a state, a destroy of only some targets leaves the others, and their register.
         destroyed = merge_capabilities((*context.settings.targets, *self.given_up))
         left = [
             *(() if destroyed.hosts else stored.hosts.values()),
@@ -171,7 +171,7 @@ class Destruction:
     def _import_unknown(
         self, removal: Changes, state: StackState, kept: Register | None
     ) -> Outcome:
-        """Import what the state does not have, so that the engine can delete it."""
+        """Import the resources that the state lacks, so that the engine can delete them."""
         untracked = repair.Untracked.from_changes(removal, state, self.context.settings)
         if not untracked:
             return Outcome()
@@ -184,17 +184,17 @@ class Destruction:
         context = replace(context, deferred={})
         context = read_host_settings(context, removal.removed)
         unread.check_targets_read(context.unread_targets, self.given_up)
-        # What is deleted already must not come back.
+        # A host that is deleted already must not come back.
         left = {live.key for live in removal.removed}
         detailed = tuple(live for live in plan_full_removal(context).removed if live.key in left)
         lacking = {live.key for live in untracked.resources}
         if blind := [live for live in detailed if live.key in lacking and live.routing.why]:
             raise PangolinError(f"host {blind[0].host} cannot be imported: {blind[0].access.why}")
         plan = repair.plan_removals_as_live(replace(removal, removed=detailed), state)
-        # What the state has stays declared, or this pass would already delete it.
+        # The records in the state stay declared, or this pass would already delete them.
         recorded = (Record(entry.host, entry.ip, ()) for entry in state.records.values())
         plan = replace(plan, records=(*recorded, *untracked.records), register=kept)
-        # Nothing is written to Ingresses about what is about to go.
+        # Nothing is written to Ingresses about hosts and records that are about to go.
         settings = replace(context.settings, pihole_annotate=False, ingress_status="")
         importing = replace(
             context,

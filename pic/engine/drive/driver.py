@@ -119,14 +119,14 @@ def destroy(
     given_up: Collection[str] = (),
     warn: Tell | None = None,
 ) -> DeployResult:
-    """Delete everything of ours, even what the state does not have.
+    """Delete all our hosts and records, even the ones that the state does not have.
 
     Args:
         engine: The engine of the stack.
-        context: What the run has read.
+        context: The snapshot and the settings of the run.
         tell: Gets the progress.
-        given_up: The targets that are gone for good. The state only forgets what it has of them.
-        warn: As in `up`.
+        given_up: The targets that are gone for good. The state only forgets their resources.
+        warn: As in `deploy`.
 
     Raises:
         PicError: The guard refuses, a target was not read, the stack is locked, or the engine

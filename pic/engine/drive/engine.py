@@ -20,7 +20,7 @@ class Engine(Stack):
     """A stack with the operations of the engine."""
 
     def up(self, program: Program) -> Outcome:
-        """Run the program and deploy what it declares. The engine trusts its state: no refresh.
+        """Run the program and deploy its resources. The engine trusts its state: no refresh.
 
         Raises:
             PicError: The program refused, the stack is locked, or the engine could not start.
@@ -29,18 +29,18 @@ class Engine(Stack):
 
     def up_targeted(self, program: Program, urns: Collection[str]) -> Outcome:
         """Deploy only these resources, and keep all others in the state; raises as `up` does."""
-        # Without any target, the engine would delete all that the program leaves out.
+        # Without any URN, the engine would delete every resource that the program leaves out.
         targeted_urns = sorted(urns) or [NO_RESOURCE]
         return self._run_operation(
             "up", program=program, target=targeted_urns, message=self.message
         )
 
     def preview(self, program: Program) -> Outcome:
-        """Run the program and return what `up` would do; raises as `up` does."""
+        """Run the program and return the steps that `up` would take; raises as `up` does."""
         return self._run_operation("preview", program=program)
 
     def preview_refreshed(self, program: Program, urns: Collection[str]) -> Outcome:
-        """Return what `up_targeted` would do after a refresh of its targets; raises as `up`."""
+        """Return the steps of `up_targeted` after a refresh of its URNs; raises as `up` does."""
         return self._run_operation("preview", program=program, target=sorted(urns), refresh=True)
 
     def refresh(self, urns: Sequence[str]) -> Outcome:

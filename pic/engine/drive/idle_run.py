@@ -43,7 +43,7 @@ def finish_idle_run(context: RunContext, outputs: Raw, tell: Tell) -> DeployResu
 
 
 def write_back_to_ingresses(context: RunContext, tell: Tell) -> None:
-    """Repair what pic writes to Ingresses; in a deployment the program does that."""
+    """Repair pic's annotation and status of Ingresses; in a deployment the program does that."""
     removed = context.changes.removed
     if stale := write_backs.find_stale_fields(
         context.snapshot, context.plan, context.settings, removed

@@ -87,7 +87,7 @@ def make_deletion_program(context: RunContext, kept: Declarations | None = None)
 
 
 def _count_parallel_steps(context: RunContext) -> int:
-    """Return how many steps at once suit a run: the usual ones, and what each target adds."""
+    """Return how many steps at once suit a run: the usual number, plus each target's extra ones."""
     active = targets.load_active_targets(context.settings)
     wanted = (
         target.choose_parallelism(context.plan, context.changes, PARALLEL) for target in active

@@ -1,6 +1,6 @@
 """Keeps the calls between the program and the engine away from a proxy.
 
-Python's gRPC sends even those to 127.0.0.1 to the proxy of the environment.
+Python's gRPC sends even the calls to 127.0.0.1 to the proxy of the environment.
 """
 
 from collections.abc import Mapping

@@ -1,6 +1,6 @@
 """Moves hosts from the objects of an operator to Pangolin itself, without a remote change.
 
-Where `pic:targets` has both, the plan takes over in Pangolin what the operator made. Before the
+Where `pic:targets` has both, the plan takes over the operator's resources in Pangolin. Before the
 engine does so, it forgets the objects: they stay in the cluster, and no one acts on them, since the
 operator is scaled to 0. A run that is killed in between only repeats the rest.
 """
@@ -24,7 +24,7 @@ _FORBIDDEN = (
 
 
 def refuse(settings: Settings) -> None:
-    """Refuse what is no migration, where the settings ask for one.
+    """Refuse a run that cannot migrate, if the settings ask for a migration.
 
     Raises:
         RefusedError: The settings ask for a migration.

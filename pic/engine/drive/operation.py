@@ -72,7 +72,7 @@ class Runner:
             try:
                 api.run(operation, on_output=add_output_line, on_error=errors.append, **arguments)
             except RuntimeError as error:
-                # A preview raises this when the engine did not finish; _check says why.
+                # A preview raises this when the engine did not finish; `_check_outcome` says why.
                 if self.engine.command.code == 0:
                     raise EngineError(str(error)) from error
         if self.engine.command.code == 0:

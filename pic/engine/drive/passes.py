@@ -1,9 +1,9 @@
 """Runs the passes of the engine that one deployment needs.
 
-There are up to four: a refresh of what others changed, a preview if the engine may see the plan
-differently, an adopting pass for what the state lacks, and the deployment itself. The last one is
-targeted if only a few resources of a large stack differ. A host that fails in one pass does not
-keep the others from the next.
+There are up to four: a refresh of the resources that others changed, a preview if the engine may
+see the plan differently, an adopting pass for the resources that the state lacks, and the
+deployment itself. The last one is targeted if only a few resources of a large stack differ. A host
+that fails in one pass does not keep the others from the next.
 
 The deployment does not use `pulumi up --plan`, which is experimental and fails on any change after
 the preview.
@@ -106,10 +106,10 @@ class Passes:
         return outcome
 
     def _preview_if_conditions_changed(self, outputs: Raw) -> None:
-        """Preview first if the conditions differ from those of the last deployment.
+        """Preview first if the conditions have changed since the last deployment.
 
         Raises:
-            RefusedError: The guard refuses what the engine would do beyond the plan.
+            RefusedError: The guard refuses removals that the engine would make beyond the plan.
         """
         context = self.whole.context
         deployed = as_map(outputs.get("deployed") or {}, "deployed")
@@ -132,7 +132,7 @@ class Passes:
                 ) from error
 
     def _import_untracked(self, context: RunContext, state: StackState) -> Outcome:
-        """Import what the state does not have, so that the engine can delete it."""
+        """Import the resources that the state lacks, so that the engine can delete them."""
         untracked = repair.Untracked.from_changes(context.changes, state, context.settings)
         if not untracked:
             return Outcome()
@@ -180,7 +180,7 @@ def _without_unadopted(context: RunContext, state: StackState, adopted: Outcome)
 def run_and_collect_result(
     changes: Changes, context: RunContext, passes: Iterable[Outcome]
 ) -> DeployResult:
-    """Run passes, and return what all of them did.
+    """Run passes, and return their combined result.
 
     Raises:
         PicError: A pass could not start, and no earlier pass changed anything.
@@ -202,7 +202,7 @@ def run_and_collect_result(
 
 
 def describe_resource_count(count: int) -> str:
-    """Return a number of resources in words."""
+    """Return a number of resources as text, such as `3 resources`."""
     return "1 resource" if count == 1 else f"{count} resources"
 
 
@@ -221,7 +221,7 @@ def make_deletion_program(context: RunContext, kept: Declarations | None = None)
 
 
 def start_module_imports() -> None:
-    """Start to import what a pass of the engine needs, while pic reads the backend."""
+    """Start to import the modules that a pass of the engine needs, while pic reads the backend."""
     # One thread imports both: two threads could deadlock in modules that import each other.
     threading.Thread(
         target=_import_modules, args=("pic.engine.drive.inline", "pic.engine.drive.operation")

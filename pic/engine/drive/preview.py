@@ -1,4 +1,4 @@
-"""Asks the engine what it would do with a plan, for `pic preview` and before a deployment.
+"""Asks the engine for the steps of a plan, for `pic preview` and before a deployment.
 
 A deployment continues after a resource fails, but Pulumi ends a preview there, before it has looked
 at the other resources and at any deletion. So pic asks again without the failed resources, until
@@ -22,7 +22,7 @@ ATTEMPTS_WITH_NEW_HOSTS = 3
 
 
 def run_preview(engine: Engine, whole: EnginePass, stale: Collection[str] = ()) -> Preview:
-    """Return what a deployment would do. This refuses nothing and changes nothing.
+    """Return the steps that a deployment would take. This refuses nothing and changes nothing.
 
     Args:
         engine: The engine of the stack.
@@ -47,7 +47,7 @@ class _Attempts:
     Attributes:
         known: The steps and failures of the resources that need no further attempt.
         left_out: Type and name of each resource that the next attempt does not declare.
-        skipped: The names of those among them about which the engine is not asked at all.
+        skipped: The names of the left-out resources about which the engine is not asked at all.
     """
 
     engine: Engine
@@ -74,7 +74,7 @@ class _Attempts:
             stale = stale.difference(outcome.failed_urns)
 
     def preview_rest(self) -> Preview:
-        """Preview all other resources, and return the whole answer."""
+        """Preview all other resources, and return the whole result."""
         attempts = 0
         while True:
             outcome = self._run_engine()
@@ -89,7 +89,7 @@ class _Attempts:
             self._record_outcome(outcome, failed)
             if attempts == ATTEMPTS_WITH_NEW_HOSTS:
                 self.skip_resources(self._find_new_hosts())
-        # The engine would delete what the program has left out. A deployment declares it.
+        # The engine would delete the resources that were left out. A deployment declares them.
         declared = {
             urn for urn in outcome.collect_urns() if _parse_type_and_name(urn) not in self.left_out
         }

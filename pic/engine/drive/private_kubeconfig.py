@@ -44,9 +44,9 @@ def write_temporary_file(text: str, parent: Path | None = None) -> Iterator[Path
 
 
 def remove_abandoned(parent: Path | None = None) -> None:
-    """Remove what killed runs of this user have left."""
+    """Remove the folders that killed runs of this user have left."""
     for folder in _choose_parent_folder(parent).glob(f"{_format_folder_prefix()}*"):
-        # What is no folder, belongs to others or has just gone stays as it is.
+        # A path that is no folder, belongs to others or has just gone stays as it is.
         with contextlib.suppress(OSError), _keep_folder_open(folder) as lock:
             if os.fstat(lock).st_uid == os.getuid() and try_lock(lock):
                 shutil.rmtree(folder, ignore_errors=True)

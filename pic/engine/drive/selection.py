@@ -46,7 +46,7 @@ def describe_skipping_variables(environment: Mapping[str, str]) -> tuple[str, st
 
 
 def refuse_skipping_variables(environment: Mapping[str, str]) -> None:
-    """Refuse such a variable: to drop it would deploy what someone has excluded.
+    """Refuse a variable that skips steps: to drop it would deploy the excluded resources.
 
     Raises:
         SettingsError: One is set.
@@ -78,7 +78,7 @@ def may_skip(argv: Sequence[str] | None, environment: Mapping[str, str]) -> bool
         argv: Its command line; None if that is unknown.
         environment: Its environment.
     """
-    # Words without an operation are those of some other process, such as a wrapper.
+    # A command line without an operation belongs to some other process, such as a wrapper.
     if not argv or not parse_operation(argv):
         return True
     return any(map(_FLAG.match, argv)) or bool(find_skipping_variables(environment))

@@ -50,7 +50,7 @@ class Stack:
             removes such a lock.
         kubeconfig: The only way to a cluster that an operation gets; None leaves it to the
             environment.
-        message: What the history of the stack says about each deployment; empty leaves that to
+        message: The text for each deployment in the history of the stack; empty leaves that to
             the CLI.
         hosts: The size of the stack, which decides how much memory an operation may use.
         runtime_folder: Where runs keep their locks and records, the same for all of this user.
@@ -85,11 +85,11 @@ class Stack:
         return (prefetched.result() if prefetched else self._read_summary())[0]
 
     def peek_outputs(self) -> Raw | None:
-        """Return the outputs as `outputs` does, and keep them for its next call."""
+        """Return the outputs as `read_outputs` does, and keep them for its next call."""
         return self._prefetched.result()[0] if self._prefetched else self.read_outputs()
 
     def read_obstacles(self) -> Obstacles:
-        """Return what keeps pic from running the engine, as far as names show it.
+        """Return the obstacles that keep pic from running the engine, as far as names show them.
 
         This takes no time after `prefetch_outputs`. The whole state shows all obstacles.
 
@@ -156,13 +156,13 @@ class Stack:
         return ThreadPoolExecutor(1).submit(lambda: str(self.command.version))
 
     def forget_resources(self, urns: Collection[str]) -> None:
-        """Remove resources from the state; what they stand for stays as it is.
+        """Remove resources from the state; their live counterparts stay as they are.
 
         Raises:
             EngineError: The backend refuses.
         """
         exported = _parse_cli_json(require_success(self.run_cli("stack", "export")).stdout)
-        # The file has what the state has, so only this user may read it.
+        # The file has the content of the state, so only this user may read it.
         with private_kubeconfig.write_temporary_file(
             json.dumps(state.without_resources(exported, urns))
         ) as path:
@@ -212,7 +212,7 @@ class Stack:
 
     @property
     def key(self) -> str:
-        """What identifies the stack on this machine, whatever its checkout."""
+        """The key that identifies the stack on this machine, whatever its checkout."""
         return stores.make_stack_key(self.backend, self.stack)
 
     def run_cli(self, *arguments: str) -> CommandResult:
@@ -231,20 +231,20 @@ class Stack:
         return result
 
     def make_lock_judge(self) -> "Judge":
-        """Return what decides now which locks of the stack are dead."""
+        """Return a judge that decides which locks of the stack are dead now."""
         from pic.backend import locks, run_records  # noqa: PLC0415 - an idle run needs neither
 
         before = datetime.now(UTC) - self.steal_after if self.steal_after else None
         return locks.Judge(run_records.read(self.runtime_folder, self.key), before)
 
     def remove_unreadable_locks(self, complaint: str) -> bool:
-        """Remove such locks if the CLI may have failed for them, and say whether there were any.
+        """Remove unreadable locks if the CLI may have failed for them; say whether there were any.
 
         Raises:
             LockedError: One of them has to stay.
             EngineError: There may be one in a backend whose files pic cannot read.
         """
-        from pic.backend import locks, unreadable_locks  # noqa: PLC0415 - as in `judge`
+        from pic.backend import locks, unreadable_locks  # noqa: PLC0415 - as in `make_lock_judge`
 
         is_undecoded = unreadable_locks.may_explain(complaint)
         if not is_undecoded and locks.parse_message(complaint) is None:

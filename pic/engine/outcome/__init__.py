@@ -1,1 +1,1 @@
-"""Step 4: reads what a run did, from the engine's events and from the history of the stack."""
+"""Step 4: reads the outcome of a run from the engine's events and from the history of the stack."""

@@ -13,7 +13,7 @@ _WRITING = ("create", "create-replacement", "import-replacement", "update")
 
 @dataclass(frozen=True, slots=True)
 class Preview:
-    """The engine's answer about a plan.
+    """The result of the engine's preview of a plan.
 
     Attributes:
         outcome: Its steps and failures. No deletion or replacement is missing from them.
@@ -44,7 +44,7 @@ def compare_with_plan(context: RunContext, preview: Preview, later: Collection[s
 
     Args:
         context: The plan and its changes.
-        preview: The engine's answer.
+        preview: The engine's result.
         later: The hosts and records that a deployment changes only in a second pass.
     """
     changes = context.changes

@@ -27,7 +27,7 @@ def compare_host(old: Side, new: Side) -> tuple[FieldChange, ...]:
     before, after = _make_readable_spec(old), _make_readable_spec(new)
     # Both comparisons must give a backend the same number.
     before = replace(before, targets=align_backends(after.targets, before.targets))
-    # A comparison covers only the fields of its first side, so what was removed needs a second.
+    # A comparison covers only the fields of its first side, so removed fields need a second.
     found = {change.path: change for change in find_spec_changes(after, before)}
     for change in find_spec_changes(before, after):
         found.setdefault(change.path, FieldChange(change.path, change.new, change.old))
@@ -35,7 +35,7 @@ def compare_host(old: Side, new: Side) -> tuple[FieldChange, ...]:
 
 
 def _compare_backends(old: Side, new: Side) -> tuple[FieldChange, ...]:
-    """Return what a spec of the history leaves out of a backend, such as its site."""
+    """Return the changes in backend fields that a spec of the history lacks, such as the site."""
     before, after = (side.state.resources[side.host].inputs.get("targets") for side in (old, new))
     found = {
         path: (was, now)

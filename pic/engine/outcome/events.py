@@ -1,4 +1,4 @@
-"""Reads from the engine's events how a run went. They are lines of JSON (`pulumi … --json`)."""
+"""Reads the outcome of a run from the engine's events, which are JSON lines (`pulumi … --json`)."""
 
 import contextlib
 import json
@@ -34,14 +34,14 @@ OPERATION_LABELS = {
 REPLACEMENT_PARTS = ("delete-replaced", "replace")
 # The summary counts every step of these operations. It counts a replacement once, as `replace`.
 _SUMMED = frozenset({"create", "delete", "import", "replace", "update"})
-# The last word of an engine that has run to its end, although steps have failed.
+# The last message of an engine that has run to its end, although steps have failed.
 _CLOSING_LINE = "update failed"
 
-# What the engine writes before the error of a preview, a hook, or a resource changed in part.
+# The engine's prefix before the error of a preview, a hook, or a resource changed in part.
 _PREAMBLE = re.compile(
     r'\A(?:Preview failed: |1 error occurred:\s*\* |before hook "pic:[\w-]+" failed: )+'
 )
-# Words of the API server's answers, which the messages of the Kubernetes plugin quote.
+# Phrases in the API server's responses, which the messages of the Kubernetes plugin quote.
 _CLASSES = (
     ("rateLimited", r"too ?many ?requests|\b429\b|rate.?limit"),
     (
@@ -110,7 +110,7 @@ class Outcome:
         errors: The error messages by the resource that they are about, or by an empty text.
         running: The operation of each step that has begun and not ended, by URN. Only the end of a
             step says that the engine has taken it.
-        waits: What the program has said about the cause of a slow step, by host.
+        waits: The program's message about the cause of a slow step, by host.
         summary: The number of steps of each operation, as the engine gives it at its end; None
             before that.
         ended: How many steps of each operation have ended. In `pulumi refresh`, a step ends as
@@ -157,7 +157,7 @@ class Outcome:
 
     @property
     def failures(self) -> tuple[Failure, ...]:
-        """The resources that failed, by host, without those in `pardoned`."""
+        """The resources that failed, by host, without the `pardoned` ones."""
         return tuple(
             failure
             for urn, failure in self._list_failures_with_urns()
@@ -197,7 +197,7 @@ class Outcome:
 
     @property
     def changed(self) -> dict[str, int]:
-        """How many resources each operation changed, without those that failed.
+        """How many resources each operation changed, without the failed ones.
 
         Everything counts here that does not in `bookkeeping`, whether pic declares it or not.
         """
@@ -205,7 +205,7 @@ class Outcome:
 
     @property
     def bookkeeping(self) -> dict[str, int]:
-        """The same for the register, the providers of pic, and the stack itself."""
+        """The counts of `changed` for the register, the providers of pic, and the stack itself."""
         return self._count_changes(bookkeeping=True)
 
     def _count_changes(self, *, bookkeeping: bool) -> dict[str, int]:
@@ -293,7 +293,7 @@ class Outcome:
     def merge_earlier(self, earlier: "Outcome") -> "Outcome":
         """Return this outcome together with that of an earlier pass of the same run.
 
-        What both passes say counts once: an operation on a resource, a failure, and a message.
+        An operation on a resource, a failure or a message that both passes report counts once.
         A resource that this pass has written no longer counts as failed.
         """
         still_failed = (
@@ -326,7 +326,7 @@ class AbortedError(EngineError):
     """The engine has given up in the middle of a deployment, although no step has failed.
 
     Attributes:
-        outcome: What it had done until then.
+        outcome: The steps that it had taken until then.
     """
 
     def __init__(self, message: str, outcome: Outcome) -> None:
@@ -335,7 +335,7 @@ class AbortedError(EngineError):
 
 
 def _is_pardoned(urn: str, failure: Failure) -> bool:
-    # The namespace of the register must exist, so what fails there is no object of a tenant.
+    # The namespace of the register must exist, so a resource that fails there is not a tenant's.
     return KIND in urn and bool(_NAMESPACE_GONE.search(failure.message))
 
 
@@ -358,12 +358,12 @@ def parse_resource_name(urn: str) -> str:
 
 
 def find_target_name(urn: str) -> str:
-    """Return the target that a resource, or a provider, belongs to."""
+    """Return the name of the target that a resource, or a provider, belongs to."""
     return targets.find_target_name(urn.split("::")[-2] if "::" in urn else "")
 
 
 def load_urn_target(urn: str) -> Target:
-    """Return that target itself."""
+    """Load the target that a resource, or a provider, belongs to."""
     return targets.load_target(find_target_name(urn))
 
 
@@ -383,18 +383,18 @@ def describe_counts(counts: Mapping[str, int]) -> str:
 
 @dataclass(frozen=True, slots=True)
 class DeployResult:
-    """What a run did.
+    """The result of a deployment or a destroy.
 
     Attributes:
         changes: The changes that it set out to make.
-        outcome: What the engine did in all passes; None if nothing had to be done, so none ran.
-        unread_targets: The targets that did not answer, with the reason. pic leaves what they hold
-            as it is.
+        outcome: The engine's steps in all passes; None if nothing had to be done, so none ran.
+        unread_targets: The targets that did not answer, with the reason. pic leaves their contents
+            as they are.
         error: Why a pass was aborted, or could not start after an earlier one changed something.
         deferred: The hosts that the run could not make, because Kubernetes is still deleting the
             object that has them.
         full_at: When a full pass has to check the targeted ones, in RFC 3339; empty for never.
-        unexpected: What a full pass has changed that a targeted one would have missed.
+        unexpected: The names that a full pass has changed, and a targeted one would have missed.
     """
 
     changes: Changes
@@ -407,7 +407,7 @@ class DeployResult:
 
     @property
     def failures(self) -> tuple[Failure, ...]:
-        """The resources that failed, and those that wait for an object to go."""
+        """The resources that failed, and the hosts that wait for an object to go."""
         return (*(self.outcome.failures if self.outcome else ()), *self.deferred)
 
     @property

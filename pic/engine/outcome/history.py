@@ -1,4 +1,4 @@
-"""Reads from the history of a stack what each deployment did.
+"""Reads the changes of each deployment from the history of a stack.
 
 A backend of files keeps for each run its entry and the state after it. Two states that follow each
 other say what changed. At any time only two of them are in memory.
@@ -41,10 +41,10 @@ _GZIP = 16 + zlib.MAX_WBITS
 
 @dataclass
 class ReadHistory:
-    """What the history says, as far as it was read.
+    """The deployments and their changes, as far as the history was read.
 
     Attributes:
-        remarks: What could not be read.
+        remarks: Messages about the parts that could not be read.
         older: How many deployments the backend has before the first that was read.
         unmade: The hosts that a deployment entered in the register, and that no state has.
     """
@@ -155,7 +155,7 @@ def _describe_unread_deployments(entries: list[Mapping[str, str]], *, is_newest:
 
 
 def _find_absent_hosts(after: StackState) -> dict[str, HostEntry]:
-    """Return what the register of a state says of the hosts that the state does not have."""
+    """Return the entries in the register of a state for the hosts that the state does not have."""
     # To decode all entries would double the time for a large stack.
     rests = (
         {**config_map, "data": {key: data[key] for key in data.keys() - after.resources.keys()}}
@@ -232,7 +232,7 @@ def _format_time(seconds: object) -> str:
 
 
 def _list_earlier_exposures(after: StackState) -> Iterator[Happening]:
-    """Yield what is older than every deployment that the backend has."""
+    """Yield the hosts and records that are older than every deployment that the backend has."""
     for host, resource in sorted(after.resources.items()):
         level = _parse_spec(resource).policy.level
         yield Happening(
@@ -245,7 +245,7 @@ def _list_earlier_exposures(after: StackState) -> Iterator[Happening]:
 def _compare_states(
     before: StackState, after: StackState, deployment: Deployment
 ) -> Iterator[Happening]:
-    """Yield what a deployment did, sorted by host."""
+    """Yield the changes that a deployment made, sorted by host."""
     for host in sorted(before.resources.keys() | after.resources.keys()):
         happening = _find_host_change(host, before, after, deployment)
         if happening and happening.what is What.EXPOSED and after.resources[host].imported:
@@ -273,7 +273,7 @@ def _compare_states(
 def _find_host_change(
     host: str, before: StackState, after: StackState, deployment: Deployment
 ) -> Happening | None:
-    """Return what a deployment did to a host; None for nothing."""
+    """Return the change that a deployment made to a host; None if it made none."""
     old, new = before.resources.get(host), after.resources.get(host)
     if new is None:
         key = old.key if old else ()
@@ -316,7 +316,7 @@ def _find_host_change(
 
 
 def _select_declared_content(resource: StateResource) -> object:
-    """Return what a deployment declared, without what belongs to Kubernetes only."""
+    """Return the inputs that a deployment declared, without the fields that are Kubernetes' own."""
     inputs = resource.inputs
     return inputs.get(
         "spec", {name: value for name, value in inputs.items() if name != WAS_PRIVATE}
@@ -324,7 +324,7 @@ def _select_declared_content(resource: StateResource) -> object:
 
 
 def _parse_spec(resource: StateResource) -> Spec:
-    """Parse what a deployment declared for a host.
+    """Parse the spec that a deployment declared for a host.
 
     Raises:
         MalformedError: It is neither a PangolinResource nor a resource in Pangolin itself.

@@ -1,1 +1,1 @@
-"""Step 1: prepares the final plan from what a run has read, and from the state of the stack."""
+"""Step 1: prepares the final plan from the snapshot of a run, and from the state of the stack."""

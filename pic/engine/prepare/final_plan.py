@@ -45,13 +45,13 @@ class RunMode(Enum):
 
 @dataclass(frozen=True, init=False, eq=False, repr=False)
 class FinalPlan:
-    """A plan that includes what the state knows, with the guard's answer to it.
+    """A plan that is completed from the state, with the guard's decision on it.
 
-    The constructor asks the guard, and takes no answer from its caller. So no final plan has
+    The constructor asks the guard, and takes no decision from its caller. So no final plan has
     skipped the guard, and `dataclasses.replace` cannot make one.
 
     Attributes:
-        context: What the run has read, with the plan to deploy.
+        context: The snapshot of the run, with the plan to deploy.
         requested: The context with all changes that the sources ask for. It differs from `context`
             only if `protects_only` is true.
         state: The state that the plan was made with; an empty state without `has_state`.
@@ -71,7 +71,7 @@ class FinalPlan:
         """Complete a plan from the state, and ask the guard about the result. This writes nothing.
 
         Args:
-            context: What the run has read and planned.
+            context: The snapshot and the plan of the run.
             state: None if the stack does not exist yet, or if plain Pulumi cannot read it.
             mode: Who runs the engine.
 
@@ -149,7 +149,7 @@ def _with_memory(context: RunContext, state: StackState | None, mode: RunMode) -
 
 
 def _fit_to_state(context: RunContext, state: StackState | None, mode: RunMode) -> RunContext:
-    """Fit a plan to the engine, which compares it with the state and not with what is live."""
+    """Fit a plan to the engine, which compares it with the state and not with live resources."""
     if state is None and mode is RunMode.PULUMI:
         # A stack that runs a program exists. Its state is unread, which is not empty.
         return kept_resources.without_unread(context, StackState())
@@ -176,7 +176,7 @@ def _fit_to_state(context: RunContext, state: StackState | None, mode: RunMode) 
 
 
 def _with_untracked(context: RunContext, state: StackState, mode: RunMode) -> RunContext:
-    """Provide for what has to go, and which the engine cannot delete since the state lacks it."""
+    """Provide for removed resources that the engine cannot delete, since the state lacks them."""
     untracked = repair.Untracked.from_changes(context.changes, state, context.settings)
     if not untracked:
         return context

@@ -1,8 +1,8 @@
 """Makes plan and engine agree on which hosts in Pangolin itself get an update. No I/O.
 
 The engine compares a declaration with its state, and planning compares it with Pangolin. So the
-plan learns which locks the provider will write again, and a host that differs from Pangolin alone
-gets an input that differs from the state. That needs no refresh, which a component does not have.
+plan learns which credentials the provider will write again, and a host that differs from Pangolin
+alone gets an input that differs from the state. That needs no refresh, which a component lacks.
 """
 
 from collections.abc import Iterator, Mapping
@@ -29,7 +29,7 @@ def _list_hosts_with_credentials(context: RunContext) -> Iterator[tuple[Resource
 
 
 def with_credentials(context: RunContext, state: StackState) -> RunContext:
-    """Compare again with the locks for which the state vouches: the provider goes by those."""
+    """Compare again with the credentials for which the state vouches: the provider goes by them."""
     snapshot = context.snapshot
     label = context.config.label
     before = snapshot.writes.get(label, NO_WRITES)
@@ -67,7 +67,7 @@ def with_credentials(context: RunContext, state: StackState) -> RunContext:
 
 
 def _find_written_credential_ids(resource: Resource, entry: StateResource) -> Mapping[str, int]:
-    """Return the id of each lock that the engine has written from the Secret that is planned."""
+    """Return the id of each credential that the engine has written from the planned Secret."""
     return {
         credential: number
         for credential, stamp in resource.spec.access.credentials.items()

@@ -1,4 +1,4 @@
-"""Leaves out of a deployment what the engine must not touch.
+"""Leaves out of a deployment the resources that the engine must not touch.
 
 The engine would wait for the end of a deletion that Kubernetes has begun, or write to an object
 that is about to go. And it would fail to delete an object that someone has taken over since pic
@@ -31,10 +31,10 @@ from pic.targets.base.interface import Declaration
 def with_kept_resources(
     context: RunContext, state: StackState, *, refreshes: bool = False
 ) -> RunContext:
-    """Return a context without what waits, and with what the state has of what must stay.
+    """Return a context that defers waiting hosts, and declares untouchable resources as stored.
 
     Args:
-        context: What the run has read and planned.
+        context: The snapshot and the plan of the run.
         state: The state as it was stored.
         refreshes: Whether the engine refreshes first. To declare an object that someone has taken
             over would then put our labels back, so the hook before a delete has to protect it.
@@ -60,18 +60,18 @@ def with_kept_resources(
 
 
 def without_unread(context: RunContext, state: StackState) -> RunContext:
-    """Replace the plan of each target that was not read by what the state has of that target."""
+    """Replace the plan of each target that was not read by that target's resources in the state."""
     plan = context.plan
     context = replace(context, last_outputs=state.outputs)
     if context.snapshot.records_unread:
-        # These say only what the sources ask for. The guard has not judged them.
+        # These records are only requested by the sources. The guard has not judged them.
         context = replace(context, plan=replace(plan, records=()))
     names = map(parse_resource_name, unread.list_target_urns(state, context.unread_targets))
     return _with_stored_declarations(context, state, set(names))
 
 
 def with_unplanned(context: RunContext, state: StackState) -> RunContext:
-    """Keep all that the state has and the plan lacks, so that the engine deletes nothing.
+    """Keep every resource that the state has and the plan lacks, so that the engine deletes none.
 
     With a wrong `pic:namespaces`, the state has hosts that the run has not even listed.
     """
@@ -129,7 +129,7 @@ def _with_kept_hosts(context: RunContext, state: StackState, *, refreshes: bool)
     if not disowned:
         return waiting
     config = waiting.config
-    # The plan reports what the stack in pic:adoptFrom has left behind.
+    # The plan reports the objects that the stack in pic:adoptFrom has left behind.
     lost = (
         live
         for live in disowned.values()
@@ -154,11 +154,11 @@ def _was_relabelled(live: LiveResource, entry: StateResource) -> bool:
 
 
 def _without_private(context: RunContext, state: StackState) -> RunContext:
-    """Keep the private hosts as the state has them, if Pangolin does not list those."""
+    """Keep the private hosts as the state has them, if Pangolin does not list private resources."""
     if not context.snapshot.private_unread:
         return context
     names = {name for name, resource in state.resources.items() if resource.pangolin_id.private}
-    # The declaration leaves out those that are planned as private. No other may take their place.
+    # The declaration leaves out hosts that are planned as private. No other may take their place.
     planned = (
         resource
         for resource in context.plan.resources
@@ -255,7 +255,7 @@ def _with_stored_declarations(
 
 
 def make_deferral_failures(deferred: Mapping[str, LiveResource]) -> tuple[Failure, ...]:
-    """Return the hosts that wait as failures, each with the object that it waits for."""
+    """Return the deferred hosts as failures, each with the object that it waits for."""
     return tuple(Failure(host, _describe_deferral(live)) for host, live in sorted(deferred.items()))
 
 

@@ -34,7 +34,7 @@ def is_unchanged(context: RunContext, outputs: Raw) -> bool:
     }
     wanted = fingerprint.build_outputs(context)
     if context.lacks_hosts:
-        # Without an answer of Pangolin, its hosts are in no plan, and stay as they are.
+        # Without a response from Pangolin, its hosts are in no plan, and stay as they are.
         has_same_holds = outputs.get(fingerprint.HELD) == fingerprint.list_held(context)
         return has_same_holds and deployment["deployed"] == wanted["deployed"]
     is_repaired = outputs.get(fingerprint.DEEP_READ) == fingerprint.get_deep_read_time(context.plan)
@@ -42,7 +42,7 @@ def is_unchanged(context: RunContext, outputs: Raw) -> bool:
 
 
 def is_register_incomplete(context: RunContext, outputs: Raw) -> bool:
-    """Say whether the register is unread or stale, or lacks something that may be ours."""
+    """Say whether the register is unread or stale, or lacks a host or record that may be ours."""
     snapshot = context.snapshot
     memory = context.memory
     stored = memory.stored

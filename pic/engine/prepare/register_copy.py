@@ -51,7 +51,7 @@ def find_old_cluster_buckets(context: RunContext, state: StackState) -> frozense
 
 
 def recover_entries(context: RunContext, state: StackState) -> tuple[RunContext, Register]:
-    """Return a context with the record of writes that belongs to those entries, and the entries.
+    """Return a context with the record of writes for the recovered entries, and these entries.
 
     Raises:
         RefusedError: The run would delete the former register, and write no new one.

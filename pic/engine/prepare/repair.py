@@ -1,8 +1,8 @@
 """Decides which passes the engine needs before a deployment, so that it can repair everything.
 
-The engine compares what is declared with its state, and never with the cluster. So it misses what
-others changed or deleted, and it cannot delete what its state does not have. These functions find
-both by comparing the state with the snapshot.
+The engine compares the declarations with its state, and never with the cluster. So it misses the
+edits and deletions of others, and it cannot delete a resource that its state does not have. These
+functions find both by comparing the state with the snapshot.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -47,7 +47,7 @@ REMOVING_STEPS = (
 
 
 def build_pangolin_inputs(context: RunContext) -> Mapping[str, Raw]:
-    """Return what a run declares in Pangolin itself, of the hosts that `stale` asks about."""
+    """Return the inputs in Pangolin itself of the hosts that `find_stale_urns` asks about."""
     settings = context.settings
     if not settings.capabilities.direct:
         return {}
@@ -80,7 +80,7 @@ def find_urns_to_refresh_first(context: RunContext, state: StackState) -> tuple[
 
 
 def find_stale_urns_for_run(context: RunContext, state: StackState) -> tuple[str, ...]:
-    """Return `stale` for the plan and the settings of a run."""
+    """Return the URNs that the engine must refresh, for the plan and the settings of a run."""
     return find_stale_urns(
         context.snapshot,
         context.plan,
@@ -104,11 +104,11 @@ def find_stale_urns(
     whole.
 
     Args:
-        snapshot: What is live.
-        plan: What should exist.
-        state: What the last deployment declared.
+        snapshot: The live hosts and records.
+        plan: The hosts and records that should exist.
+        state: The declarations of the last deployment.
         owner_references: Whether pic declares objects with ownerReferences.
-        declared: What this run declares in Pangolin itself, by Pulumi name.
+        declared: The inputs that this run declares in Pangolin itself, by Pulumi name.
     """
     by_identity = {live.identity: live for live in snapshot.live}
     urns = []
@@ -134,7 +134,7 @@ def find_stale_urns(
 def find_overwritten_credentials(
     state: StackState, published: Published | None
 ) -> dict[str, list[str]]:
-    """Return the locks of pic to which others have given a value, by Pulumi name."""
+    """Return the credentials of pic to which others have given a value, by Pulumi name."""
     live = {row.id: row.credential_ids for row in (published.resources if published else ())}
     found = {
         name: [
@@ -216,18 +216,18 @@ class Untracked:
 
     @property
     def hosts(self) -> list[str]:
-        """Their hosts, sorted."""
+        """The hosts of the untracked objects and records, sorted."""
         return sorted(
             {*(live.host for live in self.resources), *(record.host for record in self.records)}
         )
 
     def plan_imports(self, plan: Plan, state: StackState) -> Plan:
-        """Return a plan that also imports them, so that the next pass can delete them."""
+        """Return a plan that also imports these resources, so the next pass can delete them."""
         plan = with_imported_hosts(plan, self.resources, state)
         return replace(plan, records=(*plan.records, *self.records))
 
     def make_notices(self) -> Iterator[Notice]:
-        """Yield a notice for each of them, for a plain `pulumi up`, which does not import them."""
+        """Yield a notice for each resource, for a plain `pulumi up`, which does not import them."""
         for live in self.resources:
             yield _make_orphan_notice(Ref(KIND, live.namespace, live.name), live.host)
         for record in self.records:
@@ -241,7 +241,7 @@ def find_untracked_hosts(changes: Changes, state: StackState) -> tuple[LiveResou
 
 
 def uses_markers(settings: Settings) -> bool:
-    """Say whether all that pic makes bears a marker, so that it is known without the state."""
+    """Say whether every resource of pic bears a marker, so that it is known without the state."""
     return all(target.uses_markers(settings) for target in targets.load_active_targets(settings))
 
 
@@ -280,14 +280,14 @@ def with_imported_hosts(plan: Plan, untracked: Sequence[LiveResource], state: St
 
 
 def _without_credentials(resource: Resource) -> Resource:
-    """Leave the locks of what only comes to be deleted: their Secrets may be gone already."""
+    """Omit the credentials of a host that is imported for deletion: its Secrets may be gone."""
     unnamed: dict[str, Any] = dict.fromkeys(CREDENTIALS)
     access = replace(resource.spec.access, **unnamed)
     return replace(resource, spec=replace(resource.spec, access=access))
 
 
 def plan_removals_as_live(removal: Changes, state: StackState) -> Plan:
-    """Return a plan that keeps all that is to be removed, and imports what the state lacks."""
+    """Return a plan that keeps the removed hosts as they are live, and imports untracked ones."""
     names = {resource.identity: name for name, resource in state.resources.items()}
     known = (live for live in removal.removed if live.identity in names)
     plan = Plan(tuple(replace(make_live_form(live), host=names[live.identity]) for live in known))
@@ -295,7 +295,7 @@ def plan_removals_as_live(removal: Changes, state: StackState) -> Plan:
 
 
 def describe_changed_conditions(before: Raw, after: Mapping[str, object]) -> Iterator[str]:
-    """Yield the conditions that differ from those of the last deployment, such as `pic 1 → 2`."""
+    """Yield the conditions that have changed since the last deployment, such as `pic 1 → 2`."""
     for key, value in after.items():
         former = before.get(key)
         if former is not None and former != value:

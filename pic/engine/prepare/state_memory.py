@@ -1,4 +1,4 @@
-"""Reads from the engine's state what the register does not say, and plans again with it.
+"""Reads from the engine's state the entries that the register lacks, and plans again with them.
 
 The state knows which objects the stack made, and it is where tenants cannot write.
 """
@@ -25,7 +25,7 @@ DIGEST = "digest"
 
 
 def replan_with_state(context: RunContext, state: StackState, outputs: Raw) -> RunContext:
-    """Plan again with what the state knows.
+    """Plan again with the hosts, the records and the copy of the register in the state.
 
     Raises:
         RefusedError: The stack was renamed, and would take its own hosts for those of another one.
@@ -57,7 +57,7 @@ def replan_with_state(context: RunContext, state: StackState, outputs: Raw) -> R
 
 
 def _find_written_serials(outputs: Raw, state: StackState, label: str) -> Mapping[str, int]:
-    """Return the serials without those that a run has only planned, as under `--target`."""
+    """Return the serials that a run has written, and not only planned as under `--target`."""
     planned = parse_serials(outputs)
     # Otherwise the outputs count, since a refresh copies a restored backup into the state.
     if outputs.get(DIGEST) != "":

@@ -1,4 +1,4 @@
-"""Says what follows for deletions if a run has not read a target: unread is not empty."""
+"""Restricts deletions in a target that a run has not read: unread is not empty."""
 
 from collections.abc import Collection, Mapping
 
@@ -22,7 +22,7 @@ def probe_targets(config: StackConfig, environment: Mapping[str, str]) -> dict[s
 
 
 def describe_reasons(settings: Settings, errors: Mapping[str, TargetError]) -> dict[str, str]:
-    """Return why this run does not know what a target holds, by target, as the hooks report it."""
+    """Return why this run does not know a target's contents, by target, as the hooks report it."""
     inactive = {
         name: envelope.pack_error(SettingsError([describe_unlisted_target(name)]))
         for name in targets.list_inactive_names(settings)

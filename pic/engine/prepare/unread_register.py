@@ -44,7 +44,7 @@ def with_kept_register(context: RunContext, state: StackState) -> RunContext:
 
 
 def without_inferred(context: RunContext, state: StackState) -> RunContext:
-    """Keep out of the state what pic has only found, since no register can note that doubt."""
+    """Keep inferred hosts and records out of the state, since no register can note that doubt."""
     plan = context.plan
     memory = context.memory
     changes = context.changes
@@ -72,7 +72,7 @@ def compute_due_serials(declarations: Sequence[Declaration]) -> dict[str, int]:
     """Return the serials that kept buckets would have if the run had written them.
 
     With these in the outputs, the first run that may list the register again finds it stale, and
-    adds from the state what was deployed meanwhile.
+    adds from the state the hosts and records that were deployed meanwhile.
     """
     copies = register.read([declaration.inputs for declaration in declarations]).values()
     return {digit: bucket.serial + 1 for copy in copies for digit, bucket in copy.buckets.items()}

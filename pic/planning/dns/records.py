@@ -73,7 +73,7 @@ def make_foreign_record_problem(  # noqa: PLR0913 - the last two are optional
     shadowed: bool = False,
     stack: str = "",
 ) -> Problem:
-    """Return what to report where other owners have a record of the same host and family.
+    """Return the problem that other owners have a record of the same host and family.
 
     The reason is `RECORD_EXISTS` if another record has the planned address, `RECORD_TAKEN_OVER` if
     pic may replace all the others, and else `RECORD_CONFLICT`.
@@ -173,7 +173,7 @@ def find_perhaps_wanted_records(snapshot: Snapshot, memory: Memory) -> Iterator[
 
 
 def _sort_owners_first(requests: list[DnsRequest], memory: Memory) -> list[DnsRequest]:
-    """Return the requests for a host: first those of the namespace that owns it, then by age."""
+    """Sort the requests for a host by age, but put its owning namespace first."""
     entries = (memory.find_last_record_entry(f"{requests[0].host}/{family}") for family in Family)
     owners = {entry.namespace for entry in entries if entry}
     # The sort is stable, so within each group the requests stay in the order of their age.
@@ -181,7 +181,7 @@ def _sort_owners_first(requests: list[DnsRequest], memory: Memory) -> list[DnsRe
 
 
 class _RecordPlanner:
-    """Turns the requests into the desired records. It serves one call of `plan`."""
+    """Turns the requests into the desired records. It serves one call of `plan_records`."""
 
     def __init__(
         self, snapshot: Snapshot, settings: Settings, notices: NoticeLog, memory: Memory
@@ -327,8 +327,8 @@ class _RecordPlanner:
     def _may_declare(self, record: Record, ingress: Ingress) -> bool:
         """Say whether pic may declare a record, and report conflicts with the records of others.
 
-        The answer is no if another stack had the record first. It is also no if the record is new,
-        and someone else has a record of that host and family which pic may not take over.
+        It may not if another stack had the record first. Nor may it if the record is new, and
+        someone else has a record of that host and family which pic may not take over.
         """
         others = self._others.get(record.key, [])
         is_live = record.key in self._ours.get(record.host, {})
@@ -381,7 +381,7 @@ def report_lost_records(
     """Report the planned records that the register has and Pi-hole does not.
 
     A Pi-hole whose pihole.toml is mounted as a file accepts each write and loses it when it starts
-    again: it replaces the file, which a mount does not allow. No answer of its API shows that.
+    again: it replaces the file, which a mount does not allow. No response of its API shows that.
 
     Records whose write failed, or that the register marks as removed (`gone`), do not count. Lines
     that a user has edited in Pi-hole are reported too.

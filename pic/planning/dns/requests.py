@@ -40,7 +40,7 @@ _LOOK_ALIKES = LookAlikes(PREFIX, NAMES, ("pi.hole", "pihole.ingress.k8s.io"))
 _Address = ipaddress.IPv4Address | ipaddress.IPv6Address
 _HOSTS_AND_TARGET_IP = frozenset({"hosts", "target-ip"})
 
-# Other words for the address and for the hosts, as `simplified` returns them.
+# Other names for the address and for the hosts, as `simplify_name` returns them.
 _ADDRESS_SYNONYMS = frozenset({"ip", "ips", "ipv4", "ipv6", "address", "addresses", "addr"})
 _HOST_SYNONYMS = ("host", "domain", "name", "dns")
 
@@ -105,7 +105,6 @@ def report_misplaced_annotations(parent: Ingress, notices: NoticeLog) -> None:
 
 
 def _report_unknown_annotation(ingress: Ingress, notices: NoticeLog, message: str) -> None:
-    """Log a notice about an unknown annotation."""
     notices.add(ingress, Problem(Reason.UNKNOWN_ANNOTATION, message))
 
 
@@ -182,7 +181,7 @@ class DnsRequest:
     Attributes:
         addresses: None if the annotations cannot be read now.
         problem: Why they cannot be read; None if they can.
-        status: What `addresses` are chosen from; None if an annotation or a setting names them.
+        status: The proxy's addresses to choose from; None if an annotation or a setting decides.
     """
 
     host: str
@@ -238,7 +237,7 @@ class AnnotatedRequests(NamedTuple):
     """The addresses that Ingresses request for hosts that pic has annotated.
 
     Attributes:
-        addresses: Those of each request, by host; None for a request that cannot be read now.
+        addresses: Each request's addresses, by host; None for a request that cannot be read now.
     """
 
     addresses: Mapping[str, Sequence[tuple[str, ...] | None]]
@@ -246,7 +245,7 @@ class AnnotatedRequests(NamedTuple):
     def agree_on(self, record: LiveRecord) -> bool:
         """Say whether every request for a record's host accepts the record's address.
 
-        An unreadable request (None) accepts any address. Without a request, the answer is False.
+        An unreadable request (None) accepts any address. Without a request, the result is False.
         """
         requests = self.addresses.get(record.host, ())
         return bool(requests) and all(
@@ -269,10 +268,10 @@ def find_annotated_requests(snapshot: Snapshot, settings: Settings) -> Annotated
 
 
 class DnsRequests(NamedTuple):
-    """What all sources request of Pi-hole.
+    """The DNS records that all sources request of Pi-hole.
 
     Attributes:
-        requests: Those of the oldest source come first.
+        requests: The requests of the oldest source come first.
         refused: The hosts that a source names, but may not request.
     """
 
@@ -346,7 +345,7 @@ def _report_unreadable_opt_in(ingress: Ingress, notices: NoticeLog) -> Problem:
 
 
 def _inherits_hosts(ingress: Ingress) -> bool:
-    """Say whether a route has no hostname, and so gets those of its Gateway's listeners."""
+    """Say whether a route has no hostname, and so inherits its listeners' hostnames."""
     return bool(ingress.route) and not ingress.hosts and ingress.annotations.get(HOSTS) is None
 
 
@@ -394,7 +393,7 @@ def _parse_hosts(
         if name in ("", "_"):
             continue
         try:
-            # Not `names.normalise_public_host`: in a local network, a single label such as `nas` is a usable name.
+            # Unlike a public host, a name in a local network may be a single label, such as `nas`.
             host = normalise_host(name)
             problem = describe_host_problem(host, settings)
         except UnusableHostError as error:
@@ -563,7 +562,7 @@ def describe_host_problem(host: str, settings: Settings) -> str:
 
 
 def describe_address_problem(address: _Address, settings: Settings) -> str:
-    """Return what is wrong with an address; empty if a record may have it."""
+    """Return why no record may have an address; empty if a record may have it."""
     allowed = (ipaddress.ip_network(text) for text in settings.pihole_allow_addresses)
     if any(address in network for network in allowed):
         return ""

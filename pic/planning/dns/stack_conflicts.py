@@ -26,7 +26,7 @@ def find_conflict(
     name = make_record_id(record)
     if is_live:
         return _check_created_twice(name, foreign, memory)
-    # A live record that is in the way is reported with its address, by `records.make_foreign_record_problem`.
+    # `records.make_foreign_record_problem` reports a live record in the way, with its address.
     other = None if foreign else conflicts.find_holder(memory.list_other_stack_records(name))
     if other is None or conflicts.was_first(memory.stored.records.get(name), other, memory):
         return None

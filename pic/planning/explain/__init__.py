@@ -1,1 +1,1 @@
-"""Says what became of each source and host, now and over time."""
+"""Explains the outcome of each source and host, now and over time."""

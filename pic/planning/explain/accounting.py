@@ -1,4 +1,4 @@
-"""Says what became of each Ingress and of each of its hosts, by the log of the decisions.
+"""Finds the outcome of each Ingress and of each of its hosts in the log of the decisions.
 
 Every Ingress that was read has a row, whatever its class is, so none is silently left out.
 """
@@ -38,7 +38,7 @@ _NO_RECORDS = Stop(Ignored.NO_RECORDS, f"it has no annotation {DNS_REGISTER} tha
 def build_source_accounts(
     request: PlanRequest, plan: Plan, log: FullDecisionLog
 ) -> tuple[SourceAccount, ...]:
-    """Return what became of each source (exposed, held, refused or ignored), sorted by name.
+    """Return the outcome of each source (exposed, held, refused or ignored), sorted by name.
 
     Sources that cannot be parsed get a row too, and so do other objects whose annotations for pic
     have no effect.
@@ -60,7 +60,7 @@ def build_source_accounts(
 
 
 def count_refused_hosts(plan: Plan, desired: Desired) -> int:
-    """Return how many hosts are asked for and get nothing. Unlike `sources`, it needs no log."""
+    """Return how many hosts are asked for and get nothing. This needs no log of the decisions."""
     # A rule without a usable host counts for its source.
     refused = {
         refusal.host or refusal.ingress.key
@@ -78,7 +78,7 @@ def count_refused_hosts(plan: Plan, desired: Desired) -> int:
 
 
 class Accountant:
-    """Looks up what the plan has for each host, and what the log says about it."""
+    """Builds the account of each source from the plan and the log of the decisions."""
 
     def __init__(self, plan: Plan, log: FullDecisionLog) -> None:
         self._log = log
@@ -115,7 +115,7 @@ class Accountant:
         return SourceAccount(about, Ending.IGNORED, stop or _NO_RECORDS, origin=ingress.origin)
 
     def build_unreadable_account(self, ingress: Unreadable) -> SourceAccount:
-        """Return what became of an Ingress that cannot be parsed. Its live hosts stay unchanged.
+        """Return the account of an Ingress that cannot be parsed. Its live hosts stay unchanged.
 
         Without such hosts, the Ingress counts as refused, with the parser's problem as the reason.
         """
@@ -142,7 +142,7 @@ class Accountant:
                 yield self._compute_host_outcome(host, ingress)
 
     def _list_record_outcomes(self, key: Key) -> Iterator[HostOutcome]:
-        """Yield what became of each host for which an Ingress requests DNS records.
+        """Yield the outcome of each host for which an Ingress requests DNS records.
 
         The host is exposed if the Ingress owns a planned record of it, held if a record stays as it
         is live, and otherwise refused.

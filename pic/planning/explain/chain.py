@@ -1,7 +1,7 @@
 """Follows a request to a host: the resource, the site, the proxy, the Service and its endpoints.
 
 The problems of the host's row in `pic status` are passed on as they are, so the two commands
-agree. This module adds what works, what pic has not checked, and remarks.
+agree. This module adds the links that work, the links that pic has not checked, and remarks.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -110,7 +110,7 @@ class Chains:
         """Return the state of each link that a request to a live host passes, such as its site.
 
         `problems` are those of the host's row in `pic status`. They come first, and steps follow
-        for what they do not cover.
+        for the links that they do not cover.
         """
         steps: list[LinkResult] = [
             _with_advice_if_unfinished(problem, live) for problem in problems
@@ -175,7 +175,7 @@ class Chains:
         return Step(Link.SITE, State.OK, f"the operator reports {title} as ready")
 
     def _check_backends(self, explained: Explanation, live: LiveResource) -> Iterator[LinkResult]:
-        """Yield the state of what follows the site: the proxy if any, Services and endpoints."""
+        """Yield the state of the links after the site: any proxy, the Services and endpoints."""
         if explained.virtual_host:
             from pic.planning.explain import proxy_steps  # noqa: PLC0415 - few need it
 
@@ -252,7 +252,7 @@ def _with_advice_if_unfinished(problem: HostProblem, live: LiveResource) -> Host
 
 
 def _check_resource(explained: Explanation, live: LiveResource) -> Iterator[Step]:
-    """Yield what `pic explain` says of a live resource for which `pic status` has no problem.
+    """Yield the steps for a live resource for which `pic status` has no problem.
 
     The first step says that it exists, and whether it is as planned. Further steps say if it is
     disabled, if pic has not read its paths, or if it serves only some paths.
@@ -288,8 +288,8 @@ def _check_resource(explained: Explanation, live: LiveResource) -> Iterator[Step
 def _make_steps_from_notices(explained: Explanation, chain: Sequence[LinkResult]) -> Iterator[Step]:
     """Yield a remark for each notice that can say why requests fail, unless the chain has it.
 
-    `chain` has what was found so far on the way of a request to the host. Only warnings count, and
-    the notice that pic has guessed between HTTP and HTTPS.
+    `chain` has the steps found so far on the way of a request to the host. Only warnings count,
+    and the notice that pic has guessed between HTTP and HTTPS.
     """
     for notice in explained.notices:
         link = _LINK_OF_REASON.get(notice.reason)
@@ -348,7 +348,7 @@ def _describe_how_to_reopen(explained: Explanation) -> str:
 
 
 def _make_probe_hint(live: LiveResource) -> Step:
-    """Return the last step, which names what pic cannot check without a real request."""
+    """Return the last step, which names the conditions that only a real request can check."""
     if live.port:
         message = "Pangolin's server needs an entry point and an open firewall for this port"
     elif live.policy.private:

@@ -1,4 +1,4 @@
-"""Explains what became of one host: the whole way from its Ingresses to the guard.
+"""Explains the outcome of one host: the whole way from its Ingresses to the guard.
 
 It reads the log of the plan and decides nothing itself.
 """
@@ -40,7 +40,7 @@ T = TypeVar("T")
 
 
 class PlannedAction(NamedTuple):
-    """What a deployment does to the object of a host, or to a DNS record.
+    """The action of a deployment on the object of a host, or on a DNS record.
 
     Attributes:
         action: None if nothing changes, or if pic does not know.
@@ -85,9 +85,9 @@ class HostIndex:
 
     Attributes:
         ingresses: The Ingresses by namespace and name.
-        sources: What became of each Ingress, by its namespace and name.
+        sources: The account of each Ingress, by its namespace and name.
         spellings: For each Ingress, its normalised hosts, each with its first spelling.
-        outcomes: What became of a host at each Ingress with a rule for it.
+        outcomes: The outcome of a host at each Ingress with a rule for it.
         resources: The planned resource of each host.
         held: The held changes of each host.
         live_by_key: The live objects, by namespace and name.
@@ -151,7 +151,7 @@ def _map_host_spellings(ingress: Ingress) -> Mapping[str, str]:
 
 
 def make_planned_action(change: HostChange | None) -> PlannedAction:
-    """Return what the next deployment does to a host, with the paths of the fields it changes."""
+    """Return the next deployment's action on a host, with the paths of the fields it changes."""
     if change is None:
         return NO_CHANGE
     if change.update:
@@ -233,7 +233,7 @@ class Claimant:
 
 @dataclass(frozen=True, slots=True)
 class Explanation(HostOrPort):
-    """Everything that decided about a host.
+    """The outcome of a host, with the sources, settings and rules that decided it.
 
     Attributes:
         ending: What became of the host; None if no Ingress asks for it.
@@ -376,7 +376,7 @@ class Explainer:
         return {live.host for live in self.snapshot.live if live.is_foreign}
 
     def get_source_account(self, key: Key) -> SourceAccount | None:
-        """Return what became of an Ingress; None if it was not read."""
+        """Return the account of an Ingress; None if it was not read."""
         return self._index.sources.get(key)
 
     def list_source_hosts(self, source: SourceAccount) -> list[str]:
@@ -391,7 +391,7 @@ class Explainer:
         return hosts
 
     def explain(self, host: str) -> Explanation:
-        """Return everything that the plan, the register and the cluster say about a host."""
+        """Return the explanation of a host from the plan, the register and the cluster."""
         index = self._index
         # The sources that ask for the host, beginning with the one that gets it.
         claimants = tuple(
@@ -459,7 +459,7 @@ class Explainer:
         """Yield each Ingress that has a rule for a host, with its class and its outcome."""
         for source, outcome in self._index.outcomes.get(host, ()):
             if self.snapshot.hosts_unread and outcome.ending is Ending.IGNORED:
-                continue  # without an answer of Pangolin, planning has not looked at it
+                continue  # without a response from Pangolin, planning has not looked at it
             key = source.about.key
             claim = next(
                 (claim for claim in self.log.get_decisions(Claim, key) if claim.host == host), None
@@ -637,8 +637,8 @@ def _list_access_annotation_facts(
 def _describe_secret(credential: str, claim: Claim, resource: Resource | None) -> str:
     """Name the Secret of a password, a PIN or a basic login, with its version if it is planned.
 
-    `credential` says which of the three. For an invalid annotation the text is `cannot be used`. Its
-    value is never quoted, because it may contain the password itself.
+    `credential` says which of the three. For an invalid annotation the text is `cannot be used`.
+    Its value is never quoted, because it may contain the password itself.
     """
     requested_credential = claim.options.access.credentials.get(credential)
     if requested_credential is None:

@@ -1,6 +1,6 @@
-"""Says what changes for each source when it moves from another controller to pic.
+"""Lists the changes for each source when it moves from another controller to pic.
 
-What a source asks for, and which protection it loses, comes from the functions that a plan uses.
+A source's options, and the protections that it loses, come from the functions that a plan uses.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
@@ -34,15 +34,15 @@ _NO_SOURCE = (
 
 @dataclass(frozen=True, slots=True)
 class Migration:
-    """What changes for one Ingress, HTTPRoute or Service.
+    """The changes for one Ingress, HTTPRoute or Service that moves to pic.
 
     Attributes:
         class_name: Its class; empty if it has none.
         hosts: As written.
-        found: What it asks of any other controller, what protects first.
+        found: Its annotations for any other controller, with the protections first.
         safeguard: Why its hosts do not become public under pic, whatever protects them now.
         patterns: Its paths that read like a pattern, with their places.
-        doubts: What stands in the way of its hosts.
+        doubts: The problems that stand in the way of its hosts.
     """
 
     kind: str
@@ -66,7 +66,7 @@ class Migration:
         )
 
     def describe_replacement(self, found: ForeignAnnotation) -> str:
-        """Return what a user should do under pic in place of another controller's annotation.
+        """Return advice on how to replace another controller's annotation under pic.
 
         The text is the column `here` of pic's table of annotations. A protected port gets other
         advice, because a port cannot have a login.
@@ -79,7 +79,7 @@ class Migration:
 
 @dataclass(frozen=True, slots=True)
 class Moves:
-    """What changes for the sources of a controller, sorted by namespace and name.
+    """The migrations of the sources of a controller, sorted by namespace and name.
 
     Attributes:
         others: How many sources belong to another controller.
@@ -93,7 +93,7 @@ class Moves:
 
 
 def find_controller(name: str) -> Controller:
-    """Return a controller by what `pic plan --from` calls it."""
+    """Return a controller by its name in `pic plan --from`."""
     return next(controller for controller in ORIGINS if controller.name == name)
 
 
@@ -110,7 +110,7 @@ def with_controller_sources(controller: Controller, settings: Settings) -> Setti
 
 
 def plan_migrations(snapshot: Snapshot, controller: Controller, settings: Settings) -> Moves:
-    """Return what changes for each source of another controller if it moves to pic.
+    """Return the changes for each source of another controller if it moves to pic.
 
     A source belongs to the controller by its class, or by an annotation that the controller reads.
     For a source without a class, that annotation may be on a backend.
@@ -170,8 +170,8 @@ def _belongs_to_controller(source: Ingress, controller: Controller) -> bool:
 
 def _has_controller_annotation(keys: Iterable[str], controller: Controller) -> bool:
     """Say whether any of the annotation keys is one that the given controller reads."""
-    # Several controllers share the prefix ingress.kubernetes.io, so a prefix is not enough. `find`
-    # looks the key up, and returns its controller and its row in pic's table.
+    # Several controllers share the prefix ingress.kubernetes.io, so a prefix is not enough.
+    # `match` has the key's controller and its row in pic's table.
     return any(
         key.startswith(controller.prefixes)
         or ((match := foreign_annotations.find_row(key)) and match[0] is controller)
@@ -180,7 +180,7 @@ def _has_controller_annotation(keys: Iterable[str], controller: Controller) -> b
 
 
 class _ParsedSource(NamedTuple):
-    """A source, with the defaults of its Gateway, and what a plan makes of its annotations."""
+    """A source, with the defaults of its Gateway, and the options parsed from its annotations."""
 
     source: Ingress
     options: IngressOptions
@@ -269,7 +269,7 @@ class _Mover:
             merged_annotations = {**claiming.select_gateway_defaults(gateway), **route.annotations}
             source = replace(route, annotations=merged_annotations)
             options = claiming.merge_route_options(source, inherited, self._settings)
-            # With this target in `pic:gateways`, requests bypass the Gateway and its filters.
+            # With this value in `pic:gateways`, requests bypass the Gateway and its filters.
             if listener.entry.target is GatewayDestination.ROUTES:
                 options = claiming.with_gateway_protections(
                     options, source, [listener], self._settings
@@ -279,7 +279,7 @@ class _Mover:
     def build_migration(
         self, parsed: _ParsedSource, protected_hosts: Collection[tuple[str, str]]
     ) -> Migration:
-        """Return what changes for a source if it moves from the other controller to pic.
+        """Return the changes for a source if it moves from the other controller to pic.
 
         `protected_hosts` has the namespace and name of each host that some source protects under
         pic.
@@ -324,8 +324,8 @@ class _Mover:
     ) -> str:
         """Return why the move to pic does not make a source's hosts public; empty if it may.
 
-        `found` has what the source asks of other controllers. `protected_hosts` has the namespace
-        and name of each host that some source protects under pic.
+        `found` has the source's annotations for other controllers. `protected_hosts` has the
+        namespace and name of each host that some source protects under pic.
         """
         source, options = parsed
         # Any protection of the other controller is replaced by pic's own annotations.
@@ -430,7 +430,7 @@ _ORDER = {AnnotationEffect.PROTECTS: 0, AnnotationEffect.LOST: 1, AnnotationEffe
 
 
 def as_json(all_moves: Moves) -> dict[str, object]:
-    """Return what changes for the sources of another controller, as the JSON of `pic plan --from`.
+    """Return the migrations of another controller's sources, as the JSON of `pic plan --from`.
 
     For each annotation, `there` is what it does under that controller, and `here` what to do under
     pic.

@@ -1,4 +1,4 @@
-"""Tells what became of hosts and DNS records over time, from deployments and from the register.
+"""Builds the history of hosts and DNS records, from deployments and from the register.
 
 A deployment says what changed, who did it and with which commit, as far back as the backend keeps
 it. The register knows since when each host has been exposed, and when it went. No I/O.
@@ -14,7 +14,7 @@ from pic.model.register import AnyEntry, GoneBy, HostEntry, Register
 
 
 class What(StrEnum):
-    """What happened to a host or to a DNS record."""
+    """The kind of an event in the history of a host or of a DNS record."""
 
     EXPOSED = "exposed"
     CHANGED = "changed"
@@ -54,7 +54,7 @@ class Deployment:
 
 @dataclass(frozen=True, slots=True)
 class Happening:
-    """One thing that happened to a host, or to one DNS record of it.
+    """One event in the history of a host, or of one of its DNS records.
 
     Attributes:
         time: When, in RFC 3339 and UTC; empty for earlier than anything that pic can see.
@@ -96,7 +96,7 @@ class Happening:
 
 @dataclass(frozen=True, slots=True)
 class HostHistory:
-    """Everything that pic can tell, the latest first.
+    """The events of the hosts that pic knows of, the latest first.
 
     Attributes:
         deployments: How many runs of the engine it knows, with those that failed.
@@ -115,11 +115,11 @@ class HostHistory:
 
     @property
     def hosts(self) -> frozenset[str]:
-        """Every host that something happened to."""
+        """Every host that has an event."""
         return frozenset(event.host for event in self.happenings)
 
 
-# The remark on what no deployment shows.
+# The remark on an event that no deployment shows.
 REGISTER = "according to the register"
 ADOPTED = "it was already live, and pic adopted it"
 AFTER_GAP = "this deployment or an unread one before it"
@@ -140,14 +140,14 @@ def build_history(
     remarks: Sequence[str] = (),
     never_created: Collection[str] = (),
 ) -> HostHistory:
-    """Return the history of all hosts, from the deployments and, before those, the register.
+    """Return the history of all hosts, from the deployments and, for older events, the register.
 
     Args:
-        deployments: Those that the backend has, in their order.
+        deployments: The deployments that the backend has, in their order.
         happenings: The events of the deployments, in the same order. An event without a time is
             about a host or record that existed before the first deployment.
-        register: Completes what is older than the deployments.
-        remarks: What could not be read.
+        register: Supplies the events that are older than the deployments.
+        remarks: Remarks on the data that could not be read.
         never_created: The hosts that got a register entry, but that no deployment created.
     """
     register_events = [
@@ -168,7 +168,7 @@ def build_history(
         if (event.subject, event.what is What.REMOVED) not in in_deployments
     ]
     return HostHistory(
-        # The sort is stable, so what one deployment did stays together, in its order.
+        # The sort is stable, so the events of one deployment stay together, in their order.
         tuple(sorted(events, key=lambda event: event.time, reverse=True)),
         len(deployments),
         next((deployment.time for deployment in deployments if deployment.time), ""),
@@ -182,7 +182,7 @@ def build_history(
 
 
 def with_removal_cause(removal: Happening, entry: AnyEntry) -> Happening:
-    """Return a removal with what its entry in the register says of the cause."""
+    """Return a removal with the cause that its entry in the register gives."""
     if isinstance(entry, HostEntry) and entry.has_left:
         return replace(removal, remark=LEFT, has_left=True)
     if entry.gone_by:

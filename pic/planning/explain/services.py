@@ -102,8 +102,8 @@ class Services:
     def _check_endpoints(self, service: Service, port: ServicePort | None) -> Step:
         """Return the step that says whether a Service has ready endpoints for a port.
 
-        None stands for any port. Missing endpoints give a `suspect` step: a remark that may explain
-        why requests fail.
+        None stands for any port. Missing endpoints give a remark that may explain why requests
+        fail.
         """
         if why := self._endpoints.get_unread_reason(service.namespace):
             return Step(Link.ENDPOINTS, State.NOT_CHECKED, why)
@@ -170,5 +170,4 @@ def _make_missing_port_step(title: str, port: ServicePort, selector: str) -> Ste
 
 
 def _collect_endpoint_names(endpoints: Sequence[Endpoint]) -> set[str]:
-    """Return the distinct names of endpoints."""
     return {endpoint.name for endpoint in endpoints}

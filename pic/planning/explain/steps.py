@@ -1,4 +1,4 @@
-"""Defines what `pic explain` finds at each link on the way of a request."""
+"""Defines the findings of `pic explain` at each link on the way of a request."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
@@ -9,7 +9,7 @@ from pic.model.problems import HostProblem, Link, State
 
 @dataclass(frozen=True, slots=True)
 class Step:
-    """What `pic explain` finds at a link, besides the problems that `pic status` has found.
+    """A finding of `pic explain` at a link, besides the problems that `pic status` has found.
 
     Attributes:
         advice: What to do; empty if there is nothing to do, or if the message says it.

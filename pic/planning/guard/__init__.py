@@ -1,17 +1,14 @@
 """Judges the desired state: holds single changes for an approval, or refuses the whole run.
 
-A *held* change is not deployed until a user approves its *digest*, a hash of exactly that change.
-The *register* is a set of ConfigMaps with one entry for each host and DNS record.
-
 Begin with `judge`, which has the steps in their order:
 
 - `subjects` puts together the register entry, the live form and the planned form of each host and
-  DNS record. `renames` gives a renamed host the entry of its old name, and a second name the
-  login that `second_names` finds.
+  DNS record, and `subject_indexes` looks them up for a plan. `renames` gives a renamed host the
+  entry of its old name, and a second name the login that `second_names` finds.
 - `verdicts` finds the changes that need an approval, with `widened_hosts`, `removals` and
   `server_names`. `take_overs` adds those after which strangers reach more.
 - `explicit_edits` says which widenings `pic:autoApprove` may deploy.
-- `deletions` adds the deletions that would lose what pic cannot make again, and closes their hosts.
+- `deletions` adds the deletions that would lose hand-made settings, and closes their hosts.
 - `digests` gives each such change a digest, and `approvals` says which of them the user has
   approved. `joint_changes` finds those that can be approved only together.
 - `holds` undoes the other changes, and `hold_marks` keeps them held in later runs.

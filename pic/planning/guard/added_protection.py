@@ -5,9 +5,6 @@ host. They can still protect it, and so can the Gateways that it was published t
 namespace can only if it is about to get the host at that Gateway. Behind a proxy, pic may not know
 the owner in a rebuilt cluster. Then a source that names the same proxy can close the host, but
 gives it no way in of its own.
-
-A *source* is an Ingress or a route that asks for a host. A *lock* is a password, a PIN or basic
-authentication. A *withheld* host is one that the guard blocks or leaves unpublished for now.
 """
 
 from collections import defaultdict
@@ -43,8 +40,8 @@ def protect_kept_hosts(
     it. Ports are skipped, since they can have neither. So are withheld hosts.
 
     Args:
-        builder: What the run declares. It is changed in place.
-        request: What the plan is made for.
+        builder: The resources that the run declares. It is changed in place.
+        request: The input of planning.
         hosts: The hosts of the plan.
         planned: The resources of `desired`, by host.
         desired: The desired state. It also lists the hosts that planning refused to each source.
@@ -59,7 +56,7 @@ def protect_kept_hosts(
         # If the owner still claims the host, planning has already applied the protection of the
         # sources that it has not refused, or has reported why it cannot.
         is_planned_by_owner = host.id in planned and not host.is_moved_by(planned[host.id])
-        # The planned login may be a lock of another namespace, which is held.
+        # The planned login may be a credential of another namespace, which is held.
         is_protected_by_plan = is_planned_by_owner and not host.find_foreign_secrets()
         sources = protectors.find_sources(host)
         if is_protected_by_plan:
@@ -109,21 +106,21 @@ def _compute_requested_protection(
     Args:
         source: An Ingress, a route or a Gateway.
         host: The host to protect.
-        request: What the plan is made for.
+        request: The input of planning.
         may_use_admin_login: Whether to use the login for administrators if the source asks for a
             login that pic cannot set.
     """
     options = selection.parse_options(source, request.settings)
     secrets = request.snapshot.secrets
     requested = AccessPolicy(blocked=options.block_access).with_part(Part.SSO, options.sso)
-    # Only the Integration API can set a whitelist or a lock. Either would let the people of the
-    # source in, so it must be known to belong to the host.
+    # Only the Integration API can set a whitelist or a credential. Either would let the people of
+    # the source in, so it must be known to belong to the host.
     belongs_to_host = source.kind == names.GATEWAY or source.namespace in host.owners
     if request.snapshot.schema.access and belongs_to_host:
         if options.access.emails:
             requested = requested.with_part(Part.EMAILS, options.access.emails)
         for credential, secret_name in options.access.credentials.items():
-            # `flaw` says why the Secret cannot be used. Such a lock is skipped.
+            # A credential whose Secret cannot be used is skipped.
             if not credentials.check_secret(credential, secret_name, secrets, request.settings):
                 requested = requested.with_part(
                     Part(credential),
@@ -237,18 +234,17 @@ class Protectors:
 
     @cached_property
     def _sources(self) -> Mapping[Key, Ingress]:
-        """All Ingresses and routes by key, oldest first, even those that pic does not deploy."""
+        """All Ingresses and routes by key, oldest first, even if pic does not deploy them."""
         every = (*self._snapshot.ingresses, *self._snapshot.unchosen)
         return {source.key: source for source in sorted(every, key=lambda source: source.age)}
 
     @cached_property
     def _sources_by_host(self) -> Mapping[str, list[Ingress]]:
-        """The sources that ask for each host, including those whose request was refused."""
+        """The sources that ask for each host, even if their request was refused."""
         found = defaultdict(list)
         for key, source in self._sources.items():
             named = set(self.refused.get(key, ()))
-            # `renames_hosts` means that an annotation for the domain or subdomain may rename the rules'
-            # hosts.
+            # An annotation for the domain or subdomain may rename the rules' hosts.
             if not annotations.read(source.annotations).renames_hosts:
                 named.update(map(names.normalise_or_keep, source.hosts))
             for host in named:

@@ -1,9 +1,8 @@
 """Says which changes the digests of a run approve, and reports the digests that approve none.
 
-A *digest* is the hash of one change of a host or DNS record. pic holds a risky change back until a
-user puts its digest into the setting `pic:acknowledge`.
+pic holds a risky change back until a user puts its digest into the setting `pic:acknowledge`.
 
-If two namespaces ask for one host, the host stays with its owner, and pic *offers* the other one a
+If two namespaces ask for one host, the host stays with its owner, and pic offers the other one a
 digest that moves the host. Planning accepts such a digest before the guard runs.
 """
 
@@ -25,7 +24,7 @@ class Approvals:
     """The digests that a run was given in `pic:acknowledge`, and which of them are still unused.
 
     Args:
-        request: What the plan is made for.
+        request: The input of planning.
         digests: Computes the digest of each change.
         desired: Has the digests that earlier steps have used, for moves and further owners.
     """
@@ -160,7 +159,7 @@ class Approvals:
         self._unused.difference_update(digests)
 
     def _compute_run_changes(self, plan: Plan) -> Changes:
-        """Return what a plan would change, from which the digest of the whole run is made."""
+        """Return the changes of a plan, from which the digest of the whole run is made."""
         return compute_changes(
             self._request.snapshot, plan, self._request.stack, self._request.memory
         )

@@ -1,13 +1,10 @@
-"""Holds the deletion of a resource that has something which pic cannot make again.
+"""Holds the deletion of a resource with settings that pic cannot make again.
 
-Such a host is *closed* in place of being deleted: pic blocks it, and holds the change as `removed`.
+Such a host is closed in place of being deleted: pic blocks it, and holds the change as `removed`.
 Its entry in the register stays as it was, so the host opens again as soon as a source of its
 namespace can be deployed. A removal that is held for another cause stays online, and its hold
-names the loss. `pic.planning.ownership.hand_made` says what counts, such as a password that someone
-has set in Pangolin's dashboard.
-
-A *held* change waits until a user approves it with its *digest*, a hash of the change. The
-*register* is pic's memory between runs, and a *source* is an Ingress or route that asks for a host.
+names the loss. `pic.planning.ownership.hand_made` says which settings count, such as a password
+that someone has set in Pangolin's dashboard.
 """
 
 from collections import defaultdict
@@ -48,10 +45,10 @@ _UNDO_PRIVATE = "To keep the public host, undo the change. To replace it, approv
 
 @dataclass(frozen=True, slots=True)
 class _Loss:
-    """What is lost with a resource; false if pic can make it again.
+    """The settings that are lost with a resource; false if pic can make the resource again.
 
     Attributes:
-        descriptions: What pic has found, such as "its password".
+        descriptions: The settings that pic has found, such as "its password".
         read_failure: Why there may be more.
     """
 
@@ -62,7 +59,7 @@ class _Loss:
         return bool(self.descriptions or self.read_failure)
 
     def __str__(self) -> str:
-        """Return what a deletion does, as in "would lose its password"."""
+        """Return the effect of the deletion, as in "would lose its password"."""
         losses = []
         if self.descriptions:
             losses.append(
@@ -74,7 +71,7 @@ class _Loss:
 
     @property
     def digest_values(self) -> tuple[str, ...]:
-        """What an approval covers. The text of a failure may differ from run to run."""
+        """The losses that an approval covers. The text of a failure may differ from run to run."""
         return (*self.descriptions, "unread") if self.read_failure else self.descriptions
 
 
@@ -130,7 +127,7 @@ class Deletions:
         return updated
 
     def _with_inheritance_named(self, change: GuardedChange) -> GuardedChange:
-        """Return the move of a host that its owner has given up, with what the new owner gets.
+        """Return the move of a given-up host, naming the settings that the new owner inherits.
 
         Any other change is returned as it is.
         """
@@ -150,7 +147,7 @@ class Deletions:
     def _judge_removal(
         self, host: HostSubject, changes: list[GuardedChange]
     ) -> list[GuardedChange]:
-        """Return the changes to hold for a host that no source keeps, given those found so far.
+        """Return the changes to hold for a host that no source keeps, given its changes so far.
 
         If the removal would pass, but would lose something, its deletion is held. A move to
         another namespace is offered beside it, unless that needs a new resource anyway.
@@ -171,7 +168,7 @@ class Deletions:
         return [*(changes if can_move else ()), self._make_held_deletion(host, reason, loss)]
 
     def _with_removal_loss(self, change: GuardedChange, host: HostSubject) -> GuardedChange:
-        """Return a removal that is held for another cause, with what its approval would lose.
+        """Return a removal that is held for another cause, naming the settings that it would lose.
 
         A change that is no removal is returned as it is.
         """
@@ -216,7 +213,7 @@ class Deletions:
         return [replace(deletion, tokens=tokens)]
 
     def _assess_loss(self, host: HostSubject) -> _Loss:
-        """Return what the deletion of a host would lose, and add the host to `at_stake`."""
+        """Return the loss that a host's deletion would cause, and add the host to `at_stake`."""
         live = host.live
         # pic sees no dashboard behind an operator's object, and a port has nothing that counts.
         if live is None or not live.is_observed or live.port:
@@ -241,7 +238,7 @@ def _is_replaced(host: HostSubject) -> bool:
 
 
 def _with_loss_named(change: GuardedChange, loss: _Loss) -> GuardedChange:
-    """Return a change whose reason says what its approval would lose, if anything."""
+    """Return a change whose reason names the loss that its approval would cause, if any."""
     if not loss:
         return change
     reason = f"{change.reason}. Approving deletes its resource, and {loss}"

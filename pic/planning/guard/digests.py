@@ -1,14 +1,13 @@
 """Makes the digest of a change: the hash with which a user approves exactly that change.
 
-A digest covers the *subject* (the host or DNS record), the *verdict* (the kind of the change), what
-the report shows, and the result: the namespace, the whole access, and the routes of a shared host.
-It also covers the serial of the subject's entry in the *register*, the ConfigMaps in which pic
-remembers its hosts. An approval raises that serial, so a digest works once. It covers nothing of
-another host. Apart from the loss that a held deletion names, it covers nothing that the review of a
-pull request cannot know.
+A digest covers the subject, the verdict, the difference that the report shows, and the result: the
+namespace, the whole access, and the routes of a shared host. It also covers the serial of the
+subject's entry in the register. An approval raises that serial, so a digest works once. It covers
+nothing of another host. Apart from the loss that a held deletion names, it covers nothing that the
+review of a pull request cannot know.
 
-A *warning* is about something that visitors can already reach at a host's proxy, such as Traefik.
-It has a digest too, whose approval only ends the warning.
+A warning about a route that visitors can already reach at a host's proxy has a digest too, whose
+approval only ends the warning.
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping
@@ -27,7 +26,7 @@ class Digests:
     """The digests of one plan.
 
     Attributes:
-        request: What the plan is made for.
+        request: The input of planning.
         routes_at_proxy: Returns the routes that a host exposes at its proxy; None without proxies.
         next_entries: The entries that this run writes for approved subjects, by subject id.
     """
@@ -100,11 +99,11 @@ class Digests:
         pic still accepts them, so that an approval survives an upgrade.
 
         - 0.3.0 has today's format, but without the loss of a deletion. For a change at a proxy,
-          which has a `cause`, it hashes the words of 0.2.0 and no `tokens`. For any other change,
+          which has a `cause`, it hashes the texts of 0.2.0 and no `tokens`. For any other change,
           this is also the digest of 0.4.0.
-        - The second release of 0.2.0 hashes the old and the new value in its own words
+        - The second release of 0.2.0 hashes its own texts for the old and the new value
           (`legacy_difference`), and not the planned result.
-        - 0.1.0 and the first release of 0.2.0 do the same, but may have other words for a change
+        - 0.1.0 and the first release of 0.2.0 do the same, but may have other texts for a change
           that widens access (`older_difference`).
         """
         entry = change.subject.entry
@@ -124,7 +123,7 @@ class Digests:
         That digest hashes only the names of the exposed routes, and no serial. pic still accepts
         it, so that an approval survives an upgrade.
         """
-        # `legacy_difference` is the old and the new value in that release's words. The new value
+        # `legacy_difference` has that release's texts for the old and the new value. The new value
         # lists the routes that the host exposes at its proxy.
         exposed_routes = warning.legacy_difference[1].split(", ")
         return self._hash_change(warning, *exposed_routes)

@@ -1,7 +1,7 @@
 """Decides which widenings an edited annotation asks for, so that `pic:autoApprove` deploys them.
 
 The register has the annotations with which each host's access was last deployed. A widening is
-*explicit* if an owner's Ingress or route has since added or changed the annotation that asks for
+explicit if an owner's Ingress or route has since added or changed the annotation that asks for
 it, and nothing else may have caused it. docs/held-changes.md has the table.
 """
 
@@ -66,7 +66,7 @@ class _Edit:
 
 
 class ExplicitEdits:
-    """Compares the annotations of a plan's hosts with those in the register.
+    """Compares the annotations of a plan's hosts with the annotations in the register.
 
     Args:
         losing_filters: The hosts that lose a filter of their proxy.
@@ -197,7 +197,7 @@ class ExplicitEdits:
 
 
 def _may_be_asked_for(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> bool:
-    """Say whether a widening goes no further than what its annotation plainly says."""
+    """Say whether a widening goes no further than the plain meaning of its annotation."""
     # Under a shared policy, pic writes nothing but the block.
     if (before.shared and widening.part is not Part.BLOCKED) or before.get_unread_reason(
         widening.part

@@ -1,15 +1,12 @@
 """Keeps a change held once a limit has held it, by a mark in the subject's register entry.
 
-A *subject* is a host or a DNS record, and the *register* is the set of ConfigMaps in which pic
-remembers them. A *held* change is not deployed until a user approves it.
-
 A limit counts the changes of one run. Without a mark, the approval of one change, or a few new
-hosts, would bring the others under the limit. A mark has the kind of the change (its *verdict*) and
-the setting of its limit, such as `weakened:5`, so that it ends when someone raises that setting.
+hosts, would bring the others under the limit. A mark has the verdict and the setting of its limit,
+such as `weakened:5`, so that it ends when someone raises that setting.
 
-The mark `INFERRED` is for a host or record that pic knows only by its *marker*: the label,
-identifier or comment that shows which stack made it. Its owner is then a guess. Once pic has
-declared it, the register and the state have it, and would otherwise make that guess a fact.
+The mark `INFERRED` is for a host or record that pic knows only by its marker. Its owner is then a
+guess. Once pic has declared it, the register and the state have it, and would otherwise make that
+guess a fact.
 """
 
 import re

@@ -1,18 +1,9 @@
-"""Decides what to declare for a host or a DNS record while changes of it are held.
+"""Decides in which form a run declares a host or a DNS record while changes of it are held.
 
 A hold stops only its own change: a held move keeps the namespace, a held retarget the backends, and
 a held widening the protection. A change that keeps visitors out is always deployed. If pic cannot
-write the approved protection, that is no error: the host is *withheld*, which means blocked, or not
-published if it has no live resource.
-
-- A change is *held* until a user approves it. To *declare* a host is to hand it to Pulumi, which
-  deletes every host that is not declared. A resource with `held` is declared as it is live.
-- A *retarget* changes the backends. A *widening* is a change of access that may let in someone new.
-- The *register* is the set of ConfigMaps in which pic remembers the owner and the access of a host.
-  `host.approved` is the access that a host may have without a new approval.
-- A *lock* is a password, a PIN or basic authentication. Its *stamp* names the version of the Secret
-  that it came from.
-- A host is *given up* if its owner no longer asks for it, and only another namespace does.
+write the approved protection, that is no error: the host is withheld, by a block or, if it has no
+live resource, by not publishing it. Pulumi deletes every host that is not declared.
 """
 
 from collections.abc import Sequence
@@ -40,11 +31,11 @@ from pic.planning.ownership.next_register import Withheld
 
 @dataclass(frozen=True, slots=True)
 class Hold:
-    """What a run does with one host.
+    """The form in which a run declares one host, and the form that the register remembers.
 
     Attributes:
         resource: The resource to declare; None to declare nothing.
-        withheld: What the register has to remember instead; None if it remembers `resource`.
+        withheld: The form that the register remembers instead; None if it remembers `resource`.
     """
 
     resource: Resource | None
@@ -63,7 +54,7 @@ class PlanBuilder:
     Attributes:
         resources: The resources to declare, by host.
         records: The DNS records to declare, by id.
-        withheld: What the register has to remember of each withheld host, by host.
+        withheld: The form in which the register has to remember each withheld host, by host.
         untouched: The hosts and records whose entry in the register stays exactly as it is.
         closed: The entry of each host that is blocked in place of being deleted.
     """
@@ -135,7 +126,7 @@ class PlanBuilder:
         """Block each kept host whose move to another namespace was interrupted, if it is unsafe.
 
         Such a host may have the backend of one namespace and the password of the other. It is
-        blocked if it has a lock or still leads to the old backend.
+        blocked if it has a credential or still leads to the old backend.
         """
         kept_hosts = [
             resource for resource in self.resources.values() if resource.held and not resource.port
@@ -144,7 +135,7 @@ class PlanBuilder:
             host = hosts.find_live(resource.host)
             if host is None or not host.is_moving:
                 continue
-            # These are the locks that it has, and those that the interrupted write was to remove.
+            # These are its credentials, and those that the interrupted write was to remove.
             credentials = {*resource.spec.access.credentials, *host.credentials_to_clear}
             if credentials or host.has_former_backend:
                 self.set_host(
@@ -160,9 +151,9 @@ class PlanBuilder:
 def _make_block_without_credentials(
     resource: Resource, host: HostSubject, credentials: Sequence[str]
 ) -> Hold:
-    """Return a host as withheld: blocked, and with the named locks removed.
+    """Return a host as withheld: blocked, and with the named credentials removed.
 
-    After an interrupted move, nobody knows which namespace has set those locks.
+    After an interrupted move, nobody knows which namespace has set those credentials.
     """
     policy = replace(resource.spec.policy, blocked=True)
     for credential in credentials:
@@ -174,7 +165,7 @@ def _make_block_without_credentials(
 
 
 def make_hold(changes: Sequence[GuardedChange]) -> Hold:
-    """Return what the run declares for one host, given all its held changes.
+    """Return the form in which the run declares one host, given all its held changes.
 
     If a removal or a move is held, the host stays as it is live. Nothing is declared for a new host
     that takes the name of a server such as Pangolin (`SHADOWING`), for a host that its owner has
@@ -196,8 +187,8 @@ def make_hold(changes: Sequence[GuardedChange]) -> Hold:
         return Hold(None)
     # If any held change is about more than access, the host's move cannot go ahead.
     if host.is_moved_by(resource) and not all(change.is_about_access for change in changes):
-        # If a lock would come from the Secret of another namespace, the planned access contains
-        # it. So none of that access is deployed.
+        # If a credential would come from the Secret of another namespace, the planned access
+        # contains it. So none of that access is deployed.
         if any(change.credentials_from_other_namespace for change in changes):
             return make_live_form_hold(host)
         return _make_move_hold(resource, host)
@@ -212,15 +203,14 @@ def _make_partial_hold(
     The live backends stay if any held change is about more than access. If the hold needs the
     backends or the protection of a live resource and there is none, nothing is declared.
     """
-    # These locks would come from the Secret of another namespace.
     credentials_from_other_namespace = [
         credential for change in changes for credential in change.credentials_from_other_namespace
     ]
     held_parts = frozenset(part for change in changes for part in change.parts)
     wanted = effective_access.compute_policy_after(resource, host.current)
     if credentials_from_other_namespace:
-        # The guard judged the access with these locks in place. Without them, any other part could
-        # let in someone new, so those parts are held too.
+        # The guard judged the access with these credentials in place. Without them, any other part
+        # could let in someone new, so those parts are held too.
         held_parts |= frozenset(Part) - {Part.BLOCKED, Part.ENABLED}
         wanted = _compute_policy_without_credentials(
             resource, host, credentials_from_other_namespace
@@ -268,9 +258,9 @@ def _compute_policy_without_credentials(
 ) -> AccessPolicy:
     """Return the policy that a host would have if its resource did not ask for `credentials`.
 
-    A lock that someone else has set stays as it is live. A lock that pic has set is removed.
+    A credential that someone else has set stays as it is live. One that pic has set is removed.
     """
-    # `surviving` is the live access that stays in Pangolin when the resource is written.
+    # This is the live access that stays in Pangolin when the resource is written.
     live_policy = replace(
         effective_access.compute_surviving_policy(resource, host.current), managed=frozenset()
     )
@@ -284,7 +274,7 @@ def _compute_policy_without_credentials(
 
 
 def make_live_form_hold(host: HostSubject) -> Hold:
-    """Keep a host in its live form, but undo any edit that widens its approved access.
+    """Return a host in its live form, but without any edit that widens its approved access.
 
     Nothing is declared if the host is not live.
     """
@@ -328,7 +318,7 @@ def _with_live_backends(resource: Resource, live: LiveResource, *, is_private: b
 def _make_widening_hold(
     resource: Resource, host: HostSubject, allowed: AccessPolicy, wanted: AccessPolicy
 ) -> Hold:
-    """Return a host with those parts of the wanted access that let in nobody new.
+    """Return a host with only the parts of the wanted access that let in nobody new.
 
     The host is withheld if pic cannot write such an access.
 
@@ -338,7 +328,7 @@ def _make_widening_hold(
         allowed: The access that must not be widened.
         wanted: The access that the host would have without the hold.
     """
-    # `restrict` takes from `wanted` each part that only keeps visitors out.
+    # This takes from `wanted` each part that only keeps visitors out.
     policy = restrict_policy(allowed, wanted)
     live = host.current
     if policy.private != bool(resource.spec.access.private) and live:
@@ -353,8 +343,8 @@ def _make_widening_hold(
     declared = replace(resource, spec=spec)
     # This is the access that Pangolin would enforce once `declared` is written.
     in_force = effective_access.compute_policy_after(declared, live)
-    # `sso` may replace a whitelist without an approval, unless the host has a lock too. So the hold
-    # would end by itself in the next run if it dropped that lock.
+    # `sso` may replace a whitelist without an approval, unless the host has a credential too. So
+    # the hold would end by itself in the next run if it dropped that credential.
     drops_credential = bool(policy.credentials.keys() - in_force.credentials.keys())
     ends_itself = drops_credential and not find_widenings_to_approve(in_force, wanted)
     can_be_written = policy.private == in_force.private and not find_widenings(allowed, in_force)
@@ -364,8 +354,8 @@ def _make_widening_hold(
     if policy.emails == ():
         # The register cannot store a whitelist that is on but empty, so it gets the allowed one.
         policy = policy.with_part(Part.EMAILS, allowed.emails)
-    # Only a resource in Pangolin that pic updates in place (`keeps`) is blocked. Any other host
-    # is not published.
+    # Only a resource in Pangolin that pic updates in place is blocked. Any other host is not
+    # published.
     if live is None or not effective_access.is_updated_in_place(declared, live):
         return Hold(None, Withheld(resource, replace(allowed, managed=policy.managed)))
     # Should someone lift the block, visitors of a host that had a login still meet one.
@@ -378,10 +368,10 @@ def _make_widening_hold(
 def _without_unwritable_credentials(
     policy: AccessPolicy, wanted: AccessPolicy, resource: Resource, host: HostSubject
 ) -> AccessPolicy:
-    """Return a policy without the locks that pic cannot write and that Pangolin will not keep.
+    """Return a policy without the credentials that pic cannot write and Pangolin will not keep.
 
-    pic can write a lock only while a source names its Secret. It never passes a lock on to another
-    namespace.
+    pic can write a credential only while a source names its Secret. It never passes a credential on
+    to another namespace.
     """
     kept_by_pangolin = effective_access.compute_surviving_policy(resource, host.current).credentials
     # During a move, the password in Pangolin may still be that of the former namespace.

@@ -3,10 +3,6 @@
 A held move, for example, keeps the host as it is live. To approve only its wider access would use
 up a digest and change nothing. So that digest stays unused, and the command that pic prints for
 such a change has the digests of all held changes of its host.
-
-A *held* change waits until a user approves its *digest*, a hash of that change. `hold` works out
-what a run declares for a host while some changes wait. Its `remembered` is the resource that the
-host's entry in the register is made from. If that resource is `held`, it has the live form.
 """
 
 from collections import defaultdict
@@ -29,7 +25,7 @@ def group_by_host(changes: Iterable[GuardedChange]) -> dict[str, list[GuardedCha
 
 
 def can_pass(change: GuardedChange, held: Sequence[GuardedChange]) -> bool:
-    """Say whether a run would declare an approved change, although those in `held` wait.
+    """Say whether a run would declare an approved change, although the changes in `held` wait.
 
     `held` has the changes of its host from `group_by_host`. It may contain `change` itself.
     """

@@ -1,18 +1,11 @@
-"""Turns the desired state into the plan: holds what needs an approval, and lets the rest pass.
+"""Turns the desired state into the plan, by holding each change that lacks a needed approval.
 
 Each verdict is about one subject: a host or a DNS record. So one held change stops no other.
-`holds` says what a run declares in the meantime. If a namespace gives up a subject that another
-namespace asks for, the subject is removed as if nobody asked: a held claim changes nothing.
+`holds` says how a run declares the subject in the meantime. If a namespace gives up a subject that
+another namespace asks for, the subject is removed as if nobody asked: a held claim changes nothing.
 
-- A *verdict* is the kind of a change, such as removed, moved or weakened. A *held* change is not
-  deployed until a user approves its *digest*, a hash of exactly that change.
-- The *register* is the set of ConfigMaps in which pic remembers owners and access. A *source* is an
-  Ingress, route or Service that asks for a host.
-- An *offered move* is about a host that two namespaces ask for. Planning has offered a digest for
-  it, and has put each approved one into `Desired.approved_moves` before the guard runs.
-- A *closed* host is blocked in place of being deleted. A *withheld* host is blocked or unpublished
-  during a hold, because pic cannot write its approved protection.
-- A *shared* host leads to a proxy, such as Traefik, which may serve routes of several namespaces.
+If two namespaces ask for one host, planning offers a digest that moves it. Each such move that is
+approved is in `Desired.approved_moves` before the guard runs.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -78,7 +71,7 @@ class _Findings:
     Attributes:
         of_hosts: The verdicts on the hosts.
         of_records: The verdicts on the DNS records.
-        deletions: What the hosts that would be deleted have to lose. Its `changes` is the complete
+        deletions: The losses of the hosts that would be deleted. Its `changes` is the complete
             list: those of both verdicts, those at proxies, take-overs, and deletions.
     """
 
@@ -89,12 +82,12 @@ class _Findings:
 
 @dataclass(frozen=True, slots=True)
 class _Decision:
-    """Which of the changes that need an approval have one, and which are held.
+    """The changes that need an approval, divided into approved and held ones.
 
     Attributes:
-        of_hosts: What the limits say about the hosts.
-        of_records: What the limits say about the DNS records.
-        deletions: What the hosts that would be deleted have to lose.
+        of_hosts: The verdicts on the hosts.
+        of_records: The verdicts on the DNS records.
+        deletions: The losses of the hosts that would be deleted.
         approved: The changes that a digest of this run approves.
         held: The changes without such a digest.
         warnings: The routes that a host exposes at its proxy already. They hold nothing, but have a
@@ -115,7 +108,7 @@ class _Decision:
 
 
 class _Guard:
-    """The steps of `judge`, and what they share."""
+    """The steps of `judge_desired_state`, and the state that they share."""
 
     def __init__(self, request: PlanRequest, desired: Desired, notices: NoticeLog) -> None:
         self._inventory = Inventory(request.snapshot.live, request.memory)
@@ -270,7 +263,7 @@ class _Guard:
         return _Findings(of_hosts, of_records, host_deletions)
 
     def build_declarations(self, decision: _Decision) -> PlanBuilder:
-        """Return what the run declares: the desired state without the held changes.
+        """Return the hosts and records to declare: the desired state without the held changes.
 
         A new block, or a login for a host that had none, is deployed even during a hold.
         """
@@ -533,7 +526,7 @@ def _list_held_for_reports(
 def _convert_to_held(change: GuardedChange, digest: str) -> Held:
     """Return a held change in the form that the plan and the reports have.
 
-    `meanwhile` says in words what becomes of the subject during the hold. `opens` is true if the
+    `meanwhile` describes the state of the subject during the hold. `opens` is true if the
     change would make the host public.
     """
     old, new = change.difference
@@ -554,7 +547,7 @@ def _convert_to_held(change: GuardedChange, digest: str) -> Held:
 
 
 def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
-    """Return a held change, with notes on what becomes of its subject in the meantime.
+    """Return a held change, with notes on the state of its subject in the meantime.
 
     The reason says if the host is blocked or unpublished, except for the verdict `SHARED`, which is
     about the routes of a proxy. `meanwhile` says if the subject is removed for now, because its old
@@ -577,7 +570,7 @@ def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
         return change
     outcome = "is removed" if live else "is not published"
     if isinstance(live, LiveResource):
-        # Each target has its own words for a removed host.
+        # Each target has its own text for a removed host.
         outcome = live.kind.removed
     return replace(change, meanwhile=f"{outcome}, and stays reserved for {change.difference[0]}")
 

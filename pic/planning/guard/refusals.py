@@ -4,10 +4,6 @@ That is so on another cluster, with the register of another stack, and where no 
 A change that is dangerous for one host alone is held instead (`pic.planning.guard.judge`). The
 digest of a refusal lifts only that refusal: every held change stays held. No digest allows another
 cluster.
-
-A *digest* is a hash of a change, or of a whole run, with which a user approves it. The *register*
-is the set of ConfigMaps in which a stack remembers its hosts. A *closed* host is blocked in place
-of being deleted.
 """
 
 from collections.abc import Callable, Iterator, Sequence
@@ -48,7 +44,7 @@ def check_run(
     """Raise an error if the guard refuses a run.
 
     Args:
-        changes: What the run would do.
+        changes: The changes that the run would make.
         settings: Has the limits and the digests that the run was given.
         approval: Returns the command that approves a digest.
         closed: The hosts that the run has given a block or a login in spite of the refusal.
@@ -68,7 +64,7 @@ def check_run(
 
 
 def list_refusals(changes: Changes, settings: Settings) -> list[Refusal]:
-    """Return every reason to refuse a run, except those that the user has approved."""
+    """Return every reason to refuse a run that the user has not lifted with an approval."""
     refusals = [
         *_check_cluster_id(changes.cluster_id, settings),
         *_check_stack_identity(changes),
@@ -91,13 +87,13 @@ def may_add_protection(changes: Changes, settings: Settings) -> bool:
 def check_unplanned_removals(
     changes: Changes, removed: Sequence[LiveResource], settings: Settings
 ) -> None:
-    """Refuse a run if the engine would remove too many hosts beyond those in the plan.
+    """Refuse a run if the engine would remove too many hosts that the plan does not remove.
 
     Pulumi's engine deletes whatever its state has and the plan lacks, including hosts that the
     guard has not seen. The digest of the run lifts this refusal.
 
     Args:
-        changes: What the plan would do. Its `removed` includes the engine's removals.
+        changes: The changes of the plan. Its `removed` includes the engine's removals.
         removed: The hosts that only the engine would remove.
         settings: Has the limits and the digests that the run was given.
 
@@ -190,7 +186,7 @@ def _check_cluster_id(cluster_id: str, settings: Settings) -> Iterator[Refusal]:
 
 
 def _check_stack_identity(changes: Changes) -> Iterator[Refusal]:
-    """Yield a refusal for each reason why this stack cannot tell or record what it owns.
+    """Yield a refusal for each reason why this stack cannot tell or record which hosts it owns.
 
     There are three: another stack has written the register, the namespace of the register is
     missing, or another stack's resources in Pangolin have the same marker, by which pic tells which

@@ -1,10 +1,7 @@
 """Reduces a run that is refused for removing everything to its new blocks and first logins.
 
-Such a run must not keep an owner from protecting a host. A *first login* is a login for a host that
-had none. A *withheld* host is blocked or unpublished, because pic cannot write the protection that
-was approved for it. The *register* is the set of ConfigMaps in which pic remembers its hosts.
-
-A `Hold` has the resource that the run declares for a host, and `Hold(None)` declares nothing.
+Such a run must not keep an owner from blocking a host, or from giving a login to a host without
+one.
 """
 
 from dataclasses import replace
@@ -23,7 +20,7 @@ from pic.planning.ownership.memory import PlanRequest
 def restrict_to_protection(
     builder: PlanBuilder, request: PlanRequest, hosts: HostSubjects, desired: Desired
 ) -> None:
-    """Reduce `builder` to what a refused run may deploy: new protection for live hosts.
+    """Reduce `builder` to new protection for live hosts, which even a refused run may deploy.
 
     A live host stays as it is, but may get a block, or a login if it had none. A port is disabled
     if its Service asks for protection or is switched off. Nothing is created. DNS records stay as
@@ -31,7 +28,7 @@ def restrict_to_protection(
     """
     plan = Plan(tuple(builder.resources.values()))
     register = request.memory.register
-    # What the run would create, change or remove if it were not refused.
+    # The names that the run would create, change or remove if it were not refused.
     changed = compute_changes(
         request.snapshot,
         plan,

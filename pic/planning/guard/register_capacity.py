@@ -1,8 +1,7 @@
 """Leaves out the changes that do not fit into the register, so that no write fails for its size.
 
-The register is pic's memory between runs, with an entry for each host and DNS record. It is split
-into *buckets*, each a ConfigMap of at most 1 MiB. A host that pic cannot remember would have no
-guard, so it is not published. Entries that the register has stay in it.
+Each bucket of the register is a ConfigMap of at most 1 MiB. A host that pic cannot remember would
+have no guard, so it is not published. Entries that the register has stay in it.
 """
 
 from collections import Counter
@@ -30,7 +29,7 @@ EntryChange = tuple[AnyEntry, AnyEntry | None]
 _HARD_LIMIT = 1_000_000
 _SOFT_LIMIT = 900_000
 _SMALL_SHARE_BYTES = 32_000
-# What an entry may gain in any case: a login, a block, and the time and cause of a removal.
+# Room for the fields that any entry may gain: a login, a block, the time and cause of a removal.
 _SPARE_BYTES = 100
 _PLAIN_ENTRY_BYTES = 1_500  # an entry with the longest names, and without access
 _SOURCE_BYTES = 350  # the most that the annotations of one source add to an entry

@@ -1,10 +1,9 @@
 """Applies the limit on removals, over a window of time, to each namespace and to all of them.
 
 Removals that come one by one count like removals that come at once. One namespace cannot use up
-what the others may remove, because it counts towards the total only up to its own limit.
+the allowance of the others, because it counts towards the total only up to its own limit.
 
-The earlier removals come from the entries of the *register*, pic's memory between runs. A removal
-that is *held* waits for a user's approval.
+The earlier removals come from the entries of the register.
 """
 
 from collections import Counter
@@ -50,7 +49,7 @@ def find_excess_removals(
     recent ones together exceed the limit for the whole stack, every removal is held.
 
     Args:
-        removals: What pic would remove now: either hosts or DNS records.
+        removals: The removals that pic would make now: either of hosts or of DNS records.
         entries: The register's entries of the same kind.
         memory: Has the limits and the time.
         live: How many of that kind each namespace has live. It counts if the register has fewer.
@@ -115,8 +114,8 @@ def select_counted_removals(entries: Iterable[AnyEntry], memory: Memory) -> list
 def get_removal_time(entry: AnyEntry) -> str:
     """Return when a host or record was removed; empty if it is exposed.
 
-    A *closed* host is one that pic has blocked in place of deleting it. It counts as removed from
-    then on, and not again when it is deleted.
+    A host that pic has closed in place of deleting it counts as removed from then on, and not again
+    when it is deleted.
     """
     if isinstance(entry, HostEntry) and entry.closed:
         return entry.closed

@@ -13,7 +13,7 @@ from pic.planning.ownership.memory import PlanRequest
 def advise_renames(
     held: Sequence[GuardedChange], request: PlanRequest, desired: Desired, builder: PlanBuilder
 ) -> list[GuardedChange]:
-    """Return the held changes, with that advice at the old name and at the new one."""
+    """Return the held changes, with advice on a rename at a closed host and at its new name."""
     waiting = _find_waiting_names(request, desired, builder)
     advice = {}
     closed = [change.subject for change in held if change.closes]

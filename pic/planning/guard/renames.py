@@ -6,10 +6,6 @@ ones. The new name may come many runs after the old one has left.
 
 A new public host that is no rename may still be a second name of another host (`second_names`). It
 inherits only that host's login from the dashboard, and only as long as it would be public.
-
-The *register* is pic's memory between runs, and a *gone* entry is that of a removed host. A
-*source* is the Ingress or route that asks for a host. An entry's `unmanaged` is the protection that
-others have set in Pangolin's dashboard, and `OPEN` means none.
 """
 
 from collections.abc import Iterator, Mapping, Sequence

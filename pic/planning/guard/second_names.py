@@ -1,9 +1,9 @@
 """Finds the login from Pangolin's dashboard that a new public host would bypass. No I/O.
 
 Suppose that wiki.example.com has a password from the dashboard. A new docs.example.com of its
-namespace is a *second name* if the two share a source (an Ingress or a route) or a backend. Behind
-a proxy, namespace and backend are those of the route. Sources and backends are compared as *marks*,
-the short hashes that the register stores. Each mark covers the namespace.
+namespace is a second name if the two share a source or a backend. Behind a proxy, namespace and
+backend are those of the route. Sources and backends are compared by the short hashes that the
+register stores. Each such mark covers the namespace.
 
 Pangolin's list shows the login methods and the addresses of every host, so each run has read them.
 """
@@ -30,7 +30,7 @@ class DashboardLogin:
 
     Attributes:
         policy: Has only that login.
-        marks: Those of the host's sources and backends.
+        marks: The marks of the host's sources and backends.
         doubted_namespaces: The host's owners if pic does not know its backends; else empty.
     """
 

@@ -1,8 +1,8 @@
 """Finds new hosts and DNS records that would take the name of a server that pic depends on.
 
 Their verdict is `shadowing`. To publish such a name may be intended, as for the web interface of
-the Pi-hole. So it is held for an approval, and what exists already stays. `hosts.api_host` has the
-one host that no approval publishes. A *subject* is a host or a DNS record that the guard judges.
+the Pi-hole. So it is held for an approval, and existing hosts and records stay. `hosts.api_host`
+has the one host that no approval publishes.
 """
 
 from collections.abc import Collection, Iterator
@@ -21,7 +21,7 @@ from pic.planning.guard.subjects import (
 from pic.planning.hosts import protections
 from pic.planning.ownership.memory import PlanRequest
 
-# The old value of such a change. Digests contain this word: keep it.
+# The old value of such a change. Digests contain this text: keep it.
 _OLD_VALUE = "unpublished"
 
 
@@ -72,7 +72,7 @@ def index_servers_by_name(request: PlanRequest) -> dict[str, Server]:
 
 
 def _find_new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str]]:
-    """Yield each host that is new for its namespace, its new state in words, and its source.
+    """Yield each host that is new for its namespace, its new state, and its source.
 
     The state is a text such as `shop (login)`. A host is not new if it is live, is registered for
     the same namespace, or takes over an existing object.
@@ -93,7 +93,7 @@ def _find_new_hosts(hosts: HostSubjects) -> Iterator[tuple[HostSubject, str, str
 def _find_new_records(
     request: PlanRequest, records: RecordSubjects
 ) -> Iterator[tuple[RecordSubject, str, str]]:
-    """Yield each record that is new for its namespace, its new state in words, and its source.
+    """Yield each record that is new for its namespace, its new state, and its source.
 
     The state is a text such as `shop (10.0.0.1)`.
     """

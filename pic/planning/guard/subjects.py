@@ -1,19 +1,10 @@
-"""Defines the subjects of the guard: the hosts and DNS records whose changes it judges.
+"""Defines the subjects of the guard, which are hosts and DNS records, and their guarded changes.
 
-A subject has an id, a live form, a planned form, and an entry in the *register*, the ConfigMaps in
-which pic remembers owners and access. This module says how the live and the planned form differ,
-and in which words. A *digest*, the hash with which a user approves a held change, is made of these
-words, so they must stay.
+A subject has an id, a live form, a planned form, and an entry in the register. This module
+describes how the live and the planned form differ. Digests hash these descriptions, so their text
+must stay.
 
-- A *source* is an Ingress, HTTPRoute or Service that asks for a host. `owners` lists the sources of
-  a resource, but the owning namespaces of an entry or a subject.
-- A host's *object* is its resource in Pangolin, or its PangolinResource for the operator.
-- A *tenant* is a namespace that owns a host behind a Gateway. A *guest* only adds a route to it.
-- A *lock* is a password, a PIN or basic authentication. Its *stamp* names the Secret it came from.
-- A *kept* resource (`Resource.held`) is declared as it is live, for example for a broken Ingress.
-- A *closed* host is blocked in place of being deleted. A *withheld* host is blocked or unpublished
-  during a hold, because pic cannot write its approved protection.
-- A subject is *awaited* if its source may still arrive, as in a rebuilt cluster.
+`owners` lists the sources of a resource, but the owning namespaces of an entry or a subject.
 """
 
 from collections import Counter
@@ -51,7 +42,7 @@ _ADDRESS = attrgetter("ip", "port")
 
 @dataclass(frozen=True, slots=True)
 class HostSubject:
-    """A host that the guard judges, with what the register, the target and the plan have of it.
+    """A host that the guard judges, with its register entry, its live form and its planned form.
 
     Attributes:
         id: The host name.
@@ -62,7 +53,7 @@ class HostSubject:
         objects: `live`, and each other object whose protection counts: a second one, one that the
             plan takes over, or one that is being deleted.
         is_confirmed: Whether its last write is known to be complete.
-        credentials_to_clear: The locks, such as a password, that an unconfirmed write was to remove.
+        credentials_to_clear: The credentials that an unconfirmed write was to remove.
         is_awaited: Whether its source may just not have arrived yet, as in a rebuilt cluster.
     """
 
@@ -108,13 +99,13 @@ class HostSubject:
     def approved(self) -> AccessPolicy:
         """The access that the host may have without a new approval.
 
-        It combines what the register says that pic has set with the protection of the live objects.
-        During a move, it leaves out the locks that an unconfirmed write was meant to remove.
+        It combines the access that the register says pic has set with that of the live objects.
+        During a move, it leaves out the credentials that an unconfirmed write was meant to remove.
         """
         policy = effective_access.compute_approved_policy(
             self.entry, self.objects, is_confirmed=self.is_confirmed
         )
-        # If a hold kept these locks, the old namespace's password would open the new backend.
+        # If a hold kept these credentials, the old namespace's password would open the new backend.
         # Release 0.2.0 recorded a move only in `moved_from`, which `is_moving` does not read.
         if self.credentials_to_clear and (self.is_moving or self.entry.moved_from):
             for credential in self.credentials_to_clear:
@@ -141,19 +132,19 @@ class HostSubject:
 
     @property
     def place(self) -> str:
-        """The host's owners and access in the words of a report, such as `shop (login)`."""
+        """The host's owners and access as a report shows them, such as `shop (login)`."""
         owners = " and ".join(self.owners) or self.entry.owners_text
         return f"{owners} ({protections.describe_policy(self.approved)})"
 
     @property
     def hashed_place(self) -> str:
-        """The same as `place`, but in the words that a digest hashes."""
+        """The host's owners and access, as the text that a digest hashes."""
         owners = " and ".join(self.owners) or self.entry.owners_text
         return f"{owners} ({protections.describe_for_digest(self.approved)})"
 
     @property
     def digest_place(self) -> str:
-        """The same as `place`, but in the words that the digests of 0.1.0 and 0.2.0 hash.
+        """The host's namespace and access, as the text that the digests of 0.1.0 and 0.2.0 hash.
 
         pic still accepts those digests, so that an approval survives an upgrade.
         """
@@ -221,7 +212,7 @@ class HostSubject:
         )
 
     def find_foreign_secrets(self) -> dict[Part, str]:
-        """Return each lock that would newly use a Secret outside the owners' namespaces.
+        """Return each credential that would newly use a Secret outside the owners' namespaces.
 
         The values name the Secrets as `namespace/name`. This happens only behind a Gateway, where a
         guest's route could name its own Secret, and so choose the password of the whole host.
@@ -232,7 +223,7 @@ class HostSubject:
         # The Gateway may name a Secret for all its hosts, and a Secret in use has been approved.
         trusted_namespaces = {planned.namespace, *planned.tenants}
         credentials_in_force = self.entry.access.credentials
-        # The entry of a withheld host also has locks that pic removed, such as a former owner's.
+        # A withheld host's entry also has credentials that pic removed, such as a former owner's.
         if self.entry.withheld:
             live_credentials = self.live.policy.credentials if self.live else {}
             credentials_in_force = {
@@ -288,7 +279,7 @@ class HostSubject:
     def describe_backends_with_tunnels(self, addresses: Difference) -> Difference:
         """Return the old and the new backends, each with its tunnel if the tunnel changes too.
 
-        `addresses` has both lists of backends in words. A result reads like `10.0.0.1:80 through
+        `addresses` has both lists of backends as text. A result reads like `10.0.0.1:80 through
         home`.
         """
         old_tunnel = self.live.spec.tunnel if self.live else None
@@ -304,7 +295,7 @@ class HostSubject:
 
 @dataclass(frozen=True, slots=True)
 class RecordSubject:
-    """A DNS record that the guard judges. Its fields are those of `HostSubject`."""
+    """A DNS record that the guard judges. `HostSubject` describes the fields."""
 
     id: str
     entry: RecordEntry
@@ -397,15 +388,15 @@ class GuardedChange:
         reason: The sentence that tells the user why the change is held.
         is_given_up: Whether the owner has given the subject up, so that it is removed while its
             move to another namespace is held.
-        hashed_difference: What the digest has in place of a `difference` that names an access.
-        difference_0_2: The words that the digests of release 0.2.0 hash in place of `difference`;
+        hashed_difference: The digest's texts in place of a `difference` that names an access.
+        difference_0_2: The texts that the digests of release 0.2.0 hash in place of `difference`;
             None if they are the same. pic accepts those digests, so approvals survive an upgrade.
-        older_difference: For a widening, the words that 0.1.0 and the first release of 0.2.0 hash.
-            They compared with the access before the run, without what the run tightens at once.
+        older_difference: For a widening, the texts that 0.1.0 and the first release of 0.2.0 hash.
+            They compared with the access before the run, without the run's own restrictions.
         parts: The parts of the host's access that must not widen while the change is held.
         ends_login_or_block: Whether the change ends a login or a block, unlike other widenings.
         ignores_limit: Whether it is held however many changes of its kind the settings allow.
-        credentials_from_other_namespace: The locks that would come from the Secret of another namespace.
+        credentials_from_other_namespace: The credentials that would use another namespace's Secret.
             Such a change has the verdict `MOVED`, although the host itself does not move by it.
         passes_in_time: Whether it only waits until earlier removals leave `pic:removalWindow`.
         tokens: For a change at a proxy, such as Traefik, the short names of the routes or filters
@@ -415,9 +406,9 @@ class GuardedChange:
             such a change is deployed during its hold.
         only_drops_paths: Whether it is a take-over that waits for nothing but a dropped path.
         closes: Whether it is a deletion for which the host is closed during the hold.
-        loses: What its approval deletes, or gives to another namespace, that pic cannot make again.
-        meanwhile: What becomes of the subject during the hold, such as "stays as it is"; empty if
-            the usual words for the verdict apply.
+        loses: The hand-made settings that its approval deletes, or gives to another namespace.
+        meanwhile: The state of the subject during the hold, such as "stays as it is"; empty if
+            the usual text for the verdict applies.
         is_withheld: Whether the host is blocked or unpublished during the hold.
         opens: Whether the change would make the host public.
         member_lists: The roles, users or addresses before and after, if it only adds to those.
@@ -451,8 +442,8 @@ class GuardedChange:
     def is_about_access(self) -> bool:
         """Whether the change concerns only access, so that new backends pass while it is held.
 
-        That is so for a lock from another namespace's Secret, and for a widening in Pangolin. A
-        change with `tokens` is at a proxy, and does not count.
+        That is so for a credential from another namespace's Secret, and for a widening in Pangolin.
+        A change with `tokens` is at a proxy, and does not count.
         """
         return bool(self.credentials_from_other_namespace) or (
             self.verdict is Verdict.WEAKENED and not self.tokens
@@ -484,7 +475,7 @@ class HostSubjects:
         known: The planned hosts that pic remembers or has live, by host.
         entries: The register's entries of all hosts.
         live_ids: The hosts of this stack's live objects.
-        closed: Those of them that an earlier run has closed.
+        closed: The live hosts that an earlier run has closed.
         live_counts: How many of those objects each namespace has, without the closed ones.
         count: The number of hosts, of which a limit allows a share.
     """
@@ -518,12 +509,12 @@ class HostSubjects:
 
     @cached_property
     def _existing_uids(self) -> frozenset[str]:
-        """The uids of all sources that exist, including those that pic cannot parse."""
+        """The uids of all sources that exist, even if pic cannot parse them."""
         unreadable = (names.make_label_value(source.uid) for source in self._snapshot.unreadable)
         return frozenset((*self._sources_by_uid, *unreadable))
 
     def find_removed(self, staying: Collection[str]) -> Iterator[HostSubject]:
-        """Yield each live host that pic would delete, except those that Kubernetes deletes.
+        """Yield each live host that pic would delete, unless Kubernetes deletes it.
 
         `staying` has the hosts that exist after the run.
         """
@@ -596,7 +587,7 @@ class HostSubjects:
     def is_given_up(self, host: str) -> bool:
         """Say whether a planned move takes a host away from all its present owners.
 
-        The answer is False if only the host's object moves, because its owner starts or stops using
+        The result is False if only the host's object moves, because its owner starts or stops using
         a Gateway in another namespace.
         """
         known = self.known[host]
@@ -699,8 +690,8 @@ class HostSubjects:
         objects = (live, *others) if live else tuple(others)
         is_confirmed = self._memory.is_confirmed(host)
         to_clear = self._memory.find_access_to_clear(host)
-        # `to_clear` has a value for each part that an unconfirmed write was meant to remove. A lock
-        # that the entry has is wanted again, so it does not count.
+        # `to_clear` has a value for each part that an unconfirmed write was meant to remove. A
+        # credential that the entry has is wanted again, so it does not count.
         credentials_to_clear = frozenset(
             credential
             for credential in CREDENTIALS
@@ -740,7 +731,7 @@ class HostSubjects:
     def _is_garbage_collected(self, live: LiveResource) -> bool:
         """Say whether Kubernetes deletes an object, since every Ingress that owns it is gone.
 
-        The answer is False where pic cannot know: in a namespace outside `pic:namespaces`, or for a
+        The result is False where pic cannot know: in a namespace outside `pic:namespaces`, or for a
         kind of owner that the run has not read.
         """
         if not live.owners or is_outside_namespaces(live.namespace, self._settings):
@@ -761,7 +752,7 @@ class HostSubjects:
 
 
 class RecordSubjects:
-    """Finds the DNS records that the guard judges. Its members are those of `HostSubjects`."""
+    """Finds the DNS records that the guard judges. `HostSubjects` describes the attributes."""
 
     def __init__(
         self,
@@ -809,7 +800,7 @@ class RecordSubjects:
     def is_given_up(self, name: str) -> bool:
         """Say whether pic would remove a record if the new namespace did not ask for it.
 
-        The answer is False if the record may belong to another stack, or to a source that pic
+        The result is False if the record may belong to another stack, or to a source that pic
         cannot read.
         """
         return name not in self._live or name in self._removable
@@ -853,7 +844,7 @@ class RecordSubjects:
 
         Such a record surely belongs to this stack, and not to a source that pic cannot parse.
         """
-        # With no planned ids, `select_managed_records` yields only the records that are surely ours.
+        # With no planned ids, this selects only the records that are surely ours.
         surely_ours = map(
             make_record_id, markers.select_managed_records(self._live.values(), planned=())
         )
@@ -935,12 +926,12 @@ def _has_asked(source: Ingress, entry: HostEntry) -> bool:
 
 
 def _describe_namespace(namespace: str, stack: str) -> str:
-    """Return a namespace in words, such as `shop of stack prod`. `stack` is empty for this one."""
+    """Return a text such as `shop of stack prod`. `stack` is empty for this stack."""
     return f"{namespace} of stack {stack}" if stack else namespace
 
 
 def _format_place_for_0_2_digest(namespace: str, policy: AccessPolicy) -> str:
-    """Return words such as `shop (login)`, exactly as the digests of 0.1.0 and 0.2.0 hash them."""
+    """Return a text such as `shop (login)`, exactly as the digests of 0.1.0 and 0.2.0 hash it."""
     return f"{namespace} ({protections.format_digest_token(policy)})"
 
 

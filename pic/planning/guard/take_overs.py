@@ -1,11 +1,10 @@
 """Finds the take-overs that would drop a path, or after which strangers would reach more.
 
-In a *take-over*, pic adopts a resource that someone else has made in Pangolin, because
-`pic:takeOver` names its host. Such a live resource is marked `offered`. Its *targets* are its
-backends. A *stranger* is a visitor from any address who has no credentials.
+pic takes over a resource that someone else has made in Pangolin if `pic:takeOver` names its host.
+Such a live resource is marked `offered`.
 
-In a resource from the dashboard, the targets protect too: it may publish only `/hook` of an
-application. And a target that no Ingress describes is deleted, although only Pangolin has it. Such
+In a resource from the dashboard, the backends protect too: it may publish only `/hook` of an
+application. And a backend that no Ingress describes is deleted, although only Pangolin has it. Such
 a take-over waits as a whole, so its resource stays as foreign as it was.
 """
 
@@ -27,7 +26,7 @@ from pic.planning.ownership.memory import PlanRequest
 def with_reach_changes(
     changes: Sequence[GuardedChange], request: PlanRequest, hosts: HostSubjects
 ) -> list[GuardedChange]:
-    """Return `changes`, plus a change to hold for each take-over that alters what visitors reach.
+    """Return `changes`, plus a change to hold for each take-over that alters a host's reach.
 
     Such a take-over drops a path, or sends strangers to a new path or backend. Its change replaces
     all others of its host, and has their reasons. The register, pic's memory, has no entry for a
@@ -53,7 +52,7 @@ def with_reach_changes(
             continue
         new_backends = f"{gained} without {dropped}".strip() if dropped else gained
         reason = _describe_hold_reason(gained, dropped, is_read=detail is not None)
-        # The old targets may only seem to differ, because pic does not know that their site
+        # The old backends may only seem to differ, because pic does not know that their site
         # resolves the cluster's names. So compare again, as if every site did.
         every_site = [site.id for site in snapshot.published.sites]
         if_all_resolve = reached.compare_routes(detail, planned, snapshot, virtual_host, every_site)
@@ -88,7 +87,7 @@ def with_reach_changes(
 
 
 def _describe_hold_reason(gained: str, dropped: str, *, is_read: bool) -> str:
-    """Return why a take-over waits. `is_read` says whether pic has read the old targets."""
+    """Return why a take-over waits. `is_read` says whether pic has read the old backends."""
     if not is_read:
         return f"pic could not read the old targets, and the take-over would send {gained}"
     effects = []

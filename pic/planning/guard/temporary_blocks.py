@@ -33,7 +33,7 @@ from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 
 
 class TemporaryBlocks:
-    """Adds the blocks to `builder`, which has what the run declares after all holds."""
+    """Adds the blocks to `builder`, which has the resources that the run declares after holds."""
 
     def __init__(
         self,
@@ -217,7 +217,7 @@ def _has_lasting_block(
 
 
 def _predict_unblocked_access(resource: Resource, host: HostSubject) -> AccessPolicy:
-    """Return who would get in once a resource is written, if it had no block."""
+    """Return the policy that a host would have once its resource is written, without a block."""
     live = host.current
     policy = effective_access.compute_policy_after(resource, live)
     if live and effective_access.is_updated_in_place(resource, live):

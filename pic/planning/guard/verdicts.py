@@ -1,16 +1,10 @@
 """Finds the changes of a plan that need an approval, and gives each its verdict.
 
-A verdict is the kind of a change, such as moved, retargeted or removed. Most kinds have a limit in
-the settings. If a run exceeds a limit, all its changes of that kind need an approval. They are
-*held*: pic does not deploy them until a user approves their *digest*, a hash of each change.
+Most verdicts have a limit in the settings. If a run exceeds a limit, all its changes with that
+verdict are held.
 
-- A *subject* is a host or a DNS record, and a *source* is an Ingress, route or Service that asks
-  for it. A subject is *awaited* if its source may still arrive, as in a rebuilt cluster.
-- A subject is *given up* if its owner no longer asks for it, and only another namespace does.
-- A *closed* host is blocked in place of being deleted.
-- A *widening* is a change of access that may let in someone new. Its verdict is `WEAKENED`.
-- A *lock* is a password, a PIN or basic authentication. A change that would take a lock from a
-  Secret of another namespace has the verdict `MOVED`, but moves no host.
+A widening has the verdict `WEAKENED`. A change that would take a credential from a Secret of
+another namespace has the verdict `MOVED`, but moves no host.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
@@ -196,7 +190,7 @@ class Verdicts:
         )
 
     def is_preview(self, subject: Subject) -> bool:
-        """Say whether only preview environments, those of `pic:ephemeral`, own a subject."""
+        """Say whether only the preview namespaces of `pic:ephemeral` own a subject."""
         # An unknown owner counts as "", since `all` would be true for no owners. A subject whose
         # source may still arrive is never taken for a preview.
         owners = subject.owners or ("",)
@@ -272,7 +266,7 @@ class Verdicts:
         hosts = self._subjects
         if not isinstance(hosts, HostSubjects):
             return []
-        # These hosts themselves move, unlike those with only a new tunnel or a foreign lock.
+        # These hosts themselves move, unlike those with only a new tunnel or a foreign credential.
         moving = collect_subject_ids(
             move
             for move in self._moves
@@ -336,7 +330,7 @@ class Verdicts:
     def _describe_earlier_hold(self, change: GuardedChange, limit: str) -> str:
         """Return the reason for a change that is held only because an earlier run has held it.
 
-        `limit` names the limit in words, such as "the limit (pic:maxMoves)".
+        `limit` is a text such as "the limit (pic:maxMoves)".
         """
         waiting = "waiting will not release it"
         # A name that its owner has given up is free for any namespace once its reservation ends.
@@ -354,8 +348,8 @@ class Verdicts:
         For DNS records, it yields a change for each record that would get another address.
         """
         # Skip a subject that moves to another namespace, since that approval covers its backends. A
-        # change with `locks_from_other_namespace` is only about the Secret of a password, PIN or
-        # basic authentication, so its approval covers no backend.
+        # change with `credentials_from_other_namespace` is only about a Secret, so its approval
+        # covers no backend.
         moving = collect_subject_ids(
             move for move in self._moves if not move.credentials_from_other_namespace
         )
@@ -368,14 +362,14 @@ class Verdicts:
                 yield _make_retarget_change(subject, addresses)
 
     def _find_held_removals(self) -> Iterator[GuardedChange]:
-        """Yield the removals to hold: those outside `pic:namespaces`, and those over the limit.
+        """Yield the removals to hold, because they are outside `pic:namespaces` or over the limit.
 
         If several DNS records go and none stays, they are held whatever the limit is.
         """
         not_exempt = {}
         for subject in self.removed:
-            # `_find_awaited_removals` holds those whose source may still arrive. The host of Pangolin's
-            # API and a port that must close are never held.
+            # `_find_awaited_removals` holds the subjects whose source may still arrive. The host of
+            # Pangolin's API and a port that must close are never held.
             if subject.is_awaited or self._is_api_host(subject) or self._is_closed_port(subject):
                 continue
             # A closed host has passed these checks when pic closed it.
@@ -459,7 +453,7 @@ class Verdicts:
         )
 
     def _with_removal_cause(self, change: GuardedChange) -> GuardedChange:
-        """Return a held removal whose reason begins with what has become of its source."""
+        """Return a held removal whose reason begins with its cause, such as a deleted source."""
         live = change.subject.live
         cause = self._desired.removal_reasons.get(live.key) if live else None
         if cause is None:
@@ -470,9 +464,9 @@ class Verdicts:
 def _make_retarget_change(subject: Subject, addresses: Difference) -> GuardedChange:
     """Return the change by which a host gets other backends, or a DNS record another address.
 
-    `addresses` has the old and the new ones in words. The report of a host adds its tunnels if they
+    `addresses` has the old and the new ones as text. The report of a host adds its tunnels if they
     change too. Releases up to 0.2.0 hashed only the addresses into a digest. `difference_0_2` keeps
-    those words, so that an approval from such a release stays valid.
+    those texts, so that an approval from such a release stays valid.
     """
     if isinstance(subject, HostSubject):
         difference = subject.describe_backends_with_tunnels(addresses)
@@ -513,7 +507,7 @@ def make_removal(verdict: Verdict, subject: Subject, reason: str) -> GuardedChan
     """Return the change that removes a subject, with the verdict removed or outside.
 
     Its old value is the subject's `place`, such as `shop (login)` or a record's address, and its
-    new value is empty. `difference_0_2` has the same in the words that releases up to 0.2.0 hashed
+    new value is empty. `difference_0_2` has both as the texts that releases up to 0.2.0 hashed
     into a digest, so that an approval from such a release stays valid.
     """
     return GuardedChange(

@@ -3,11 +3,9 @@
 A host has at most two such changes: one for the end of its login or its block, and one for all
 other widenings. Reports and settings call their verdict `weakened`.
 
-A *widening* lets in someone new. pic *holds* it, which means does not deploy it, until a user
-approves it with its *digest*. That is a hash which covers the change's *difference*: what the host
-keeps and what it would get, in words. Release 0.2 hashed other words, `difference_0_2`, and its
-digests stay valid after an upgrade. A *lock* is a password, a PIN or basic authentication. A host's
-`entry` is what the register, pic's memory between runs, has of it.
+The digest of a change covers its `difference`: the texts for the access that the host keeps, and
+for the access that it would get. Release 0.2 hashed other texts, `difference_0_2`, and its digests
+stay valid after an upgrade.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -40,7 +38,7 @@ from pic.planning.sources import annotations
 from pic.planning.sources.keys import REQUIRE_LOGIN, SECRET_REFS
 from pic.planning.sources.selection import find_controller
 
-# What a host keeps while the widening of a part is held. Digests contain these words: keep them.
+# The protection that stays while a part's widening is held. Digests hash these texts: keep them.
 _STAYS = {
     Part.ROLES: "roles",
     Part.USERS: "users",
@@ -65,7 +63,7 @@ def find_widening_changes(
     """Yield each planned change that lets more visitors reach a host.
 
     Args:
-        request: What the plan is made for.
+        request: The input of planning.
         hosts: The hosts of the plan.
         moving: The hosts whose move to another namespace needs an approval. That approval shows the
             old and the new login, block and visibility, so it covers their loss, but no other
@@ -130,7 +128,7 @@ def _lacks_login_annotations(resource: Resource, ingresses: Mapping[Key, Ingress
     """
     keys = {f"{annotations.PREFIX}{name}" for name in (change_reasons.SSO, *annotations.IMPLY_SSO)}
     sources = [ingresses.get(owner.about.key) for owner in resource.owners]
-    # An HTTPRoute (`it.route`) does not count, since it may inherit a login from its Gateway.
+    # An HTTPRoute (`source.route`) does not count, since it may inherit a login from its Gateway.
     return bool(sources) and all(
         source and not source.route and keys.isdisjoint(source.annotations) for source in sources
     )
@@ -212,7 +210,7 @@ class _WidenedHost:
     def find_changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
         """Yield the changes to hold, given the access that the host has before the run.
 
-        The run deploys at once whatever keeps visitors out (`restrict`). So the changes are
+        The run deploys at once each restriction that keeps visitors out. So the changes are
         measured from that stricter access, and the next run finds the same changes and digests.
         """
         # Up to the first release of 0.2.0, pic measured from `before`, and those digests must still
@@ -254,7 +252,7 @@ class _WidenedHost:
         """Say whether a new resource would lack protection that no annotation has asked for.
 
         Someone has set such protection in Pangolin, and it ends with the live resource. So the
-        answer is False if pic updates that resource in place.
+        result is False if pic updates that resource in place.
         """
         current = self.host.current
         if current and not effective_access.is_replaced(self.resource, current):
@@ -272,7 +270,7 @@ class _WidenedHost:
 
         A host that becomes private, or stops being private, gets a single change instead.
         """
-        # These are the widenings that need an approval. A `token` names each in words.
+        # These are the widenings that need an approval. The `token` of each describes it.
         found = find_widenings_to_approve(before, self.wanted)
         lost = [widening.token for widening in found if widening.token in _LOGIN_AND_BLOCK_PARTS]
         others = [widening for widening in found if widening.token not in _LOGIN_AND_BLOCK_PARTS]
@@ -310,7 +308,7 @@ class _WidenedHost:
             self.resource, self.ingresses, lost_annotations
         ).text
         kinds = " or ".join(sorted({owner.about.kind for owner in self.resource.owners})) or INGRESS
-        # `dropped` is empty if pic is not sure that an annotation was removed.
+        # The reason is empty if pic is not sure that an annotation was removed.
         reason = change_reasons.describe_dropped_annotations(
             self.resource, self.ingresses, lost_annotations, host.entry
         )
@@ -320,7 +318,7 @@ class _WidenedHost:
                 reason += f". {details}"
         if LOGIN in lost:
             reason = change_reasons.with_default_login_hint(reason, host.entry, host.live)
-        # If the login consists of locks alone, the report names them: "keeps its password".
+        # If the login consists of credentials alone, the report names them: "keeps its password".
         meanwhile = ""
         if lost == [LOGIN] and credentials and change_reasons.SSO not in lost_annotations:
             meanwhile = (
@@ -377,7 +375,7 @@ class _WidenedHost:
             kept_while_held = "login on the internet"
             label_prefix = ""
         label = protections.describe_policy(self.wanted)
-        # Release 0.2 hashed other words for the access, and its digests still approve the change.
+        # Release 0.2 hashed another text for the access, and its digests still approve the change.
         label_0_2 = protections.format_digest_token(self.resource.spec.policy)
         _, widenings_text = _describe_difference(found)
         difference = kept_while_held, f"{widenings_text} ({label_prefix}{label})"
@@ -402,7 +400,7 @@ class _WidenedHost:
     ) -> GuardedChange:
         """Return one change for widenings such as a new role, a new password or a removed rule.
 
-        `difference` is what the host keeps and what it would get, in the words of a report.
+        `difference` has a report's texts for the access that the host keeps and would get.
         `difference_0_2` is the same for the digests of release 0.2. `parts` are the parts of the
         policy that must not widen during the hold.
         """
@@ -465,7 +463,7 @@ def _describe_waiting_rules(kept: Sequence[AccessRule], wanted: Sequence[AccessR
 
 
 def _describe_difference(found: Sequence[Widening]) -> Difference:
-    """Return what a host keeps while some widenings are held, and the list of those widenings.
+    """Return the protection that a host keeps while widenings are held, and a list of them.
 
     Both are text, such as `("roles", "role Devs added")`.
     """

@@ -1,9 +1,9 @@
-"""Merges what the Ingresses of one host ask for, and says where they disagree. No I/O.
+"""Merges the access settings of the Ingresses of one host, and says where they disagree. No I/O.
 
 Pangolin protects a host as a whole, so a visitor gets in only if all its sources agree. A source
 that asks for a login also refuses the visitors whom only another source names. Apart from that, a
 source has no say in a part of the access settings that it does not name. For headers and options
-that pic passes through, the oldest source decides. A lock is a password, a PIN or basic auth.
+that pic passes through, the oldest source decides.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -22,7 +22,7 @@ from pic.planning.sources.keys import PASSING, VISIBILITY
 
 T = TypeVar("T")
 
-# What happens where Ingresses disagree on a part of `Access`.
+# The outcome where Ingresses disagree on a part of `Access`.
 
 _ONLY_COMMON_METHODS = "only the authentication methods that all of them have apply"
 _OUTCOMES = {
@@ -36,8 +36,8 @@ def merge_access(claims: Sequence[Claim]) -> Access:
     """Return the access that the claims on a host ask for together. The oldest claim is first.
 
     Roles, users and emails are those that all claims allow, and every `deny` rule applies. Headers
-    and other options come from the oldest claim that sets them. A lock (password, PIN or basic
-    auth) is an empty string if one claim names it and another claim asks for a different login.
+    and other options come from the oldest claim that sets them. A credential is an empty string if
+    one claim names it and another claim asks for a different login.
     """
     access = [claim.options.access for claim in claims]
     if all(requested is NO_ACCESS for requested in access):
@@ -78,7 +78,7 @@ def names_credential(options: IngressOptions) -> bool:
 
 
 def has_other_login(options: IngressOptions) -> bool:
-    """Say whether a source asks for an email whitelist or a lock."""
+    """Say whether a source asks for an email whitelist or a credential."""
     return bool(options.access.emails) or names_credential(options)
 
 
@@ -91,8 +91,8 @@ def has_sso(options: Sequence[IngressOptions]) -> bool:
     """Say whether a host gets the login `sso`, given the options of each of its sources.
 
     Usually one source that asks for `sso` is enough. But `sso` lets users in without a password, a
-    PIN or basic auth. So if any source names such a lock, every source that asks for a login must
-    also ask for `sso`.
+    PIN or basic auth. So if any source names such a credential, every source that asks for a login
+    must also ask for `sso`.
     """
     if not any(source_options.sso for source_options in options):
         return False
@@ -104,7 +104,7 @@ def has_sso(options: Sequence[IngressOptions]) -> bool:
 
 
 def _find_common_stamp(stamps: Sequence[str]) -> str | None:
-    """Return the Secret that all claims name for a lock; "" if they differ, None if none does."""
+    """Return the Secret that claims name for a credential; "" if they differ, None if none does."""
     if not stamps:
         return None
     return stamps[0] if len(set(stamps)) == 1 else ""
@@ -227,7 +227,7 @@ def _split_at_denials(
 
 
 def find_conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
-    """Yield each annotation on which a host's claims disagree, with the outcome in words.
+    """Yield each annotation on which a host's claims disagree, with the outcome as text.
 
     An example is `("block-access", "true wins")`. The oldest claim is first in `claims`.
     """
@@ -280,7 +280,7 @@ def _has_disagreement(claims: Sequence[Claim], part: str) -> bool:
 def without_unshared_credentials(access: Access) -> Access:
     """Return the access without each password, PIN or basic auth that the claims do not share.
 
-    `merged` marks such a lock with an empty string, which becomes None here.
+    `merge_access` marks such a credential with an empty string, which becomes None here.
     """
     unshared: dict[str, Any] = {
         credential: None for credential in CREDENTIALS if getattr(access, credential) == ""
@@ -291,16 +291,16 @@ def without_unshared_credentials(access: Access) -> Access:
 def with_unused_switched_off(
     access: Access, backends: Sequence[Backend], before: Access
 ) -> tuple[Access, tuple[Backend, ...]]:
-    """Return the access and backends to declare, with what pic no longer asks for switched off.
+    """Return the access and backends to declare, with each unwanted setting switched off.
 
     Pangolin keeps a setting that is merely left out. So each part of access that only `before` sets
     gets an empty value. Likewise, if pic has switched health checks on before, each backend without
     a check gets a disabled one. `Access.checked` remembers that a backend has a check.
 
     Args:
-        access: What the Ingresses ask for.
+        access: The access that the Ingresses ask for.
         backends: The backends of the host.
-        before: What pic has set so far.
+        before: The access that pic has set so far.
     """
     if any(backend.health for backend in backends):
         access = replace(access, checked=True)

@@ -54,8 +54,9 @@ def collect_claims(
 def load_optional_planners(settings: Settings) -> list[ModuleType]:
     """Load the modules that plan the sources which `pic:sources` and `pic:controllers` add.
 
-    Each module has two functions. `collect_claims` returns the claims of its sources. `require_whole_hosts` runs
-    once each host has an owner, and gives an error to a host of which pic could expose only a part.
+    Each module has two functions. `collect_claims` returns the claims of its sources.
+    `require_whole_hosts` runs once each host has an owner, and gives an error to a host of which
+    pic could expose only a part.
     """
     planners: list[ModuleType] = []
     if settings.reads_kind(names.HTTP_ROUTE):

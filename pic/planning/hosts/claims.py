@@ -1,7 +1,7 @@
 """Finds the public hosts that each Ingress claims.
 
-A public host is the host of a rule after the annotations `domain-name` and `subdomain` have moved
-it. `pic.planning.hosts.precedence` decides who gets a host that several Ingresses claim.
+The annotations `domain-name` and `subdomain` may publish the host of a rule under another name.
+`pic.planning.hosts.precedence` decides who gets a host that several Ingresses claim.
 """
 
 from collections import defaultdict
@@ -30,7 +30,7 @@ from pic.settings.parse import Settings
 
 
 class DomainBasis(StrEnum):
-    """What decided the base domain of a host."""
+    """The origin of the base domain of a host."""
 
     ANNOTATION = "annotation"
     VERIFIED = "verified domain of the organisation"
@@ -82,11 +82,11 @@ def split_host(
 def _find_base_domain(
     host: str, organization: Organization | None, settings: Settings
 ) -> tuple[str, DomainBasis]:
-    """Return the base domain that a host has without annotations, and what decided it."""
+    """Return the base domain that a host has without annotations, and its origin."""
     # Pangolin accepts only verified domains, so they come first. The Public Suffix List comes last,
     # because it does not know which zones their owners have delegated.
     if organization:
-        # An *exact* domain covers no subdomain, so it counts only if it is the host.
+        # An exact domain covers no subdomain, so it counts only if it is the host.
         exact = set(organization.exact) - {host}
         usable = tuple(domain for domain in organization.verified if domain not in exact)
         if verified := names.find_longest_domain(host, usable):
@@ -145,7 +145,7 @@ class Claim(HostOrPort):
 
 @dataclass(frozen=True, slots=True)
 class Claims:
-    """What all sources ask for. The other attributes are as in `Desired`.
+    """The claims of all sources. The other attributes are as in `Desired`.
 
     Attributes:
         of_hosts: The claims on public hosts.
@@ -164,7 +164,7 @@ class Claims:
 
 @dataclass(frozen=True, slots=True)
 class ConflictAdvice:
-    """What a namespace that loses a host can do: a sentence without full stop, and its remedy."""
+    """Advice to a namespace that loses a host: a sentence without full stop, and its remedy."""
 
     text: str
     remedy: Remedy | None = None
@@ -204,17 +204,17 @@ class ClaimedHost(HostOrPort):
 
     @property
     def outcome_without_resource(self) -> str:
-        """What becomes of the host if it gets no resource. A rerouted host keeps its old one."""
+        """The host's outcome, as text, if it gets no resource. A rerouted one keeps its old one."""
         return "stays as it is" if self.is_rerouted else "is not exposed"
 
     @property
     def options(self) -> list[IngressOptions]:
-        """What each claim asks for."""
+        """The options of each claim."""
         return [claim.options for claim in self.claims]
 
     @property
     def has_error(self) -> bool:
-        """Whether pic cannot tell what one of the claims asks for."""
+        """Whether a claim has an error, so that pic cannot tell its source's intent."""
         return any(claim.error for claim in self.claims)
 
     @property
@@ -281,7 +281,7 @@ class ClaimedHost(HostOrPort):
 
 @dataclass(frozen=True, slots=True)
 class MergedHost:
-    """What the claims on one host amount to.
+    """The result of merging the claims on one host.
 
     Attributes:
         resource: None if the host should not exist.
@@ -304,7 +304,7 @@ class MergedHost:
 
 
 class ClaimReader:
-    """Finds the claims of sources. It serves one call of `claiming.claims_of`, and its planners.
+    """Finds the claims of sources, for one call of `claiming.collect_claims` and its planners.
 
     Attributes:
         claimants: A source that has claimed a host so far, by its namespace and the host.
@@ -336,7 +336,6 @@ class ClaimReader:
         self.notices.add(ingress, problem)
 
     def _refuse_invalid_host(self, ingress: Ingress, host: str, error: ValueError) -> None:
-        """Refuse a host whose name is not valid."""
         self._refuse_host(
             ingress, host, Problem(Reason.INVALID_HOST, f"{host} is not exposed: {error}", host)
         )
@@ -528,8 +527,8 @@ class ClaimReader:
     def _choose_tunnel(self, selected: Selected, host: str) -> ResolvedTunnel | Problem:
         """Return the tunnel for a host of a source, or why that tunnel cannot be used.
 
-        Some targets (`keeps_live_tunnels`) let a live host stay on its tunnel, and `keep` returns that
-        tunnel or None. Otherwise `find` looks up the name that the source or the settings give.
+        Some targets (`keeps_live_tunnels`) let a live host stay on its tunnel. Otherwise the tunnel
+        is looked up by the name that the source or the settings give.
         """
         home = selected.ingress.home
         is_renamed = selected.options.renames_hosts

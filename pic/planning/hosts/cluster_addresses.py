@@ -1,4 +1,4 @@
-"""Says which Service of the cluster the address of a target means, if any. No I/O.
+"""Says which Service of the cluster the address of a backend means, if any. No I/O.
 
 The import and the guard of a take-over both ask here. A site may run anywhere, and an address such
 as `192.168.1.240` works from outside the cluster too. So an address stands for a Service only at a
@@ -25,9 +25,9 @@ class ServiceAndPort(NamedTuple):
 def find_resolving_sites(snapshot: Snapshot, named: Iterable[str]) -> set[int]:
     """Return the ids of the sites that are known to resolve the names of the cluster's Services.
 
-    Those are the sites that the user has `named`, and each site that already has a target such as
+    Those are the sites that the user has `named`, and each site that already has a backend such as
     `web.shop.svc.cluster.local` for a Service that exists. Nothing else is evidence, and nor is a
-    resource of pic, because pic writes such a target at any site.
+    resource of pic, because pic writes such a backend at any site.
     """
     published = snapshot.published or Published()
     services = snapshot.index_services()
@@ -62,13 +62,13 @@ def parse_service_address(address: str) -> Key | None:
 def find_backend_service(
     backend: Backend, services: Iterable[Service], public_port: Port | None
 ) -> ServiceAndPort | None:
-    """Return the Service that a target means at one of the `find_resolving_sites`; None if none does.
+    """Return the Service that a backend means at a site of `find_resolving_sites`; else None.
 
     A Service has its full name, `NAME.NAMESPACE`, its cluster IP and the addresses of its load
     balancer. The port counts too, since on k3s every load balancer has the addresses of the nodes.
     A bare name such as `prometheus` never counts: what it means depends on where newt runs.
 
-    `public_port` is that of a resource that is no HTTP host. It says whether the target is UDP.
+    `public_port` is that of a resource that is no HTTP host. It says whether the backend is UDP.
     """
     protocol = public_port.protocol.upper() if public_port else "TCP"
     address = backend.ip.lower()

@@ -9,7 +9,7 @@ from pic.model.policy import MEMBERS, OPEN, AccessPolicy, Part
 from pic.model.register import HostEntry
 from pic.model.widening import BLOCK, LOGIN, find_widenings_to_approve
 
-# What the JSON of a review, and so the digest of a whole run, calls these losses.
+# The names of these losses in the JSON of a review, and so in the digest of a whole run.
 _JSON_NAMES = {LOGIN: "sso", BLOCK: "blockAccess"}
 
 
@@ -46,7 +46,7 @@ def compute_surviving_policy(resource: Resource, live: LiveResource | None) -> A
 def is_updated_in_place(resource: Resource, live: LiveResource) -> bool:
     """Say whether pic updates the live resource in Pangolin, and does not replace it.
 
-    The answer is False if pic has not read the resource from Pangolin itself (`is_observed`).
+    The result is False if pic has not read the resource from Pangolin itself (`is_observed`).
     """
     return live.is_observed and not is_replaced(resource, live)
 
@@ -54,13 +54,13 @@ def is_updated_in_place(resource: Resource, live: LiveResource) -> bool:
 def is_replaced(resource: Resource, live: LiveResource) -> bool:
     """Say whether a host needs a new resource in Pangolin, as it turns private or public.
 
-    The answer is False if pic has not read the resource from Pangolin itself (`is_observed`).
+    The result is False if pic has not read the resource from Pangolin itself (`is_observed`).
     """
     return live.is_observed and live.policy.private != bool(resource.spec.access.private)
 
 
 def compute_policy_after(resource: Resource, live: LiveResource | None) -> AccessPolicy:
-    """Return the policy once a resource is written: what pic declares, and what it leaves alone."""
+    """Return the policy once a resource is written: the declared parts, and the untouched parts."""
     policy = resource.spec.policy.with_unmanaged_from(compute_surviving_policy(resource, live))
     if resource.unmanaged.unseen_login:
         return replace(policy, unseen_login=True)
@@ -72,11 +72,11 @@ def compute_approved_policy(
 ) -> AccessPolicy:
     """Return the widest access policy that a host may have without a new approval.
 
-    It starts from what pic has set, so pic needs no approval to restore that. It also has the
-    protection that someone has added since, so pic needs an approval to remove that.
+    It starts from the policy that pic has set, so pic needs no approval to restore that. It also
+    has the protection that someone has added since, so pic needs an approval to remove that.
 
     Args:
-        entry: What pic remembers of the host.
+        entry: The host's entry in pic's memory.
         objects: The host's live resources. If it has several, pic keeps the first.
         is_confirmed: Whether the last write of the host is known to be complete.
     """

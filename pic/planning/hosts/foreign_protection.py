@@ -107,7 +107,7 @@ class ForeignProtectionCheck:
     def _find_claims_to_hold(
         self, merged: MergedHost, claims: Sequence[Claim], resource: Resource
     ) -> Sequence[Claim]:
-        """Return those of `claims` that would expose a host, a path or a backend anew."""
+        """Return the claims among `claims` that would expose a host, a path or a backend anew."""
         claimed = merged.claimed
         if claimed.live is None or not claims:
             return claims

@@ -59,7 +59,7 @@ class MoveOffer:
 
     @property
     def advice(self) -> ConflictAdvice:
-        """The sentences that say what the move would raise, and how to approve it."""
+        """The sentences that name the holds that the move would raise, and how to approve it."""
         remedy = Approve(",".join((self.digest, *self.follow_up.digests)))
         with_it = " and approve that too" if self.follow_up.digests else ""
         text = f"To move it {self.change}{with_it}, the platform team can {wording.advise(remedy)}"
@@ -95,7 +95,7 @@ def _make_move_offer(
     requested = make_declared_policy(
         access, sso=sso, blocked=any(asked.block_access for asked in options)
     )
-    # What someone has set in Pangolin's dashboard stays, unless the move replaces the resource.
+    # The settings from Pangolin's dashboard stay, unless the move replaces the resource.
     after = requested.with_unmanaged_from(OPEN)
     if live and live.is_observed and before.private == requested.private:
         after = requested.with_unmanaged_from(unmanaged.select_protection(before, entry.declared))
@@ -119,7 +119,7 @@ def _make_move_offer(
         new_owners,
         protections.describe_for_digest(after),
     )
-    # Releases before 0.3 made the digest from these words, and that digest is still accepted.
+    # Releases before 0.3 made the digest from this text, and that digest is still accepted.
     earlier_change = _MOVE_TEMPLATE.format(
         entry.namespace,
         protections.format_digest_token(entry.declared),
@@ -183,7 +183,7 @@ def settle_hosts(
 
 @dataclass(frozen=True, slots=True)
 class _Settler:
-    """Settles one host at a time. The other attributes are the arguments of `settle`.
+    """Settles one host at a time. The other attributes are the arguments of `settle_hosts`.
 
     Attributes:
         host_by_object: Each claimed host, by the namespace and name that its new object would get.
@@ -309,7 +309,7 @@ def _protect_gateway_tenants(
     """Return a host without the Ingresses that would take it from a Gateway's tenants.
 
     The object of a host behind a Gateway is in the Gateway's namespace, but the host belongs to the
-    namespaces of its routes, the *tenants*. So an Ingress in the Gateway's namespace is refused
+    namespaces of its routes, the tenants. So an Ingress in the Gateway's namespace is refused
     while a tenant claims the host. If the move is approved, that Ingress wins instead.
     """
     host = claimed.host

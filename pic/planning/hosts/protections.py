@@ -14,7 +14,7 @@ _LEVEL_LABELS = {
 
 
 def format_digest_token(policy: AccessPolicy) -> str:
-    """Return the words for a policy in a digest. They must never change.
+    """Return the text for a policy in a digest. It must never change.
 
     Examples are "public", "private", "login", "access block" and "login and access block".
     """
@@ -34,20 +34,20 @@ def serialise_policy(policy: AccessPolicy) -> list[object]:
 
 
 def describe_policy(policy: AccessPolicy) -> str:
-    """Return the words for a policy in a report, such as "private" or "public"."""
+    """Return the text for a policy in a report, such as "private" or "public"."""
     # The `level` of a blocked or disabled host says only that, and not whether it has a login.
     level = replace(policy, enabled=True, blocked=False).level
     return _describe_with_block(_LEVEL_LABELS.get(level, LOGIN), policy)
 
 
 def describe_for_digest(policy: AccessPolicy) -> str:
-    """Return what a digest has in place of `shown`. These words must never change.
+    """Return the text that a digest has in place of `describe_policy`. It must never change.
 
-    They differ only for a list that admits some countries, which a digest does not call public.
+    The two differ only for a list that admits some countries, which a digest does not call public.
     """
     return describe_policy(drop_origin_rules(policy))
 
 
 def _describe_with_block(label: str, policy: AccessPolicy) -> str:
-    """Return `label`, with the word for a block if the policy has one; "public" for neither."""
+    """Return `label`, with the label for a block if the policy has one; "public" for neither."""
     return " and ".join(filter(None, (label, BLOCK if policy.blocked else ""))) or "public"

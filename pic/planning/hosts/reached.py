@@ -1,6 +1,6 @@
-"""Says what visitors would newly reach, or lose, if a resource got the planned targets. No I/O.
+"""Finds the routes that visitors would gain or lose if a resource got the planned backends. No I/O.
 
-It turns Pangolin's targets, and the routes of a proxy behind them, into the values that
+It turns the backends in Pangolin, and the routes of a proxy behind them, into the values that
 `pic.model.reach` compares. A backend is named as a report shows it, such as `web.shop:80`.
 """
 
@@ -23,7 +23,7 @@ from pic.planning.hosts.proxies.routes import EVERY_PATH, KINDS, parse_traefik_a
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 from pic.planning.sources import paths
 
-# Pangolin's priority of a target without a path. For one with a path, it means "not given".
+# Pangolin's priority of a backend without a path. For one with a path, it means "not given".
 _UNSET = 100
 _DEFAULT_PRIORITIES: dict[str, int] = {
     MatchType.EXACT: 115,
@@ -60,7 +60,7 @@ def compare_routes(
         live: The settings of the live resource. If pic has not read them, all routes count as new.
         planned: The host as its sources ask for it.
         snapshot: Has the Services and Pangolin's sites.
-        virtual_host: What the planned backend serves, if that is a proxy.
+        virtual_host: The routes that the planned backend serves, if that is a proxy.
         cluster_sites: The ids of the sites that resolve the cluster's names.
     """
     published = snapshot.published or Published()
@@ -92,7 +92,7 @@ def _find_gained_through_proxy(
     served: Collection[PathRoute],
     snapshot: Snapshot,
 ) -> list[PathRoute]:
-    """Return the new routes of a host whose targets `after` lead to a proxy, which has `served`."""
+    """Return the new routes of a host whose routes `after` lead to a proxy, which has `served`."""
     found = _find_gained_routes(before, after)
     if not found:
         return found
@@ -119,7 +119,7 @@ def _find_dropped_routes(
 
 
 def _make_path_key(match: PathMatch) -> tuple[MatchKind, str]:
-    """Return what makes two matches one path. All prefixes of one path count as the same."""
+    """Return a key that is equal for matches of one path. All its prefixes count as the same."""
     if match.kind in (MatchKind.PREFIX, MatchKind.ELEMENTS):
         return MatchKind.PREFIX, match.path.rstrip("/")
     return match.kind, match.path
@@ -157,13 +157,13 @@ def build_path_routes(
     *,
     by_scheme: bool = False,
 ) -> list[PathRoute]:
-    """Return the routes that Pangolin makes of some targets, each of which has its site.
+    """Return the routes that Pangolin makes of some backends, each of which has its site.
 
     `cluster_sites` are the sites that resolve the cluster's names. Elsewhere, a short name or an IP
     address is no Service. `public_port` is that of a resource that is no HTTP host. With
     `by_scheme`, one port is another backend if Pangolin speaks another scheme to it.
     """
-    # The targets of one path share a router, which has the highest of their priorities.
+    # The backends of one path share a router, which has the highest of their priorities.
     routers: dict[object, list[Backend]] = {}
     for served in filter(is_served, backends):
         routers.setdefault(
@@ -226,7 +226,7 @@ def compute_proxy_backend_marks(
 
 
 def is_served(backend: Backend) -> bool:
-    """Say whether Pangolin makes a route of a target. It skips one with half of a rewrite."""
+    """Say whether Pangolin makes a route of a backend. It skips one with half of a rewrite."""
     if not backend.enabled:
         return False
     if not (backend.path and backend.match):
@@ -237,7 +237,7 @@ def is_served(backend: Backend) -> bool:
 
 
 def make_path_match(backend: Backend) -> PathMatch:
-    """Return the paths that Pangolin sends to a target."""
+    """Return the paths that Pangolin sends to a backend."""
     if not (backend.path and backend.match):
         return EVERY_PATH
     if backend.match != MatchType.REGEX:
@@ -250,7 +250,7 @@ def make_path_match(backend: Backend) -> PathMatch:
 
 
 def _compute_priority(backend: Backend) -> int:
-    """Return the priority that Pangolin gives the router of a target."""
+    """Return the priority that Pangolin gives the router of a backend."""
     if backend.priority and backend.priority != _UNSET:
         return backend.priority
     if not backend.path:
@@ -259,9 +259,9 @@ def _compute_priority(backend: Backend) -> int:
 
 
 def _describe_rewrite(backend: Backend, match: PathMatch) -> str:
-    """Return how a target rewrites paths, as the end of its backend's name; empty if it does not.
+    """Return how a backend rewrites paths, as the end of its name; empty if it does not.
 
-    The dashboard and pic spell the replacement of a prefix differently, and get the same words.
+    The dashboard and pic spell the replacement of a prefix differently, and get the same text.
     """
     new = backend.rewrite
     # Without a replacement, Pangolin does not even strip a prefix.

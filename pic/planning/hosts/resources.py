@@ -1,7 +1,7 @@
 """Turns the claims into the desired state, which is the second step of planning hosts.
 
-`precedence` decides who gets each host. `merge` combines the winning claims into one resource. What
-differs between targets, both ask `rules`.
+`precedence` decides who gets each host. `merge` combines the winning claims into one resource. Both
+ask `rules` about the differences between targets.
 """
 
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,7 @@
-"""Collects the targets of one public host: every path of its claims with its backend.
+"""Collects the routes of one public host: every path of its claims with its backend.
 
-The first of equal paths wins, in the order of the claims. A path whose backend cannot be used is a
-flaw: it is left out, and `pic.planning.hosts.merge` decides what that means for the host.
+The first of equal paths wins, in the order of the claims. A path whose backend cannot be used is
+left out, and `pic.planning.hosts.merge` decides what that means for the host.
 """
 
 from collections import defaultdict
@@ -37,10 +37,6 @@ from pic.planning.sources.paths import PangolinMatch, PathSyntax
 from pic.settings import addresses
 from pic.settings.parse import Settings
 
-# The address of a Service is its DNS name, `<service>.<namespace>.svc.<cluster domain>`: the tunnel
-# ends inside the cluster, where this name resolves. The scheme comes from the annotation, else from
-# `appProtocol` of the port, else from `pic:backendScheme`. Only TCP ports can be backends.
-
 Services = Mapping[tuple[str, str], Service]
 
 _HIGHEST_PORT = 65535
@@ -48,7 +44,7 @@ _TCP = "TCP"
 _HTTPS_PORT = 443
 _HTTPS_NAME = "https"
 
-# What decides the scheme of a backend.
+# The origins of a backend's scheme.
 BY_ANNOTATION = "annotation pangolin.ingress.k8s.io/backend-scheme"
 BY_PORT = "appProtocol of the port"
 
@@ -58,7 +54,7 @@ class BackendError(ProblemError):
 
 
 class Resolved(NamedTuple):
-    """A target without a path, and perhaps a remark about its Service or its scheme.
+    """A backend without a path, and perhaps a remark about its Service or its scheme.
 
     Attributes:
         scheme_origin: What decided the scheme.
@@ -250,7 +246,7 @@ class Resolver:
         port: ServicePort,
         annotated_scheme: str | None,
     ) -> Resolved:
-        """Return the backend at an address and port number, with its scheme and what decided it.
+        """Return the backend at an address and port, with its scheme and the scheme's origin.
 
         The annotation decides first, then `appProtocol` of the Service's port, then
         `pic:backendScheme`. A remark is added if the scheme may be wrong. HTTP/2 without TLS raises
@@ -294,7 +290,7 @@ class Resolver:
 
 
 def _with_foreign_annotations(resolved: Resolved, service: Service, port: ServicePort) -> Resolved:
-    """Return a backend with what its Service asks of other controllers."""
+    """Return a backend with the annotations that its Service has for other controllers."""
     if not service.foreign:
         return resolved
     return resolved._replace(foreign=foreign_annotations.read_for_port(service, port))
@@ -409,7 +405,7 @@ _OTHER_PATH_GETS_REQUESTS = (
 
 
 class Route(NamedTuple):
-    """A target with the path that leads to it, and the Ingress that has the path.
+    """A backend with the path that leads to it, and the Ingress that has the path.
 
     Attributes:
         written: The path as the Ingress has it, with its place, for messages.
@@ -443,7 +439,7 @@ class Routes:
     _defaulted: bool = False
 
     def add_paths(self, claim: Claim) -> None:
-        """Add every path of a claim, except those that an earlier path equals."""
+        """Add each path of a claim, unless it equals an earlier path."""
         # An HTTPRoute claims a host once for each Gateway. Only its first claim reports repeats.
         if claim.ingress.route:
             self._first_claims.setdefault(claim.ingress.key, claim)
@@ -731,7 +727,7 @@ def _report_collisions(routes: Routes) -> None:
 
 
 def _describe_proxy_scheme_origin(source: Ingress) -> str:
-    """Return what decides the scheme of a source behind a proxy; empty for another source."""
+    """Return the origin of the scheme of a source behind a proxy; empty for another source."""
     if source.gateway:
         return f"the Gateway's listener, or {wording.name_setting('gateways')}"
     return wording.name_setting("controllers") if source.controller else ""

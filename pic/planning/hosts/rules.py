@@ -1,4 +1,4 @@
-"""Defines what planning asks the target of the hosts."""
+"""Defines the questions that planning asks the target of the hosts."""
 
 from abc import ABC, abstractmethod
 from dataclasses import dataclass, replace
@@ -59,11 +59,11 @@ class Applicant:
 class HostRules(ABC):
     """Answers planning's questions about the tunnels, domains, roles and resources of a target.
 
-    What a target can do whatever it contains is in `Schema`.
+    The capabilities of a target that do not depend on its contents are in `Schema`.
 
     Attributes:
-        tries_uncovered: Whether a new host is declared in spite of `uncovered`.
-        absences: Collects what manifest files lack, for the target and for planning alike.
+        tries_uncovered: Whether a new host is declared although it fails `check_domain_coverage`.
+        absences: Collects the objects that manifest files lack, for the target and for planning.
         secrets: As in `Snapshot`.
     """
 
@@ -80,13 +80,13 @@ class HostRules(ABC):
         """Find a tunnel, or say why it cannot be used.
 
         Args:
-            reference: What the Ingress calls it: `name` or `namespace/name`.
+            reference: The tunnel as the Ingress names it: `name` or `namespace/name`.
             namespace: The namespace of the Ingress.
         """
 
     @property
     def keeps_live_tunnels(self) -> bool:
-        """Whether live hosts keep their tunnels, so that planning asks `keep` before `find`."""
+        """Whether live hosts keep their tunnels, so that planning asks `find_kept_tunnel` first."""
         return False
 
     def find_kept_tunnel(
@@ -95,8 +95,8 @@ class HostRules(ABC):
         """Return the tunnel that a live host keeps, or why that tunnel cannot be used.
 
         `reference` is the tunnel that a source in `namespace` names, and `live` is the one that its
-        host has. None tells the caller to look the tunnel up with `find`. That is the default,
-        which a target may override.
+        host has. None tells the caller to look the tunnel up with `find_tunnel`. That is the
+        default, which a target may override.
         """
         del reference, namespace, live
         return None
@@ -110,7 +110,7 @@ class HostRules(ABC):
         del tunnel
         return True
 
-    # What obstructs a host
+    # Obstacles to a host
 
     @abstractmethod
     def check_domain_coverage(self, placement: DomainPlacement) -> Problem | None:
@@ -135,7 +135,7 @@ class HostRules(ABC):
             applicant: Who asks for the host.
             other: The resource that has the host.
             kind: Who owns that resource.
-            way_out: What to do about it; empty to say what is usual for the kind.
+            way_out: Advice on how to end the conflict; empty for the kind's usual advice.
         """
         del applicant, other, kind, way_out
         return None
@@ -184,5 +184,5 @@ class HostRules(ABC):
 
 
 def describe_crd(*, on_cluster: bool) -> str:
-    """Return how a message names the CRD that limits what pic can declare."""
+    """Return how a message names the CRD that limits the fields which pic can declare."""
     return "the installed CRD" if on_cluster else "the CRD that pic assumes for files"

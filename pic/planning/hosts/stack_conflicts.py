@@ -44,8 +44,8 @@ def refuse_conflicting_claims(
     # because the module `merge` reports that conflict.
     if holder is None or inventory.list_other_stack_objects(host):
         return claimed
-    # The other stack has an entry, but pic found no resource for it. If pic could have seen one
-    # (`can_see_resource`), the owner in that entry may have switched to this stack.
+    # The other stack has an entry, but pic found no resource for it. If pic could have seen one,
+    # the owner in that entry may have switched to this stack.
     owner_entries = (
         [holder.entry]
         if memory.other_stacks and memory.other_stacks.can_see_resource(holder)
@@ -77,9 +77,8 @@ def find_conflict(
     their_resources = inventory.list_other_stack_objects(host)
 
     def is_live(other: OtherStackEntry[HostEntry]) -> bool:
-        # `lists` says whether this stack could see the other stack's resource. If not, assume that
-        # it exists. The exception is one object in both entries, as after one stack has replaced
-        # the other.
+        # If this stack could not see the other stack's resource, assume that it exists. The
+        # exception is one object in both entries, as after one stack has replaced the other.
         may_exist_unseen = (
             not other_stacks.can_see_resource(other) and other.entry.key != own_entry.key
         )

@@ -1,4 +1,4 @@
-"""Checks claims against what a target supports. Protection is refused, and the rest left out."""
+"""Checks claims against a target's limits. It refuses a protection, and drops other options."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -121,12 +121,12 @@ def _check_allow_only_lists(resources: Sequence[Resource], desired: Desired) -> 
 def _check_skipped_logins(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
     """Yield a warning for each host whose login a rule from the dashboard skips."""
     for resource in resources:
-        # `unmanaged` is what was set outside pic. Rules from one of Pangolin's shared policies get
-        # a warning elsewhere.
+        # `unmanaged` has the settings made outside pic. Rules from one of Pangolin's shared
+        # policies get a warning elsewhere.
         if not resource.unmanaged.rules or resource.unmanaged.shared:
             continue
         planned = resource.spec.policy
-        # `reached` drops the rules that follow one which matches every request.
+        # A rule does not count if it follows one which matches every request.
         allow_rules = [
             rule
             for rule in select_reachable_rules(resource.unmanaged.rules)
@@ -146,7 +146,7 @@ def _check_skipped_logins(resources: Sequence[Resource], desired: Desired) -> It
 
 
 def describe_skipped_login_remedy(rules: Sequence[AccessRule]) -> str:
-    """Return what to do about rules from the dashboard that skip a login."""
+    """Return advice on rules from the dashboard that skip a login."""
     advice = "Delete the rule in Pangolin's dashboard"
     # A rule that allows everyone cancels the login, so keeping it is no option.
     if any(rule.concerns_everyone for rule in rules):
@@ -192,7 +192,7 @@ def apply_limits(
 def _drop_unsupported_options(
     claim: Claim, schema: Schema, notices: NoticeLog, *, is_private: bool, has_newt: bool
 ) -> Claim:
-    """Return a claim without the options that the target lacks, and warn of those.
+    """Return a claim without the options that the target lacks, and warn of each such option.
 
     The options are health checks, rewrites and those that pic passes through to Pangolin. The
     operator has none of them. With the Integration API (`schema.access`), a private host has
@@ -204,7 +204,7 @@ def _drop_unsupported_options(
     left_out += (option for option in _PATH_OPTIONS if getattr(options, option) is not None)
     what_lacks_them = "the Pangolin operator"
     if schema.access and is_private:
-        # Leave out only what annotations set. An option that a route's filter or a Gateway
+        # Leave out only options from annotations. An option that a route's filter or a Gateway
         # needs must stay, so that the host is refused later (`private.py`).
         what_lacks_them = "a private host"
         left_out = [option for option in left_out if _list_option_annotations(claim, option)]

@@ -1,12 +1,7 @@
-"""Words why a live host or DNS record is removed, or why a host loses its protection.
+"""Explains why a live host or DNS record is removed, or why a host loses its protection.
 
 The reason comes from the source that the live object names as its owner: that source is gone, is
 ignored, does not get the host, or no longer asks for it.
-
-A source is an Ingress, an HTTPRoute or a Service that asks for a host or port. An entry is what the
-register, pic's record in ConfigMaps, remembers of a host or DNS record. During a hold, a risky
-change waits for an approval. The `tenants` of a host behind a Gateway are the namespaces that own
-it.
 """
 
 from collections import defaultdict
@@ -132,7 +127,7 @@ def find_garbage_collected_hosts(
 
 
 class _RemovalReasons:
-    """Words why a live host or record is removed, from what has become of its sources."""
+    """Explains why a live host or record is removed, by the present state of its sources."""
 
     def __init__(
         self, request: PlanRequest, ignored: Mapping[Key, Stop], refusals: Refusals
@@ -145,7 +140,7 @@ class _RemovalReasons:
         self._ingresses = request.snapshot.index_sources()
 
     def explain_host(self, live: LiveResource) -> Cause:
-        """Return why a live object is not planned: what has become of each of its sources."""
+        """Return why a live object is not planned, with a part for each of its sources."""
         if outside := self._explain_unlisted_namespace(live.namespace):
             return outside
         reasons = [
@@ -181,7 +176,7 @@ class _RemovalReasons:
         return Cause(f"{wording.name_setting('namespaces')} does not list {namespace}")
 
     def _explain_source_change(self, about: Ref, change: str) -> Cause:
-        """Return what has become of a source, such as "Ingress shop/web was deleted".
+        """Return the change of a source as a cause, such as "Ingress shop/web was deleted".
 
         If the source still exists, `change` is the rest of the sentence, such as "no longer has a
         rule for the host".
@@ -197,7 +192,7 @@ class _RemovalReasons:
         return Cause(f"{name} {self._describe_absence(about)}")
 
     def _describe_absence(self, about: Ref) -> str:
-        """Return the words for a source that is not in the snapshot, such as "was deleted".
+        """Return the phrase for a source that is not in the snapshot, such as "was deleted".
 
         A Service is a source only while it lists public ports, so it may exist without being a
         source. `files.absent` has the objects that manifest files show to be deleted.
@@ -213,7 +208,7 @@ class _RemovalReasons:
         return "was deleted, or no longer lists any ports"
 
     def _describe_host_loss(self, key: Key, live: LiveResource) -> str:
-        """Return the words for why a source that still exists no longer gets a host or port."""
+        """Return the phrase for why a source that still exists no longer gets a host or port."""
         if stop := self._ignored.get(key):
             return f"is ignored: {stop.message}"
         if stop := self._refusals.get(key, {}).get(live.host):
@@ -225,7 +220,7 @@ class _RemovalReasons:
 def with_routes_as_owners(
     resource: Resource, desired: Desired, sources: Mapping[Key, Ingress]
 ) -> Resource:
-    """Return a host behind a Gateway with its routes as owners, so that a message names those.
+    """Return a host behind a Gateway with its routes as owners, so that a message names them.
 
     The plan names the Gateway as the owner of such a host, but users edit the HTTPRoutes. Any other
     host is returned as it is.

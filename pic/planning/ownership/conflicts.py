@@ -4,9 +4,6 @@ The stack whose register entry is the oldest keeps it, and of two with equal tim
 name sorts first. Every stack reads the same registers, so all of them come to one result without
 talking to each other. The loser removes its copy in its next run, which counts towards no limit.
 The host then has the access that the winner asks for: both stacks warn, and nothing is held.
-
-An entry is what a stack's register, its record in ConfigMaps, remembers of a host or DNS record. It
-has the time `since` at which the stack got the name, and the time `gone` once it is removed.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -21,7 +18,7 @@ from pic.planning.ownership.other_stacks import Entry, OtherStackEntry, has_lost
 
 
 class Resolution(StrEnum):
-    """How a conflict ends for this stack, in the words of its notice."""
+    """How a conflict ends for this stack. The values are sentences of its notice."""
 
     LOST = "The other stack was first and keeps it, so this stack removes its own copy"
     WON = "This stack was first and keeps it. The other stack removes its own copy in its next run"
@@ -38,7 +35,7 @@ class Conflict(Generic[Entry]):
 
     @property
     def is_lost(self) -> bool:
-        """Whether this stack has to remove what it created."""
+        """Whether this stack has to remove its copy of the host or record."""
         return self.resolution is Resolution.LOST
 
 

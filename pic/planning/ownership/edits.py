@@ -1,8 +1,7 @@
 """Tells by the register whether someone has edited a host in Pangolin. No I/O.
 
 A host whose Ingress is broken, or whose change waits for an approval, is planned as it is live. So
-its plan cannot show an edit. The host's entry in the register, pic's record of what it has
-deployed, can. "Targets" is Pangolin's word for the backends of a host.
+its plan cannot show an edit. The host's entry in the register can.
 """
 
 from dataclasses import replace
@@ -18,15 +17,15 @@ from pic.model.register import HostEntry
 
 # Each distinct health check multiplies the declarations to try by five.
 _MOST_CHECKS = 4
-# Pangolin gives this to a target for which pic names no priority.
+# Pangolin gives this to a backend for which pic names no priority.
 _DEFAULT_PRIORITY = 100
 
 
 def has_edited_backends(live: LiveResource, entry: HostEntry) -> bool:
-    """Say whether a host's live targets differ from what pic last deployed; False if unknown.
+    """Say whether a host's live backends differ from the last deployed ones; False if unknown.
 
-    The register has only a hash of the deployed resource, and Pangolin fills in
-    defaults. So this tries each declaration that could have led to the live targets.
+    The register has only a hash of the deployed resource, and Pangolin fills in defaults. So this
+    tries each declaration that could have led to the live backends.
     """
     deployed_hash = serialise.parse_deployed_hash(entry.spec_hash)
     # This needs a stored hash, and backends that pic has read in full from Pangolin itself.

@@ -1,11 +1,7 @@
-"""Finds what a resource in Pangolin has that pic cannot make again. No I/O.
+"""Finds the settings of a resource in Pangolin that pic cannot make again. No I/O.
 
 That is any access from the dashboard, a share link, and a header that no annotation gives. pic
 tells these from its own work by the host's entry in the register.
-
-The register is pic's record of what it has set for each host. A lock is a password, a PIN or basic
-authentication. During a hold, a risky change waits for an approval, and the host is planned as it
-is live. A withheld host is blocked or unpublished for as long as its hold lasts.
 """
 
 from collections.abc import Iterable, Sequence
@@ -23,7 +19,7 @@ from pic.planning.ownership.next_register import make_entry_from_live
 
 
 def describe_settings(live: LiveResource, memory: Memory) -> list[str]:
-    """Return what would be lost with a resource, such as "its password", but never a value."""
+    """Return a phrase for each hand-made setting, such as "its password", but never a value."""
     phrases = list(unmanaged.describe_protections(find_access(live, memory)))
     entry = _find_or_make_entry(live, memory)
     if live.policy.emails == () and not entry.access.emails:
@@ -101,7 +97,7 @@ def find_login(live: LiveResource, memory: Memory) -> AccessPolicy:
 
 
 def _find_or_make_entry(live: LiveResource, memory: Memory) -> HostEntry:
-    """Return the entry that says what pic has set for a live host.
+    """Return the entry with the access that pic has set for a live host.
 
     An expired entry counts, since a deletion may have failed. Without any entry, one is made from
     the live host, so its login and its access count as pic's.
@@ -110,7 +106,6 @@ def _find_or_make_entry(live: LiveResource, memory: Memory) -> HostEntry:
 
 
 def _exclude_own_values(values: Iterable[object], own: Sequence[object]) -> tuple[object, ...]:
-    """Return the values that are not among pic's own."""
     return tuple(value for value in values if value not in own)
 
 

@@ -1,10 +1,4 @@
-"""Looks up live objects by host or owner, and turns a live object into its own declaration.
-
-A live object is a PangolinResource in the cluster, or a resource in Pangolin itself. A source is an
-Ingress, an HTTPRoute or a Service that asks for a host. The register is pic's record of its hosts,
-with one entry for each. To take over or adopt an object means to manage it from now on, instead of
-creating a new one.
-"""
+"""Looks up live objects by host or owner, and turns a live object into its own declaration."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
@@ -28,8 +22,8 @@ class Inventory:
 
     "Ours" means this stack's. The earlier stack is the one in `pic:adoptFrom`, and the predecessor
     is the Go controller. An object that Kubernetes is deleting counts as gone, if it was ours or
-    could be taken over. Only `going`, `get_terminating_objects`, `candidates` and `get_source_objects` return such an
-    object.
+    could be taken over. Only `going`, `get_terminating_objects`, `list_reserving_objects` and
+    `get_source_objects` return such an object.
 
     Attributes:
         adopt: Whether objects of the predecessor may be taken over.
@@ -40,7 +34,7 @@ class Inventory:
         self._memory = memory
         self.adopt = memory.ownership.adopt
         self.owner_kinds: dict[Key, OwnerKind] = {}
-        # Each of these dicts is keyed by host, except `_foreign_by_key`. `_add_to_indexes` fills them.
+        # `_add_to_indexes` fills these. Each dict is keyed by host, except `_foreign_by_key`.
         self._ours: dict[str, list[LiveResource]] = defaultdict(list)
         self._ours_or_adoptable: list[LiveResource] = []
         self._earlier: dict[str, list[LiveResource]] = defaultdict(list)
@@ -152,7 +146,7 @@ class Inventory:
         return self._ours.get(host, [])
 
     def get_source_objects(self, ingress: Key) -> list[LiveResource]:
-        """Return the live objects that a source owns: ours, and those of `pic:adoptFrom`.
+        """Return the live objects that a source owns, in this stack or that of `pic:adoptFrom`.
 
         Args:
             ingress: Its namespace and name. Other kinds have a prefix, as in `HTTPRoute/web`.

@@ -1,7 +1,6 @@
 """Derives the guard's limits from the settings, with defaults that depend on `pic:tenants`.
 
-The guard is the step of planning that holds risky changes until a user approves them. `pic:tenants`
-says whether one team owns all namespaces, in which case the defaults are laxer.
+The defaults are laxer if `pic:tenants` says that one team owns all namespaces.
 """
 
 import math

@@ -1,12 +1,9 @@
 """Decides which DNS records and resources a stack's marker proves to be its own.
 
-pic marks what it makes in Pi-hole and Pangolin with the id of the stack. Two stacks can have one
-id, as after a copied stack file. The marker then proves only that one of them made a record, and
-the registers and the state say which one.
-
-The register is the set of ConfigMaps in which a stack remembers its hosts and DNS records, with one
-entry for each. It is divided into buckets, and each bucket notes the id of the stack and the URL of
-its Pi-hole. The state is Pulumi's.
+pic marks its records in Pi-hole and its resources in Pangolin with the id of the stack. Two stacks
+can have one id, as after a copied stack file. The marker then proves only that one of them made a
+record, and the registers and Pulumi's state say which one. Each bucket of a register notes the id
+of its stack and the URL of its Pi-hole.
 """
 
 import re
@@ -34,7 +31,7 @@ _MOST_NAMED = 3
 def list_records_with_doubts(
     snapshot: Snapshot, memory: Memory, settings: Settings
 ) -> tuple[LiveRecord, ...]:
-    """Return the live DNS records, with `doubt` set on those that may not be this stack's.
+    """Return the live DNS records, with `doubt` set on each record that may not be this stack's.
 
     A marker has only a stack id, and a copied stack file has the same id. So the register or the
     state must have the record too. If neither does, `doubt` is `UNPROVEN`. If another stack with

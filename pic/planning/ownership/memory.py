@@ -2,19 +2,9 @@
 
 The people of a namespace can write its live objects. So as soon as there is a register, an object
 is this stack's ("ours") only if the register or the state has it. Before the first register, the
-labels of an object decide (docs/safety.md). The module also has `PlanRequest`, the input of
-planning.
+labels of an object decide (docs/safety.md).
 
-The register is the set of ConfigMaps in which a stack remembers its hosts and DNS records, with one
-entry for each. Each ConfigMap is a bucket, named by a hexadecimal digit. After a removal, an entry
-is `gone`, and reserves its name for its namespace until it expires. An entry's `serial` counts its
-changes. A marker is the identifier or comment by which pic signs what it makes in Pangolin or
-Pi-hole.
-
-A source is an Ingress, an HTTPRoute or a Service that asks for a host. The guard holds a risky
-change, such as a widening that lets in someone new, until a user approves its code, the digest. pic
-writes the register before the hosts, so the record of writes names the hosts whose write is not yet
-confirmed.
+pic writes the register before the hosts, so an entry is a fact only once its write is confirmed.
 """
 
 from collections import Counter
@@ -116,7 +106,7 @@ class Ownership:
     stack_id: str = ""
 
     def classify_by_labels(self, live: LiveResource) -> OwnerKind:
-        """Return who owns an object by its labels alone. `Memory.classify_owner` asks the register too."""
+        """Return who owns an object by its labels alone. `Memory` asks the register too."""
         # `offered` means that `pic:takeOver` names the host. pic then treats the object like one of
         # the earlier stack, which `pic:adoptFrom` names.
         if live.offered:
@@ -206,7 +196,7 @@ class FollowUp:
 
 @dataclass(frozen=True, slots=True)
 class Memory:
-    """What pic remembers of its hosts and DNS records, and of those of other stacks.
+    """The register entries of this stack's hosts and DNS records, and of the other stacks.
 
     Attributes:
         register: The register, completed from the state and from the stack in `pic:adoptFrom`.
@@ -221,7 +211,7 @@ class Memory:
             API.
         writes: Which writes to Pangolin have begun, and are not known to be complete.
         carried: The state's copies of the buckets that the register lacks, or has in an older form.
-        follow_ups: What the guard would hold after each move that a notice offers, by its digest.
+        follow_ups: The changes that would be held after each offered move, by the move's digest.
         new_names: The new name of each host whose rename in the dashboard pic follows.
     """
 
@@ -278,7 +268,7 @@ class Memory:
         """Say whether only its marker in the target shows that a host or record is ours.
 
         That happens after the loss of register and state. A stack without a register always goes by
-        the marker, so there the answer is False.
+        the marker, so there the result is False.
         """
         if self.stored.status is RegisterStatus.UNSET:
             return False
@@ -293,14 +283,14 @@ class Memory:
         """Say whether the source of a host or record may still arrive, as in a rebuilt cluster.
 
         That is so unless an entry that was stored in this cluster knows it. Either pic knows it
-        only by its marker, or `recall` has put `AWAITED` among the flags of its entry, `held`.
+        only by its marker, or `assemble_memory` has put `AWAITED` among its entry's flags, `held`.
         """
         entry = self.register.hosts.get(name) or self.register.records.get(name)
         return self.is_inferred(name) or (entry is not None and AWAITED in entry.held)
 
     @property
     def has_new_id(self) -> bool:
-        """Whether `pic:adoptFrom` names this stack, to keep what it made under another id."""
+        """Whether `pic:adoptFrom` names this stack, to keep the hosts of its former id."""
         return bool(self.ownership.earlier) and self.ownership.earlier == self.ownership.stack
 
     def find_access_to_clear(self, host: str) -> Access:
@@ -455,7 +445,7 @@ class Memory:
         Args:
             kept: The hosts of the plan. If another stack had such a host last, its entry is copied.
                 The digest of a held change depends on that entry's time and serial.
-            lost: The hosts that are removed because another stack had them first (`has_lost_conflict`).
+            lost: The hosts that are removed because another stack had them first.
         """
         if self.other_stacks is None:
             return self
@@ -537,7 +527,7 @@ class Memory:
         return live if made_for == live.host else replace(live, host=made_for)
 
     def classify_owner(self, live: LiveResource) -> OwnerKind:
-        """Return who owns a live object, by its labels and by what pic remembers.
+        """Return who owns a live object, by its labels and by the register.
 
         Tenants can write labels, so the register has to confirm them. An object with unconfirmed
         labels gets the kind `STRANGER`. `EARLIER` means the stack in `pic:adoptFrom`, and
@@ -571,7 +561,7 @@ class Memory:
 
 
 def _make_renamed_entry(old: HostEntry, host: str) -> HostEntry:
-    """Return the entry of a renamed resource: its owners, and what pic has set and seen there.
+    """Return the entry of a renamed resource, with the owners and the access of its old name.
 
     The fields are listed one by one, because a new name must inherit nothing that approves a later
     change. Its time begins with its first deployment.
@@ -718,7 +708,7 @@ def _with_awaited_entries(register: Register, snapshot: Snapshot) -> Register:
         return register
 
     def with_awaited_flags(entries: Mapping[str, Entry]) -> dict[str, Entry]:
-        """Return the entries, with `AWAITED` on those in a bucket from another cluster."""
+        """Return the entries, with `AWAITED` on each entry in a bucket from another cluster."""
         return {
             name: _with_awaited_flag(entry)
             if choose_bucket(entry.host) in restored_buckets
@@ -911,7 +901,7 @@ def _with_later_restrictions(stale: HostEntry, deployed: HostEntry) -> HostEntry
     `deployed` that needs an approval is not copied.
     """
     policy = deployed.declared
-    # `find_widenings_to_approve` lists the widenings, and `restrict` undoes them.
+    # Undo the widenings if any of them needs an approval.
     if find_widenings_to_approve(stale.declared, policy):
         policy = restrict_policy(stale.declared, policy)
     access = policy.to_access(stale.access.with_defaults(deployed.access)).in_force
@@ -935,12 +925,12 @@ def _bears_our_id(live: Iterable[LiveResource], ownership: Ownership) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class PlanRequest:
-    """Everything that a plan depends on.
+    """All inputs that a plan depends on.
 
     Attributes:
         stack: The value of the stack label of new objects, before it is shortened to fit a label:
             `<project>.<stack>`.
-        memory: What pic remembers of its hosts, and so which live objects are ours.
+        memory: The completed register, which says which live objects are ours.
         protects_only: Whether the run is refused, so that it may only add blocks and first logins.
         knows_logins: Whether the snapshot has the logins that hosts would keep. Only then can
             `require-login` or the filters of a proxy refuse a host.

@@ -1,12 +1,8 @@
-"""Records the move of a resource in Pangolin, and says whether it is finished.
+"""Tracks the move of a resource in Pangolin to another namespace, until it is finished.
 
 The register gives the host to its new namespace before the first request. Pangolin knows no
 namespaces, so after a failure only this record tells that backend or password are still the old
 ones. An object of an operator needs no record, since its move replaces it whole.
-
-A host moves when it passes to another namespace. The register is pic's record of its hosts, with
-one entry for each. The tenants of a host behind a Gateway are the namespaces that own it. A `held`
-resource is planned as it is live.
 """
 
 from collections.abc import Sequence
@@ -21,7 +17,7 @@ def changes_owners(entry: HostEntry, resource: Resource) -> bool:
     """Say whether a planned resource would take a host away from all its present owners.
 
     A host behind a Gateway is owned by its tenants, and any other host by its namespace. If the
-    entry names no owners, the answer is whether the object's namespace changes.
+    entry names no owners, the result is whether the object's namespace changes.
     """
     if resource.held and resource.namespace == entry.namespace:
         return False

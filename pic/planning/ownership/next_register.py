@@ -4,11 +4,7 @@ An entry that stays the same keeps its serial, so that a run that changes nothin
 host that is gone keeps its entry for a while: it stays reserved for its namespace, and the guard
 counts its removal (`pic.planning.guard.removals`).
 
-The register is pic's record of its hosts and DNS records. It has up to 16 ConfigMaps, the buckets,
-each named by a hexadecimal digit. The guard holds a risky change until a user approves its digest,
-a code that covers the entry's time (`since`) and `serial`. Meanwhile the host is planned as it is
-live. A closed host is blocked instead of deleted. A source is an Ingress, an HTTPRoute or a Service
-that asks for a host. An entry's `unmanaged` is the protection that others have set.
+The digest of a held change covers its entry's time (`since`) and `serial`.
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
@@ -80,7 +76,7 @@ class Withheld:
     Attributes:
         resource: Says which namespace and source the host belongs to.
         approved: The protection that pic cannot write, and that the register has to remember.
-        why: The cause in words, with which a held change explains the block; empty if the block
+        why: The text with which a held change explains the block; empty if the block
             has another cause than a hold.
     """
 
@@ -299,7 +295,7 @@ class RegisterBuilder:
         return sso, block
 
     def _without_edits(self, entry: HostEntry, old: HostEntry, resource: Resource) -> HostEntry:
-        """Return the entry of a held host, without what someone has edited in Pangolin.
+        """Return the entry of a held host, without the edits that someone has made in Pangolin.
 
         A held host is declared as it is live, edits included. Its entry must not record those as
         pic's own work. So the entry keeps the old hash if the backends were edited, and drops added
@@ -596,8 +592,8 @@ def _get_unversioned_values(entry: AnyEntry) -> object:
 def with_protection_by_others(entry: HostEntry, policy: AccessPolicy) -> HostEntry:
     """Return the entry of a removed host, completed by the protection that others had set.
 
-    `policy` is all that protected the host. What pic has not set goes into `unmanaged`, so that the
-    guard can hold the host if it comes back without it.
+    `policy` is the whole protection that the host had. The parts that pic has not set go into
+    `unmanaged`, so that the guard can hold the host if it comes back without them.
     """
     set_by_others = _compute_protection_by_others(policy, own=entry.declared)
     access = entry.access
@@ -616,7 +612,7 @@ def with_protection_by_others(entry: HostEntry, policy: AccessPolicy) -> HostEnt
 def _compute_protection_by_others(policy: AccessPolicy, own: AccessPolicy) -> AccessPolicy:
     """Return the protection in `policy` that pic has not set, including a login and a block.
 
-    `policy` is all that protects a host, and `own` is what pic has set.
+    `policy` is the whole protection of a host, and `own` is the part that pic has set.
     """
     return replace(
         unmanaged.select_protection(policy, own),
@@ -668,7 +664,7 @@ def list_changed_buckets(planned: Register | None, stored: Register) -> tuple[st
 
 
 def make_entry_from_live(live: LiveResource) -> HostEntry:
-    """Return what pic would remember of a live object that no register has."""
+    """Return an entry for a live object that no register has."""
     http = live.spec.http
     return HostEntry(
         host=live.host,

@@ -1,12 +1,10 @@
-"""Looks up what the other stacks of a cluster remember of a host or a DNS record.
+"""Looks up the entries that the other stacks of a cluster have for a host or a DNS record.
 
 Their registers may be large, and are parsed only as far as they are asked. So nothing here iterates
 over entries. The stack that wants a name judges such an entry by its own `pic:tenants` and
 `pic:moveAfter`, which is why all stacks of a cluster should have the same values.
 
-The register is the set of ConfigMaps in which a stack remembers its hosts and DNS records, with one
-entry for each. Each ConfigMap is a bucket, and notes the stack id, the cluster and the Pi-hole that
-it was written for. The entry of a removed name is `gone`. A stack's label is `<project>.<stack>`.
+Each bucket notes the stack id, the cluster and the Pi-hole that it was written for.
 """
 
 from collections.abc import Collection

@@ -3,8 +3,8 @@
 pic cannot tell a cluster that is gone from one that still runs a stack with the same name. So it
 only names the settings, and the user decides.
 
-pic marks what it makes in Pangolin and Pi-hole with the first characters of `pic:stackId`. A
-stack's register is its record of hosts, in ConfigMaps (buckets) that note this id too.
+pic marks its resources in Pangolin and its records in Pi-hole with the first characters of
+`pic:stackId`. The buckets of a stack's register note this id too.
 """
 
 from collections.abc import Sequence

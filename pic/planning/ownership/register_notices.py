@@ -1,8 +1,7 @@
 """Reports a register that is missing, new, stale or damaged, and a stack without an id.
 
-The register is pic's record of who owns which host. It has up to 16 ConfigMaps, the buckets, each
-named by a hexadecimal digit. A bucket's serial rises with each write, and Pulumi's state remembers
-the serials of the last deployment.
+A bucket's serial rises with each write, and Pulumi's state remembers the serials of the last
+deployment.
 """
 
 from collections.abc import Iterator

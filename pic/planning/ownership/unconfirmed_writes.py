@@ -1,11 +1,10 @@
-"""Finishes writes to Pangolin that a run may have left incomplete, and finds changed locks.
+"""Finishes writes to Pangolin that a run may have left incomplete, and finds changed credentials.
 
-A lock is a password, a PIN or basic authentication. pic writes the register before the host, so
-after a failure the entry no longer has the access that the write was to remove. The record of
-writes (`pic.model.writes`) still names that access.
+pic writes the register before the host, so after a failure the entry no longer has the access that
+the write was to remove. The record of writes (`pic.model.writes`) still names that access, until a
+run has seen the write complete.
 
-The register is pic's record of its hosts, with one entry for each. A write is unconfirmed until a
-run has seen it complete. In an `Access`, None leaves a part alone, and an empty value removes it.
+In an `Access`, None leaves a part alone, and an empty value removes it.
 """
 
 from collections.abc import Iterator, Sequence
@@ -68,11 +67,11 @@ def with_access_cleared(
 def find_unverified_credentials(
     resource: Resource, live: LiveResource, memory: Memory
 ) -> Iterator[tuple[str, str]]:
-    """Yield each lock of a host that may not have the value of its Secret, and the reason.
+    """Yield each credential of a host that may not have the value of its Secret, and the reason.
 
-    Pangolin shows only the id of a lock, and each write changes that id. The reason is `BY_OTHERS`
-    if the live id is not the one that pic wrote. It is `UNCONFIRMED` if pic has noted no id, and
-    the host's last write may have failed.
+    Pangolin shows only the id of a credential, and each write changes that id. The reason is
+    `BY_OTHERS` if the live id is not the one that pic wrote. It is `UNCONFIRMED` if pic has noted
+    no id, and the host's last write may have failed.
     """
     written_ids = memory.writes.credential_ids.get(live.pangolin_id, {})
     for credential in resource.spec.access.credentials:

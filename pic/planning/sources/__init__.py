@@ -1,1 +1,1 @@
-"""Reads what Ingresses and HTTPRoutes ask for: classes, annotations and paths."""
+"""Reads the classes, annotations and paths of Ingresses and HTTPRoutes."""

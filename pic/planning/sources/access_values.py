@@ -1,4 +1,4 @@
-"""Parses the values of the annotations for access as code, or says what is wrong with one. No I/O.
+"""Parses and validates the values of the annotations for access as code. No I/O.
 
 A value that Pangolin would refuse, or would take for something else, never leaves pic. So each
 parser is as strict as Pangolin, and stricter where a value is probably a mistake.
@@ -39,7 +39,7 @@ _REPLACEMENT = re.compile(r"[!-_a-~]+")
 
 
 class UnusableError(ValueError):
-    """A value that cannot be used; the text says what it must be."""
+    """A value cannot be used. The message describes the allowed values."""
 
 
 def parse_names(text: str) -> tuple[str, ...]:
@@ -105,7 +105,7 @@ def _check_size(text: str) -> None:
 
 
 def _parse_rule(number: int, item: object) -> AccessRule:
-    """Parse one item of the list of rules: three words, as a string or as a list.
+    """Parse one item of the list of rules: three tokens, as a string or as a list.
 
     `number` is the item's position, for the `UnusableError` that anything else raises.
     """
@@ -135,7 +135,7 @@ def _parse_rule(number: int, item: object) -> AccessRule:
 def _build_rule(number: int, action: str, match: str, value: str) -> AccessRule:
     """Return an access rule with its value in normal form, or raise an `UnusableError`.
 
-    In `allow cidr 10.0.0.0/8`, the words are `action`, `match` and `value`. `number` is the rule's
+    In `allow cidr 10.0.0.0/8`, the tokens are `action`, `match` and `value`. `number` is the rule's
     position in its list, for the message.
     """
     where = f"a list of valid rules. In rule {number}"
@@ -154,20 +154,20 @@ def _build_rule(number: int, action: str, match: str, value: str) -> AccessRule:
 
 
 def _format_choices(choices: tuple[str, ...]) -> str:
-    """Return words as a choice, such as "a, b or c"."""
+    """Join the choices, as in "a, b or c"."""
     return f"{', '.join(choices[:-1])} or {choices[-1]}"
 
 
 def parse_secret_name(text: str, namespace: str, inherited: str = "") -> str:
-    """Return the Secret that a lock names, as `namespace/name`.
+    """Return the Secret that a credential names, as `namespace/name`.
 
     An invalid name raises an `UnusableError`. So does a Secret of another namespace, unless it is
     the `inherited` one.
 
     Args:
         text: `name` or `namespace/name`.
-        namespace: That of the object with the annotation; empty for any.
-        inherited: The Secret that the Gateway of a route names for the same lock.
+        namespace: The namespace of the object with the annotation; empty for any.
+        inherited: The Secret that the Gateway of a route names for the same credential.
     """
     if inherited and text in (inherited, inherited.partition("/")[2]):
         return inherited
@@ -220,7 +220,7 @@ def parse_path(text: str) -> str:
 
 
 def parse_replacement(text: str) -> str:
-    """Return what replaces a path, which may name groups of a regular expression."""
+    """Return the replacement of a path, which may name groups of a regular expression."""
     if not _REPLACEMENT.fullmatch(text):
         raise UnusableError("a path without spaces and backticks")
     return text

@@ -99,7 +99,7 @@ class Switch(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class IngressOptions:
-    """What the annotations of one Ingress ask for.
+    """The parsed annotations of one Ingress.
 
     Attributes:
         tunnel: With or without a namespace, and several with commas; None if none is named.
@@ -108,10 +108,10 @@ class IngressOptions:
         foreign_protection: Annotations of another controller that protect the hosts, unless one
             of pic's annotations decides who gets in.
         unusable: The first value for which the hosts stay as they are; None if `holds` is false.
-        access: Who gets in. A lock (password, PIN or basic auth) names its Secret.
+        access: Who gets in. A credential (password, PIN or basic auth) names its Secret.
         require_login: The hosts need a login, which may come from Pangolin's dashboard.
         no_sso: The annotation `sso` is false.
-        credential_unreadable: An annotation for a lock or for a private host is unreadable.
+        credential_unreadable: An annotation for a credential or for a private host is unreadable.
         protection_unreadable: The same for any protection, so a live host must not stay open.
         has_rule_conflict: The rules refuse everyone only because those of a route and of its
             Gateway were merged.
@@ -192,7 +192,7 @@ def read(
     namespace: str = "",
     inherited: Access = NO_ACCESS,
 ) -> IngressOptions:
-    """Return what pic's annotations on a source ask for, and the problems found in them.
+    """Parse pic's annotations on a source into options, with the problems found in them.
 
     A look-alike is a key that seems meant as one of pic's: it is misspelt, lacks the prefix, or is
     a label. Without pic's keys and look-alikes, the result is `NO_OPTIONS`.
@@ -200,7 +200,7 @@ def read(
     Args:
         values: The annotations of an Ingress.
         labels: Its labels. One with the key of an annotation counts as a misspelt annotation.
-        namespace: Its namespace. Its locks must name Secrets there; empty allows any namespace.
+        namespace: Its namespace. Its credentials must name Secrets there; empty allows any.
         inherited: For a route, the access that its Gateway asks for. `values` then includes the
             Gateway's annotations.
     """
@@ -245,7 +245,7 @@ def resembles_protection(key: str, value: str | None) -> bool:
     publish the host without it. An annotation with the value false asks for nothing.
     """
     near = get_close_matches(key.removeprefix(PREFIX), RESTRICTING, cutoff=_TWO_TYPOS_SIMILARITY)
-    # A key that `meant` recognises as a plain typo is handled as that annotation instead.
+    # A key that `LOOK_ALIKES` recognises as a plain typo is handled as that annotation instead.
     return (
         bool(near)
         and not LOOK_ALIKES.resolve_typo(key)
@@ -310,7 +310,7 @@ class _Reader:
         self.unreadable: dict[str, Problem] = {}
 
     def parse_options(self, namespace: str, inherited: Access) -> IngressOptions:
-        """Return what all of pic's annotations on the source ask for, with the problems found.
+        """Return the options of all of pic's annotations on the source, with the problems found.
 
         If a value is unreadable, the result has `holds` set, and the source's hosts stay as they
         are. `namespace` is the source's, and `inherited` is the access that a route's Gateway asks
@@ -404,7 +404,7 @@ class _Reader:
     def parse_protection(self, name: str, effect: str) -> bool:
         """Say whether the switch `name`, one of `PROTECTING`, is on.
 
-        An unreadable value counts as on, and is reported with `effect`, the words for what pic does
+        An unreadable value counts as on, and is reported with `effect`, which says what pic does
         meanwhile. A misspelt key (one of `look_alikes`) counts as on unless its value is false.
         """
         # Only a manifest file can have a null: `sso:` without a value. Its author seems to want
@@ -423,7 +423,7 @@ class _Reader:
         """
         has_credential = not self.values.keys().isdisjoint(SECRET_REFS.values())
         if has_credential and self.parse_switch("sso", null=Switch.UNREADABLE) is Switch.UNREADABLE:
-            # Pangolin accepts either the lock or the login, so a login would let more people in.
+            # Pangolin accepts the credential or the login, so a login would let more people in.
             return False
         asked = self.parse_protection("sso", "pic requires a login")
         implying = [name for name in IMPLY_SSO if name in self.values]
@@ -439,10 +439,10 @@ class _Reader:
         )
 
     def parse_access(self, namespace: str, inherited: Access) -> Access:
-        """Return the roles, users, rules, locks and pass-through options of the annotations.
+        """Return the roles, users, rules, credentials and pass-through options of the annotations.
 
-        A lock may name a Secret of `namespace`, or the Secret that the route's Gateway names for
-        the same lock in `inherited`.
+        A credential may name a Secret of `namespace`, or the Secret that the route's Gateway names
+        for the same credential in `inherited`.
         """
 
         def parse_secret_name(credential: str) -> str | None:
@@ -532,7 +532,7 @@ class _Reader:
     def parse_switch(
         self, name: str, effect: str = HOLDS, *, null: Switch = Switch.ABSENT
     ) -> Switch:
-        """Read a yes-or-no annotation as `switch` does, and report an unreadable value."""
+        """Parse a yes-or-no annotation, and report an unreadable value."""
         state = parse_switch(self.values, name, null=null)
         if state is Switch.UNREADABLE:
             self.report_invalid_value(name, "true or false", effect)
@@ -567,7 +567,7 @@ def _is_risky_typo(alike: LookAlike) -> bool:
     """Say whether a misspelt annotation is so risky that its source's hosts must stay unchanged.
 
     That is so if it may mean `enabled: "false"`, a private host, or one of `WHO_PASSES`: roles,
-    users, emails, rules and locks. `alike.key` is the key as written, and `alike.name` is the
+    users, emails, rules and credentials. `alike.key` is the key as written, and `alike.name` is the
     annotation that is meant, without pic's prefix.
     """
     # A key without any prefix may belong to another tool, so it freezes no existing host.
@@ -582,7 +582,7 @@ def _is_risky_typo(alike: LookAlike) -> bool:
 
 
 def _describe_look_alike(alike: LookAlike) -> str:
-    """Return the message about a misspelt annotation: the right key, and what pic does now.
+    """Return the message about a misspelt annotation, with the right key and the effect.
 
     `alike.name` is the annotation that is meant, without pic's prefix. pic applies `sso` and
     `block-access` (`PROTECTING`) even if they are misspelt. What becomes of each host is in a
@@ -613,5 +613,5 @@ def _parse_subdomain(value: str) -> str:
 
 
 def _parse_scheme(value: str) -> str:
-    """Return the scheme that a word stands for; "" for an unknown word."""
+    """Return the scheme that a value stands for; "" for an unknown value."""
     return SCHEME_ALIASES.get(value.lower(), "")

@@ -1,7 +1,6 @@
-"""Finds the Secrets that sources name for their locks, and the version of each Secret.
+"""Finds the Secrets that sources name for their credentials, and the version of each Secret.
 
-A lock is a password, a PIN or basic authentication. Its stamp names the Secret and its version, so
-that pic notices a new value without storing it.
+By that version, pic notices a new value without storing it.
 """
 
 from collections.abc import Iterator, Mapping
@@ -23,10 +22,10 @@ _CREDENTIAL_ANNOTATIONS = frozenset(f"{PREFIX}{name}" for name in SECRET_REFS.va
 
 
 def list_needed_secrets(snapshot: Snapshot, settings: Settings) -> tuple[tuple[str, str], ...]:
-    """Return namespace and name of each Secret that a source names for a lock, sorted.
+    """Return namespace and name of each Secret that a source names for a credential, sorted.
 
     The run has to read these Secrets. There are none without `pic:readSecrets`, or if the target
-    cannot set locks (`schema.access`).
+    cannot set credentials (`schema.access`).
     """
     if not (settings.read_secrets and snapshot.schema.access):
         return ()
@@ -68,16 +67,16 @@ def _select_sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]
 
 
 def make_stamp(credential: str, name: str, secrets: Secrets, before: Access) -> str:
-    """Return the stamp of a lock: the text that names its Secret and that Secret's version.
+    """Return the stamp of a credential: the text that names its Secret and that Secret's version.
 
-    A Secret that the run has not read counts as unchanged, so the lock keeps its stamp from
+    A Secret that the run has not read counts as unchanged, so the credential keeps its stamp from
     `before`. If that stamp is of another Secret, or there is none, the result is just `name`.
 
     Args:
         credential: `password`, `pincode` or `basic_auth`.
         name: Namespace and name of its Secret.
         secrets: The Secrets that the run has read, by namespace and name.
-        before: What pic has set so far.
+        before: The access that pic has set so far.
     """
     wanted = Stamp.of(name)
     secret = secrets.get(wanted[:2])
@@ -90,10 +89,10 @@ def make_stamp(credential: str, name: str, secrets: Secrets, before: Access) -> 
 def check_secret(
     credential: str, name: str, secrets: Secrets, settings: Settings
 ) -> Problem | None:
-    """Return why a Secret cannot be used for a lock; None if it can, or if it was not read.
+    """Return why a Secret cannot be used for a credential; None if it can, or if it was not read.
 
-    `credential` is `password`, `pincode` or `basic_auth`, and `name` is the Secret's `namespace/name`.
-    Without `pic:readSecrets`, no Secret can be used.
+    `credential` is `password`, `pincode` or `basic_auth`, and `name` is the Secret's
+    `namespace/name`. Without `pic:readSecrets`, no Secret can be used.
     """
     key = f"{PREFIX}{SECRET_REFS[credential]}"
     if not settings.read_secrets:
@@ -104,13 +103,13 @@ def check_secret(
         )
     else:
         secret = secrets.get(Stamp.of(name)[:2], Secret())
-        # A `problem` concerns the whole Secret, and a flaw only its use for one lock.
+        # A `problem` concerns the whole Secret, and a flaw only its use for one credential.
         why = secret.problem or secret.flaws.get(credential, "")
     return Problem(Reason.SECRET_UNUSABLE, f"{key}: {why}", annotation=key) if why else None
 
 
 def check_invisible_characters(access: Access, secrets: Secrets, host: str) -> Iterator[Problem]:
-    """Yield a warning for each lock whose value has an invisible character."""
+    """Yield a warning for each credential whose value has an invisible character."""
     for credential, name in access.credentials.items():
         # The first two fields of a stamp are the Secret's namespace and name.
         secret = secrets.get(Stamp.of(name)[:2])

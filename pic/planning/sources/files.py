@@ -1,4 +1,4 @@
-"""Reports what pic assumes about manifest files, what it leaves out of them, and what they lack.
+"""Reports pic's assumptions about manifest files, the skipped files and the missing objects.
 
 A plan from files alone knows no cluster. Files that have some Services need not have all of them,
 so a Service that is not in the files may exist all the same. It counts as unknown, like an object
@@ -109,7 +109,7 @@ def _describe_absent_objects(kind: str, names: Sequence[Ref]) -> str:
 
 
 def make_notices(files: FilesRead | None) -> Iterator[Notice]:
-    """Yield notices on what pic has assumed, left out or not rendered in manifest files."""
+    """Yield notices about the parts of manifest files that are assumed, skipped or unrendered."""
     if files is None:
         return
     yield from _make_count_notices(files)
@@ -203,7 +203,7 @@ def make_unreviewed_warning(unrendered: Unrendered) -> Notice:
 
 
 def _make_unchanged_notices(files: FilesRead) -> Iterator[Notice]:
-    """Yield one note on all that is not rendered, and that the branch leaves alone."""
+    """Yield one note on the unrendered objects and variables that the branch leaves alone."""
     names = [
         unrendered.about.title
         for unrendered in files.unrendered

@@ -20,9 +20,9 @@ class Key:
 
     Attributes:
         name: Without the prefix.
-        values: What is allowed.
-        meaning: What it does.
-        unreadable: What happens while the value cannot be read.
+        values: The allowed values.
+        meaning: Its effect.
+        unreadable: The effect of a value that cannot be read.
     """
 
     name: str
@@ -135,19 +135,19 @@ KEYS = (
 )
 NAMES = tuple(key.name for key in KEYS)
 
-# Those that name whom a login lets pass.
+# The annotations that name whom a login lets pass.
 MEMBERS = ("sso-roles", "sso-users")
-# Those that require a login even without `sso`.
+# The annotations that require a login even without `sso`.
 IMPLY_SSO = (*MEMBERS, "sso-provider")
 ACCESS_AS_CODE = tuple(key.name for key in _ACCESS_KEYS)
-# The annotation of each of `access.LOCKS`.
+# The annotation of each of `CREDENTIALS`.
 SECRET_REFS = {
     "password": "password-secret-ref",
     "pincode": "pincode-secret-ref",
     "basic_auth": "basic-auth-secret-ref",
 }
 VISIBILITY = "visibility"
-# Those that only a Service can have.
+# The annotations that only a Service can have.
 PORTS = ("tcp-ports", "udp-ports")
 # The annotation of each part of `Access` that says who may pass.
 PASSING = {
@@ -159,10 +159,10 @@ PASSING = {
     "private": VISIBILITY,
 }
 WHO_PASSES = (*PASSING.values(), "sso-provider")
-# Those that may take protection away from a host if they are misspelt, or a file has them twice.
+# A host may lose protection if one of these annotations is misspelt, or a file has it twice.
 SENSITIVE = ("enabled", "sso", REQUIRE_LOGIN, "block-access", *WHO_PASSES)
 _SENSITIVE_BY_SIMPLIFIED = {simplify_name(name): name for name in SENSITIVE}
-# Pangolin's own words, which are no typos of the key that is one letter away, and short forms.
+# Pangolin's own names, which are no typos of the key that is one letter away, and short forms.
 _KNOWN_SPELLINGS = {
     "ssoenabled": "sso",
     "roles": "sso-roles",
@@ -181,8 +181,8 @@ _KNOWN_SPELLINGS = {
 def _guess_access_annotation(spelling: str) -> str | None:
     """Return the annotation about access that `spelling` is a typo or a short form of; else None.
 
-    `spelling` is a name in lower case without separators, such as `blockacess`. A known word decides
-    first: `roles` means `sso-roles`, and `ssl` is no typo of `sso`.
+    `spelling` is a name in lower case without separators, such as `blockacess`. A known spelling
+    decides first: `roles` means `sso-roles`, and `ssl` is no typo of `sso`.
     """
     if spelling in _KNOWN_SPELLINGS:
         return _KNOWN_SPELLINGS[spelling]

@@ -51,7 +51,7 @@ class LookAlike:
 
 
 class LookAlikes:
-    """Recognises the keys that look like those below one prefix."""
+    """Recognises the keys that look like the annotations below one prefix."""
 
     def __init__(
         self,
@@ -100,8 +100,8 @@ class LookAlikes:
     def resolve_key(self, key: str) -> str | None:
         """Return the name of the annotation that a key stands for; None if it is not pic's.
 
-        Unlike `meant`, this also accepts a correct key, which is a mistake only in a label. So both
-        `PREFIX/sso` and `PREFIX/SSO` give `sso`.
+        Unlike `resolve_typo`, this also accepts a correct key, which is a mistake only in a label.
+        So both `PREFIX/sso` and `PREFIX/SSO` give `sso`.
         """
         return self._name_by_right_key.get(key) or self.resolve_typo(key)
 
@@ -109,7 +109,7 @@ class LookAlikes:
         """Say whether a key's prefix, without its slash, is pic's or may be meant as pic's.
 
         It may if it is within one typo of pic's prefix or of a known variant (`_neighbours`), or if
-        a part of it is within one typo of the first word of pic's, such as `pangolin`.
+        a part of it is within one typo of the first DNS label of pic's, such as `pangolin`.
         """
         text = prefix.lower().rstrip("/")
         parts = text.split(".")

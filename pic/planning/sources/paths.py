@@ -79,7 +79,7 @@ class PangolinMatch:
         length: The number of characters of the normalised path, which decides its priority.
         capped: The path is so long that its priority exceeds the highest possible one.
         dialect: Whether another controller would read the path in another way.
-        below: Whether it is a Prefix: a path with what is below it.
+        below: Whether it is a Prefix, which also matches the paths below it.
     """
 
     path: str | None = None
@@ -278,7 +278,7 @@ def with_rewrite(backend: Backend, match: PangolinMatch, rewrite: Rewrite | None
     Args:
         backend: The backend with its path.
         match: How its path matches.
-        rewrite: What the Ingress asks for; None leaves paths as they are.
+        rewrite: The rewrite that the Ingress asks for; None leaves paths as they are.
     """
     if rewrite is None:
         return backend
@@ -346,7 +346,7 @@ def with_servable_paths(backends: Sequence[Backend]) -> list[Backend]:
 
     Percent escapes and named groups get another spelling. Pangolin makes a router in its proxy for
     each path, and keeps only one of two routers with the same name. So paths whose routers would
-    share a name (`compute_router_key`) are made unique. Each path still matches the same requests.
+    share a name are made unique. Each path still matches the same requests.
     """
     usable = [*map(_with_usable_path, backends)]
     # A clash needs two backends with a path. One without a path has the empty key to itself.

@@ -11,20 +11,20 @@ from pic.model.notices import Notice, Reason
 from pic.model.plan import Plan, Resource, Snapshot
 from pic.model.secrets import LABEL, Stamp
 
-# What a generator of kustomize adds to a name. A word of ten letters is none.
+# The hash that a generator of kustomize adds to a name. A word of ten letters is no hash.
 _KUSTOMIZE_HASH = re.compile(r"-([bcdfghkmt]{10}|(?=[a-z]*\d)[a-z\d]{10})$")
 _Secrets = Mapping[tuple[str, str], bool | None]
 
 
 def make_notices(snapshot: Snapshot, plan: Plan) -> Iterator[Notice]:
-    """Yield a warning for each planned lock whose Secret a deployment is unlikely to find."""
+    """Yield a warning for each planned credential whose Secret a deployment is unlikely to find."""
     for resource, _, why in find_flaws(snapshot, plan):
         if resource.owners:
             yield Notice(Reason.SECRET_UNUSABLE, resource.owners[0].about, why, resource.host)
 
 
 def find_flaws(snapshot: Snapshot, plan: Plan) -> Iterator[tuple[Resource, Stamp, str]]:
-    """Yield the host and the stamp of each such lock, with the cause.
+    """Yield host, stamp and cause for each credential whose Secret a deployment may not find.
 
     Only manifest files that contain Secrets are checked. They may have the Secret without pic's
     label or under a name that kustomize has changed. A missing Secret counts only if the files are
@@ -56,11 +56,11 @@ def find_flaws(snapshot: Snapshot, plan: Plan) -> Iterator[tuple[Resource, Stamp
 
 
 def _describe_mismatch(stamp: Stamp, secrets: _Secrets, unused_secrets: _Secrets) -> str:
-    """Return why pic would not find a lock's Secret although the files have it; else "".
+    """Return why pic would not find a credential's Secret although the files have it; else "".
 
     Either it lacks pic's label, or kustomize has added a hash, a prefix or a suffix to its name.
     `secrets` says whether each Secret of the files has the label (None if unknown), and
-    `unused_secrets` are those that no lock names.
+    `unused_secrets` are the Secrets that no credential names.
     """
     key = stamp.namespace, stamp.name
     if key in secrets:

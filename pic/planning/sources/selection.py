@@ -34,7 +34,7 @@ _SHORTEST = 5
 
 
 def is_ours(name: str, settings: Settings) -> bool:
-    """Say whether a class is one of those whose Ingresses pic exposes."""
+    """Say whether pic exposes the Ingresses of a class."""
     # In `pangolin-NAME`, NAME is the tunnel. So `pangolin-` alone is no class of pic.
     if name == f"{OWN_CLASS}-":
         return False
@@ -131,11 +131,11 @@ class Selected:
     """An Ingress that pic exposes.
 
     Attributes:
-        options: What its annotations ask for.
+        options: Its parsed annotations.
         class_tunnel: The tunnel that its class stands for.
         class_name: The class that counts; that of the cluster for an Ingress without one. For a
             route, its Gateway.
-        class_origin: What makes this tunnel that of the class.
+        class_origin: The setting or the class that names `class_tunnel`.
         errors: Why hosts of a route cannot be exposed now, by host.
         inherited: The annotations that a route has from its Gateway.
     """
@@ -155,12 +155,12 @@ class Selected:
 
     @property
     def problems(self) -> tuple[Problem, ...]:
-        """What is wrong with the annotations, in their meaning or in their YAML."""
+        """The problems of the annotations, in their meaning or in their YAML."""
         return (*self.options.problems, *annotations.find_yaml_problems(self.ingress))
 
     @property
     def tunnel_origin(self) -> str:
-        """Where the tunnel's name comes from, in words: an annotation, the class, or a setting."""
+        """The origin of the tunnel's name, as text: an annotation, the class, or a setting."""
         return f"annotation {_TUNNEL}" if self.options.tunnel else self.class_origin
 
 
@@ -249,8 +249,8 @@ def _check_stale_address(
 def _make_cache_key(ingress: Ingress) -> object:
     """Return a key that is equal for Ingresses whose annotations parse to the same options.
 
-    It has every field that `parse_options` reads. Many Ingresses of a namespace are alike, so they are
-    parsed only once.
+    It has every field that `parse_options` reads. Many Ingresses of a namespace are alike, so they
+    are parsed only once.
     """
     written = tuple(ingress.annotations.items()), tuple(ingress.labels.items())
     elsewhere = ingress.mistakes.outside_annotations, ingress.misplaced, ingress.foreign_protections
@@ -260,7 +260,7 @@ def _make_cache_key(ingress: Ingress) -> object:
 def parse_options(
     ingress: Ingress, settings: Settings, inherited: Access = NO_ACCESS
 ) -> IngressOptions:
-    """Return what the annotations of a source ask for, with their problems.
+    """Parse the annotations of a source into options, with their problems.
 
     It is an error if one of pic's protecting annotations is outside `metadata.annotations`. So is
     one on another object such as a Service (`misplaced`), unless the source itself says who gets
@@ -272,7 +272,7 @@ def parse_options(
     Args:
         ingress: A source; a route has the defaults of its Gateway among its annotations.
         settings: The settings of the stack.
-        inherited: What the Gateway of a route asks for.
+        inherited: The access that the Gateway of a route asks for.
     """
     options = annotations.read(ingress.annotations, ingress.labels, ingress.namespace, inherited)
     if outside_annotations := ingress.mistakes.outside_annotations:
@@ -292,8 +292,8 @@ def parse_options(
     lost_protections = (
         () if ignoring else foreign_annotations.find_lost_protections(ingress, options, foreign)
     )
-    # The remark skips the lost protections on the source itself, which get a warning later. `it.on`
-    # is set only for a protection on another object.
+    # The remark skips the lost protections on the source itself, which get a warning later. `on` is
+    # set only for a protection on another object.
     problem = foreign_annotations.make_no_effect_remark(
         foreign, [protection.key for protection in lost_protections if not protection.on]
     )

@@ -1,4 +1,4 @@
-"""Reports what pic could not parse or list, and sets apart the routes that are no sources."""
+"""Reports unreadable objects and kinds, and sets apart the routes that are no sources."""
 
 from collections.abc import Iterator
 from dataclasses import replace

@@ -61,7 +61,7 @@ def report_unused_objects(
     that an earlier notice explains is left out.
 
     Args:
-        snapshot: What was read.
+        snapshot: The objects that the run has read.
         settings: The settings of the stack.
         ignored: Why sources do not count, by their key.
         log: Gets the notices.
@@ -214,7 +214,7 @@ def _reads_like_opt_in(key: str) -> bool:
         return True
     if meant := LOOK_ALIKES.resolve_typo(key):
         return meant == "enabled"
-    # Any unknown word below the prefix may be meant as one, such as `enable` or `expose`.
+    # Any unknown name below the prefix may be meant as one, such as `enable` or `expose`.
     return key.startswith(PREFIX) and key.removeprefix(PREFIX) not in NAMES
 
 
@@ -278,7 +278,7 @@ def _is_listed(gateway: str, settings: Settings) -> bool:
 
 
 def _explain_unused(unused: Unused, settings: Settings) -> str:
-    """Return why pic does not use an object, and what to write in its place."""
+    """Return why pic does not use an object, with advice on a replacement."""
     kind = unused.about.kind
     if kind in (INGRESS, HTTP_ROUTE):
         return (
@@ -328,7 +328,7 @@ def _wants_dns_record(source: Ingress) -> bool:
 
 def _check_missing_targets(sources: Sequence[Ingress], settings: Settings) -> Iterator[Notice]:
     """Yield one notice for all sources that ask for a target which the stack does not have."""
-    # The sources, by the words that say what they ask for and the stack lacks.
+    # The sources, by the text that names their request and the missing target.
     asking_for: dict[str, list[Ingress]] = {}
     targets = wording.name_setting("targets")
     if not settings.capabilities.records:

@@ -1,1 +1,1 @@
-"""Says what a user can do about a notice or a refusal, and where the manual explains it."""
+"""Finds the remedy for a notice or a refusal, and the page of the manual that explains it."""

@@ -28,7 +28,7 @@ def format_help_command(reason: Reason) -> str:
 
 
 def find_stop_topic(reason: str) -> str:
-    """Return the section on a verdict, or on why pic ignores an Ingress; empty for other words."""
+    """Return the section on a verdict, or on why pic ignores an Ingress; empty otherwise."""
     if reason in {verdict.value for verdict in Verdict}:
         return _MORE[HELD]
     if reason in {ignored.value for ignored in Ignored}:
@@ -37,7 +37,7 @@ def find_stop_topic(reason: str) -> str:
 
 
 def find_stop_page(reason: str) -> str:
-    """Return the page that explains what stopped a host.
+    """Return the page that explains the reason why a host was stopped.
 
     Args:
         reason: A `Reason`, a `Verdict` of the guard, or why pic ignores an Ingress.

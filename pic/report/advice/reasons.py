@@ -1,4 +1,4 @@
-"""Finds the advice on whatever stopped an Ingress or a host: a notice, the guard, or its class."""
+"""Finds the advice for an Ingress or a host that a notice, the guard or its class has stopped."""
 
 from collections.abc import Mapping
 
@@ -49,7 +49,7 @@ IGNORED_ADVICE: Mapping[Ignored, Advice] = {
 
 
 def find_advice(reason: str) -> Advice:
-    """Return the advice on whatever stopped an Ingress or a host.
+    """Return the advice on the reason that stopped an Ingress or a host.
 
     Args:
         reason: A `Reason`, an `Ignored`, or a `Verdict` of the guard.

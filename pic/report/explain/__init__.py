@@ -1,1 +1,1 @@
-"""Shows why a host is as it is, who gets in, and what became of it over time."""
+"""Shows the explanation of a host, its access and its history."""

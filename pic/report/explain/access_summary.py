@@ -1,4 +1,4 @@
-"""Says in one sentence who gets into a host in Pangolin, also by what pic did not set. No I/O.
+"""Says in one sentence who gets into a host, also through settings that are not pic's. No I/O.
 
 It follows Pangolin's own order: switch, block, rules, and then any one login method.
 """
@@ -70,11 +70,11 @@ class AccessMethods:
 
     @property
     def policy(self) -> AccessPolicy:
-        """Who gets in."""
+        """The live access policy."""
         return self.live.policy
 
     def _select_parts(self, basis: Basis) -> dict[str, Knowledge]:
-        """Return the parts that pic knows in one way, by words such as `share links`."""
+        """Return the parts that pic knows in one way, by labels such as `share links`."""
         parts = self._knowledge.items()
         return {
             _PART_LABELS.get(part, part.value): knowledge
@@ -88,7 +88,7 @@ class AccessMethods:
 
     @property
     def sentence(self) -> str:
-        """Who gets in, and what pic has not read."""
+        """The text that says who gets in, and which parts pic has not read."""
         if why := self.live.ambiguity or self.live.access.why:
             return f"pic does not know who gets in: {why}."
         closed = self._describe_overriding_state()
@@ -119,7 +119,7 @@ class AccessMethods:
             yield f"pic could not read the {_join_with_and(parts)} ({why})"
 
     def _describe_proxy_filters(self) -> list[str]:
-        """Return what may still stop a visitor whom Pangolin has let through."""
+        """Describe the filters that may still stop a visitor whom Pangolin has let through."""
         virtual_host = self.virtual_host
         if virtual_host is None:
             return []
@@ -144,7 +144,7 @@ class AccessMethods:
         return [f"The {virtual_host.proxy.noun} {obstacle}" for obstacle in dict.fromkeys(found)]
 
     def _describe_overriding_state(self) -> str:
-        """Return what makes rules and logins irrelevant; empty for nothing."""
+        """Describe the state that makes rules and logins irrelevant; empty if there is none."""
         if not self.policy.enabled:
             return "nobody gets in, because the host is disabled in Pangolin"
         if self.live.is_bare:
@@ -235,7 +235,7 @@ class AccessMethods:
 
     def _describe_names(self, noun: str, part: str) -> Iterator[str]:
         own = {name.lower() for name in getattr(self.own, part) or ()}
-        # If some have to be left out, then those that a reader finds in the annotations.
+        # If names have to be left out, drop the ones that a reader finds in the annotations.
         values = sorted(getattr(self.policy, part) or (), key=lambda name: name.lower() in own)
         for value in values[:MOST_NAMED]:
             yield f"{noun} {value}{self._format_foreign_mark(is_own=value.lower() in own)}"

@@ -45,12 +45,12 @@ _RARE = frozenset({"block-access", "path-regex"})
 
 
 def find_remedy(explained: Explanation | SourceAccount) -> str:
-    """Return what would change what stopped something; empty if pic does not know."""
+    """Return the remedy for a stopped host or source; empty if pic knows none."""
     return find_advice(explained.stop.reason).remedy if explained.stop.reason else ""
 
 
 def render_source(source: SourceAccount, absent: Mapping[str, str] = accounts.ALL_LIVE) -> str:
-    """Return what became of an Ingress, in a few lines; `absent` is as in `accounts.describe_left_out`."""
+    """Return the outcome of an Ingress; `absent` labels the planned hosts that are not live."""
     headline = f"{source.about.title} is {accounts.describe_source_state(source, absent)}"
     return _render_entries(headline, _list_source_entries(source, absent))
 
@@ -70,7 +70,7 @@ def join_visible_lines(lines: Sequence[str]) -> str:
 
 
 def list_entries(explained: Explanation, steps: Sequence[LinkResult] = ()) -> Iterator[Entry]:
-    """Yield the explanation of a host: what each entry is about, and what it says."""
+    """Yield the explanation of a host as pairs of a label and a text."""
     yield from chain.describe_cause(steps)
     if summary := AccessMethods.of(explained):
         yield WHO, summary.sentence
@@ -135,7 +135,7 @@ def _list_source_entries(source: SourceAccount, absent: Mapping[str, str]) -> It
 
 
 def _format_headline(explained: Explanation, steps: Sequence[LinkResult]) -> str:
-    """Say what is live. What a deployment would make of it follows as an entry."""
+    """Describe the live state of a host. Its planned change follows as an entry."""
     host = explained.host
     ending = explained.ending
     resource = explained.resource
@@ -212,14 +212,14 @@ def _describe_live_access(explained: Explanation) -> str:
 
 
 def describe_planned_access(explained: Explanation, resource: Resource) -> str:
-    """Return who can open a host after a deployment, which leaves what others have set."""
+    """Return the access of a host after a deployment, which keeps the settings of others."""
     live = explained.live
     is_unchanged = live and live.is_observed and not explained.change.action
     return (live if live and is_unchanged else resource).policy.label
 
 
 def _list_plan_entries(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entry]:
-    """Yield what stands between the host and what its sources ask for, unless a step says it."""
+    """Yield the failure, planned change, holds and stop of a host, unless a step shows them."""
     if explained.failure and not steps and not any(record.error for record in explained.records):
         yield "failed", " ".join(explained.failure.split())
     if text := _describe_next_deployment(explained, steps):
@@ -246,7 +246,7 @@ def _describe_next_deployment(explained: Explanation, steps: Sequence[LinkResult
     run = "the next deployment"
     if any(isinstance(step, HostProblem) and step.remedy == Deploy("--full") for step in steps):
         run = "a full deployment"
-    # What it does to the host, in the words of its Ingress.
+    # The changed fields are named as in the Ingress.
     names = dict.fromkeys(map(ingress_words.format_field_name, explained.change.fields))
     text = f"{run} changes {', '.join(names)}" if names else explained.change.text
     after = describe_planned_access(explained, resource)
@@ -279,7 +279,7 @@ def _make_fact_entry(fact: Fact) -> Entry:
 
 
 def _list_path_entries(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entry]:
-    """Yield the paths that are in force, and those of the sources where they differ."""
+    """Yield the paths that are in force, and the requested paths where they differ."""
     name = "port" if explained.port else "path"
     asked = [path.backend for path in explained.paths if path.backend]
     in_force = [
@@ -305,7 +305,7 @@ def _list_path_entries(explained: Explanation, steps: Sequence[LinkResult]) -> I
 
 
 def _get_live_backends(live: LiveResource | None) -> Sequence[Backend] | None:
-    """Return the targets of a live host; None if pic has not read them."""
+    """Return the backends of a live host; None if pic has not read them."""
     return live.spec.targets if live and live.routing.is_read else None
 
 

@@ -1,4 +1,4 @@
-"""Makes what the exposure page shows of each host, from its explanation, and decides nothing again.
+"""Builds each host's row of the exposure page from its explanation, and decides nothing again.
 
 The page shows texts that anyone who can write an Ingress chooses. Every text is clipped here, and
 `pic.report.page` escapes it.
@@ -27,7 +27,7 @@ from pic.report.explain.explanation import describe_planned_access
 from pic.report.layout import blocks, groups
 from pic.report.plans import accounts, ingress_words, notice_blocks, summary, tables
 
-# A host name has at most 253 characters; what is refused may be longer.
+# A host name has at most 253 characters; a refused name may be longer.
 LONGEST_CELL = 253
 LONGEST_ENTRY = 1000
 LONGEST_SENTENCE = 4000
@@ -37,7 +37,7 @@ DNS_ONLY = "dns"
 
 
 class HostState(StrEnum):
-    """What a host is, in the order of a report: first what needs a look.
+    """The state of a host, in the order of a report: the states that need a look come first.
 
     FAILED: Its last change failed.
     UNKNOWN: Its target was not read.
@@ -140,19 +140,19 @@ class HostRow:
 
 @dataclass(frozen=True, slots=True)
 class ExposureReport:
-    """What a page shows.
+    """The content of the exposure page.
 
     Attributes:
         title: Its heading.
         rows: The hosts.
         notices: The notices that no row shows.
-        sources: What became of each Ingress.
-        past: What happened to the hosts; None for files alone.
+        sources: The outcome of each Ingress.
+        past: The history of the hosts; None for files alone.
         now: The time of the reading, in RFC 3339; empty if it is unknown.
-        footer: What stands at the end.
+        footer: The text at the end.
         cut: Whether an older deployment of this week may be missing from the past.
         unread: The targets that were not read.
-        absent: The planned hosts that are not live, each with the word for it.
+        absent: The planned hosts that are not live, each with its label.
         stack: The stack to name in a command; empty for files alone.
     """
 
@@ -181,15 +181,15 @@ def build_rows(
 
     Args:
         explainer: Explains the hosts.
-        says: What is said about the object of a host.
-        everything: Whether to show also hosts of ignored Ingresses, and those that are gone.
+        says: Returns the readiness of a host, and the steps of a request to it.
+        everything: Whether to show also hosts of ignored Ingresses, and hosts that are gone.
     """
     made = (build_row(explainer.explain(host), says) for host in sorted(explainer.hosts))
     return tuple(row for row in made if everything or row.state not in ASIDE)
 
 
 def with_live_access(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
-    """Return the rows of a page of what is: their access is the live one, and the plan follows."""
+    """Return the rows with the live access in `access`, and the planned access in `after`."""
     return tuple(
         replace(row, access=row.before, before="", after=row.access)
         if row.before or row.is_new
@@ -199,7 +199,7 @@ def with_live_access(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
 
 
 def sort_by_change(shown: Iterable[HostRow]) -> tuple[HostRow, ...]:
-    """Return the rows of a review: what is held and what goes, other changes, then the rest."""
+    """Return the rows of a review: held and removed hosts, other changes, then the rest."""
     return tuple(sorted(shown, key=lambda row: _CHANGES.index(row.change)))
 
 
@@ -299,7 +299,7 @@ _URGENCY = (HostState.HELD, AccessLevel.PUBLIC, *_TROUBLED[1:], "warning")
 
 
 def list_hosts_needing_attention(shown: Iterable[HostRow]) -> list[Attention]:
-    """Return the hosts that need attention: held ones, those that become public, then the rest."""
+    """Return the hosts that need attention: held hosts, newly public hosts, then the rest."""
     found = filter(None, (_build_attention(row) for row in shown if row.state not in ASIDE))
     return sorted(found, key=lambda attention: _URGENCY.index(attention.label))
 
@@ -338,7 +338,7 @@ def _choose_exposed_state(explained: Explanation, readiness: str) -> HostState:
 
 
 def _find_dns_action(explained: Explanation) -> str:
-    """Return what a deployment does to the first DNS record of a host that it changes."""
+    """Return the action on the first DNS record of a host that a deployment changes."""
     return next((record.change.action for record in explained.records if record.change.action), "")
 
 
@@ -411,7 +411,7 @@ def _clip_text(text: str, longest: int = LONGEST_CELL) -> str:
 
 
 def format_counts(exposure: ExposureReport) -> str:
-    """Return the page in one line: the hosts, those that are public, and what changed lately."""
+    """Return the page in one line: the number of hosts, of public hosts and of recent changes."""
     rows = [row for row in exposure.rows if row.state not in ASIDE]
     # A host can be held and in error at once.
     states = Counter(state for host in rows for state in {host.state, host.readiness, host.waiting})

@@ -1,4 +1,4 @@
-"""Prints what became of hosts over time as text, JSON or CSV."""
+"""Prints the history of hosts as text, JSON or CSV."""
 
 import csv
 import io

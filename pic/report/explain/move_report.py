@@ -1,4 +1,4 @@
-"""Prints what changes for the Ingresses of another controller, as text and as Markdown."""
+"""Prints the effects of moving another controller's Ingresses to pic, as text and as Markdown."""
 
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -34,7 +34,7 @@ def format_first_names(names: Sequence[str]) -> str:
 
 
 def omit_hold_notices(held: Sequence[Held], notices: Iterable[Notice]) -> Iterator[Notice]:
-    """Yield the notices without those about held changes, for a report that lists these itself."""
+    """Yield the notices that are not about held changes, for a report that lists these itself."""
     hosts = {change.host for change in held}
     reasons = (Reason.HELD, Reason.LEFT_OUTSIDE)
     return (
@@ -43,7 +43,7 @@ def omit_hold_notices(held: Sequence[Held], notices: Iterable[Notice]) -> Iterat
 
 
 def describe_subject(notice: Notice) -> str:
-    """Return what a notice is about. A stack has one register, which needs no name."""
+    """Return the title of a notice's object. A stack has one register, which needs no name."""
     if (notice.about.kind, notice.about.name) == ("Flag", "--base"):
         # JSON keeps this name for what is not rendered on both sides, but no flag is at fault.
         return "unchanged objects"
@@ -60,7 +60,7 @@ def group_by_reason(notices: Sequence[Notice]) -> list[Group]:
 
 
 def group_by_cause(notices: Sequence[Notice]) -> list[Group]:
-    """Return the groups of `grouped`, split so that the first notice of each speaks for all.
+    """Return the groups by reason, split so that the first notice of each speaks for all.
 
     One reason may have many causes. Notices have the same one if they blame the same annotation,
     and if their messages differ in few words, such as the name of a Service.

@@ -1,4 +1,4 @@
-"""Shares out what is limited, such as Events and lines of a log, over namespaces.
+"""Shares out a limited number of items, such as Events and lines of a log, over namespaces.
 
 The namespaces take turns: each gets its first item, then each gets its second one, and so on. So a
 namespace that has many items takes nothing away from those that have few.

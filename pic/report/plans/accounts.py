@@ -1,4 +1,4 @@
-"""Says what became of every Ingress that was read: the counts of those left out, and the rows."""
+"""Reports the outcome of every Ingress that was read, as counts and as rows."""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -26,12 +26,12 @@ from pic.report.layout.blocks import format_count
 from pic.report.layout.sections import Column, Section
 
 ABSENT = "-"
-# What a host is called that the plan exposes, but that pic has not seen live.
+# The states of a host that the plan exposes, but that pic has not seen live.
 FAILED = "failed"
 PLANNED = "planned"
 UNKNOWN = "unknown"
 ALL_LIVE: Mapping[str, str] = MappingProxyType({})
-# For a reader, "held" only means that something waits for an acknowledgement. JSON has one word.
+# For a reader, "held" only means that something waits for an acknowledgement. JSON has one value.
 KEPT = "kept"
 # A live host that exposes more than its Ingress asks for.
 SHARED = "shared"
@@ -49,13 +49,13 @@ _NOT_LIVE = (FAILED, Ending.REFUSED, UNKNOWN, PLANNED)
 
 
 def describe_host_state(outcome: HostOutcome, absent: Mapping[str, str]) -> str:
-    """Return the ending of a host, or its word if it is exposed only in the plan."""
+    """Return the ending of a host, or its state in `absent` if only the plan exposes it."""
     state = KEPT if outcome.is_kept else outcome.ending.value
     return absent.get(outcome.host, state) if outcome.ending is Ending.EXPOSED else state
 
 
 def describe_source_state(source: SourceAccount, absent: Mapping[str, str]) -> str:
-    """Return the same for an Ingress, which is as its best host is."""
+    """Return the state of an Ingress, which is the state of its best host."""
     states = [
         describe_host_state(outcome, absent)
         for outcome in source.hosts
@@ -67,7 +67,7 @@ def describe_source_state(source: SourceAccount, absent: Mapping[str, str]) -> s
 
 
 def find_waiting(outcomes: Iterable[HostOutcome], held: Iterable[Held]) -> dict[str, str]:
-    """Return `held` or `kept` by host. Reports add that word to the state of a live host."""
+    """Return `held` or `kept` by host. Reports add that label to the state of a live host."""
     states = {change.host: Ending.HELD.value for change in held}
     return states | {outcome.host: KEPT for outcome in outcomes if outcome.is_kept}
 
@@ -78,8 +78,8 @@ def describe_left_out(
     """Return how many hosts are not exposed, and how many sources are ignored; empty for none.
 
     Args:
-        sources: What became of each Ingress.
-        absent: What `find_absent_hosts` returns, for a report of what is and not of a plan.
+        sources: The outcome of each Ingress.
+        absent: The result of `find_absent_hosts`, for a report of live hosts and not of a plan.
     """
     by_host: dict[object, str] = {}
     for source in sources:
@@ -99,7 +99,7 @@ def describe_left_out(
 
 
 def _describe_misspelt_classes(sources: Sequence[SourceAccount]) -> list[str]:
-    """Return what to say about each class that seems to mean one of ours, each of them once."""
+    """Return the message about each class that seems to mean one of ours, without duplicates."""
     messages = (
         source.stop.message for source in sources if source.stop.reason == Ignored.MISSPELT_CLASS
     )
@@ -107,7 +107,7 @@ def _describe_misspelt_classes(sources: Sequence[SourceAccount]) -> list[str]:
 
 
 def build_section(sources: Sequence[SourceAccount]) -> Section:
-    """Return a row for each Ingress, those first that a user should look at."""
+    """Return a table with a row for each Ingress. Rows that need a user's attention come first."""
     columns = (
         Column("Ingress"),
         Column("Ending", literal=False),
@@ -196,7 +196,7 @@ def find_dns_only_hosts(plan: Plan) -> set[str]:
 
 
 def find_absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:
-    """Return the hosts that a plan exposes and that pic has not seen live, each with a word."""
+    """Return the hosts that a plan exposes and that pic has not seen live, each with its state."""
     new = {record.key for record in changes.records.created}
     # A host with an object is exposed by that, and one record is enough for a name to resolve.
     named = find_dns_only_hosts(plan)
@@ -246,7 +246,7 @@ def _serialise_source(source: SourceAccount) -> Json:
 
 
 def serialise_ending(account: SourceAccount | HostOutcome) -> Json:
-    """Return what became of an Ingress or of one of its hosts, and why, as JSON."""
+    """Return the ending of an Ingress or of one of its hosts, with its reason, as JSON."""
     return {
         "ending": account.ending.value,
         "reason": account.stop.reason or None,

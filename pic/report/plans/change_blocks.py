@@ -20,8 +20,8 @@ class ChangeBlocks:
     """The blocks of some changes.
 
     Attributes:
-        remarks: What to say about hosts that become public.
-        outside: What the branch exposes past pic.
+        remarks: The remarks about hosts that become public.
+        outside: The PangolinResources that the branch itself changes.
         verbose: Whether to show fields as JSON names them, and the paths of many new hosts.
         objects: Whether to name the PangolinResource of each host.
     """

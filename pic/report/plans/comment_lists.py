@@ -34,7 +34,7 @@ class BlockList:
 
 
 def build_lists(review: Review) -> list[BlockList]:
-    """Return the warnings, the changes, what is kept, and the notes; none of them is empty."""
+    """Return the lists of warnings, changes, kept records and notes; none of them is empty."""
     warnings = [notice for notice in review.notices if notice.level is Level.WARNING]
     found = (
         *build_notice_lists(review, Level.WARNING),

@@ -1,4 +1,4 @@
-"""Describes a host and its changes in the words of its Ingress, not in those of Pangolin."""
+"""Describes a host and its changes in the terms of its Ingress, and not in Pangolin's."""
 
 from collections.abc import Iterator, Sequence
 
@@ -46,7 +46,7 @@ _BACKEND_FIELD_NAMES = {
 
 
 def describe_source(host: Resource | LiveResource) -> str:
-    """Return what a host comes from, such as `Ingress apps/shop`; else its namespace."""
+    """Return the sources of a host, such as `Ingress apps/shop`; else its namespace."""
     owners = host.owners or Owner.from_labels(host.namespace, host.labels)
     return describe_owners(owners) or (host.namespace and f"namespace {host.namespace}")
 
@@ -146,7 +146,7 @@ def _list_implied_fields(update: Update) -> Iterator[str]:
 
 
 def describe_differences(update: Update) -> list[str]:
-    """Return a line for each thing that changes about a host, besides its access."""
+    """Return a line for each difference in the update of a host, besides its access."""
     implied = set(_list_implied_fields(update))
     fields = [change for change in tables.list_field_changes(update) if change.path not in implied]
     of_backends = [change for change in fields if field_paths.is_backend(change.path)]

@@ -1,4 +1,4 @@
-"""Lists the digests that the notices of a plan offer, apart from those of held changes. No I/O."""
+"""Lists the digests that the notices of a plan offer, without the held changes. No I/O."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-"""Collects what a reviewer of a change must know, the most important first.
+"""Collects the changes, refusals and notices that a reviewer must know, the most important first.
 
 A review is a value. `text`, `markdown` and `page` print it as blocks.
 The docstring of `as_json` describes the JSON report, which is a public format.
@@ -42,7 +42,7 @@ _PARTIAL = frozenset({Reason.NOT_RENDERED, Reason.FILE_SKIPPED, Reason.FILES_EXC
 
 @dataclass(frozen=True, slots=True)
 class Review:
-    """Everything that a report shows.
+    """The changes, refusals and notices that a report shows.
 
     Attributes:
         project: Names the report, together with `stack`, so that a later report can replace it.
@@ -55,7 +55,7 @@ class Review:
         stale_acknowledgement: An acknowledgement that was given for other changes.
         held_records: DNS records that stay unchanged because their Ingress cannot be understood.
         outside: PangolinResources that the branch itself adds, changes or removes, sorted by host.
-        sources: What became of each Ingress.
+        sources: The outcome of each Ingress.
         all_sources: Whether to show them all, and not only their counts.
         explainer: Explains every host, for the page; None if it is not known.
         partial: Whether files were left out, or not rendered, so that they may change more.
@@ -99,7 +99,7 @@ class Review:
 
     @property
     def further_notices(self) -> tuple[Notice, ...]:
-        """The notices without that of `render_failure`."""
+        """The notices without the one about `render_failure`."""
         if not self.render_failure:
             return self.notices
         return tuple(notice for notice in self.notices if notice.about != RENDER_COMMAND)
@@ -137,7 +137,7 @@ class Review:
 
     @property
     def has_changes(self) -> bool:
-        """Whether a deployment, or the branch itself, would or may change what is exposed."""
+        """Whether a deployment, or the branch itself, would or may change the exposed hosts."""
         # On a cluster, a held change may be older than the branch. Between two commits it is not.
         if self.offline and (self.changes.held or self.changes_settings):
             return True
@@ -155,7 +155,7 @@ class Review:
 
     @property
     def held_command(self) -> str:
-        """The command that lets everything through that is held."""
+        """The command that approves all held changes."""
         return self.format_approval(self.changes.acknowledge_all)
 
     @property
@@ -222,7 +222,7 @@ def with_host_kind(review: Review, settings: Settings) -> Review:
 
 
 def with_unreviewed_changes(review: Review, files: FilesRead) -> Review:
-    """Return the review of a branch with what was not reviewed. What concerns hosts comes first."""
+    """Return a branch's review with its unreviewed changes. Notices about routing come first."""
     unreviewed = files.unreviewed
     first = {change.about for change in unreviewed if change.urgency is Urgency.ROUTING}
     notices = tuple(sorted(review.notices, key=lambda notice: notice.about not in first))
@@ -239,7 +239,7 @@ def with_unreviewed_changes(review: Review, files: FilesRead) -> Review:
 
 
 def _select_kept_records(plan: Plan) -> Iterator[Record]:
-    """Yield the held records, without those that wait for an acknowledgement."""
+    """Yield the held records that do not wait for an acknowledgement."""
     waiting = {held.host for held in plan.held}
     return (
         record for record in plan.records if record.held and make_record_id(record) not in waiting
@@ -371,7 +371,7 @@ def as_json(review: Review) -> Json:
 
 
 def _format_script_approval(review: Review, digest: str) -> str:
-    """Return what approves a digest. Scripts read it, so it is a command even for a schedule."""
+    """Return the command that approves a digest, even for a schedule, since scripts read it."""
     renderer = wording.get_renderer().with_stack(review.stack)
     if renderer.is_scheduled:
         return wording.Renderer.format_command(renderer, "up", f"--acknowledge {digest}")
@@ -379,7 +379,7 @@ def _format_script_approval(review: Review, digest: str) -> str:
 
 
 def _serialise_outside(exposure: OutsideExposure) -> Json:
-    """Return an object past pic; what cannot be read is null."""
+    """Return a PangolinResource outside pic; a value that cannot be read is null."""
     resource = exposure.resource
     before = exposure.before
     return {
@@ -465,7 +465,6 @@ def _serialise_refusal(review: Review) -> Json | None:
 
 
 def _serialise_removal(live: LiveResource, changes: Changes) -> Json:
-    """Return a host that is removed."""
     why = changes.removal_reasons.get(live.key)
     losses = changes.deletion_losses.get(live.host)
     return {
@@ -477,18 +476,15 @@ def _serialise_removal(live: LiveResource, changes: Changes) -> Json:
 
 
 def _serialise_removed_record(record: LiveRecord, changes: Changes) -> Json:
-    """Return a DNS record that is removed."""
     why = changes.removal_reasons.get(record.key)
     return {**_serialise_record(record), **({"why": why} if why else {})}
 
 
 def _serialise_record(record: Record | LiveRecord) -> Json:
-    """Return a DNS record."""
     return {"host": record.host, "ip": record.ip}
 
 
 def _serialise_update(update: Update) -> Json:
-    """Return the fields of a host that change."""
     return {
         "host": update.resource.host,
         **dump_key(update.resource.key),

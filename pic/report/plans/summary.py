@@ -1,4 +1,4 @@
-"""Says a review in one line, and what stands below it.
+"""Makes the line of totals and the footer of a review.
 
 Text, Markdown and HTML take these lines from here, so that they agree.
 """
@@ -22,7 +22,7 @@ STAYS_HELD = "What is held stays held. Once the refusal is lifted, pic says how 
 
 
 def format_totals(review: Review) -> str:
-    """Return the last line of a review, such as `1 to add, 1 held`, and what opens."""
+    """Return the last line of a review, such as `1 to add, 1 held`, with the counts of risks."""
     sentences = [
         ", ".join(format_counts(review)),
         *_format_risk_counts(review),
@@ -80,7 +80,7 @@ def format_concern_counts(review: Review) -> list[str]:
 
 
 def describe_unknowns(review: Review) -> list[str]:
-    """Return what a review cannot judge: unread targets, unrendered objects, and settings."""
+    """Describe the unread targets, unrendered objects and settings that a review cannot judge."""
     found = [*describe_unread_targets(review.changes.unread), _describe_unreviewed(review)]
     found.append(
         _format_count(len(review.perhaps_removed), "host may be removed", "hosts may be removed")
@@ -91,7 +91,7 @@ def describe_unknowns(review: Review) -> list[str]:
 
 
 def describe_uncompared_records(review: Review) -> str:
-    """Return the words for DNS records whose changes are unknown; else nothing."""
+    """Return the clause about DNS records whose changes are unknown; else nothing."""
     return _RECORDS_UNREAD if review.has_records and not review.changes.records.compared else ""
 
 
@@ -108,7 +108,7 @@ def describe_possible_removals(review: Review) -> str:
 
 
 def describe_later_approval(review: Review) -> str:
-    """Return what an offline review says in place of a way to approve."""
+    """Return the sentence that an offline review has in place of a way to approve."""
     changes = _format_count(len(review.changes.held), "change", "changes")
     return f"The deployment will hold {changes}, and ask for approval."
 
@@ -130,7 +130,7 @@ def _format_risk_counts(review: Review) -> Iterator[str]:
 
 
 def describe_no_changes(review: Review) -> str:
-    """Return the words for a review without changes, which claim no more than was read."""
+    """Return the text for a review without changes, which claims no more than was read."""
     if review.unrendered:
         return "the effect of what is not reviewed is unknown"
     nothing = "no changes to deploy" if review.changes.held else "no changes"
@@ -151,7 +151,7 @@ def _describe_unreviewed(review: Review) -> str:
 
 
 def describe_unread_targets(read_failures: Sequence[ReadFailure]) -> list[str]:
-    """Return what a line of counts begins with if targets were not read; else nothing."""
+    """Return the clause that begins a line of counts if targets were not read; else nothing."""
     return (
         [
             f"incomplete without {' and '.join(read_failure.target for read_failure in read_failures)}"
@@ -191,5 +191,5 @@ def describe_hidden_notices(review: Review) -> str:
 
 
 def _format_count(count: int, one: str, many: str = "") -> str:
-    """Return the count with its words; empty if it is zero."""
+    """Return the count with its label; empty if it is zero."""
     return f"{count:,} {one if count == 1 else many or one}" if count else ""

@@ -1,6 +1,6 @@
-"""Makes the tables of plans and of notices, and words the values in them.
+"""Makes the tables of plans and of notices, and formats the values in them.
 
-Text, Markdown and the page take their words from here, so that they agree on the same plan.
+Text, Markdown and the page take their texts from here, so that they agree on the same plan.
 """
 
 import json
@@ -39,7 +39,7 @@ def list_waiting_names(plan: Plan) -> frozenset[str]:
 
 
 def describe_hold(item: Resource | Record, waits: Collection[str]) -> str:
-    """Return the word for what stays as it is: held if it is among `waits`, else kept."""
+    """Return `held` for an unchanged host or record that is among `waits`, else `kept`."""
     name = make_record_id(item) if isinstance(item, Record) else item.host
     return "held" if name in waits else "kept"
 
@@ -58,11 +58,11 @@ def describe_access_level(resource: LiveResource | None) -> str:
 
 
 def _describe_access_limits(resource: Resource) -> Iterator[str]:
-    """Yield how many values of access as code a host has, as what it needs few words."""
+    """Yield the login methods of a host, and the counts of its roles, users, emails and rules."""
     parts = resource.spec.access
     if resource.port:
         yield "a port has no login"
-    # Any one method lets a visitor in, so a lock must not look like the only one.
+    # Any one method lets a visitor in, so a credential must not look like the only one.
     if parts.credentials and resource.spec.http.sso:
         yield "sso"
     yield from map(CREDENTIALS.__getitem__, parts.credentials)
@@ -138,12 +138,12 @@ def build_plan_sections(plan: Plan) -> list[Section]:
 
 
 def fold_long_section(section: Section) -> Section:
-    """Return a section that is folded if it is long. What takes something away never is."""
+    """Return a copy of a section that is folded if it has many rows."""
     return replace(section, folded=len(section.rows) > groups.FEW)
 
 
 def list_field_changes(update: Update) -> Sequence[FieldChange]:
-    """Return the fields of an update, in which a lock that others have set is not absent."""
+    """Return the fields of an update, in which a credential that others have set is not absent."""
     had = {
         field_paths.make_credential_path(credential)
         for credential in update.live.policy.credentials
@@ -238,7 +238,7 @@ def format_place(resource: Resource | LiveResource) -> str:
 
 
 def describe_field_change(field: FieldChange) -> tuple[str, str | None, str | None]:
-    """Return the name of a field and both of its values; a lock is shown by its Secret."""
+    """Return the name of a field and both of its values; a credential is shown by its Secret."""
     if field == UNKNOWN_ACCESS:
         return field.path, "(not read)", "as asked; no difference is known"
     if (label := _CREDENTIAL_FIELDS.get(field.path)) is None:

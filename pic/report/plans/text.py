@@ -44,7 +44,7 @@ class View:
     """How much a reader wants to see.
 
     Attributes:
-        sources: Whether to show what became of each Ingress.
+        sources: Whether to show the outcome of each Ingress.
         verbose: Whether to show object names, raw fields, each of many notices, and their pages.
         width: How many columns the screen has; 0 if the text goes elsewhere.
         kind: What the stack makes of a host.
@@ -96,7 +96,7 @@ def _shorten_pihole_notices(
 
 
 def render_sources(rows: Sequence[SourceAccount], view: View) -> str:
-    """Return what became of each Ingress as a table; empty unless a reader wants to see it."""
+    """Return the outcome of each Ingress as a table; empty unless a reader wants to see it."""
     if not view.sources:
         return ""
     return render_table(accounts.build_plain_rows(accounts.build_section(rows)), view.width)
@@ -245,8 +245,8 @@ def render_changes(
 
     Args:
         changes: What would change.
-        remarks: What to say about hosts that become public.
-        outside: What the branch exposes past pic.
+        remarks: The remarks about hosts that become public.
+        outside: The PangolinResources that the branch itself changes.
         view: How much to show. Only a screen gets a count in place of many harmless changes.
     """
     listing = change_blocks.ChangeBlocks(
@@ -257,7 +257,7 @@ def render_changes(
 
 
 def render_review(review: Review, view: View = USUAL) -> str:
-    """Return a review: a refusal, what is held, warnings, changes, notes, and the counts."""
+    """Return a review: a refusal, held changes, warnings, changes, notes, and the counts."""
     notices = _shorten_pihole_notices(review.further_notices, review.changes.unread)
     return _join_sections(
         make_visible(review.render_failure),
@@ -293,7 +293,7 @@ def _render_review_holds(review: Review) -> str:
 
 
 def render_proposal(review: Review, view: View, doubts: Sequence[Notice] = ()) -> str:
-    """Return what a user reads before a question: holds, warnings, changes, doubts and counts."""
+    """Return the text before a prompt: holds, warnings, changes, doubts and counts."""
     return _join_sections(
         render_held(review.changes.held),
         _render_warnings_and_changes(review, view),
@@ -318,7 +318,7 @@ def render_held(
     """Return the section of held changes, with the commands that approve them.
 
     Args:
-        held: What waits; the text is empty for nothing.
+        held: The held changes; the text is empty without any.
         approval: Returns the command that approves a digest.
     """
     text = blocks.format_section(HELD, notice_blocks.build_held_blocks(held, approval))

@@ -1,4 +1,4 @@
-"""Makes the admission policies of a stack: the API server refuses at the source what pic would.
+"""Makes a stack's admission policies, so that the API server refuses the sources that pic would.
 
 A policy judges an Ingress by `pic:hostPolicy` and by the grammar of the annotations. It does not
 judge an Ingress that pic ignores, and not a change that leaves everything as it was that pic reads:
@@ -33,7 +33,7 @@ _BELOW = len(".example")  # pic judges a subdomain as part of a host
 
 
 class ValidationAction(StrEnum):
-    """What the API server does with an Ingress that a policy refuses."""
+    """The API server's reaction to an Ingress that a policy refuses."""
 
     DENY = "deny"
     WARN = "warn"
@@ -41,7 +41,7 @@ class ValidationAction(StrEnum):
 
 
 class Validation(NamedTuple):
-    """One thing that an Ingress has to fulfil.
+    """One condition that an Ingress has to fulfil.
 
     Attributes:
         expression: The condition, in CEL.
@@ -55,12 +55,12 @@ class Validation(NamedTuple):
 
 
 def build_policies(settings: Settings, stack: str, action: ValidationAction) -> list[Object]:
-    """Return the policies and bindings for what a stack deploys.
+    """Return the policies and bindings for the hosts, records and ports that a stack deploys.
 
     Args:
         settings: They say which Ingresses count, and which hosts each namespace may use.
         stack: The name of the stack, which is a part of the names of the objects.
-        action: What the API server does with what a policy refuses.
+        action: The API server's reaction to an object that a policy refuses.
     """
     made: list[Object] = []
     for wanted, part, variables, rules in (
@@ -139,7 +139,7 @@ def _build_binding(name: str, settings: Settings, action: ValidationAction) -> O
 
 
 def _build_common_variables() -> Iterator[tuple[str, str]]:
-    """Yield what both policies know of an Ingress."""
+    """Yield the variables that both policies for Ingresses have."""
     yield "annotations", _format_metadata_map("object", "annotations")
     yield "labels", _format_metadata_map("object", "labels")
     yield "before", f"oldObject == null ? {{}} : {_format_metadata_map('oldObject', 'annotations')}"
@@ -192,7 +192,7 @@ def _format_controller_test(settings: Settings) -> str:
 
 
 def _format_public_hosts() -> str:
-    """Return the public hosts of an Ingress, without those that only pic can know.
+    """Return CEL for the public hosts of an Ingress, without hosts that only pic can know.
 
     An annotation may move a host below another domain. Which part of the host stays then depends on
     the verified domains of the organisation, unless the annotations give both parts.
@@ -418,7 +418,7 @@ def _format_metadata_map(thing: str, field: str) -> str:
 
 
 def _format_value(key: str) -> str:
-    """Return the value of an annotation without the spaces around it; empty if it is absent."""
+    """Return CEL for the trimmed value of an annotation, which is empty if it is absent."""
     return f"variables.annotations[?{cel.quote(key)}].orValue('').trim()"
 
 
@@ -427,7 +427,7 @@ def _format_value_test(key: str, values: Iterable[str]) -> str:
 
 
 def _format_normalised_name(key: str, pattern: str) -> str:
-    """Return the normal form of the name in an annotation; empty if only pic can read it."""
+    """Return CEL for the normalised name in an annotation, which is empty if only pic reads it."""
     plain = f"!{_format_value(key)}.matches({cel.quote(cel.BEYOND_ASCII)})"
     readable = f"{_format_value(key)}.matches({cel.format_full_match(pattern)}) && {plain}"
     return f"{readable} ? {_format_value(key)}.find({cel.quote(cel.NAME)}).lowerAscii() : ''"
@@ -443,7 +443,7 @@ def _format_solver_path_test(path: str) -> str:
 
 
 def _format_solver_only_test() -> str:
-    """Return whether an Ingress has only paths of a challenge of cert-manager."""
+    """Return the condition that an Ingress has only paths of a challenge of cert-manager."""
     challenge = cel.quote(selection.CHALLENGE)
     each = (
         f"{_format_solver_path_test('path')} || has(path.path) && path.path.startsWith({challenge})"
@@ -455,7 +455,7 @@ def _format_solver_only_test() -> str:
 
 
 def _format_rule_hosts() -> str:
-    """Return the hosts of the rules that can be public, without those of challenges alone."""
+    """Return CEL for the rules' hosts that can be public, unless they only serve a challenge."""
     solving = (
         "has(rule.http) && size(rule.http.paths) > 0 &&"
         f" rule.http.paths.all(path, {_format_solver_path_test('path')})"
@@ -469,7 +469,7 @@ def _format_rule_hosts() -> str:
 def _format_cel_map(
     policy: Mapping[str, Sequence[str]], value: Callable[[Sequence[str]], str]
 ) -> str:
-    """Return a CEL map from each namespace of a policy to what `value` makes of its entry."""
+    """Return a CEL map from each namespace of a policy to its entry, formatted by `value`."""
     entries = (
         f"{cel.quote(namespace)}: {value(policy[namespace])}" for namespace in sorted(policy)
     )

@@ -38,7 +38,7 @@ def format_full_match(pattern: str) -> str:
 
 
 def format_globs(patterns: Iterable[str]) -> str:
-    """Return a CEL literal of a pattern for what `fnmatch` matches with one of some patterns.
+    """Return a CEL literal of a pattern that matches like any of some `fnmatch` patterns.
 
     Args:
         patterns: They have no special characters but `*` and `?`, as `pic.settings` reads them.

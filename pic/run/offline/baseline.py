@@ -24,7 +24,7 @@ class Baseline:
         self._config = config
         self._snapshot = snapshot
         self._settings = config.settings
-        # `build_deployed_snapshot` reads the plan, so an empty plan gives a snapshot in which nothing is live.
+        # `build_deployed_snapshot` reads the plan, so with an empty plan nothing is live.
         self.plan = Plan()
         self._simulate_deployment()
 

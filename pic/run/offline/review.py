@@ -44,7 +44,7 @@ class WithoutDigests(wording.Renderer):
     """Words the advice of a review whose digests no deployment would accept."""
 
     def advise(self, remedy: Remedy) -> str:
-        """Return the next step in words. For an approval, point to the deployment's digest."""
+        """Describe the next step. For an approval, point to the deployment's digest."""
         if isinstance(remedy, Approve):
             return "approve the digest that the deployment shows"
         return super().advise(remedy)
@@ -115,7 +115,7 @@ def compare_sides(applied: Applied, settings: SideSettings) -> Compared:
 
 
 def _with_unusable_secrets(config: StackConfig, snapshot: Snapshot) -> Snapshot:
-    """Return a snapshot in which a Secret that the files show to be wrong serves no lock."""
+    """Return a snapshot in which a Secret that the files show to be wrong gives no credential."""
     if not (config.settings.read_secrets and snapshot.files and snapshot.files.secrets):
         return snapshot
     flaws = secret_names.find_flaws(snapshot, plan_steps.build_plan(config, snapshot))
@@ -126,7 +126,7 @@ def _with_unusable_secrets(config: StackConfig, snapshot: Snapshot) -> Snapshot:
 def _with_unseen_changes(
     context: RunContext, applied: Applied, settings: SideSettings, base: Plan, before: Snapshot
 ) -> RunContext:
-    """Complete the account of the branch with what only the two plans can tell."""
+    """Return the context with the unreviewed changes that only the two plans reveal."""
     files = context.snapshot.files or FilesRead()
     plan = context.plan
     found: list[Unrendered] = []
@@ -169,7 +169,7 @@ def _with_unseen_changes(
 
 
 def build_review(compared: Compared, settings: SideSettings) -> Review:
-    """Return the review of a comparison of files, with a caveat on what files cannot show.
+    """Return the review of a comparison of files, with a caveat on its limits.
 
     It has no refusals, because a refusal depends on the whole stack.
     """
@@ -220,7 +220,7 @@ def _without_remedy(notice: Notice) -> Notice:
 
 
 def _list_caveats(changes: Changes, settings: SideSettings) -> Iterator[str]:
-    """Yield the sentences that say what an offline review assumes and cannot know."""
+    """Yield the sentences about the assumptions and limits of an offline review."""
     yield _UNKNOWN
     if settings.assumption:
         yield settings.assumption

@@ -134,7 +134,7 @@ def _load_from_releases(stack: str, choice: Choice) -> SideSettings:
 
 
 def _build_defaults(stack: str, choice: Choice, problem: str = "") -> SideSettings:
-    """Return the default settings. `problem` says why pic cannot use those in the files."""
+    """Return the default settings. `problem` says why pic cannot use the files' settings."""
     settings = _parse_with_overrides({"targets": TargetName.PANGOLIN_API}, choice)
     assumed = settings.capabilities.host_kind.target
     assumption = f"It has no file with settings, and assumes {assumed}."

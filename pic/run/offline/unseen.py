@@ -36,7 +36,7 @@ _TRANSFORMED = (
 
 
 class Unseen:
-    """Says whether the plans of base and branch show all that follows from an object's change."""
+    """Says whether the plans of base and branch show every effect of an object's change."""
 
     def __init__(
         self,
@@ -46,7 +46,7 @@ class Unseen:
         changed_hosts: Collection[str],
         proxied: Mapping[Ref, str],
     ) -> None:
-        """`proxied` has what `find_open_routes` finds on either side."""
+        """Compare the two plans. `proxied` has the open routes of both sides, with their hosts."""
         self._proxied = {
             about: host for about, host in proxied.items() if host not in changed_hosts
         }

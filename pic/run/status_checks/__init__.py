@@ -1,1 +1,1 @@
-"""Measures live hosts and DNS records against what is asked for, with either target. No I/O."""
+"""Compares live hosts and DNS records with their sources' requests, with either target. No I/O."""

@@ -1,4 +1,4 @@
-"""Finds the Services and ports that a live host lacks. What pic has not read is not missing."""
+"""Finds the Services and ports that a live host lacks. An unread Service is not missing."""
 
 from collections.abc import Iterator
 from typing import TYPE_CHECKING

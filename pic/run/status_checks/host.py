@@ -1,4 +1,4 @@
-"""Collects what a run knows about each live host, for the checks."""
+"""Collects the register's entry, the plan and the notices of each live host, for the checks."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
@@ -16,7 +16,7 @@ from pic.run.run_context import RunContext
 
 @dataclass(frozen=True, slots=True)
 class HostUnderCheck:
-    """A live host of the stack, with what the register and the plan say about it.
+    """A live host of the stack, with its entry in the register and its part of the plan.
 
     Attributes:
         entry: What pic has deployed; an empty entry if the register lacks the host.
@@ -64,7 +64,7 @@ class HostUnderCheck:
 
 
 def list_hosts_to_check(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
-    """Yield each live host of the stack, with what the checks compare it to.
+    """Yield each live host of the stack, with the entry and the plan to compare it to.
 
     Without `by_plan`, a host is compared only with what the register says pic has deployed.
     """

@@ -1,4 +1,4 @@
-"""Compares a kept or held host with the register, because its plan only repeats what is live."""
+"""Compares a kept or held host with the register, because its plan only repeats the live host."""
 
 from collections.abc import Iterator
 
@@ -11,7 +11,7 @@ from pic.run.status_checks.host import HostUnderCheck
 
 
 def find_problems(host: HostUnderCheck) -> Iterator[HostProblem]:
-    """Yield what others have changed in Pangolin on a host that pic holds or keeps unchanged.
+    """Yield the edits that others have made in Pangolin to a host that pic holds or keeps.
 
     These are edited paths or backends, and lost sites, roles or users.
     """

@@ -23,7 +23,7 @@ _TUNNEL_STATES = {"Error": ReadyState.ERROR, "": ReadyState.READY}
 def find_problems(
     host: HostUnderCheck, virtual_host: "VirtualHost | None", snapshot: Snapshot
 ) -> Iterator[HostProblem]:
-    """Yield what is wrong with the domain, the operator's tunnel and the routes at the proxy.
+    """Yield the problems of the domain, the operator's tunnel and the routes at the proxy.
 
     A problem with the state READY is only a remark. `may_stop` marks it as a possible reason why
     requests fail, and `repeats` names the notice that says the same.

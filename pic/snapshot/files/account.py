@@ -1,8 +1,8 @@
-"""Accounts for everything that a branch changes in files. No I/O.
+"""Accounts for each change that a branch makes in files. No I/O.
 
-A change is *reviewed* if pic plans the object, or if both sides have what a tool makes of it. It is
-*irrelevant* if `irrelevant.py` lists it and it is none of the `gatekeepers.py`, or if it is
-harmless `configuration.py`. Everything else is *not reviewed*.
+A review covers a change if pic plans the object, or if both sides have a tool's output for it. It
+skips a change that `irrelevant.py` lists, unless `gatekeepers.py` has it, and a change that
+`configuration.py` finds harmless. It reports every other change as not reviewed.
 """
 
 import re
@@ -115,7 +115,7 @@ class _Account:
     """Judges one change after another.
 
     Attributes:
-        planned: What the branch does to each object that pic plans.
+        planned: The branch's change of each object that pic plans.
     """
 
     def __init__(self, new: FilesRead, old: FilesRead, settings: Settings) -> None:
@@ -192,7 +192,7 @@ class _Account:
         return entry.role is EntryRole.IGNORED or irrelevant.is_workload(get_map(entry.content))
 
     def _is_shown(self, about: Ref, entries: Sequence[FileEntry]) -> bool:
-        """Say whether both sides have all that follows from a changed object."""
+        """Say whether both sides have the whole output that follows from a changed object."""
         # A command may print an Application's chart with other values than Argo CD would use.
         if any(
             self._belongs_to_gatekeeper(entry)

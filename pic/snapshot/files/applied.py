@@ -26,9 +26,9 @@ class Applied:
 
     Attributes:
         touched: The objects that the branch adds, changes or deletes.
-        outside: What it does to PangolinResources.
+        outside: Its changes of PangolinResources.
         new_secrets: The Secrets that it adds, or gives pic's label.
-        base_files: All that was read of the base, of which `before` has only a part.
+        base_files: The whole summary of the base's files, of which `before` has only a part.
     """
 
     before: RawSnapshot
@@ -47,7 +47,7 @@ def simulate_apply(
     Args:
         old: The files of the base.
         new: The files of the branch.
-        settings: Those of the branch.
+        settings: The settings of the branch.
         complete: Whether an object of a kind in the files does not exist unless they have it.
 
     Raises:
@@ -132,7 +132,7 @@ def _list_existing_objects(bodies: Mapping[Ref, Raw]) -> set[Ref]:
 def _select_surely_absent(
     missing: set[Ref], unshown: Iterable[Unrendered], *changes: Change
 ) -> frozenset[Ref]:
-    """Return what a side surely lacks. A chart with one of these changes may have its Services."""
+    """Return the objects that a side surely lacks. A chart with such a change may have Services."""
     if any(unrendered.change in changes for unrendered in unshown):
         return frozenset(ref for ref in missing if ref.kind != SERVICE)
     return frozenset(missing)
@@ -144,7 +144,7 @@ def _without_place(misspelt: Misspelt) -> Misspelt:
 
 
 def _require_skipped_unchanged(side: FilesRead, other: FilesRead) -> tuple[SkippedFile, ...]:
-    """Return what pic cannot read on one side, and the other side has with the same content.
+    """Return the unreadable files of one side that the other side has with the same content.
 
     Raises:
         ManifestError: The branch changes such a file, and it is a manifest on either side.

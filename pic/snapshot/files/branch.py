@@ -39,7 +39,7 @@ from pic.snapshot.files.manifests import FileOptions
 from pic.snapshot.files.unfilled import find_unfilled_variable, is_nameless
 from pic.snapshot.loose import get_maps, get_name, get_referent_kind, get_str
 
-# What `helm template` calls a release whose name it was not told.
+# The name that `helm template` gives a release whose name it was not told.
 _NAMELESS_RELEASE = "release-name"
 NO_SKIPPING = (
     "--skip-broken cannot be used with --base or --removed. An object in a skipped file would count"
@@ -102,7 +102,7 @@ def read_files(
 
     Args:
         paths: Files, folders, and `-`.
-        schema: What PangolinResources can hold.
+        schema: The capabilities of PangolinResources.
         options: How to read the files.
         stdin: Read for `-`; None means the standard input of this process.
 
@@ -150,7 +150,7 @@ def read_side(paths: Sequence[str], settings: Settings, options: FileOptions) ->
 
 
 def choose_offline_schema(settings: Settings) -> Schema:
-    """Return what a host can hold, where there is no CRD to ask."""
+    """Return the schema to assume if there is no CRD to read."""
     return pangolin.choose_fixed_schema(settings) or pangolin.SCHEMA_TARGETS
 
 
@@ -182,7 +182,7 @@ def check_stdin(*groups: Sequence[str]) -> None:
 
 
 def read_proposal(raw: RawSnapshot, branch: Branch, settings: Settings) -> Proposal:
-    """Add the files of a branch to the live objects, and take out what the branch deletes.
+    """Add the files of a branch to the live objects, and take out the objects that it deletes.
 
     Raises:
         SettingsError: The branch has base files but no manifests, or may skip files while it
@@ -323,9 +323,9 @@ class _Unfilled:
 def _split_off_unfilled(
     files: RawSnapshot, raw: RawSnapshot
 ) -> tuple[RawSnapshot, list[_Unfilled]]:
-    """Return the files without what would replace a live object by one with a variable.
+    """Return the files without the objects that have a variable and would replace a live one.
 
-    Its hosts would look removed. The second value is all objects with a variable.
+    Their hosts would look removed. The second value is all objects with a variable.
     """
     unfilled: list[_Unfilled] = []
     for kind in sorted((files.objects.keys() & BY_NAME.keys()) - {RESOURCE}):

@@ -32,7 +32,7 @@ def is_config_map_or_secret(entry: FileEntry) -> bool:
 
 
 class Configuration:
-    """Knows all that may read a ConfigMap or a Secret, on both sides of a review."""
+    """Knows the possible readers of ConfigMaps and Secrets, on both sides of a review."""
 
     def __init__(self, sides: Sequence[FilesRead], gatekeepers: Gatekeepers) -> None:
         self._gatekeepers = gatekeepers
@@ -84,7 +84,7 @@ class Configuration:
 
 
 def _find_readers(files: FilesRead) -> Iterator[object]:
-    """Yield what may name an object that it reads: releases, files, Flux's objects, annotations."""
+    """Yield the releases, files, Flux objects and annotations that may name an object to read."""
     for body in (producer.body for producer in files.producers):
         # The name and the path of an Application are often those of an application's ConfigMap.
         yield (

@@ -12,7 +12,7 @@ from pic.snapshot import parse
 from pic.snapshot.loose import get_map, get_maps, get_name, get_str
 
 _FIELD = "ingressClassName"
-# What these field managers have written survives an apply of a file that lacks it.
+# A field that these managers have written survives an apply of a file that lacks it.
 _BY_HAND = ("kubectl-edit", "kubectl-patch")
 
 
@@ -55,7 +55,7 @@ def simulate_create(ingress: Raw, default: str) -> Raw:
 
 
 def simulate_update(ingress: Raw, live: Raw, base: Raw | None, default: str) -> Raw:
-    """Return an Ingress as an apply would leave it: that removes only what was applied before.
+    """Return an Ingress as an apply would leave it, which removes only fields applied before.
 
     Args:
         ingress: As the file has it.
@@ -78,7 +78,7 @@ def _was_applied(live: Raw, base: Raw | None, default: str) -> bool:
     if not writers:
         # A snapshot file has no field managers.
         return get_str(live, "spec", _FIELD) != default
-    # What the API server has filled in belongs to no field manager.
+    # A field that the API server has filled in belongs to no field manager.
     owners = (
         writer for writer in writers if f"f:{_FIELD}" in get_map(writer, "fieldsV1", "f:spec")
     )

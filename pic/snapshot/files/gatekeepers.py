@@ -71,7 +71,7 @@ class Gatekeepers:
         return _runs_pic(body) or self._runs_proxy(entry, body)
 
     def use_object(self, name: str) -> bool:
-        """Say whether one of them names an object, such as the ConfigMap that it mounts."""
+        """Say whether one of the workloads names an object, such as a ConfigMap that it mounts."""
         return name in self._named
 
     def are_in_namespace(self, namespace: str) -> bool:

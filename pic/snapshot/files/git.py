@@ -30,7 +30,7 @@ class Repository:
     def find_fork_point(self, revision: str) -> str:
         """Return the commit at which HEAD has left a revision.
 
-        What the target branch has gained since then would look as if the branch removed it.
+        The target branch's later additions would look as if the branch removed them.
 
         Raises:
             SettingsError: The clone lacks the revision, or that commit.
@@ -48,7 +48,7 @@ class Repository:
         return common.stdout.strip()
 
     def _describe_how_to_fetch(self, revision: str, *, is_shallow: bool) -> str:
-        """Name what to fetch, since a plain fetch brings a clone of one branch no other branch."""
+        """Name the ref to fetch, since a plain fetch brings a single-branch clone no other one."""
         name = re.split(r"[~^]", revision)[0]
         remotes = self._run_git_checked("remote").split()
         remote = next((candidate for candidate in remotes if name.startswith(f"{candidate}/")), "")

@@ -1,4 +1,4 @@
-"""Finds what the kustomizations, Flux and Argo CD in some files say about the other files. No I/O.
+"""Finds the namespaces and variables that kustomize, Flux and Argo CD give to files. No I/O.
 
 A repository with many applications has no single folder to render, and its objects often name no
 namespace. In one namespace, their names would collide and no route would find its Gateway.
@@ -19,7 +19,7 @@ Value = TypeVar("Value")
 
 
 class Placement(NamedTuple):
-    """What the tools that apply a file do to its objects.
+    """The namespace and the variables that tools give to a file's objects when they apply it.
 
     Attributes:
         namespace: Empty if they give none.
@@ -87,7 +87,7 @@ class Layout:
         return not self._templates.isdisjoint(PurePath(path).parents)
 
     def compute_placement(self, path: str) -> Placement:
-        """Return what happens to a file's objects. It lacks whatever the tools disagree about."""
+        """Return the placement of a file's objects, without the parts that tools disagree about."""
         found = set(self._list_placements(PurePath(path)))
         namespaces = {placement.namespace for placement in found}
         variables = {placement.variables for placement in found}

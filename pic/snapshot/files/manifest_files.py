@@ -81,7 +81,7 @@ class FileFilter:
         )
 
     def admit_path(self, path: Path, real: Path, *, is_folder: bool) -> bool:
-        """Say whether to read a file or a folder. What is not read may be noted in `others`."""
+        """Say whether to read a file or a folder. An unread one may be recorded in `others`."""
         if (digest := self.unread.get(str(real))) is not None:
             if digest:
                 self.others.append((str(path), digest))
@@ -100,7 +100,7 @@ class FileFilter:
             self.others.append((str(path), _read_digest(path, self.root) or os.path.realpath(path)))
 
     def skip_unopened_or_raise(self, error: ManifestError, path: str) -> None:
-        """Leave out a file that pic could not open, or raise the error, as `refuse` does."""
+        """Leave out a file that pic could not open, or raise the error, as `skip_or_raise` does."""
         self.skip_or_raise(error, _read_digest(Path(path), self.root) if self.compared else "")
 
     def skip_or_raise(self, error: ManifestError, digest: str = "", place: str = "") -> None:
@@ -129,7 +129,7 @@ class FileFilter:
 
 @dataclass(frozen=True, slots=True)
 class SizeLimits:
-    """The most that pic reads, in bytes.
+    """The most bytes that pic reads.
 
     Attributes:
         file: From one file, or from standard input.
@@ -149,7 +149,7 @@ Renderer = Callable[[str, int], tuple[str, bytes]]
 
 @dataclass(frozen=True, slots=True)
 class _Source:
-    """Something to read.
+    """A file, a rendered folder or standard input, ready to be read.
 
     Attributes:
         where: Its name in messages.
@@ -203,7 +203,7 @@ def read_contents(
 
 @dataclass(frozen=True, slots=True)
 class _Reading:
-    """What all paths of a flag have in common: the arguments of `contents`, for one file."""
+    """The arguments of `read_contents` that all paths of a flag share, with one file's limit."""
 
     stdin: TextIO | BinaryIO
     limit: int
@@ -308,10 +308,10 @@ def record_unused_by_helm(paths: Sequence[str], files: FileFilter) -> None:
 
 
 def _read_digest(path: Path, root: str) -> str:
-    """Return what tells whether a file or a link has changed; empty if it cannot be read."""
+    """Return a digest that changes with a file or a link; empty if that cannot be read."""
     try:
         if path.is_symlink():
-            # A branch can change what a link leads to, if that is in the repository.
+            # A branch can change the destination of a link, if that is in the repository.
             destination = Path(os.path.realpath(path))
             is_inside = root and destination.is_relative_to(root) and not destination.is_symlink()
             return (

@@ -89,9 +89,9 @@ class FileOptions:
         cache: Lets two commits share the work for the files that they have in common.
         listed: Whether to list all objects and files, for an account of what a branch changes.
         root: The folder that corresponds to one of the other side; empty if none is known.
-        unread: What git says in place of the content of some files and folders, by real path. An
-            empty text means that git ignores it.
-        output_name: What messages call the one file that a tool has just written; else empty.
+        unread: git's digest in place of the content of some files and folders, by real path. An
+            empty text means that git ignores the path.
+        output_name: The name in messages of the one file that a tool has just written; else empty.
         is_input: Whether a tool renders the files, so that they need not have any manifest.
     """
 
@@ -151,7 +151,7 @@ class Manifests:
 
     Attributes:
         documents: In the order of the paths, and within a folder of the file names.
-        files: What was read and left out.
+        files: The summary of the files that were read or left out.
     """
 
     documents: tuple[Document, ...]
@@ -385,7 +385,7 @@ def _fill_variables(files: Sequence[_File], options: FileOptions) -> Iterator[tu
 
 
 def _make_ref(document: Document, options: FileOptions) -> Ref:
-    """Return what a plan calls an object."""
+    """Return the reference by which a plan names an object."""
     about = make_ref(document.body)
     if _lacks_namespace(document):
         return replace(about, namespace=options.namespace or DEFAULT_NAMESPACE)
@@ -432,7 +432,7 @@ def _build_entries(
 
 
 def _has_encrypted_name(body: Raw) -> bool:
-    """Say whether SOPS has encrypted what names an object, so that only its file can name it."""
+    """Say whether SOPS has encrypted an object's kind or name, so that only its file names it."""
     return "ENC[" in make_ref(body).title
 
 
@@ -508,7 +508,7 @@ def parse_objects(
     values: list[object] | None = None,
     cache: DocumentCache | None = None,
 ) -> Iterator[Document]:
-    """Yield the objects in a text, and those in lists such as `kind: List`.
+    """Yield the objects in a text, including the items of lists such as `kind: List`.
 
     Documents without kind and apiVersion are ignored, because folders of manifests often contain
     other YAML, such as Helm values. A list needs no apiVersion. A mistake inside such a document is
@@ -517,7 +517,7 @@ def parse_objects(
     Args:
         text: The content, perhaps of several documents.
         source: The name of the file, for messages.
-        misspelt: Gets what is nearly of a kind that pic reads.
+        misspelt: Gets the objects that are nearly of a kind that pic reads.
         values: Gets each document, whether it is an object or not.
         cache: Has the texts that were parsed before.
 
@@ -627,7 +627,7 @@ def get_class_name(body: Raw) -> str:
 def _deduplicate_objects(
     objects: Iterable[Document], files: FileFilter, options: FileOptions
 ) -> Iterator[Document]:
-    """Yield the objects, and those that are equal only once.
+    """Yield the objects, and equal ones only once.
 
     Raises:
         ManifestError: An object of a kind that pic reads occurs twice and differs, and the filter

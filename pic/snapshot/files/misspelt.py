@@ -18,7 +18,7 @@ _LONGEST = 60
 
 
 def find_near_misses(body: object, where: str) -> Iterator[Misspelt]:
-    """Yield what keeps pic from reading a document, or a part of it, as its author meant it."""
+    """Yield the mistakes that keep pic from reading a document as its author meant it."""
     if not isinstance(body, dict):
         return
     lowered = {key.lower(): value for key, value in body.items()}

@@ -29,7 +29,7 @@ _Bodies = Mapping[tuple[str, str], Raw]
 def find_exposures(
     live: RawSnapshot, *, new: RawSnapshot, old: RawSnapshot, removed: RawSnapshot
 ) -> tuple[OutsideExposure, ...]:
-    """Return what a branch does to PangolinResources, sorted by host.
+    """Return a branch's changes of PangolinResources, sorted by host.
 
     Args:
         live: The cluster.
@@ -52,7 +52,7 @@ def _find_written_resources(
 ) -> Iterator[OutsideExposure]:
     for key, body in new.items():
         before = live.get(key, base.get(key))
-        # What the target branch already has is not a change of this branch.
+        # An object that the target branch already has is not a change of this branch.
         same = (
             body == base[key] if key in base else before is not None and _matches_live(body, before)
         )
@@ -108,7 +108,7 @@ def _matches_live(body: Raw, live: Raw) -> bool:
 
 
 def _select_reviewed_fields(resource: LiveResource) -> tuple[object, ...]:
-    """Return what a reviewer cares about, with the defaults that the CRD sets."""
+    """Return the fields that a reviewer cares about, with the defaults that the CRD sets."""
     spec = resource.spec
     flags = spec.enabled is not False, bool(spec.http.sso), bool(spec.http.block_access)
     return resource.host, flags, spec.tunnel, tuple(map(_with_crd_defaults, spec.targets))

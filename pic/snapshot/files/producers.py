@@ -45,7 +45,7 @@ _HARMLESS_KINDS = ("ValidatingPolicy", "PrometheusRule", "VMRule", "GrafanaDashb
 
 
 class Mark(NamedTuple):
-    """What the objects that a tool has made say about their origin.
+    """The origin of an object, as the tool that made it has labelled it.
 
     Attributes:
         tool: `HELM`, `ARGO`, or the API group of a controller of Flux.
@@ -63,7 +63,7 @@ _Marks = tuple[tuple[Mark, ...], ...]
 
 @dataclass(frozen=True, slots=True)
 class ProducerKind:
-    """What pic knows about one kind.
+    """The rules by which pic recognises the input and the output of one kind.
 
     Attributes:
         marks: Returns sets of marks. The files have the output if they have all marks of one set.
@@ -120,7 +120,7 @@ def _list_argo_sources(body: Raw) -> list[Raw]:
 
 
 def _list_argo_content_sources(body: Raw) -> list[Raw]:
-    """Return the sources without those that only lend their files to another."""
+    """Return the sources, except for any that only lend their files to another."""
     return [
         source
         for source in _list_argo_sources(body)
@@ -148,7 +148,7 @@ def _list_argo_folders(body: Raw) -> tuple[str, ...]:
 
 
 def _list_argo_paths(body: Raw) -> tuple[str, ...]:
-    """Return what an Application or an ApplicationSet may read, from the top of its repository."""
+    """Return the paths that an Application or ApplicationSet may read, from the repository root."""
     # A plugin may read any file. A generator may have a template of its own, or a patch for it.
     sources = [
         source for holder in walk_maps(body) for source in _list_argo_sources({"spec": holder})
@@ -293,14 +293,14 @@ def is_release(body: Raw) -> bool:
 
 
 def has_chart(body: Raw) -> bool:
-    """Say whether the version in such an object is that of a chart, and not a branch of git."""
+    """Say whether the version in a release is that of a chart, and not a branch of git."""
     return body["kind"] != "Application" or any(
         "chart" in source for source in _list_argo_sources(body)
     )
 
 
 def list_marks(body: Raw) -> Iterator[Mark]:
-    """Yield what an object says about the tools that have made it."""
+    """Yield the marks that an object has of the tools that made it."""
     labels = get_map(body, "metadata", "labels")
     notes = get_map(body, "metadata", "annotations")
     namespace = get_str(body, "metadata", "namespace")

@@ -32,7 +32,7 @@ _MAY_BE_SKIPPED = (
     f"the output of {FLAG} does not show the effect. Let the command render it as it is deployed."
     " If it is not deployed, use --exclude"
 )
-# What flate writes for a value that SOPS has encrypted.
+# The placeholder that flate writes for a value that SOPS has encrypted.
 _PLACEHOLDER = re.compile(rb"\.\.PLACEHOLDER_([\w-]+)\.\.", re.IGNORECASE)
 # Shorter texts are also the words of any message.
 _SHORTEST_VALUE = 3
@@ -66,7 +66,7 @@ def run_in_copy(command: str, options: FileOptions, sides: Sides, copy: Path) ->
 
 
 def _write_variables(folder: Path, variables: Mapping[str, str]) -> None:
-    """Write the user's variables into the copy. A renderer may leave those of a Secret empty."""
+    """Write the user's variables into the copy. A renderer may leave a Secret's variables empty."""
     for file in folder.rglob("*.y*ml") if variables else ():
         if file.is_file() and not file.is_symlink():
             content = file.read_bytes()
@@ -87,7 +87,7 @@ def fill_placeholders(output: bytes, variables: Mapping[str, str]) -> bytes:
 
 
 def without_secrets(said: str, files: FilesRead) -> str:
-    """Return what a renderer has said, without any value of the Secrets in its files."""
+    """Return a renderer's message without any value of the Secrets in its files."""
     for value in sorted(_list_secret_values(files), key=len, reverse=True):
         if len(value) >= _SHORTEST_VALUE:
             said = said.replace(value, "…")
@@ -127,9 +127,9 @@ def find_unshown_changes(
 ) -> list[Unrendered]:
     """Return the changes of some files that their output does not show.
 
-    Of an incomplete output, those are all that have left it as it was. Otherwise they are the
-    objects that the command has passed over, Argo CD's Applications, and the files that those may
-    read. Each pair has the branch, and then the base.
+    If the output is incomplete, every change counts that has left it as it was. Otherwise these
+    count: the objects that the command has passed over, Argo CD's Applications, and the files that
+    an Application may read. Each pair has the branch, and then the base.
     """
     rendered, rendered_base = outputs
     new, old = files

@@ -25,7 +25,7 @@ from pic.settings.kinds import KINDS
 from pic.snapshot.files.bounded_reading import MIB
 
 SECONDS = 300.0
-# The end of what a tool says has the cause of its failure.
+# The end of a tool's error output has the cause of its failure.
 LONGEST_MESSAGE = 2000
 _LAST_OUTPUT_SECONDS = 1.0
 _ENABLE_HELM = "--enable-helm"
@@ -123,7 +123,7 @@ class ToolResult(NamedTuple):
 
     @property
     def failure(self) -> str:
-        """What a message says about a tool that has failed."""
+        """The message about a tool that has failed."""
         return f"it failed with exit code {self.code}: {self.said}"
 
 
@@ -172,7 +172,7 @@ def _start_tool(argv: Sequence[str], where: str, folder: Path | None) -> "subpro
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
-            # A group of its own, so that what the tool starts ends with it.
+            # A group of its own, so that the tool's child processes end with it.
             start_new_session=True,
         )
     except OSError as error:
@@ -187,7 +187,7 @@ class _Tail:
 
     def __init__(self, stream: IO[bytes]) -> None:
         self._kept = b""
-        # A number of its own: what the tool leaves behind may hold the pipe open for longer than
+        # A descriptor of its own: a child of the tool may hold the pipe open for longer than
         # this process keeps the stream.
         handle = os.dup(stream.fileno())
         self._thread = threading.Thread(target=self._drain_stream, args=(handle,), daemon=True)
@@ -199,7 +199,7 @@ class _Tail:
                 self._kept = (self._kept + chunk)[-LONGEST_MESSAGE:]
 
     def wait_for_text(self) -> str:
-        """Return the end of what the tool wrote, in one line."""
+        """Return the end of the tool's output, in one line."""
         self._thread.join(_LAST_OUTPUT_SECONDS)
         return (
             blank_invisible(self._kept.decode("utf-8", "replace")).strip()

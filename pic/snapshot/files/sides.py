@@ -92,7 +92,7 @@ def open_sides(base: Sequence[str], manifests: Sequence[str]) -> Iterator[Sides]
 
 
 def _list_ignored_entries(repository: Repository) -> list[tuple[str, str]]:
-    """Return the entries of `Sides.unread` for what git ignores."""
+    """Return the entries of `Sides.unread` for the paths that git ignores."""
     is_usable = shutil.which("git") and repository.resolve_commit("HEAD")
     return [(str(path), "") for path in repository.list_ignored_paths()] if is_usable else []
 
@@ -189,7 +189,7 @@ def _find_exported_path(named: str, repository: Repository, exported: Path) -> s
 def _select_existing_paths(
     base: Sequence[str], manifests: Sequence[str]
 ) -> tuple[list[str], list[str]]:
-    """Return the paths of both sides, without those that the branch adds or deletes."""
+    """Return the paths of both sides, without any that the branch adds or deletes."""
     before = [path for path in base if not _is_added(path, manifests)]
     for path in before:
         _check_base(path)

@@ -116,7 +116,7 @@ def find_variable_texts(body: Raw) -> Iterator[tuple[Any, object, str, object]]:
 
 
 def _expand_variable(value: str | None, operation: str) -> str | None:
-    """Return what a variable stands for; None without a value, and for an unknown operation."""
+    """Return a variable's expanded value; None without a value, and for an unknown operation."""
     if default := _DEFAULT.fullmatch(operation):
         return value or default[1]
     # An argument with a variable that has no value is not known either.

@@ -1,4 +1,4 @@
-"""Finds the variables of Flux that have no value in what pic reads of an object. No I/O."""
+"""Finds the variables of Flux without a value in the fields that pic reads. No I/O."""
 
 from pic.core.json_values import Raw, as_str
 from pic.core.text import find_variable
@@ -12,7 +12,7 @@ _UNREAD = ("tls", "loadBalancerIP", "externalIPs", "addresses", "infrastructure"
 
 
 def find_unfilled_variable(body: Raw, live: Raw) -> str:
-    """Return a variable in what pic reads of an object, unless the live one has the same text."""
+    """Return a variable in the fields that pic reads, unless the live object has the same text."""
     literal = {value for _, _, value, _ in find_variable_texts(live)}
     metadata = get_map(body, "metadata")
     annotations = get_map(metadata, "annotations")

@@ -14,7 +14,7 @@ _VERSION_LABELS = (
     "metadata.labels.app.kubernetes.io/version",
     "metadata.labels.helm.sh/chart",
 )
-# What comes before the values in the object of a release.
+# The path that leads to the values in the object of a release.
 _HOLDER = re.compile(r"spec\.(sources?(\.\d+)?\.helm\.)?(values|valuesObject|valuesContent)\.")
 _VERSION = re.compile(
     r"spec\.(chart\.spec\.version|version|ref\.(tag|digest|semver)"
@@ -61,7 +61,7 @@ def _is_harmless(key: str, leaves: Sequence[str]) -> bool:
 
 
 def describe_keys(keys: Sequence[str]) -> tuple[str, ...]:
-    """Return keys as the chart calls them, with those about hosts first."""
+    """Return keys as the chart calls them, with the keys about hosts first."""
     names = (key[found.end() :] if (found := _HOLDER.match(key)) else key for key in keys)
     return tuple(sorted(names, key=lambda name: not is_routing(name)))
 

@@ -16,7 +16,7 @@ from pic.snapshot.loose import get_map
 LARGEST = MIB
 _ASSIGNMENT = re.compile(rf"(?:export\s+)?({NAME.pattern})\s*=\s*(.*)", re.ASCII)
 _QUOTED = re.compile(r"""(["'])(.*)\1(\s+#.*)?""")
-# What SOPS leaves of a value.
+# The start of a value that SOPS has encrypted.
 _ENCRYPTED = "ENC["
 _STDIN_PATHS = (STDIN, "/dev/stdin", "/dev/fd/0")
 

@@ -2,7 +2,7 @@
 
 A command may succeed and still skip a file that Argo CD reads, such as one of `valueFiles`. pic
 cannot see what the command has read. So it believes that only if the output has changed for the
-file's own chart or kustomization, which this module calls its *package*.
+file's own package, be that a chart or a kustomization.
 """
 
 import posixpath
@@ -17,7 +17,7 @@ from pic.snapshot.files.manifest_files import CHART, KUSTOMIZATIONS
 from pic.snapshot.loose import get_map, get_maps, get_str, walk_strings
 
 _DEFINITIONS = (CHART, *KUSTOMIZATIONS)
-# What Helm reads of a chart without being told to.
+# The files and folders of a chart that Helm reads without being told to.
 _READ_BY_HELM = (CHART, "Chart.lock", "values.yaml", "templates", "charts", "crds")
 _RELEASE_LABELS = ("app.kubernetes.io/instance", "release")
 
@@ -54,7 +54,7 @@ class Vouching:
         return any(_may_contain(folder, path) for folder in self._read)
 
     def _with_included_paths(self, paths: set[PurePosixPath]) -> set[PurePosixPath]:
-        """Return some paths, and those that the packages in them take from other folders."""
+        """Return some paths, and the paths that the packages in them take from other folders."""
         waiting = set(self._definitions)
         while reached := {
             package for package in waiting if any(_may_contain(path, package) for path in paths)
@@ -130,7 +130,7 @@ class Vouching:
                 yield get_str(chart, "releaseName") or get_str(chart, "name")
 
     def _list_package_objects(self, package: PurePosixPath) -> set[tuple[str, str]]:
-        """Return the kind and the name of each object in a package, or in what it includes."""
+        """Return the kind and the name of each object in a package, or in its included paths."""
         included = {package, *self._list_named_paths(package)}
         return {
             (entry.about.kind, entry.about.name)
@@ -141,7 +141,7 @@ class Vouching:
 
 
 def _select_telling_changes(changed: Sequence[FileEntry]) -> list[FileEntry]:
-    """Return the changed objects of an output that show what the command has read.
+    """Return the changed objects of an output that show which files the command has read.
 
     A new image or limit shows nothing of the other changes in a chart, which often come with one.
     Neither does a Secret, since many charts make up a new password in each run.
@@ -174,7 +174,7 @@ def _may_have_made(
 
 
 def _may_be_same(one: Ref, other: Ref) -> bool:
-    """Say whether two names may be those of one object, since a tool can add a namespace."""
+    """Say whether two references may name one object, since a tool can add a namespace."""
     namespaces = {one.namespace, other.namespace} - {""}
     return (one.kind, one.name) == (other.kind, other.name) and len(namespaces) <= 1
 

@@ -36,7 +36,7 @@ MOST_ALIASED = 1_000_000
 
 _TAG = "tag:yaml.org,2002:"
 _TEXT_TAGS = frozenset({"!", f"{_TAG}str", f"{_TAG}timestamp"})
-# Neither names its word, which may be a password without quotes.
+# Neither message shows the value, which may be a password without quotes.
 _UNKNOWN_TAG = "unknown tag. If a value begins with !, put it in quotes"
 _NO_ANCHOR = "an alias has no anchor. If a value begins with *, put it in quotes"
 _PLAIN_TAGS = frozenset(f"{_TAG}{name}" for name in ("bool", "float", "int", "null"))

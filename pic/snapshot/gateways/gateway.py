@@ -36,7 +36,7 @@ _OPERATORS = {
 
 
 def parse_gateway(body: Raw, kind: str = GATEWAY) -> Gateway:
-    """Parse a Gateway, or what a ListenerSet has in common with one."""
+    """Parse a Gateway, or the fields that a ListenerSet has in common with one."""
     spec = parse_map(body, "spec")
     status = parse_map(body, "status")
     states = {as_str(state.get("name")): state for state in parse_maps(status, "status.listeners")}
@@ -108,7 +108,7 @@ def format_condition(body: Raw) -> str:
 
 
 def _is_default_condition(body: Raw) -> bool:
-    """Say whether a condition is one of those that the CRD gives to every new object."""
+    """Say whether a condition is one that the CRD gives to every new object."""
     return body.get("status") == "Unknown" and not body.get("observedGeneration")
 
 

@@ -19,7 +19,7 @@ from pic.snapshot.proxies.policies import Policies
 
 
 def with_gateway_objects(snapshot: Snapshot, reader: ObjectReader) -> Snapshot:
-    """Return a snapshot with the routes, the Gateways and all that belongs to them."""
+    """Return a snapshot with the routes, Gateways, GatewayClasses, grants and policies."""
     policies = Policies(reader)
     read = reader.read(GATEWAY_CLASS, _parse_gateway_class) or ()
     classes = {name: controller for name, controller, _ in read}
@@ -61,7 +61,7 @@ def _parse_gateway_class(body: Raw) -> tuple[str, str, Installation]:
 def _parse_parents(
     reader: ObjectReader, policies: Policies, classes: Mapping[str, str]
 ) -> Iterator[Gateway]:
-    """Yield the Gateways and the ListenerSets, with what stands in front of their listeners."""
+    """Yield the Gateways and the ListenerSets, with the filters in front of their listeners."""
     gateways = reader.read(GATEWAY, partial(_parse_parent_and_spec, GATEWAY)) or ()
     sets = reader.read(LISTENER_SET, partial(_parse_parent_and_spec, LISTENER_SET)) or ()
     by_key = {

@@ -1,4 +1,4 @@
-"""Parses an HTTPRoute into paths like those of an Ingress, and lists what does not fit. No I/O.
+"""Parses an HTTPRoute into Ingress paths, and lists its unsupported fields. No I/O.
 
 A field of a rule that this module does not know counts as unsupported: a later version of the
 Gateway API may protect a path with it.
@@ -45,7 +45,7 @@ _OF_RULE = frozenset({"name", "matches", "filters", "backendRefs", *_IGNORED})
 _OF_BACKEND = frozenset({"group", "kind", "namespace", "name", "port", "weight"})
 # Without `$`, which the proxy would take for a group of the expression.
 _NEW_PATH = re.compile(r"/[-A-Za-z0-9/._~!&'()*+,;=:@%]{0,1023}")
-# What Pangolin takes: a token, and printable ASCII that is no template.
+# Pangolin takes a token as the name, and printable ASCII that is no template as the value.
 _NAME = r"(?!(?i:host)(:|$))[-A-Za-z0-9!#$%&'*+.^_|~]+"
 _HEADER = re.compile(_NAME + r": (?!.*\{\{)[ -~]+")
 _OF_REQUEST = "requestHeaderModifier"
@@ -119,7 +119,7 @@ def _redirects_to_https(rule: Raw, hostnames: Sequence[str]) -> bool:
 
 
 class _RuleReader:
-    """Collects what is unsupported while it reads one rule."""
+    """Collects the unsupported fields while it reads one rule."""
 
     def __init__(self, where: str, namespace: str) -> None:
         self.where = where
@@ -230,7 +230,7 @@ class _RuleReader:
                 self.unsupported.append(f"{where}.path")
 
     def parse_header_modifier(self, body: Raw, where: str) -> tuple[str, ...]:
-        # And of `remove`, they have only whether it lists anything.
+        # Snapshot files of earlier releases say only whether `remove` lists anything.
         listed = None if isinstance(body.get("remove"), bool) else body.get("remove")
         self.record_unknown_fields(
             body, ("set", "add", "remove") if listed else ("set", "add"), where

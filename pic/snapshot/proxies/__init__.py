@@ -1,1 +1,1 @@
-"""Parses what a proxy serves and what it puts in front. A plain stack loads none of it."""
+"""Parses the routes and the filters of proxies. A plain stack loads none of this package."""

@@ -12,7 +12,7 @@ from pic.snapshot.proxies.policies import format_title, get_namespace, parse_ref
 
 
 class TlsPolicies:
-    """The policies of a snapshot. One with illegible targets counts for its whole namespace."""
+    """The policies of a snapshot. One with illegible referents counts for its whole namespace."""
 
     def __init__(self, services: Iterable[Service], reader: ObjectReader) -> None:
         self._ports = {(service.namespace, service.name): service.ports for service in services}

@@ -1,4 +1,4 @@
-"""Says what a policy of Envoy Gateway puts in front of its targets. No I/O.
+"""Parses the filters that a policy of Envoy Gateway puts in front of its referents. No I/O.
 
 Each function takes a projected spec and the title of the policy, and may raise `MalformedError`.
 The projection has dropped the harmless fields, so a field that is left over is unknown.

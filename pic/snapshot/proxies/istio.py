@@ -1,4 +1,4 @@
-"""Says what an AuthorizationPolicy of Istio puts in front of a Gateway. No I/O."""
+"""Parses the filter that an AuthorizationPolicy of Istio puts in front of a Gateway. No I/O."""
 
 from collections.abc import Iterator
 

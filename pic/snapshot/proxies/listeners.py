@@ -1,4 +1,4 @@
-"""Finds what the fields of a Gateway or a ListenerSet put in front of its listeners. No I/O."""
+"""Parses the filters that a Gateway or a ListenerSet puts in front of its listeners. No I/O."""
 
 from collections.abc import Iterator
 

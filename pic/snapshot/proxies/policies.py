@@ -32,7 +32,7 @@ _POD_LABELS = (parse.GATEWAY_LABEL, "istio.io/gateway-name")
 
 @dataclass(frozen=True, slots=True)
 class PolicyReferent:
-    """What a policy names: one object, or those with some labels.
+    """The objects that a policy applies to: one by its name, or all with some labels.
 
     Attributes:
         namespace: Empty for all namespaces, and for a GatewayClass.
@@ -48,10 +48,10 @@ class PolicyReferent:
 
 
 def parse_referents(kind: str, body: Raw, grants: Sequence[Raw] = ()) -> list[PolicyReferent]:
-    """Return what a policy names.
+    """Return the objects that a policy names or selects.
 
     Raises:
-        MalformedError: A field has the wrong type, or a target lacks its kind or its name.
+        MalformedError: A field has the wrong type, or a referent lacks its kind or its name.
     """
     namespace = get_namespace(body)
     spec = parse_map(body, "spec")
@@ -157,7 +157,7 @@ class Policies:
     def _attach_filters(
         self, filters: Sequence[Filter], named: Sequence[PolicyReferent], body: Raw
     ) -> None:
-        # Another target does not change what the policy does, so it must not end an approval.
+        # Another referent does not change what the policy does, so it must not end an approval.
         spec = {
             key: value
             for key, value in get_map(body, "spec").items()

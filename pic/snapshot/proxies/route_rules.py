@@ -31,7 +31,7 @@ def parse_proxy_rule(body: Raw, namespace: str, title: str, *, redirects: bool) 
 
     Args:
         body: The rule.
-        namespace: That of the route.
+        namespace: The namespace of the route.
         title: The route, as messages name it.
         redirects: Whether the rule redirects to HTTPS.
 

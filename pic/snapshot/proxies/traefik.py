@@ -124,7 +124,7 @@ def _list_member_services(spec: Raw) -> Iterator[Raw]:
         if key in ("weighted", "highestRandomWeight"):
             yield from parse_maps(as_map(spec[key], where), f"{where}.services")
         elif key == "mirroring":
-            # Visitors never get the answer of a mirror.
+            # Visitors never get the response of a mirror.
             yield as_map(spec[key], where)
         elif key == "failover":
             for role in ("service", "fallback"):

@@ -1,4 +1,4 @@
-"""Holds what `pic doctor` examines, and runs the Pulumi CLI for it.
+"""Holds the project that `pic doctor` examines, and runs the Pulumi CLI in it.
 
 Each command of the CLI has a time limit and never prompts, so the doctor always ends.
 """
@@ -29,9 +29,9 @@ class DoctorContext:
         pairs: The settings of the `--config KEY=VALUE` flags.
         host: The name of this host, as locks contain it.
         now: The current time, with a time zone.
-        seconds: How long a command of the CLI, or an answer of a server, may take.
-        self_test: Whether to try on the target what pic writes there.
-        transport: The connection to the cluster, for the checks that follow its first answer.
+        seconds: How long a command of the CLI, or a response of a server, may take.
+        self_test: Whether to try each kind of write on the target.
+        transport: The connection to the cluster, for the checks that follow its first response.
         resolve: Looks up the public hosts; None leaves that check out.
     """
 

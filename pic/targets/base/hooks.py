@@ -19,7 +19,7 @@ Messages = Iterable[tuple[Owner, str]]
 
 @dataclass(frozen=True, slots=True)
 class HookContext:
-    """What the hooks need to know of a run.
+    """The facts about a run that the hooks need.
 
     Attributes:
         unread_reasons: Why this run does not know what a target holds, by target. pic deletes
@@ -46,7 +46,7 @@ class EngineStep:
     """A step of the engine, as a hook sees it.
 
     Attributes:
-        inputs: What is declared; for a deletion, what was.
+        inputs: The declared inputs; for a deletion, the former ones.
         owners: The Ingresses of the target, by host.
     """
 
@@ -72,14 +72,14 @@ Check = Callable[[EngineStep, InThread], Awaitable[None]]
 
 @dataclass(frozen=True, slots=True)
 class TargetHooks:
-    """What the hooks of the resources of a target do.
+    """The checks and Event texts for the resources of a target.
 
     Attributes:
-        system: What messages call the place of the resources.
+        system: The name that messages use for the place of the resources.
         before_delete: Also without a check, a deletion fails if this run has not read the target.
-        before_adopt: Runs before the update of what the Go controller made.
+        before_adopt: Runs before the update of an object that the Go controller made.
         before_replace: Runs before the create of a declaration with `creates_first`.
-        owners: Returns the Ingresses by host, also of what is removed.
+        owners: Returns the Ingresses by host, also for removed hosts.
     """
 
     system: str

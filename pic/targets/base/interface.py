@@ -56,7 +56,7 @@ class ReadTimeouts:
 
 @dataclass(frozen=True, slots=True)
 class DetailRequest:
-    """What a target needs to read details of single hosts, which its list does not show.
+    """The inputs for reading the details of single hosts, which a target's list does not show.
 
     Attributes:
         memory: What pic remembers of the hosts.
@@ -85,12 +85,12 @@ class HostReader(Protocol):
         """Return how many hosts to read at once, so that even the costliest stay in a budget."""
 
     def read(self, questions: Sequence[Question], now: str) -> Mapping[ResourceId, HostReading]:
-        """Return the answers, or raise a `TargetError`. A resource that is gone has none."""
+        """Return the readings, or raise a `TargetError`. A resource that is gone has none."""
 
 
 @dataclass(frozen=True, slots=True)
 class StatusRequest:
-    """What a report on the live hosts is made of.
+    """The inputs of a report on the live hosts.
 
     Attributes:
         plan: What the hosts are measured against; an empty one asks nothing of them.
@@ -148,7 +148,7 @@ class Declaration:
 
 @dataclass(frozen=True, slots=True)
 class Declarations:
-    """Everything that a target declares in one run.
+    """The resources that a target declares in one run, with their provider.
 
     Attributes:
         token: The type token of all resources, as in the registry.
@@ -188,7 +188,7 @@ class Target(ABC):
         environment: Mapping[str, str],
         timeouts: ReadTimeouts | None = None,
     ) -> RawSnapshot:
-        """Add the contents of the target to those of the cluster.
+        """Add the contents of the target to the snapshot of the cluster.
 
         A target without contents of its own returns `raw` as it is. A target that does not answer
         must not raise: it stores the error in `unread`, under its name.
@@ -205,13 +205,13 @@ class Target(ABC):
     def read_details(
         self, snapshot: Snapshot, plan: Plan, settings: Settings, request: DetailRequest
     ) -> Snapshot:
-        """Read what the first reading left open, and return the same snapshot if it is nothing.
+        """Read the details that `read` left out; return the same snapshot if none is needed.
 
         A target that does not answer must not raise, as in `read`.
 
         Args:
-            snapshot: What was read so far.
-            plan: What should exist, by that.
+            snapshot: The contents that were read so far.
+            plan: The plan for that snapshot.
             settings: Says where the target is.
             request: How to look, and what pic remembers.
         """
@@ -229,16 +229,16 @@ class Target(ABC):
         raise NotImplementedError
 
     def resolve_ownership(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
-        """Return a snapshot that says which of the things that were read are ours."""
+        """Return a snapshot that says which of the live resources and records are ours."""
         del memory, settings
         return snapshot
 
     def resolve_ownership_by_state(
         self, snapshot: Snapshot, state: StackState | None, settings: Settings
     ) -> Snapshot:
-        """Decide by the state, or by the lack of one, what `observe` had to leave open.
+        """Decide by the state, or by the lack of one, the cases that `resolve_ownership` left open.
 
-        Return the same snapshot if that is nothing.
+        Return the same snapshot if there are none.
         """
         del state, settings
         return snapshot
@@ -289,7 +289,7 @@ class Target(ABC):
     # Settings and permissions
 
     def check_settings(self, settings: Settings, environment: Mapping[str, str]) -> Sequence[str]:
-        """Return what the settings lack for a deployment to this target.
+        """Return the problems of the settings that prevent a deployment to this target.
 
         Each problem is a sentence that says what is wrong and what to do.
         """
@@ -305,7 +305,7 @@ class Target(ABC):
         *,
         has_site: bool,
     ) -> "SetupResult | None":
-        """Return what `pic init` finds out about the target; None if it has nothing to ask."""
+        """Return the findings of `pic init` about the target; None if it has nothing to ask."""
         del file, settings, environment, ask, has_site
         return None
 
@@ -320,7 +320,7 @@ class Target(ABC):
 
     @abstractmethod
     def list_permissions(self, settings: Settings) -> Iterator[Permission]:
-        """Yield the permissions that the target needs in the cluster, beyond those to read."""
+        """Yield the permissions that the target needs in the cluster, beyond read access."""
 
     # Declaring and diagnosing
 
@@ -333,7 +333,7 @@ class Target(ABC):
         return old != new
 
     def load_hooks(self) -> "TargetHooks | None":
-        """Return what the hooks of the resources do. The registry has their names."""
+        """Return the hooks of the target's resources. The registry has their names."""
         return None
 
     def choose_parallelism(self, plan: Plan, changes: Changes, usual: int) -> int:
@@ -342,12 +342,12 @@ class Target(ABC):
         return usual
 
     def uses_markers(self, settings: Settings) -> bool:
-        """Say whether what pic makes there bears a marker. If not, only the state proves it."""
+        """Say whether pic's resources there bear a marker. If not, only the state proves them."""
         del settings
         return True
 
     def decode(self, host: str, entry: StateResource, published: Published | None) -> Resource:
-        """Return what a deployment declared for a host; a target of hosts overrides this."""
+        """Return the resource that the state has for a host; a target of hosts overrides this."""
         del entry, published
         raise MalformedError(f"{self.name} has no host {host}")
 
@@ -358,7 +358,7 @@ class Target(ABC):
         raise NotImplementedError
 
     def build_host_entry(self, host: str, entry: StateResource, published: Published) -> HostEntry:
-        """Return the same as an entry of the register."""
+        """Return the resource that the state has for a host, as an entry of the register."""
         spec = self.decode(host, entry, published).spec
         sso = bool(spec.http.sso)
         blocked = bool(spec.http.block_access)

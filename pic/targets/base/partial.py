@@ -16,11 +16,11 @@ _UNKNOWN = 2  # the code of gRPC, the same as that of the error itself
 
 @dataclass(frozen=True, slots=True)
 class Partial:
-    """What a create or an update has left.
+    """The resource that a failed create or update has left behind.
 
     Attributes:
         id: The id of the resource. The engine stores it, and the next run updates the resource.
-        outputs: What is known of it.
+        outputs: Its outputs, as far as they are known.
     """
 
     id: str
@@ -40,7 +40,7 @@ class PartialError(PicError):
 
 
 def build_error_metadata(error: PartialError) -> tuple[tuple[str, bytes], ...]:
-    """Return what the engine reads the id from, as `ErrorResourceInitFailed` in its protocol."""
+    """Return the gRPC metadata that gives the engine the id, as `ErrorResourceInitFailed`."""
     text = envelope.pack_error(error.reason)
     status = status_pb2.Status(code=_UNKNOWN, message=text)
     status.details.add().Pack(

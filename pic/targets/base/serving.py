@@ -98,7 +98,7 @@ async def serve(
     while not stop.done() and os.getppid() == parent:
         await asyncio.wait([stop], timeout=ORPHAN_SECONDS)
     stop.cancel()
-    # First the provider: the calls that it finishes still get their answers from the server.
+    # First the provider: the server still sends the responses of the calls that it finishes.
     await cancel()
     await server.stop(None)
 

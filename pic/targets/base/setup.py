@@ -1,4 +1,4 @@
-"""Defines how `pic init` asks the user, and what a target tells it."""
+"""Defines how `pic init` asks the user, and the result that a target gives it."""
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -32,7 +32,7 @@ def ask_until_valid(
 
 
 def ask_for_setting(ask: Ask, question: str, key: str, *, needed: str = "") -> str:
-    """Ask for the value of a setting, as `checked` does."""
+    """Ask for the value of a setting, as `ask_until_valid` does."""
     # Only with this target may a site have any name.
     known = {"targets": TargetName.PANGOLIN_API.value}
     return ask_until_valid(
@@ -48,7 +48,7 @@ class Rerun:
     """A line that ends with `pic init`. It is worded last, since the command may carry answers.
 
     Attributes:
-        lead: The words before the command.
+        lead: The text before the command.
         flags: The flags that the user has to add.
     """
 
@@ -64,7 +64,7 @@ Line = str | Rerun
 
 @dataclass(frozen=True, slots=True)
 class SetupResult:
-    """What `pic init` has found out about a target.
+    """The findings of `pic init` about a target.
 
     Attributes:
         site: The site that was chosen; empty if the settings stay as they are.

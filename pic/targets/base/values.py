@@ -15,7 +15,7 @@ _DIFF_KINDS = {
 
 
 def unwrap_values(values: Mapping[str, PropertyValue]) -> dict[str, object]:
-    """Return values without what the engine adds to them, also inside of lists and maps."""
+    """Return values without the engine's wrappers, also inside of lists and maps."""
     return {key: _unwrap_value(value) for key, value in values.items()}
 
 
@@ -29,7 +29,7 @@ def build_check_response(
     inputs: Mapping[str, object],
     problems: Iterable[tuple[str, str]],
 ) -> sdk.CheckResponse:
-    """Return the answer to a check.
+    """Return the response to a check.
 
     Pulumi calls a value unknown if a resource that does not exist yet decides it. A preview passes
     such values on unchecked.
@@ -51,7 +51,7 @@ def build_check_response(
 def build_diff_response(
     differences: Iterable[tuple[str, bool]], *, stable: str, delete_first: bool = False
 ) -> sdk.DiffResponse:
-    """Return the answer to a diff.
+    """Return the response to a diff.
 
     Args:
         differences: Each property that differs, and whether it needs a new resource.

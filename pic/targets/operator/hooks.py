@@ -1,4 +1,4 @@
-"""Checks a PangolinResource before the engine writes or deletes it, and words its Events."""
+"""Checks a PangolinResource before the engine writes or deletes it, and has its Event texts."""
 
 import asyncio
 from dataclasses import dataclass
@@ -53,7 +53,7 @@ class Unpublisher:
     seconds: float
 
     async def block_host(self, live: Raw) -> None:
-        """Block the host of an object, and wait until the operator has processed that.
+        """Block the host of an object, and wait until the operator has processed the block.
 
         Raises:
             RuntimeError: The CRD cannot express it, or the operator does not do it in time.

@@ -103,7 +103,7 @@ def _get_owned_fields(entry: Entry) -> Fields:
 
 
 def _split_fields_by_owner(entry: Entry) -> tuple[Fields, Fields]:
-    """Return the fields for pic, and those of the operator: the status and the finalizers."""
+    """Return pic's fields, and the operator's fields: the status and the finalizers."""
     fields = _get_owned_fields(entry)
     metadata = dict(as_map(fields.get("f:metadata"), "f:metadata"))
     operator_fields: dict[str, object] = {}
@@ -120,7 +120,7 @@ def _split_fields_by_owner(entry: Entry) -> tuple[Fields, Fields]:
 
 
 def _merge_fields(one: Fields, other: Fields) -> Fields:
-    """Return the fields of both; an owned field stays owned when fields below it are added."""
+    """Merge two sets of fields; an owned field stays owned when fields below it are added."""
     merged: dict[str, object] = dict(one)
     for key, value in other.items():
         merged[key] = (

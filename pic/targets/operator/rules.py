@@ -1,4 +1,4 @@
-"""Answers planning for an operator: tunnels, verified domains, the limit, and edits by hand.
+"""Has the planning rules for an operator: tunnels, verified domains, the limit, and manual edits.
 
 Anybody who can create a tunnel can give it any name. So a name without a namespace means only a
 tunnel in the namespaces that the platform team has listed: `pic:tunnelNamespace`, then
@@ -30,7 +30,7 @@ class TunnelError(ProblemError):
 
 
 class OperatorRules(HostRules):
-    """Finds tunnels by name, and remembers the answers."""
+    """Finds tunnels by name, and caches the results."""
 
     # Pangolin may accept the domain all the same.
     tries_uncovered = True
@@ -96,7 +96,7 @@ class OperatorRules(HostRules):
         )
 
     def check_domain_coverage(self, placement: DomainPlacement) -> Problem | None:
-        """Return that the status of the organisation has no verified domain for a host."""
+        """Return the problem that the organisation's status has no verified domain for a host."""
         if not placement.unverified:
             return None
         outcome = f"pic uses base domain {placement.domain}"
@@ -241,7 +241,7 @@ def check_operator_limit(
     snapshot: Snapshot, planned: Sequence[Resource], limit: int
 ) -> Sequence[Notice]:
     """Report that the cluster has more objects than the operator can find in Pangolin."""
-    # What pic gives up stays in Pangolin, so live objects count that the plan does not have.
+    # A removed host stays in Pangolin, so live objects count that the plan does not have.
     count = (
         len(
             {live_object.key for live_object in snapshot.live}
@@ -280,7 +280,7 @@ def check_manual_edits(
 
     Args:
         live: The live objects.
-        planned: What pic declares, after the guard has judged it: it keeps what is held.
+        planned: The resources that the guard has judged. A held one is declared as it is live.
     """
     edited = {
         live_object.key: live_object

@@ -68,7 +68,7 @@ class OperatorTarget(Target):
         return plan
 
     def list_status_rows(self, request: StatusRequest) -> Iterator["StatusRow"]:
-        """Yield what the operator has written into each of our objects."""
+        """Yield the status that the operator has written into each of our objects."""
         from pic.cluster import status  # noqa: PLC0415 - the watcher saves the reports
 
         if not request.objects:

@@ -1,8 +1,7 @@
 """Translates a host's `Access` between the form of a plan and that of Pangolin. No I/O.
 
-`Access` has the optional parts that annotations set, such as roles, rules, headers and locks (a
-password, a PIN or basic authentication). A part that is None is not managed by pic, and an empty
-part removes the value. A plan has names of roles and users, where Pangolin has ids.
+A part of `Access` that is None is not managed by pic, and an empty part removes the value. A plan
+has names of roles and users, where Pangolin has ids.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -20,11 +19,11 @@ Id = TypeVar("Id", int, str)
 
 
 def convert_live_access(live: model.Live, asked: Access, known: Members | None) -> Access:
-    """Return the live values of those parts of access that `asked` sets and Pangolin has shown.
+    """Return the live values of the parts of access that `asked` sets and Pangolin has shown.
 
     Args:
         live: The resource, with the parts that were asked for.
-        asked: Those parts.
+        asked: Sets the parts to return.
         known: The roles and users, for their names.
     """
     fields = live.fields
@@ -50,7 +49,7 @@ def convert_live_access(live: model.Live, asked: Access, known: Members | None) 
 
 
 def _list_unread_parts(live: model.Live) -> Iterator[str]:
-    """Yield the fields of `Access` for which Pangolin has not said what is in force.
+    """Yield the fields of `Access` whose effective value Pangolin has not shown.
 
     Under a shared policy (`live.policy`), the resource's own lists do not apply.
     """
@@ -105,9 +104,10 @@ def build_wanted_fields(
     """Return a planned access as fields of `model.Wanted`, with ids for the names of members.
 
     Args:
-        access: What is planned.
+        access: The planned access.
         known: The roles and users of the organisation.
-        live: The resource. Its members stay where their names no longer say who they are.
+        live: The resource. Its role and user ids are kept if a name is ambiguous, or cannot be
+            looked up.
     """
     members = known or Members()
     emails = access.emails

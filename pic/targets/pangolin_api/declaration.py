@@ -1,9 +1,4 @@
-"""Declares planned hosts as resources of pic's own provider for Pangolin.
-
-A held host is one that has to stay as it is live. A lock is a password, a PIN or basic
-authentication, and its stamp names the version of the Secret with the value. The niceId is
-Pangolin's textual identifier of a resource, by which pic marks its own.
-"""
+"""Declares planned hosts as resources of pic's own provider for Pangolin."""
 
 from dataclasses import replace
 
@@ -45,7 +40,7 @@ MOST_PAUSING = 4000
 
 
 def build_declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
-    """Return the declarations of all hosts of a plan. The engine imports those that are live."""
+    """Return the declarations of all hosts of a plan. The engine imports the live hosts."""
     rows = _Rows(snapshot.published or Published())
     live = {live_host.key: live_host for live_host in snapshot.live if live_host.pangolin_id}
     pausing = sum(
@@ -105,7 +100,7 @@ def build_provider(settings: Settings) -> Provider:
 
 
 class _Rows:
-    """What an organisation has, and the niceIds of its resources in both directions."""
+    """The contents of an organisation, and the niceIds of its resources in both directions."""
 
     def __init__(self, published: Published) -> None:
         self.published = published
@@ -116,7 +111,7 @@ class _Rows:
 
 
 def _lacks_secret(resource: Resource, secrets: Secrets) -> bool:
-    """Say whether the Secret of some lock is unread, unusable, or not in the planned version."""
+    """Say whether some credential's Secret is unread, unusable, or not in the planned version."""
     for credential, text in resource.spec.access.credentials.items():
         stamp = Stamp.of(text)
         secret = secrets.get((stamp.namespace, stamp.name))
@@ -177,7 +172,7 @@ def _with_dashboard_host(wanted: Wanted, published: Published, live: LiveResourc
 
 
 def _build_wanted_resource(resource: Resource, rows: _Rows, live: LiveResource | None) -> Wanted:
-    """Return what should be in Pangolin for a host.
+    """Return the resource that Pangolin should have for a host.
 
     Raises:
         PangolinError: The base domain or the site does not exist any more.
@@ -230,7 +225,7 @@ def _find_domain_id(resource: Resource, published: Published, *, is_live: bool) 
 
 
 def format_marker_prefix(label: str, stack_id: str) -> str:
-    """Return what the niceIds of a stack begin with.
+    """Return the prefix of the niceIds of a stack.
 
     Args:
         label: The value of its stack label.

@@ -1,7 +1,7 @@
-"""Names what is lost with a resource that pic deletes whatever the dashboard has added. No I/O.
+"""Names the dashboard's settings that are lost when pic deletes a resource regardless. No I/O.
 
-These are a host whose sources have `enabled: "false"`, and a port, which Pangolin cannot block.
-Other hosts with something to lose are closed, and their hold names the loss.
+pic does so for a host whose sources have `enabled: "false"`, and for a port, which Pangolin cannot
+block. Other hosts with something to lose are closed, and their hold names the loss.
 """
 
 from dataclasses import replace
@@ -23,7 +23,7 @@ _NAMED_ELSEWHERE = ("headers", "responseHeaders", HOST_HEADER.field, forwarding.
 
 
 def with_deletion_losses(plan: Plan, request: PlanRequest, desired: Desired) -> Plan:
-    """Return a plan that names these losses, and that has the run read those resources in full."""
+    """Return a plan that names the losses, and has the run read the deleted resources in full."""
     hosts = HostSubjects(request, Inventory(request.snapshot.live, request.memory), planned={})
     losses = {}
     for host in hosts.find_removed(staying=plan.hosts):
@@ -33,7 +33,7 @@ def with_deletion_losses(plan: Plan, request: PlanRequest, desired: Desired) -> 
 
 
 def _list_losses(live: LiveResource, own: Access, request: PlanRequest) -> tuple[str, ...]:
-    """Return a phrase for each thing that pic has not set. `own` is what pic has set."""
+    """Return a phrase for each setting that pic has not made. `own` is the access that pic set."""
     published = request.snapshot.published
     detail = published.get_detail(live.pangolin_id) if published else None
     losses = [] if live.port else hand_made.describe_settings(live, request.memory)

@@ -1,4 +1,4 @@
-"""Checks Pangolin: does it answer, does it accept the key, and may pic do there what it has to?
+"""Checks that Pangolin answers, accepts the key, and gives the key the permissions of pic.
 
 The doctor changes nothing. Where it has to know whether the key may write, it sends a request
 without content: Pangolin checks the key first, and then refuses the content. Only the
@@ -64,7 +64,7 @@ def check_pangolin(
     """Yield the findings on the Pangolin of a stack.
 
     Args:
-        context: The environment with the key, and how long an answer may take.
+        context: The environment with the key, and how long a response may take.
         settings: Where Pangolin is.
         raw: The objects of the cluster, whose features need more.
     """

@@ -1,4 +1,4 @@
-"""Checks whether the key may read all that decides who gets into a host.
+"""Checks whether the key may read every part of a host's access policy.
 
 A deployment needs these actions only for some features, so a key without them gets a warning.
 """

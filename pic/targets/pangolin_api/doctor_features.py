@@ -1,9 +1,6 @@
-"""Checks what only some stacks need of Pangolin: for locks, private hosts and ports.
+"""Checks the features of Pangolin that only some stacks need: credentials, private hosts, ports.
 
 Like the rest of the doctor it changes nothing: each write has a body that Pangolin refuses.
-
-A lock is a password, a PIN or basic authentication. An action is Pangolin's word for a permission
-of the API key. The register is the set of ConfigMaps in which pic remembers its hosts.
 """
 
 from collections.abc import Iterator, Sequence
@@ -30,7 +27,7 @@ from pic.targets.pangolin_api.client.reading import Reader
 CREDENTIALS = "pangolin locks"
 PRIVATE = "pangolin private"
 PORTS = "pangolin ports"
-# An absent value might count as none, which removes a lock.
+# An absent value might count as none, which removes a credential.
 _INVALID_CREDENTIAL_BODY = {"password": 0, "pincode": 0}
 # The feature of the self-test for each of these parts of `Access`.
 _LISTS = {
@@ -113,7 +110,7 @@ def describe_permissions(*actions: str) -> str:
 def _check_credential_permissions(
     reader: Reader, routes: Sequence[credentials.CredentialEndpoint], ours: Sequence[PublicResource]
 ) -> Iterator[Finding]:
-    """Yield whether the key may set each lock in `routes`, tried on a host of this stack."""
+    """Yield whether the key may set each credential in `routes`, tried on a host of this stack."""
     actions = describe_permissions(*(route.action for route in routes))
     row = next((resource for resource in ours if resource.http), None)
     if row is None:
@@ -175,7 +172,7 @@ def _list_asked_ports(raw: RawSnapshot, settings: Settings) -> set[Port]:
 
 
 def _make_port_reminder(raw: RawSnapshot, settings: Settings) -> Iterator[Finding]:
-    """Yield a reminder of what public ports need on Pangolin's server, which pic cannot check."""
+    """Yield a reminder of the server settings that public ports need, which pic cannot check."""
     asked = _list_asked_ports(raw, settings)
     if not asked:
         return

@@ -1,8 +1,7 @@
 """Describes the settings of a resource that change how requests reach its backends. No I/O.
 
 When pic takes over a resource that others made, it reports which of these settings stay, and which
-it deletes. The value of a header may be a secret, so only its name shows. A target is Pangolin's
-word for a backend on a site.
+it deletes. The value of a header may be a secret, so only its name shows.
 """
 
 from collections.abc import Iterable, Iterator
@@ -18,7 +17,7 @@ from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api import sites
 
 PROXY_PROTOCOL = "proxyProtocol"
-# No field of a resource. It stands for those of a health check that pic's own check overwrites.
+# No field of a resource. It stands for the health check's fields that pic's own check overwrites.
 CHECK_REQUEST = "hcMethod"
 _UNREAD = "the settings that pic has not read"
 
@@ -26,7 +25,7 @@ _UNREAD = "the settings that pic has not read"
 def describe_settings(fields: Raw, *, is_port: bool) -> dict[str, str]:
     """Return a phrase for each setting that is not as on a new resource, by Pangolin's field.
 
-    An example is `{"ssl": "HTTPS switched off"}`. `fields` is the resource as Pangolin answers.
+    An example is `{"ssl": "HTTPS switched off"}`. `fields` is the resource in Pangolin's response.
     """
     phrases = {}
     for option in OPTIONS:
@@ -103,7 +102,7 @@ def parse_header_names(fields: Raw) -> HeaderNames:
 def list_kept_and_lost_settings(
     published: Published, number: ResourceId, resource: Resource
 ) -> tuple[list[str], list[str]]:
-    """Return the settings that a resource keeps when a plan takes it over, and those it loses.
+    """Return the kept and the lost settings of a resource that a plan takes over.
 
     A setting that the source replaces, a path and a rewrite are no losses here, because the changed
     fields show them.
@@ -127,7 +126,7 @@ def list_kept_and_lost_settings(
         _keeps_check(backend, planned.get(_make_backend_key(site, backend)))
         for site, backend in sites.list_enabled_backends(detail.targets)
     )
-    # Each item has the words for a setting, and whether the setting stays.
+    # Each pair has the phrase for a setting, and whether the setting stays.
     settings = [
         (phrase, field != CHECK_REQUEST or keeps_checks)
         for field, phrase in detail.forwarding.items()
@@ -171,13 +170,13 @@ def with_losses(resources: Iterable[Resource], snapshot: Snapshot) -> Iterator[R
 
 
 def _make_backend_key(site: int, backend: Backend) -> tuple[int, Backend]:
-    """Return what makes a target the same one in Pangolin, as `client.targets.compare` has it."""
+    """Return the key that identifies a backend in Pangolin, as `client.targets` compares them."""
     address = Backend(backend.ip, backend.port, backend.method or "http")
     return site, replace(address, path=backend.path, match=backend.match)
 
 
 def _keeps_check(live: Backend, planned: Backend | None) -> bool:
-    """Say whether pic writes nothing to the health check of a target, if that has one."""
+    """Say whether pic writes nothing to the health check of a backend, if that has one."""
     if live.health is None:
         return True
     return planned is not None and (planned.health is None or planned.health.is_met_by(live.health))
@@ -186,11 +185,11 @@ def _keeps_check(live: Backend, planned: Backend | None) -> bool:
 def _describe_health_check_outcome(
     live: Backend, planned: Backend | None, *, is_checked: bool
 ) -> Iterator[tuple[str, bool]]:
-    """Yield a phrase for the health check of a live target, with whether the check stays.
+    """Yield a phrase for the health check of a live backend, with whether the check stays.
 
-    `planned` is None if the plan deletes the target, and with it the check. `is_checked` says that
-    the plan has a health check of its own. On a target that stays, such a check changes only what
-    the annotations name.
+    `planned` is None if the plan deletes the backend, and with it the check. `is_checked` says that
+    the plan has a health check of its own. On a backend that stays, such a check changes only the
+    fields that the annotations name.
     """
     check = f"the health check of {live.ip}:{live.port}"
     if live.health and planned is None and is_checked:

@@ -1,4 +1,4 @@
-"""Words the Events of resources in Pangolin itself."""
+"""Has the texts of the Events about resources in Pangolin itself."""
 
 from collections.abc import Sequence
 
@@ -8,7 +8,7 @@ from pic.targets.base.hooks import Owners, TargetHooks, make_event_hook
 
 
 def _find_event_owners(snapshot: Snapshot, plan: Plan) -> Owners:
-    """Return who gets the Events of each host: its planned sources, else its live ones."""
+    """Return the sources that get the Events of each host: its planned ones, else its live ones."""
     ingresses = snapshot.index_sources()
     owners: dict[str, Sequence[Owner]] = {}
     for live in (resource for resource in snapshot.live if resource.pangolin_id):

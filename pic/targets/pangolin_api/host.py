@@ -67,7 +67,7 @@ class PangolinHost(LiveResource):
 
     @property
     def policy(self) -> AccessPolicy:
-        """Who gets in: what pic has found in Pangolin, with the on/off settings of `spec`."""
+        """The access policy that pic has found in Pangolin, with the on/off settings of `spec`."""
         own = self.spec.policy
         if self.found is None:
             return own
@@ -77,12 +77,12 @@ class PangolinHost(LiveResource):
 
     @property
     def is_disabled_by_others(self) -> bool:
-        """Whether someone has disabled it in the dashboard."""
+        """Whether someone has disabled the host in the dashboard."""
         return not (self.policy.enabled or self.suspended)
 
     @property
     def about(self) -> Ref:
-        """What a notice about it names. Text shows the host, since there is no object."""
+        """The reference that notices use. Text shows the host, since there is no object."""
         return Ref(KIND, *self.key, shown=f"Host {self.host}")
 
 

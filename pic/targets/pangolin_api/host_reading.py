@@ -1,8 +1,4 @@
-"""Reads single resources of Pangolin, for what its list of resources does not show.
-
-A `Question` names a resource and a `DetailLevel`, from only its block and rules up to every way in.
-The answer is a `HostReading`. Its policy is everything that decides who gets into the host.
-"""
+"""Reads single resources of Pangolin, for the details that its list of resources does not show."""
 
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -39,7 +35,7 @@ class ApiHostReader:
 
     @property
     def requests(self) -> int:
-        """How many requests it has sent."""
+        """How many requests the reader has sent."""
         return self._reader.connection.sent
 
     def compute_batch_size(self, budget: int) -> int:
@@ -48,7 +44,7 @@ class ApiHostReader:
         return max(0, min(IN_FLIGHT, hosts))
 
     def read(self, questions: Sequence[Question], now: str) -> dict[ResourceId, HostReading]:
-        """Return the answers. A resource that does not exist any more has none.
+        """Return the readings. A resource that does not exist any more has none.
 
         Raises:
             PangolinError: Pangolin does not answer.
@@ -86,7 +82,7 @@ class ApiHostReader:
             live, access.convert_live_access(live, question.managed, self._members)
         )
         problem = ""
-        # Of one without targets, the next update sends every switch that is unknown.
+        # For a resource without backends, the next update sends every switch that is unknown.
         if live.targets or live.unread:
             problem = readback.describe_unknown_access(live, question.managed)
         detail = replace(
@@ -141,7 +137,7 @@ def fetch_readings(
     reader: HostReader,
     now: str,
 ) -> Published:
-    """Return `published` with an answer to each question, and without resources deleted meanwhile.
+    """Return `published` with a reading for each question, and without resources deleted meanwhile.
 
     A reading in `recent` that covers its question is reused, so that no request is sent for it.
 
@@ -165,7 +161,7 @@ def fetch_readings(
 
 
 def _narrow_reading(earlier: HostReading, question: Question) -> HostReading:
-    """Return an earlier, deeper reading, cut down to what `question` asks for.
+    """Return an earlier, deeper reading, cut down to the parts that `question` asks for.
 
     The plan, and the digests by which users approve changes, must be those of a run without the
     earlier reading. So each part that is not asked for is reset to what Pangolin's list shows.
@@ -173,7 +169,7 @@ def _narrow_reading(earlier: HostReading, question: Question) -> HostReading:
     if earlier.policy is None or question.level is earlier.question.level:
         return earlier
     unasked = {Part.LINKS, Part.CLIENTS}
-    if not earlier.policy.shared:  # a shared policy comes in one answer
+    if not earlier.policy.shared:  # a shared policy comes in one response
         if question.level in _LISTS:
             unasked.update(part for part in policies.LISTS if part not in _LISTS[question.level])
         else:

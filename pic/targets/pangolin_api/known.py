@@ -1,8 +1,4 @@
-"""Keeps what the register says of an organisation, and with it the time of the last deep read.
-
-The register is the set of ConfigMaps in which pic remembers its hosts. A deep read is a run that
-reads each host of the stack on its own, and not only Pangolin's list of resources.
-"""
+"""Keeps the register's facts about an organisation, among them the time of the last deep read."""
 
 from datetime import timedelta
 
@@ -20,14 +16,14 @@ def is_deep_read_due(known: Known, now: str, age: timedelta) -> bool:
 def compute_after_run(
     stored: Register, published: Published | None, settings: Settings, now: str
 ) -> Known | None:
-    """Return what the register should say of the organisation after a run.
+    """Return the facts about the organisation that the register should have after a run.
 
     The time of the last deep read becomes `now` if one was due, or if the register has no time for
     this organisation.
 
     Args:
         stored: The register before the run.
-        published: What the run has read; None if Pangolin did not answer.
+        published: The organisation as the run has read it; None if Pangolin did not answer.
         settings: The settings of the run.
         now: The time of the API server.
     """

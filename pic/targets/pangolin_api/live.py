@@ -1,10 +1,9 @@
 """Turns Pangolin's resources into live hosts, which planning treats like objects. No I/O.
 
-A row is a resource as Pangolin's list shows it. Its niceId, Pangolin's textual identifier, begins
-with a marker that tells which stack made it. Pangolin knows no namespace. The register, the
-ConfigMaps with an entry for each host, says whose a host is, else Pulumi's state. Where neither
-does, `owners` tells by its backend. The list shows neither block nor paths, so pic only remembers
-those of a resource that it has not read on its own.
+The niceId of a resource begins with a marker that tells which stack made it. Pangolin knows no
+namespace. The register says whose a host is, else Pulumi's state. Where neither does, `owners`
+tells by its backend. Pangolin's list shows neither block nor paths, so pic only remembers them for
+a resource that it has not read on its own.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -32,18 +31,18 @@ from pic.targets.pangolin_api.rules import can_be_taken_over
 
 # How the niceId of a resource begins that a stack of pic made.
 MARK = "pic-"
-# In place of the id of a private resource whose list Pangolin withholds.
+# In place of the id of a private resource whose list Pangolin refuses.
 UNLISTED = ResourceId.of_private(2**31)
 
 
 @dataclass(frozen=True, slots=True)
 class Markers:
-    """How the niceIds begin of the resources that pic made.
+    """The prefixes of the niceIds of the resources that pic made.
 
     Attributes:
-        own: Of those of this stack.
-        earlier: Of those of the stack in `pic:adoptFrom`; empty if it has none.
-        migrates: Whether the stack takes over what an operator made for its objects.
+        own: The prefix of this stack.
+        earlier: The prefix of the stack in `pic:adoptFrom`; empty if it has none.
+        migrates: Whether the stack takes over the resources that an operator made for its objects.
     """
 
     own: str
@@ -77,7 +76,7 @@ def resolve_ownership(snapshot: Snapshot, memory: Memory, settings: Settings) ->
 
 
 def with_live_hosts(snapshot: Snapshot, memory: Memory, markers: Markers) -> Snapshot:
-    """Return a snapshot whose live resources include those in Pangolin.
+    """Return a snapshot whose live resources include the resources in Pangolin.
 
     The PangolinResources that this stack has made for an operator move from `live` to `operated`.
     """
@@ -102,7 +101,7 @@ def with_live_hosts(snapshot: Snapshot, memory: Memory, markers: Markers) -> Sna
 def find_operator_takeovers(
     snapshot: Snapshot, resources: Iterable[Resource]
 ) -> Mapping[str, PublicResource]:
-    """Return what an operator made in Pangolin and a plan takes over, by host."""
+    """Return the resources that an operator made in Pangolin and a plan takes over, by host."""
     rows = {row.id: row for row in (snapshot.published or Published()).resources}
     moving = {live.host for live in snapshot.operated}
     lives = {live.key: live for live in snapshot.live if live.pangolin_id and live.host in moving}
@@ -153,8 +152,8 @@ def convert_row(
 ) -> PangolinHost:
     """Return a resource of Pangolin as a live host, with the namespace and the name of `entry`.
 
-    The entry also supplies what pic has not read of the resource. `offered` says that others made
-    the resource, and that `pic:takeOver` names its host.
+    The entry also supplies the parts that pic has not read. `offered` says that others made the
+    resource, and that `pic:takeOver` names its host.
     """
     reading = published.readings.get(row.id)
     detail = published.get_detail(row.id)
@@ -264,7 +263,7 @@ class _Conversion:
         return replace(row, host=owners.find_original_host(row, hosts))
 
     def _select_relevant_rows(self) -> Iterable[PublicResource]:
-        """Return the rows, without those of other stacks that this one cannot ask for."""
+        """Return the rows, except other stacks' rows for hosts that this stack cannot ask for."""
         rows = self.published.resources
         markers = self.markers
         needs_all = self.memory.other_stacks is None or self.memory.limits.settings.take_over
@@ -281,7 +280,7 @@ class _Conversion:
     def _build_unlisted_hosts(
         self, ingresses: Mapping[tuple[str, str], Ingress], listed: Collection[tuple[str, str]]
     ) -> Iterator[LiveResource]:
-        """Yield the private hosts as the register has them, while Pangolin withholds their list.
+        """Yield the private hosts as the register has them, while Pangolin refuses their list.
 
         Otherwise they would count as deleted. `listed` has the keys of the hosts that have a row.
         """
@@ -344,7 +343,7 @@ class _Conversion:
 
     def _is_unfinished(self, row: PublicResource) -> bool:
         """Say whether a killed run of this stack has created a resource, but not set its marker."""
-        # A run writes the register first. A resource without targets serves nothing.
+        # A run writes the register first. A resource without backends serves nothing.
         is_bare = naming.is_unfinished(row) and not row.private
         return is_bare and row.host in self.memory.register.hosts
 

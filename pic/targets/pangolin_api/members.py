@@ -1,7 +1,6 @@
 """Finds the roles, users and identity providers that Ingresses name, and their ids. No I/O.
 
-Roles and users are the members of an organisation. `#7` stands for the one with the id 7, where pic
-does not know its name.
+`#7` stands for the one with the id 7, where pic does not know its name.
 """
 
 from collections.abc import Iterator, Sequence
@@ -44,7 +43,8 @@ def drop_unknown_members(
     """Return the access without the unknown roles and users, and a problem for each such list.
 
     A list keeps its unknown names if pic could not list the members, or if it is still the one in
-    `deployed`, as after the renaming of a role. `problem` then reports it, and the live list stays.
+    `deployed`, as after the renaming of a role. `find_access_problem` then reports it, and the live
+    list stays.
     """
     if published is None or published.members is None:
         return access, []

@@ -1,8 +1,7 @@
 """Finds out which optional requests to Pangolin a run needs. No I/O.
 
 A feature such as `sso-roles` costs a request, and a permission of the API key. So pic asks only if
-a source (an Ingress, HTTPRoute or Gateway) uses the feature, or a register does: the ConfigMaps in
-which a stack remembers its hosts. A lock is a password, a PIN or basic authentication.
+an Ingress, an HTTPRoute, a Gateway or a register uses the feature.
 """
 
 from collections.abc import Iterator, Sequence
@@ -39,14 +38,14 @@ _ANNOTATIONS = {
 
 @dataclass(frozen=True, slots=True)
 class Needs:
-    """What a run has to know beyond the public resources.
+    """The lists and capabilities that a run has to know beyond the public resources.
 
     Attributes:
         members: The roles and users, since some are named.
         private: The private resources.
         response_headers: Whether Pangolin can set them.
         names: The private resources if the key may list them, since a new host may meet one.
-        credentials: The names in `access.LOCKS` that are in use.
+        credentials: The names in `access.CREDENTIALS` that are in use.
         providers: The identity providers, since one is named.
         rule_kinds: Which kinds of rule Pangolin has, since one is named that some versions lack.
     """
@@ -64,7 +63,7 @@ NOTHING = Needs()
 
 
 def select_relevant_objects(raw: RawSnapshot, settings: Settings) -> RawSnapshot:
-    """Return the snapshot with only those objects that can ask this stack for a feature.
+    """Return the snapshot with only the objects that can ask this stack for a feature.
 
     pic reads some kinds, or some namespaces, only to judge what a proxy serves. In a stack of
     Ingresses, an HTTPRoute with `sso-roles` must not make pic list the roles.
@@ -80,7 +79,7 @@ def select_relevant_objects(raw: RawSnapshot, settings: Settings) -> RawSnapshot
 
 
 def find_needs(raw: RawSnapshot) -> Needs:
-    """Return what to ask Pangolin for, judging by the sources and the registers of a cluster."""
+    """Return the lists to ask Pangolin for, judging by a cluster's sources and registers."""
     annotations = _list_source_annotations(raw)
     remembered, is_damaged = _list_remembered_parts(raw)
     used = remembered | _list_annotated_parts(annotations)
@@ -113,7 +112,7 @@ def find_needs(raw: RawSnapshot) -> Needs:
 
 
 def list_used_parts(raw: RawSnapshot) -> frozenset[str]:
-    """Return the fields of `Access` that a register has, and the lists and locks of sources."""
+    """Return the fields of `Access` that a register has, and the sources' lists and credentials."""
     remembered, _ = _list_remembered_parts(raw)
     return remembered | _list_annotated_parts(_list_source_annotations(raw))
 
@@ -130,7 +129,7 @@ def _list_remembered_parts(raw: RawSnapshot) -> tuple[frozenset[str], bool]:
 
 
 def _list_annotated_parts(annotations: Sequence[Raw]) -> frozenset[str]:
-    """Return the lists and locks of `Access` whose annotation some source has, with any value."""
+    """Return the lists and credentials whose annotation some source has, with any value."""
     keys = {key for of_source in annotations for key in of_source}
     return frozenset(field for field, name in _ANNOTATIONS.items() if PREFIX + name in keys)
 
@@ -165,7 +164,7 @@ def _list_source_annotations(raw: RawSnapshot) -> list[Raw]:
 
 
 def _list_route_filters(raw: RawSnapshot) -> Iterator[Raw]:
-    """Yield the filters of all HTTPRoutes: those of their rules, and those of their backends."""
+    """Yield the filters of the rules and of the backends of all HTTPRoutes."""
     for body in raw.objects.get(HTTP_ROUTE, ()):
         for rule in _list_maps(get_map(body, "spec"), "rules"):
             for holder in (rule, *_list_maps(rule, "backendRefs")):
@@ -181,8 +180,8 @@ def _list_maps(holder: Raw, name: str) -> Iterator[Raw]:
 def find_unmet_needs(snapshot: Snapshot, published: Published, plan: Plan, memory: Memory) -> Needs:
     """Return the lists that the plan or pic's memory needs, and that the run has not read yet.
 
-    `of` sees only the cluster, before any plan. The memory also has the hosts that only Pulumi's
-    state knows, and only the plan shows which hosts are new.
+    `find_needs` sees only the cluster, before any plan. The memory also has the hosts that only
+    Pulumi's state knows, and only the plan shows which hosts are new.
     """
     remembered = [entry.access for entry in memory.register.hosts.values() if not entry.gone]
     private = not published.private_asked and any(access.private for access in remembered)

@@ -2,10 +2,6 @@
 
 Pangolin knows no namespace. But pic addresses a backend by the DNS name of its Service, and derives
 the niceId from the host. No I/O.
-
-The register is the set of ConfigMaps with an entry for each host. A source is an Ingress, route or
-Service, and a claim is its request for one host. A source's `home` is the namespace that its hosts
-belong to, which for a route is that of its Gateway.
 """
 
 from collections.abc import Collection, Iterable, Mapping, Sequence

@@ -1,10 +1,10 @@
 """Creates a site in Pangolin, so that a kill at any point loses nothing.
 
 The credentials of its newt are stored first, and the site is created with them. No function here
-deletes a site, because Pangolin would drop every target on it, whoever has made them.
+deletes a site, because Pangolin would drop every backend on it, whoever has made them.
 
-A newt is Pangolin's tunnel client. Its credentials are in a Kubernetes Secret, which also records
-the site that they were used for, as `ORGANISATION/ID`.
+The newt's credentials are in a Kubernetes Secret, which also records the site that they were used
+for, as `ORGANISATION/ID`.
 """
 
 import ssl
@@ -149,7 +149,7 @@ def _refuse_other_site(
     secret: NewtSecret,
     credentials: NewtCredentials,
 ) -> None:
-    """Refuse credentials that are those of another site than the one with this name.
+    """Refuse credentials that belong to another site than the one with this name.
 
     Pangolin rejects a second site with the same newt, but on SQLite it keeps a half of that site.
     """
@@ -187,7 +187,7 @@ def _refuse_other_site(
 
 
 def _has_newt(reader: Reader, site: Site, credentials: NewtCredentials) -> bool | None:
-    """Say whether the credentials are those of a site; None if Pangolin does not tell this key."""
+    """Say whether the credentials belong to a site; None if Pangolin does not tell this key."""
     try:
         row = reader.fetch_data(f"/site/{site.id}", _GET_SITE)
     except (RejectedError, NoRouteError):

@@ -1,8 +1,4 @@
-"""Reads what an organisation of Pangolin has, as far as its lists show it.
-
-`resource_segment` is what this Pangolin calls a resource in the paths of its API: `resource` or
-`public-resource`. If it is empty, pic looks it up in Pangolin's description of the API.
-"""
+"""Reads the lists of an organisation of Pangolin: resources, sites, base domains and members."""
 
 import contextlib
 from collections.abc import Mapping, Sequence
@@ -34,7 +30,7 @@ def open_reader(
     timeouts: ReadTimeouts | None,
     resource_segment: str = "",
 ) -> Reader:
-    """Return a reader of the organisation of a stack. The arguments are those of `read`.
+    """Return a reader of the organisation of a stack. The arguments are as for `fetch_published`.
 
     Raises:
         PangolinError: The key is malformed, or the server is unreachable, no Pangolin or too old.
@@ -56,7 +52,7 @@ def fetch_published(
     *,
     needs: Needs = NOTHING,
 ) -> Published:
-    """Return what the organisation has.
+    """Return the resources, sites and base domains of the organisation.
 
     This takes one request for each 1,000 resources, and one each for sites and base domains.
 
@@ -64,10 +60,10 @@ def fetch_published(
         settings: Say where Pangolin is.
         environment: Holds the key.
         timeouts: How long to wait. None waits as long as a deployment may.
-        resource_segment: What this Pangolin calls a resource, if pic remembers it. That saves a
-            request.
-        needs: What else to read, by two requests for the members, up to three for the identity
-            providers, and one for each other need.
+        resource_segment: `resource` or `public-resource`, as in this Pangolin's paths. If pic does
+            not remember it, one more request reads it from the description of the API.
+        needs: The other lists to read, by two requests for the members, up to three for the
+            identity providers, and one for each other need.
 
     Raises:
         PangolinError: It cannot be read completely.
@@ -104,7 +100,7 @@ def fetch_needed_lists(reader: Reader, published: Published, needs: Needs) -> Pu
             published = replace(published, providers={}, providers_unread=str(error))
     if needs.response_headers or needs.rule_kinds:
         # The dialect says what this Pangolin can do. One that pic remembers has only
-        # `resource_segment`, and no fields in `update`, so pic then reads the description of the API.
+        # `resource_segment`, and no fields in `update`, so pic then reads the API's description.
         described = reader.dialect if reader.dialect.update else fetch_dialect(reader.connection)
         missing = frozenset(
             kind.name
@@ -146,9 +142,9 @@ def _connect_and_fetch_resources(
     timeouts: ReadTimeouts | None,
     resource_segment: str,
 ) -> tuple[Reader, Sequence[PublicResource]]:
-    """Return a new reader and the public resources. A remembered `resource_segment` is tried first."""
+    """Return a new reader and the public resources. A remembered segment is tried first."""
     if resource_segment:
-        # An update of Pangolin may have changed the word.
+        # An update of Pangolin may have changed the segment.
         with contextlib.suppress(NoRouteError):
             reader = open_reader(settings, environment, timeouts, resource_segment)
             return reader, reader.fetch_resources()
@@ -164,7 +160,7 @@ def fetch_current_resources(
     Args:
         settings: Say where Pangolin is.
         environment: Holds the key.
-        before: What the run has read; private resources count only if it had any.
+        before: The run's earlier reading; private resources count only if it had any.
 
     Raises:
         PangolinError: They cannot be read completely.

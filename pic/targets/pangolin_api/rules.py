@@ -1,9 +1,7 @@
-"""Answers planning for Pangolin itself, where a site is the tunnel, and words its notices.
+"""Has the planning rules and the notices for Pangolin itself, where a site is the tunnel.
 
 An Ingress names a site by its niceId, or else by its name. Pangolin would take a site and a base
-domain of any organisation, so only those count that the organisation itself lists. No I/O.
-
-A niceId is Pangolin's textual identifier of a site or a resource. A newt is its tunnel client.
+domain of any organisation, so only the ones count that the organisation itself lists. No I/O.
 """
 
 from collections import Counter
@@ -35,7 +33,7 @@ _WAY_OUT = "pic did not create it. Delete it in Pangolin's dashboard, or use ano
 
 
 class ApiRules(HostRules):
-    """Answers from what the organisation has. A host keeps no site: settings and Ingress decide."""
+    """Answers from the organisation's lists. A host keeps no site: settings and Ingress decide."""
 
     def __init__(
         self,
@@ -43,7 +41,7 @@ class ApiRules(HostRules):
         still_with_operator: Mapping[str, LiveResource],
         memory: Memory | None = None,
     ) -> None:
-        """Take what was read.
+        """Prepare the rules for one snapshot.
 
         Args:
             snapshot: With the live resources.
@@ -211,7 +209,7 @@ class ApiRules(HostRules):
         return Problem(Reason.HOST_CONFLICT, message, host)
 
     def _describe_other_stack_remedy(self, applicant: Applicant, other: LiveResource) -> str:
-        """Return what to do about a resource of another stack, which may be abandoned.
+        """Return the advice about a resource of another stack, which may be abandoned.
 
         The advice names `pic:adoptFrom` only where this stack could adopt the host. If no register
         says which stack has the host, the stack's name comes from the niceId, and `pic:takeOver` is
@@ -255,7 +253,7 @@ class ApiRules(HostRules):
         return find_takeover_hindrances(self._snapshot)
 
     def _describe_foreign_remedy(self, applicant: Applicant, other: LiveResource) -> str:
-        """Return what to do about a resource that no stack made."""
+        """Return the advice about a resource that no stack made."""
         noun = "port" if other.port else "host"
         # pic takes a resource over only for a public host.
         if other.pangolin_id in self._hindrances or applicant.is_private:

@@ -1,4 +1,4 @@
-"""Reads Pangolin for `pic init`: chooses the site, and lists what would stop a run."""
+"""Reads Pangolin for `pic init`: chooses the site, and lists the problems that would stop a run."""
 
 import socket
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,7 @@
-"""Converts between the backends of a plan and the targets of Pangolin. No I/O.
+"""Converts between the backends of a plan and Pangolin's backends on each site. No I/O.
 
-A plan names each backend once, beside a tunnel, which is a list of sites. Pangolin has one target
-for each pair of site and backend.
+A plan names each backend once, beside a tunnel, which is a list of sites. Pangolin has a copy of
+each backend for each site.
 """
 
 from collections import defaultdict
@@ -33,18 +33,18 @@ def find_site_id(published: Published, reference: str) -> int | None:
 def spread_over_sites(
     published: Published, resource: Resource, number: ResourceId
 ) -> list[tuple[int, Backend]] | None:
-    """Return the targets of a resource, each with the id of its site; None if a site is gone.
+    """Return the backends of a resource, each with the id of its site; None if a site is gone.
 
     Args:
-        published: What the organisation has.
-        resource: What should exist.
+        published: The sites and resources of the organisation.
+        resource: The planned resource.
         number: The id of its live resource; `NO_ID` if it has none.
     """
     spec = resource.spec
     detail = published.get_detail(number)
     if detail and (spec.tunnel is None or (resource.held and len(spec.tunnel.sites) > 1)):
-        # A killed run may leave a host without a target, or between two sites. If the host has to
-        # stay unchanged (`held`), it keeps exactly its live targets.
+        # A killed run may leave a host without a backend, or between two sites. If the host has to
+        # stay unchanged (`held`), it keeps exactly its live backends.
         return list_enabled_backends(detail.targets)
     if spec.tunnel is None:
         return None
@@ -58,9 +58,9 @@ def spread_over_sites(
 def merge_across_sites(
     published: Published, backends: Iterable[tuple[int, Backend]]
 ) -> tuple[TunnelRef | None, tuple[Backend, ...]]:
-    """Return the sites of some targets, and each backend once: the reverse of `placed`.
+    """Return the sites of some backends, and each backend once: the reverse of `spread_over_sites`.
 
-    If the sites differ in their backends, there is no tunnel, and all targets are returned.
+    If the sites differ in their backends, there is no tunnel, and all copies are returned.
     """
     by_site: dict[int, list[Backend]] = defaultdict(list)
     ordered = list(backends)
@@ -87,12 +87,12 @@ def merge_across_sites(
 
 
 def list_enabled_backends(backends: Iterable[PublicBackend | Backend]) -> list[tuple[int, Backend]]:
-    """Return the enabled targets of a live resource, each with the id of its site."""
+    """Return the enabled backends of a live resource, each with the id of its site."""
     return [(backend.site, _convert_to_planned(backend)) for backend in backends if backend.enabled]
 
 
 def _convert_to_planned(backend: PublicBackend | Backend) -> Backend:
-    """Return a live target without the fields that a plan lacks, to compare it with the plan."""
+    """Return a live backend without the fields that a plan lacks, to compare it with the plan."""
     if isinstance(backend, PublicBackend):
         return Backend(backend.ip, backend.port)
     if backend.path:

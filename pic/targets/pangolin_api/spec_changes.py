@@ -14,7 +14,7 @@ from pic.planning.changes import align_backends, find_unequal_fields, serialise_
 
 _ADDRESS = attrgetter("ip", "port")
 _BASE_DOMAIN: dict[str, Any] = dict.fromkeys(("domain_name", "domain_id", "subdomain"))
-# The fields that Pangolin's list of resources shows, besides the addresses of the targets.
+# The fields that Pangolin's list of resources shows, besides the addresses of the backends.
 _LISTED_FIELDS = attrgetter(
     *(
         field.name
@@ -29,9 +29,9 @@ def compare_specs(planned: Spec, live: Spec, *, listed_only: bool) -> Iterator[F
     """Yield the planned fields whose live value differs.
 
     Args:
-        planned: What should be there.
-        live: What is there.
-        listed_only: Whether pic knows of the live one only what Pangolin's list shows.
+        planned: The spec in the plan.
+        live: The spec of the resource in Pangolin.
+        listed_only: Whether pic knows only the fields of `live` that Pangolin's list shows.
     """
     if (listed_only and _agrees_with_list(planned, live)) or planned == live:
         return
@@ -68,17 +68,17 @@ def _make_comparable(spec: Spec, *, listed_only: bool) -> Spec:
         # The list of Pangolin shows the addresses alone. The register knows the rest.
         backends = tuple(Backend(ip, port) for ip, port in sorted(map(_ADDRESS, backends)))
     else:
-        access = replace(access, checked=None)  # each target has its own health check
+        access = replace(access, checked=None)  # each backend has its own health check
     http = replace(spec.http, **_BASE_DOMAIN)
     return replace(spec, protocol=None, http=http, targets=backends, access=access)
 
 
 def _build_null_backend_fields(backends: tuple[Backend, ...]) -> Json:
-    """Return the keys to set to null in each target that lacks them.
+    """Return the keys to set to null in each backend that lacks them.
 
     Only the planned keys are compared, so the removal of a rewrite or of a health check shows only
-    if the planned target has its key. A plan removes a health check by switching it off, and the
-    JSON of a target leaves out a check that is off.
+    if the planned backend has its key. A plan removes a health check by switching it off, and the
+    JSON of a backend leaves out a check that is off.
     """
     absent: Json = {}
     if any(backend.rewrite for backend in backends):
@@ -89,7 +89,7 @@ def _build_null_backend_fields(backends: tuple[Backend, ...]) -> Json:
 
 
 def _serialise_spec(spec: Spec, absent: Json) -> Json:
-    """Return a spec as JSON with its access settings. `absent` has defaults for its targets."""
+    """Return a spec as JSON with its access settings. `absent` has defaults for its backends."""
     view = serialise_for_comparison(spec)
     if "targets" in view:
         view["targets"] = [

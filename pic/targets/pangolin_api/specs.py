@@ -1,8 +1,7 @@
 """Describes one resource of Pangolin as a `Spec` and a policy, like a planned host. No I/O.
 
-Three inputs are combined. `row` is the resource as Pangolin's list shows it. `detail` has its other
-settings, if pic has read the resource on its own. `entry` is what the register, pic's record of its
-hosts, remembers, and supplies the rest. A lock is a password, a PIN or basic authentication.
+Three inputs are combined: the resource's `row` in Pangolin's list, its `detail` if pic has read the
+resource on its own, and the register's `entry`, which supplies the rest.
 """
 
 from dataclasses import replace
@@ -25,12 +24,12 @@ _NO_LOGIN = HttpConfig(sso=False, block_access=False)
 def build_live_spec(
     published: Published, row: PublicResource, entry: HostEntry, *, is_made: bool
 ) -> Spec:
-    """Return what a resource is now.
+    """Return the spec of a resource as it is now.
 
     Args:
-        published: What the organisation has.
+        published: The lists and readings of the organisation.
         row: The resource.
-        entry: What pic remembers of its host.
+        entry: The register's entry for its host.
         is_made: Whether its login is meant. Pangolin creates each resource with one.
     """
     detail = published.get_detail(row.id)
@@ -72,19 +71,19 @@ def build_live_spec(
 def build_live_policy(
     published: Published, row: PublicResource, entry: HostEntry, has: Spec
 ) -> AccessPolicy:
-    """Return who gets into a resource. What was not read of it is as pic remembers it.
+    """Return the access policy of a resource. The unread parts are as pic remembers them.
 
     Args:
-        published: What the organisation has.
+        published: The lists and readings of the organisation.
         row: The resource.
-        entry: What pic remembers of its host.
-        has: What `spec` has returned for it.
+        entry: The register's entry for its host.
+        has: The result of `build_live_spec` for it.
     """
     read = _get_read_policy(published, row)
     found = read or policies.build_listed_policy(row)
     own = has.policy
     remembered = entry.policy
-    # Pangolin shows that there is a lock, and only pic knows from which Secret it was set.
+    # Pangolin shows that there is a credential, and only pic knows from which Secret it was set.
     values: dict[str, Any] = {
         credential: stamp
         for credential, stamp in own.credentials.items()
@@ -118,7 +117,7 @@ def _get_read_policy(published: Published, row: PublicResource) -> AccessPolicy 
 
 
 def _merge_read_access(published: Published, detail: Detail, entry: HostEntry) -> Access:
-    """Return what was read, and what pic has set where Pangolin does not show it."""
+    """Return the access that was read, with the register's values where Pangolin shows none."""
     access = members.with_provider_name(detail.access, published)
     unread = (published.members or Members()).unread
     if detail.policy:
@@ -148,7 +147,7 @@ def _build_remembered_access(
 
 
 def _correct_access_by_row(access: Access, row: PublicResource) -> Access:
-    """Correct what pic remembers by the locks and the visibility that a resource has."""
+    """Return the access, corrected by the credentials and the visibility in Pangolin's list."""
     if access is _NO_WHITELIST and not row.private:
         return access
     parts: dict[str, Any] = {
@@ -162,7 +161,7 @@ def _correct_access_by_row(access: Access, row: PublicResource) -> Access:
 def _build_http_config(
     published: Published, row: PublicResource, entry: HostEntry, *, is_made: bool
 ) -> HttpConfig:
-    """Return the base domain, subdomain, login and block. `is_made` is as in `spec`."""
+    """Return the base domain, subdomain, login and block. `is_made` is as in `build_live_spec`."""
     detail = published.get_detail(row.id)
     domains = {domain.id: domain.base for domain in published.domains}
     base = domains.get(detail.domain_id, "") if detail else ""

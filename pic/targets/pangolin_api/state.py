@@ -1,4 +1,4 @@
-"""Reads from the engine's state what a deployment declared in Pangolin itself. No I/O."""
+"""Decodes from the engine's state the resources that a deployment declared in Pangolin. No I/O."""
 
 from dataclasses import replace
 
@@ -14,7 +14,7 @@ from pic.targets.pangolin_api.provider import inputs
 def decode_resource(host: str, entry: StateResource, published: Published | None) -> Resource:
     """Return the resource that a deployment declared.
 
-    Without the organisation, as for the history, it has only who passes and where requests go.
+    Without the organisation, as for the history, it has only its access and its backends.
     """
     spec = _build_spec(inputs.decode(entry.inputs), published)
     namespace, name = entry.key

@@ -1,4 +1,4 @@
-"""Reports what Pangolin itself says of our hosts. No I/O."""
+"""Reports the status of our hosts, as Pangolin itself shows it. No I/O."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace

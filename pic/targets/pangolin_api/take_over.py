@@ -1,7 +1,7 @@
 """Lets this stack take over the resources of others whose hosts `pic:takeOver` names. No I/O.
 
-To offer a resource is to show it to planning as the live host of a source, the Ingress, route or
-Service that asks for its host. The plan then updates that resource, and reports no conflict.
+pic offers such a resource to planning as the live host of the source that asks for its host. The
+plan then updates that resource, and reports no conflict.
 
 A resource is offered only while a source would get its host and can be deployed. Until then it is
 as foreign as any other, so nothing changes or deletes it. The take-over gives it this stack's
@@ -107,7 +107,7 @@ def _select_named_resources(snapshot: Snapshot, settings: Settings) -> list[Publ
     ids = {
         live.pangolin_id
         for live in snapshot.live
-        # Only what is foreign has its niceId for a name.
+        # Only a foreign resource has its niceId for a name.
         if live.offered or not live.labels or naming.is_of_stack(live.name, earlier)
     }
     rows = (snapshot.published or Published()).resources
@@ -192,7 +192,7 @@ def list_left_behind_notices(
 
 
 def _describe_kept_protection(resource: Resource, live: LiveResource) -> Iterator[str]:
-    """Yield the words for each protection that a resource has now, and keeps after its take-over.
+    """Yield a phrase for each protection that a resource has now, and keeps after its take-over.
 
     They complete the sentence "The resource keeps ...". pic enables each resource that it takes
     over. So if a resource is disabled and the plan blocks it, as with the annotation
@@ -210,7 +210,7 @@ def _describe_kept_protection(resource: Resource, live: LiveResource) -> Iterato
 
 
 def describe_unmanaged_protection(resource: Resource, live: LiveResource) -> Iterator[str]:
-    """Yield the words for each protection that a resource keeps, although no annotation sets it.
+    """Yield a phrase for each protection that a resource keeps, although no annotation sets it.
 
     An example is a password from Pangolin's dashboard. The last item names the settings that pic
     has not read, which may protect the resource too.

@@ -1,8 +1,7 @@
 """Implements the target `pangolin-api`: resources in Pangolin itself, over its Integration API.
 
-The register is the set of ConfigMaps in which pic remembers its hosts. Most runs rely on it and on
-Pangolin's list of resources. A deep read, by default once a day, also reads each host of the stack
-on its own. `Published` is all that a run has read of Pangolin.
+Most runs rely on the register and on Pangolin's list of resources. A deep read, by default once a
+day, also reads each host of the stack on its own.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -117,7 +116,7 @@ class PangolinApi(Target):
     def read_details(
         self, snapshot: Snapshot, plan: Plan, settings: Settings, request: DetailRequest
     ) -> Snapshot:
-        """Return the snapshot with more of what the plan needs; the same object if nothing lacks.
+        """Return the snapshot with more details that the plan needs; the same object if none lacks.
 
         Missing lists, such as that of the roles, come first. The caller then plans and calls again.
         Once no list is missing, this reads the single resources for which Pangolin's list leaves
@@ -130,7 +129,7 @@ class PangolinApi(Target):
         wanted = detail_levels.choose_details_to_read(
             snapshot, plan, request.memory, request.read_options
         )
-        # No question is asked twice, so that planning ends whatever the answer was.
+        # No question is asked twice, so that planning ends whatever the response was.
         questions = [
             question for question in wanted if question.level > published.get_level(question.row.id)
         ]
@@ -164,12 +163,12 @@ class PangolinApi(Target):
         return host_reading.ApiHostReader(reader, published.members)
 
     def resolve_ownership(self, snapshot: Snapshot, memory: Memory, settings: Settings) -> Snapshot:
-        """Add what Pangolin has to the live resources, with labels on those of this stack."""
+        """Add Pangolin's resources to the live ones, with labels on this stack's resources."""
         snapshot = publishing.resolve_ownership(snapshot, memory, settings)
         return take_over.with_offered_resources(snapshot, memory, settings)
 
     def list_status_rows(self, request: StatusRequest) -> Iterator["StatusRow"]:
-        """Yield what Pangolin says of each of our hosts."""
+        """Yield the status of each of our hosts, as Pangolin shows it."""
         from pic.targets.pangolin_api import status  # noqa: PLC0415 - only one verb needs it
 
         return status.list_rows(request)
@@ -223,7 +222,7 @@ class PangolinApi(Target):
     def finish_plan(
         self, request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
     ) -> Plan:
-        """Report what is taken over, lost or left, and note the last deep read in the register."""
+        """Report take-overs, losses and leftovers, and note the last deep read in the register."""
         notices.put(*take_over.list_notices(request, plan, desired.conflicts))
         notices.put(*take_over.list_left_behind_notices(request, plan, desired.conflicts))
         # The guard may have held a change for approval, which changes what the host loses.
@@ -290,7 +289,7 @@ class PangolinApi(Target):
         *,
         has_site: bool,
     ) -> SetupResult:
-        """Choose a site, and list what would stop a run."""
+        """Choose a site, and list the problems that would stop a run."""
         from pic.targets.pangolin_api import setup  # noqa: PLC0415 - only one verb needs it
 
         return setup.review(file, settings, environment, ask, has_site=has_site)
@@ -365,7 +364,7 @@ class PangolinApi(Target):
 
 
 def _find_known_organisation(raw: RawSnapshot, settings: Settings) -> Known | None:
-    """Return what the register of this stack says of this organisation."""
+    """Return the facts about this organisation in the register of this stack."""
     found = register.parse_organisations(raw.objects.get(CONFIG_MAP, ()))
     return next(
         (organisation for organisation in found if matches_settings(organisation, settings)), None

@@ -7,13 +7,13 @@ from pic.targets.base.interface import Declaration, Declarations, Provider
 from pic.targets.pihole.provider import provider_config
 
 DELETE_TIMEOUT = "5m"
-# The provider makes one write of what the engine asks for at the same time, and each write of
+# The provider makes one write of the edits that the engine asks for at once, and each write of
 # Pi-hole takes longer than a record takes in the engine.
 RECORDS_AT_ONCE = 512
 
 
 def build_declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> Declarations:
-    """Return the declarations of all records of a plan. The engine imports those that are live."""
+    """Return the declarations of all records of a plan. The engine imports the live ones."""
     addresses: dict[str, set[str]] = {}
     for live in snapshot.records or ():
         if live.ours:

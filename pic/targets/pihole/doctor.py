@@ -54,7 +54,7 @@ ANY = "any password, because it has none"
 _NEARLY_FULL = 0.8
 # The status codes of the interface for a client that has not logged in.
 _STATUS_BEFORE_LOGIN = (200, 401, 403)
-# Shorter than for a run: a user waits for the answer.
+# Shorter than for a run: a user waits for the result.
 TIMEOUTS = Timeouts(connect=5.0)
 
 
@@ -64,7 +64,7 @@ def check_pihole(
     """Yield the findings on the Pi-hole of a stack.
 
     Args:
-        context: The environment with the password, and how long an answer may take.
+        context: The environment with the password, and how long a response may take.
         settings: Where Pi-hole is.
         sleep: Waits between two attempts to log in.
     """
@@ -106,7 +106,7 @@ def _make_no_response_findings(error: PiholeError) -> Iterator[Finding]:
 
 
 def _check_interface(client: PiholeClient, api: PiholeApi) -> Finding:
-    """Return that Pi-hole answers with the interface of the settings.
+    """Return the finding that Pi-hole answers with the interface of the settings.
 
     Raises:
         PiholeError: It does not.
@@ -211,7 +211,7 @@ def _check_seats(session: Session, used: int) -> Iterator[Finding]:
 
 
 def _read_api_setting(session: Session, name: str, *detail: str) -> object:
-    """Return a setting of the API, or with `detail` what Pi-hole says about it."""
+    """Return a setting of the API, or with `detail` a field of Pi-hole's metadata about it."""
     query = "?detailed=true" if detail else ""
     response = session.get(f"{API}/{name}{query}", "reading its configuration")
     return v6.get_config_value(response, "webserver", "api", name, *detail)
@@ -271,7 +271,7 @@ def _describe_lost_records(names: Sequence[str]) -> Iterator[str]:
 
 
 def _describe_blocking_line(lines: Sequence[str]) -> str:
-    """Return what is wrong with the first line for which Pi-hole refuses every change."""
+    """Return the problem of the first line for which Pi-hole refuses every change."""
     for index, text in enumerate(lines):
         if problem := hosts_line.describe_problem(text, utf8=True):
             return (

@@ -1,4 +1,4 @@
-"""Words the Events of DNS records."""
+"""Defines the messages of the Events of DNS records."""
 
 from pic.model.ingress import parse_managed_hosts
 from pic.model.plan import Plan, Snapshot

@@ -2,8 +2,8 @@
 
 The marker of earlier versions names only the cluster, so all stacks of a cluster share it. Records
 of the interface dns-local have no marker at all. The register and the state know which of these
-records this stack has made. As long as neither has been asked, such a record is *unclear*: pic
-keeps it where an Ingress requests it, and never removes it.
+records this stack has made. As long as neither has been asked, pic keeps such a record where an
+Ingress requests it, and never removes it.
 """
 
 from collections.abc import Collection, Iterable, Sequence
@@ -37,7 +37,7 @@ def decide_owners_by_register(snapshot: Snapshot, memory: Memory, settings: Sett
 def decide_owners_by_state(
     snapshot: Snapshot, state: StackState | None, settings: Settings
 ) -> Snapshot:
-    """Return a snapshot in which the state decides what no marker says; else the same one.
+    """Return a snapshot in which the state decides on records that no marker proves, if any.
 
     The state lists the records that pic registered, also where the register does not know them.
     """
@@ -58,7 +58,7 @@ def decide_owners_by_state(
 
 
 def decide_legacy_by_memory(snapshot: Snapshot, memory: Memory) -> tuple[LiveRecord, ...]:
-    """Return the records of a snapshot, decided by what pic remembers, if it does."""
+    """Return the records of a snapshot, with the legacy ones decided by pic's memory, if any."""
     entries = memory.register.records.values()
     hosts = {entry.host for entry in entries if not entry.gone}
     begun = memory.stored.status is RegisterStatus.READ or snapshot.state is not None
@@ -68,7 +68,7 @@ def decide_legacy_by_memory(snapshot: Snapshot, memory: Memory) -> tuple[LiveRec
 def decide_unmarked_by_memory(
     snapshot: Snapshot, memory: Memory, settings: Settings
 ) -> tuple[LiveRecord, ...]:
-    """Return the records of an interface that has no markers, decided by what pic remembers.
+    """Return the records of an interface that has no markers, decided by pic's memory.
 
     The register proves a record only with the address that it remembers: an entry may be older than
     a record that another client has made since. Before there is a register or a state, a host that
@@ -98,7 +98,7 @@ def decide_unmarked_by_memory(
 def decide_unmarked_by_hosts(
     records: Iterable[LiveRecord], hosts: Collection[str]
 ) -> tuple[LiveRecord, ...]:
-    """Return records without markers, with those of the hosts in the state as ours."""
+    """Return records without markers, in which the records of the hosts in the state are ours."""
     return tuple(
         replace(
             record, ours=record.host in hosts or (record.ours and not record.legacy), legacy=False
@@ -110,7 +110,7 @@ def decide_unmarked_by_hosts(
 def decide_legacy_by_hosts(
     records: Sequence[LiveRecord], hosts: Collection[str] | None
 ) -> tuple[LiveRecord, ...]:
-    """Return records with those of the earlier marker decided.
+    """Return the records, with the owner decided for each one that has the earlier marker.
 
     A record that is not ours keeps `legacy`, so that a second call may still claim it.
 

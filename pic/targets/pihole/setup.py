@@ -18,7 +18,7 @@ _TIMEOUTS = connect.SessionTimeouts(http=HttpTimeouts(connect=5.0))
 def check_login(
     settings: Settings, environment: Mapping[str, str], missing: Sequence[str]
 ) -> SetupResult:
-    """Return what a login shows, or else which settings or secrets are missing for one."""
+    """Return the result of a login, or else which settings or secrets are missing for one."""
     if missing:
         return SetupResult(unchecked=missing)
     if problem := _describe_address_problem(settings):

@@ -165,7 +165,7 @@ class PiholeTarget(Target):
     def select_own_records(
         self, state: StackState, records: Sequence[LiveRecord], settings: Settings
     ) -> Sequence[LiveRecord]:
-        """Return those that a marker or the state proves."""
+        """Return the records that a marker or the state proves to be ours."""
         return select_own_records(state, records, marked=self.uses_markers(settings))
 
     def examine(self, context: "DoctorContext", settings: Settings) -> Iterator[Finding]:
@@ -177,7 +177,7 @@ class PiholeTarget(Target):
 
 
 def _make_session_timeouts(timeouts: ReadTimeouts) -> connect.SessionTimeouts:
-    # Sending a request may take as long as its answer.
+    # Sending a request may take as long as its response.
     request = http.HttpTimeouts(timeouts.connect, timeouts.response, timeouts.response)
     return connect.SessionTimeouts(lock.LockTimeouts(timeouts.lock), request)
 

@@ -1,1 +1,1 @@
-"""Takes in what may make a run due: objects, approvals, targets and other stacks."""
+"""Reads the inputs that may make a run due: objects, approvals, targets and other stacks."""

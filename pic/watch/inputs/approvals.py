@@ -44,7 +44,7 @@ class PendingApprovals:
 
     @property
     def digests(self) -> str:
-        """The digests of `pic:acknowledge` and those that wait, with commas."""
+        """The digests of `pic:acknowledge` and of the waiting approvals, with commas."""
         approved = (approval.digest for approval in self._waiting)
         return ",".join(filter(None, (self.config.settings.acknowledge, *approved)))
 

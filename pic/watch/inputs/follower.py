@@ -79,7 +79,7 @@ class FollowerTimes:
         watch: The longest duration of a watch; each one is up to a fifth shorter, at random.
         silence: How long beyond the end of a watch a connection may stay silent before it counts
             as broken.
-        quiet: After how long without an answer to ask whether the API server is there. Twice that
+        quiet: After how long without a response to ask whether the API server is there. Twice that
             must stay below `probes.MaxAges.contact`.
     """
 
@@ -112,7 +112,7 @@ def follow_collections(  # noqa: PLR0913
 ) -> Iterator[None]:
     """Follow collections until the block ends; no thread outlives the block.
 
-    With the settings of the stack, the store does not get what a run leaves out of its neighbours.
+    With the settings of the stack, the store does not get neighbours' objects that a run omits.
     """
     times = times or FollowerTimes(random.SystemRandom().random)
     problems = ProblemLog(log)
@@ -145,7 +145,7 @@ def _ping_while_quiet(
     brief = replace(transport, timeouts=replace(transport.timeouts, connect=5, read=5, retries=0))
     while not stopping.wait(quiet):
         if store.silence >= quiet:
-            # Without an answer, the readiness probe reports the age of the last one.
+            # Without a response, the readiness probe reports the age of the last one.
             with suppress(StatusError, ClusterError):
                 brief.get(IDENTITY)
                 store.record_contact()

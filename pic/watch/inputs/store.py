@@ -59,7 +59,7 @@ class UnpackedObjects(Sequence[Raw]):
 
 @dataclass(frozen=True, slots=True)
 class Updates:
-    """What has changed in the store since the last call of `ObjectStore.take_updates`.
+    """The changes of the store since the last call of `ObjectStore.take_updates`.
 
     Attributes:
         first_change: When the oldest of these changes came; None without a change.
@@ -134,7 +134,7 @@ class ObjectStore:
 
     @property
     def silence(self) -> float:
-        """Seconds since the API server last answered; 0 before its first answer."""
+        """Seconds since the API server last answered; 0 before its first response."""
         with self._lock:
             return 0.0 if self._contact_at is None else self._clock() - self._contact_at
 
@@ -154,7 +154,7 @@ class ObjectStore:
             self._wake()
 
     def take_updates(self) -> Updates:
-        """Return what has changed since the last call."""
+        """Return the changes since the last call, and forget them."""
         with self._lock:
             first = self._first_change
             self._first_change = None

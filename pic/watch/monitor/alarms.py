@@ -32,7 +32,7 @@ class Alarms:
         self._is_answering = False
 
     def record_evaluation(self, findings: Findings, *, run_follows: bool) -> None:
-        """Take in what an evaluation has found in a new reading of the target."""
+        """Raise and end alarms by the findings of a new reading of the target."""
         for host, alarm in list(self.raised.items()):
             if host not in findings.risks and findings.have_checked(host, alarm):
                 del self.raised[host]
@@ -50,7 +50,7 @@ class Alarms:
             self._last_findings = findings
 
     def record_run_end(self, report: RunReport) -> None:
-        """Raise what a run has failed to mend. The next reading decides about the rest."""
+        """Raise alarms for faults that a run has failed to mend. The others await a new reading."""
         for host, finding in self._waiting.items():
             if report.has_failed_for(host):
                 self._raise_alarm(host, finding)

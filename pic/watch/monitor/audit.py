@@ -22,14 +22,14 @@ BUDGET = 300
 
 @dataclass
 class Audit:
-    """What the watcher has read of single resources, and how long each reading counts.
+    """The watcher's readings of single resources, and how long each reading counts.
 
     Attributes:
         connect: Returns a new reader for an organisation.
         published: What the last plan was made from; None if Pangolin did not answer.
         readings: The best reading of each resource, however old.
         recent: The readings that the next plan need not repeat.
-        doubted: What the next run has to read although the list shows no difference.
+        doubted: The resources that the next run has to read although the list shows no difference.
         is_late: Whether a resync has come before the turn of the last one had ended.
     """
 
@@ -114,7 +114,7 @@ class Audit:
             self._spend_remaining_budget()
 
     def record_run_end(self, *, has_deployed: bool) -> None:
-        """Forget what the run has outdated. A doubt stays until a run has dealt with it."""
+        """Forget the readings that a run has outdated. A doubt stays until a run deals with it."""
         self._was_deployed = has_deployed
         for resource, question in self._questions.items():
             if question.row.host in self._unsettled:
@@ -132,7 +132,7 @@ class Audit:
         self._reader = None
 
     def build_handover(self, *, is_current: bool) -> Handover:
-        """Return what the status is made from; the lists only if they have just been read."""
+        """Return the readings for the status, and the lists only if they have just been read."""
         return Handover(self.readings, self.published if is_current else None)
 
     def _keep_recent_readings(self, published: Published) -> None:

@@ -1,4 +1,4 @@
-"""Keeps the little that alarms, metrics and the log need of a plan and its hosts. No I/O."""
+"""Keeps the few facts about a plan and its hosts that alarms, metrics and the log need. No I/O."""
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
@@ -44,12 +44,12 @@ class AuditProgress:
 
 @dataclass(frozen=True, slots=True)
 class Findings:
-    """What one plan has shown of the live hosts.
+    """The faults and errors of the live hosts, as one plan has shown them.
 
     Attributes:
         risks: By host.
         errors: The hosts that `pic status` shows in error.
-        changing: Those of `risks` and `errors` that the next run changes.
+        changing: The hosts in `risks` and `errors` that the next run changes.
         remembered: The parts of access that pic has not asked for, by host.
         audit: None with an operator, whose objects the watcher follows.
         answered: Whether the target has answered. If not, no host is known to be well.
@@ -65,7 +65,7 @@ class Findings:
     invalid_values: plan_log.Values = field(default_factory=dict)
 
     def have_checked(self, host: str, earlier: ProtectionFault) -> bool:
-        """Say whether pic has asked again for all that an earlier finding may rest on."""
+        """Say whether pic has reread each part of access that an earlier finding may rest on."""
         return self.answered and self.remembered.get(host, frozenset()) <= earlier.remembered
 
 
@@ -73,7 +73,7 @@ UNKNOWN = Findings(answered=False)
 
 
 def collect(context: RunContext) -> Findings:
-    """Return what the rows of `pic status` would show."""
+    """Return the faults and errors that the rows of `pic status` would show."""
     values = plan_log.collect_invalid_values(context.plan.notices, context.snapshot.ingresses)
     if context.lacks_hosts:
         waiting = dict(_find_undeployed_protections(context))

@@ -18,14 +18,14 @@ class Rotation:
     """Puts the resources first that have waited longest.
 
     Attributes:
-        queue: What is left of the current turn.
+        queue: The remaining resources of the current turn.
     """
 
     queue: list[ResourceId] = field(default_factory=list)
     # Turns are counted, and each resource has the number of the last one that has asked for it.
     _turn: int = 0
     _asked_in: dict[ResourceId, int] = field(default_factory=dict)
-    # Those of the batches that got no answer. Any one of them may be the cause.
+    # The resources of the batches that got no response. Any one of them may be the cause.
     _suspects: set[ResourceId] = field(default_factory=set)
 
     def set_resources(self, resources: Collection[ResourceId]) -> None:
@@ -51,7 +51,7 @@ class Rotation:
         self.queue = first + [resource for resource in waiting if resource not in first]
 
     def take_batch(self, size: int) -> list[ResourceId]:
-        """Return the next batch. It counts as asked, and as suspect until it is `answered`."""
+        """Return the next batch. It counts as asked, and as suspect until `record_response`."""
         if not self._suspects.isdisjoint(self.queue[:size]):
             size = 1
         batch = self.queue[:size]

@@ -33,7 +33,7 @@ def find_used_sites(context: RunContext) -> frozenset[str]:
 
 def _find_deleted_sites(context: RunContext, published: Published) -> Iterator[str]:
     """Yield the missing sites of hosts that pic has published, and a missing default site."""
-    # Pangolin deletes the targets with their site, so only the sources still have its name.
+    # Pangolin deletes the backends with their site, so only the sources still have its name.
     log = FullDecisionLog()
     plan_steps.build_plan(context.config, context.snapshot, log)
     existing = {site.id for site in published.sites}

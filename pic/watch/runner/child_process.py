@@ -1,4 +1,4 @@
-"""Runs pic as a child process and logs what it prints.
+"""Runs pic as a child process and logs its output.
 
 The child writes its log lines to the standard error of this process, in the same form. This process
 logs the standard output of the child line by line. A supervisor starts the child and ends every
@@ -69,12 +69,12 @@ class ChildProcess:
                 pipe.write(text)
 
     def interrupt(self) -> None:
-        """Ask the child to stop; an engine then saves what it has done so far."""
+        """Ask the child to stop; an engine then saves its progress."""
         # The signal goes to the whole group, because the supervisor does not pass SIGINT on.
         process_group.interrupt(self._process)
 
     def terminate(self) -> int:
-        """End the child and all that it started, and return its exit code."""
+        """End the child and all processes that it started, and return its exit code."""
         self._process.terminate()
         return self.wait()
 

@@ -1,4 +1,4 @@
-"""Reads from the report of a run what keeps the watcher from working. No I/O.
+"""Finds the faults that keep the watcher from working, in the report of a run. No I/O.
 
 A held change, an invalid object of one tenant, and a refusal that a user can approve are no faults.
 """

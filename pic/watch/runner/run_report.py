@@ -1,4 +1,4 @@
-"""Reads the report that `pic up --report` has written: what is deployed, and when to retry. No I/O.
+"""Parses the report of `pic up --report`: the deployed fingerprint, and when to retry. No I/O.
 
 The exit code alone is not enough: a run can fail for one reason that a retry fixes and for another
 one that only a user can fix.
@@ -51,7 +51,7 @@ class RunReport:
 
 
 def parse(content: str, exit_code: int) -> RunReport:
-    """Read a report; if it is missing or malformed, only the exit code of the process counts."""
+    """Parse a report; if it is missing or malformed, only the exit code of the process counts."""
     try:
         return _build_report(as_map(json.loads(content), "the report"), exit_code)
     except ValueError:

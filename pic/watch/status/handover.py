@@ -1,6 +1,6 @@
-"""Hands what the watcher has read of Pangolin to the process that publishes its status.
+"""Hands the watcher's readings of Pangolin to the process that publishes its status.
 
-It travels as that process's standard input, in a file without a name. Both ends are the same
+The data travels as that process's standard input, in a file without a name. Both ends are the same
 installation of pic and nobody else can write to it, so it needs no format of its own.
 """
 
@@ -20,11 +20,11 @@ HANDOVER_VARIABLE = "PIC_HANDOVER"
 
 @dataclass(frozen=True, slots=True)
 class Handover:
-    """What the publishing process need not read.
+    """The data from Pangolin that the publishing process need not read again.
 
     Attributes:
-        readings: Those of the audit.
-        published: What the watcher has just planned from; None if that may be out of date.
+        readings: The readings of the audit.
+        published: The lists of the watcher's last plan; None if they may be out of date.
     """
 
     readings: Mapping[ResourceId, HostReading] = field(default_factory=dict)
@@ -41,5 +41,5 @@ def write_temporary_file(handover: Handover) -> Iterator[IO[bytes]]:
 
 
 def receive(file: IO[bytes]) -> Handover:
-    """Return what the parent process has handed over."""
+    """Read the handover of the parent process."""
     return cast("Handover", pickle.load(file))  # noqa: S301 - see the top of this module

@@ -1,6 +1,6 @@
 """Answers whether the watcher is alive and ready, and serves its metrics.
 
-The threads of the watcher report what happens. An answer is computed from those reports alone, so
+The threads of the watcher report what happens. A response is computed from those reports alone, so
 it is cheap and waits for no other system. All times are seconds of one clock that never goes back,
 except for the Unix time of the last success.
 """
@@ -206,7 +206,7 @@ class Health:
 
     @property
     def causes(self) -> set[str]:
-        """What keeps this leader from working, in words that say what to correct."""
+        """The causes that keep this leader from working, each as a message with its remedy."""
         with self._lock:
             return {fault.cause for fault in self._state.faults.values() if self._state.leading}
 

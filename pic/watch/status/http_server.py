@@ -28,7 +28,7 @@ ALLOWED_METHODS = ("GET", "HEAD")
 
 
 class HttpPage(NamedTuple):
-    """An answer; a path as its body names a file, which is sent piece by piece."""
+    """A response; a path as its body names a file, which is sent piece by piece."""
 
     status: int
     body: bytes | Path
@@ -156,7 +156,7 @@ class _Handler(BaseHTTPRequestHandler):
             self._send_page(HttpPage(code, f"{message or HTTPStatus(code).phrase}\n".encode()))
 
     def _send_page(self, page: HttpPage) -> None:
-        # The base class takes a malformed request for HTTP/0.9, whose answers have no status line.
+        # The base class takes a malformed request for HTTP/0.9, whose response has no status line.
         self.request_version = self.protocol_version
         self.send_response_only(page.status)
         if page.status == HTTPStatus.METHOD_NOT_ALLOWED:
@@ -169,5 +169,5 @@ class _Handler(BaseHTTPRequestHandler):
             if self.command != "HEAD":
                 shutil.copyfileobj(body, self.wfile)
 
-    def log_message(self, format: str, *args: object) -> None:  # noqa: A002 - the library's word
+    def log_message(self, format: str, *args: object) -> None:  # noqa: A002 - the library's name
         """Log nothing: the kubelet probes every few seconds."""

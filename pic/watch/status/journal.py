@@ -36,13 +36,13 @@ class Journal:
         self._was_unread = bool(unread)
 
     def log_plan(self, lines: Iterable[LogLine], *, is_whole: bool) -> None:
-        """Log what is new in a plan. One that lacks a target ends no earlier line."""
+        """Log the new lines of a plan. A plan that lacks a target ends no earlier line."""
         current = self._log_new_lines(lines)
         self._of_plan = current if is_whole else self._of_plan | current
         self._only_of_run -= current
 
     def log_run_report(self, lines: Iterable[LogLine], *, is_whole: bool) -> None:
-        """Log what is new in the report of a run. One that has failed ends no earlier line."""
+        """Log the new lines in the report of a run. A failed run ends no earlier line."""
         current = self._log_new_lines(lines) - self._of_plan
         self._only_of_run = current if is_whole else self._only_of_run | current
 

@@ -43,7 +43,7 @@ class Histogram:
 
 @dataclass(frozen=True, slots=True)
 class HostValues:
-    """What the watcher has found out about its live hosts.
+    """The values of the metrics about live hosts.
 
     Attributes:
         alarms: The number of hosts with an alarm, by risk.
@@ -216,5 +216,5 @@ def build_registry(read: Callable[[], MetricValues]) -> CollectorRegistry:
 
 
 def render_exposition(collectors: CollectorRegistry) -> bytes:
-    """Return the answer to a scrape, in the Prometheus text format 0.0.4."""
+    """Return the response to a scrape, in the Prometheus text format 0.0.4."""
     return generate_latest(collectors)

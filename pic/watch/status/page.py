@@ -61,7 +61,7 @@ class PageMaker:
         self._exit_code = 1
 
     def serve_page(self) -> HttpPage:
-        """Return the page, or that it is being made."""
+        """Return the page, or a waiting page. Start a new page if the last one is too old."""
         with self._lock:
             is_making = self._maker is not None and self._maker.is_alive()
             is_old = self._made_at is None or self.clock() - self._made_at >= LONGEST_AGE
@@ -74,7 +74,6 @@ class PageMaker:
             return HttpPage(HTTPStatus.OK, self._page, HTML)
 
     def _start_maker_thread(self) -> None:
-        """Start to make a page."""
         started = threading.Event()
         # The thread that starts a child must live as long as it (`ChildProcess`), which that of a
         # request does not.

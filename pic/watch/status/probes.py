@@ -41,7 +41,7 @@ DEFAULT_MAX_AGES = MaxAges()
 
 @dataclass(frozen=True, slots=True)
 class ProbeLine:
-    """One line of an answer."""
+    """One line of the response to a probe."""
 
     name: str
     ok: bool
@@ -55,7 +55,7 @@ class ProbeLine:
 
 @dataclass(slots=True)
 class HealthState:
-    """What the watcher last reported about itself. Times are seconds of one clock.
+    """The watcher's last reports about itself. Times are seconds of one clock.
 
     Attributes:
         beat_at: When the loop last went round.
@@ -89,8 +89,8 @@ class HealthState:
 
     @property
     def faults(self) -> dict[str, Fault]:
-        """All that keeps a leader from working, by target or under `RUN`."""
-        # Otherwise a run decides, since it waits longer for an answer than an evaluation does.
+        """The faults that keep a leader from working, by target or under `RUN`."""
+        # Otherwise a run decides, since it waits longer for a response than an evaluation does.
         unread = self.unread if self.is_refused else {}
         return {**unread, **(self.failing or {}), **self.silent}
 

@@ -1,8 +1,8 @@
 """Finds the changes that would send visitors around a login or an address list of a proxy.
 
 A new class or `target` changes only the backend of a host, so its access in Pangolin looks the
-same. The register, pic's memory between runs, has the filters of the old proxy, since the settings
-may no longer name that proxy. A *virtual host* is the routes and filters of a proxy for one host.
+same. The register has the filters of the old proxy, since the settings may no longer name that
+proxy.
 """
 
 from pic.model.notices import Verdict, make_digest

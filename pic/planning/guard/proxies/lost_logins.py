@@ -4,9 +4,7 @@
 login at all, for which an external check counts too. That shows the losses that block a host, and
 it is all that the registers of releases up to 0.4 know.
 
-The *register* is pic's memory between runs. It recognises a route by *marks*: one for the route's
-host, and short hashes of its object and its paths (see `route_marks`). A *stranger* is a visitor
-from any address who has no credentials.
+`route_marks` says how the register recognises a route.
 """
 
 from collections.abc import Collection, Sequence
@@ -30,13 +28,13 @@ _MOST_MARKS = 100
 
 @dataclass(frozen=True, slots=True)
 class ProxyLogins:
-    """The logins and other filters at a host's proxy, compared with what the register remembers.
+    """The logins and other filters at a host's proxy, compared with the register's entry.
 
     Attributes:
         names: The names of the filters that are a login, or have replaced one.
         marks: The marks that the routes with a login give the register.
         open_marks: The marks of the routes without a login.
-        before: What pic last saw at this proxy.
+        before: The register's entry for this proxy.
         opened: The routes that have lost their last login, and that strangers can reach.
         is_undecided: Whether only a later run can tell if a missing login matters.
         filters: The same comparison for each single filter.
@@ -72,7 +70,7 @@ class ProxyLogins:
     def token(self) -> str:
         """The hash that the register keeps once a user has approved exactly this loss.
 
-        It covers the routes in `lost`, their paths, and the names of the filters that they lost.
+        It covers the routes that have lost a filter, their paths, and the names of those filters.
         """
         routes = (served.shown for served in group_by_object(self.routes_with_lost_filter))
         return make_digest(*routes, *sorted(missed.name for missed in self.filters.missed))
@@ -129,7 +127,7 @@ def compare_logins(
 
     Args:
         virtual_host: The routes and filters that the proxy has now.
-        before: What pic last saw at the host's proxy.
+        before: The register's entry for the host's proxy.
         policy: Whom Pangolin lets into the host.
         unlisted: The kinds of objects that pic has no permission to list.
         owners: The namespaces that own the host.

@@ -1,12 +1,10 @@
 """Follows each filter of a proxy that is not harmless, and finds the routes that it has left.
 
 pic cannot tell what a plugin or a Middleware from a file does, nor whether the filters that stay do
-its job too. So pic reports each filter that leaves a route as *missed*, unless a new filter takes
-its place.
+its job too. So pic reports each filter that leaves a route as missed, unless a new filter takes its
+place.
 
-The *register*, pic's memory between runs, keeps each filter with the *marks* of its routes. Those
-stand for a route's host, object and paths (see `route_marks`). A *stranger* is a visitor from any
-address who has no credentials.
+The register keeps each filter with the marks of its routes (see `route_marks`).
 """
 
 from collections.abc import Collection, Sequence
@@ -46,11 +44,11 @@ class MissedFilter:
 
 
 class FilterHistory:
-    """The filters in front of a host's routes, compared with those that the register remembers.
+    """The filters in front of a host's routes, compared with the filters in the register.
 
     Args:
         routes: The routes and filters that the proxy has now.
-        before: What pic last saw at this proxy. Releases up to 0.4 did not store `passed`.
+        before: The register's entry for this proxy. Releases up to 0.4 did not store `passed`.
         policy: Whom Pangolin lets into the host.
         unlisted: The kinds of objects that pic has no permission to list.
 

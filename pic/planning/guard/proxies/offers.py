@@ -1,8 +1,8 @@
-"""Words the warnings about what visitors of a host reach already at its proxy.
+"""Makes the warnings about the routes that visitors of a host already reach at its proxy.
 
-An *offer* is a change at a proxy that is in effect already, such as a new route, so pic cannot hold
-it. pic warns instead, and offers a *digest*: a hash with which a user accepts the change, and so
-ends the warning. The *cause* of an offer names its routes or filters, which many hosts may share.
+pic cannot hold a change at a proxy that is in effect already, such as a new route. It warns
+instead, and offers a digest that ends the warning. The same routes or filters may cause offers at
+many hosts.
 """
 
 from collections.abc import Sequence

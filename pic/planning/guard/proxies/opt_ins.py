@@ -1,9 +1,7 @@
 """Finds the routes that a proxy would expose at a public host, and that need an approval.
 
 That is each route that has not opted in, or that `pic:hostPolicy` does not allow. A proxy such as
-Traefik serves every route of a host, and not only those of its *sources*, the objects that ask pic
-for the host. A *served object* is an Ingress, HTTPRoute or IngressRoute with routes at the host.
-Its `mark` is a short hash of its name. A *token* is a text that stands for an approved thing.
+Traefik serves every route of a host, and not only the routes of its sources.
 """
 
 from collections.abc import Collection, Iterator
@@ -156,7 +154,7 @@ def _is_meant_for(route: ProxyRoute, proxy: Proxy) -> bool:
 
 
 def _parse_route_options(route: ProxyRoute) -> IngressOptions:
-    """Return what pic's annotations on a route ask for. It inherits `enabled` from its Gateway."""
+    """Return pic's parsed annotations of a route, which inherits `enabled` from its Gateway."""
     written = dict(route.annotations)
     enabled_key = f"{PREFIX}enabled"
     if route.listener:
@@ -187,7 +185,7 @@ def _make_exposed_item(served: ServedObject, policy: AccessPolicy, description: 
 
 
 def find_marks_beyond_sources(virtual_host: VirtualHost, sources: Collection[Ref]) -> set[str]:
-    """Return the `mark` of each served object that has paths beyond those of a host's sources.
+    """Return the `mark` of each served object with a path that the host's sources do not cover.
 
     If the source asks for `/blog`, another Ingress with `/admin` goes beyond it. A rule of an
     Ingress without `http` stands for the whole host. A default backend opts nothing in, and the

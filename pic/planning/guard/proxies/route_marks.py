@@ -1,9 +1,9 @@
 """Recognises the routes that a filter stood in front of, even if they have changed since.
 
-A route has three kinds of *marks*: `HOST_MARK` for its host, and short hashes of its object and of
-each path. With each filter, the register (pic's memory between runs) keeps the marks of the paths
-behind the filter, and of each object and host whose routes all have the filter. The filter has
-*left* once such a mark belongs only to routes without the filter.
+A route has three kinds of marks: `HOST_MARK` for its host, and short hashes of its object and of
+each path. With each filter, the register keeps the marks of the paths behind the filter, and of
+each object and host whose routes all have the filter. The filter has left once such a mark belongs
+only to routes without the filter.
 
 Say that `/admin` of wiki.example.com has a login. If `/admin` later has none, pic notices that,
 even if its Ingress was renamed or created again. The owner can still add an open `/health` beside

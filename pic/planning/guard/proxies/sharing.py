@@ -4,20 +4,8 @@ An unapproved route, an unknown filter or a lost filter holds a host before stra
 Once they can, the proxy serves each change at once, and pic mostly warns. It blocks a host only for
 an address list, for an unknown filter on a new route of the host's owner, and for a lost login.
 
-The words of this module:
-
-- A *virtual host* is all that a proxy, such as Traefik, has for one host: its routes, and the
-  *filters* in front of them, such as logins and address lists.
-- A *stranger* is a visitor from any address who has no credentials.
-- A change is *held* if pic does not deploy it until a user approves it with its *digest*, a hash.
-  `Resource.held` says that the run declares a host as it is live, and not as its sources ask.
-- An *offer* is a change that is in effect already. Its approval only ends a warning.
-- The *register* is pic's memory between runs, with one entry for each host.
-- A *token* is a short text that stands for one approved thing, such as a path of a namespace, or a
-  filter with its content. A resource and its entry keep their tokens in the field `shared`.
-- A *mark* is a short hash by which the register recognises a route.
-- A *withheld* host is blocked or unpublished by the guard, while its entry keeps its real access.
-- An *unlisted* kind is one, such as Middleware, whose objects pic has no permission to list.
+Each approved path of a namespace, and each approved filter with its content, has a token. A
+resource and its register entry keep their tokens in the field `shared`.
 """
 
 from collections import defaultdict
@@ -57,11 +45,11 @@ from pic.settings.parse import ForeignProtection
 
 
 class SharedHostGuard:
-    """Finds what needs an approval at the proxies behind the hosts of one plan.
+    """Finds the routes and filters that need an approval at the proxies behind a plan's hosts.
 
     Attributes:
         changes: The changes that the guard holds until they are approved.
-        offers: What visitors can reach already. An approval only ends the warning.
+        offers: The changes that are in effect already. An approval only ends the warning.
     """
 
     def __init__(
@@ -100,7 +88,7 @@ class SharedHostGuard:
         return [served.shown for served in virtual_host.served] if virtual_host else []
 
     def _judge_host(self, planned: Resource) -> None:
-        """Add to `changes` or `offers` whatever a planned host needs approved at its proxy.
+        """Add each unapproved change at a planned host's proxy to `changes` or `offers`.
 
         A change is held until it is approved, while an offer only causes a warning. Three things
         need an approval: a new backend that bypasses the filters of the old proxy, a lost login,
@@ -136,7 +124,7 @@ class SharedHostGuard:
     def _judge_new_host(
         self, planned: Resource, virtual_host: VirtualHost, *, is_behind: bool
     ) -> None:
-        """Hold a host that is new at its proxy, or gets new owners, for what it would expose there.
+        """Hold a host that is new at its proxy, or gets new owners, if it exposes unapproved items.
 
         `is_behind` says that the live host leads to that proxy already, so only its owners change.
         """
@@ -218,8 +206,8 @@ class SharedHostGuard:
     def _is_kept_at_old_proxy(self, host: str, virtual_host: VirtualHost) -> bool:
         """Say whether a host stays at this proxy only because of a hold.
 
-        Its sources ask for another backend, or no longer ask for the host. `_judge_host` looks only at
-        the planned backend, so it has not judged this proxy.
+        Its sources ask for another backend, or no longer ask for the host. `_judge_host` looks only
+        at the planned backend, so it has not judged this proxy.
         """
         return not self._leads_to(self._hosts.planned.get(host), virtual_host)
 
@@ -229,11 +217,11 @@ class SharedHostGuard:
         return found is not None and found.proxy.address == virtual_host.proxy.address
 
     def _compare_logins(self, resource: Resource, virtual_host: VirtualHost) -> ProxyLogins:
-        """Return the logins at a host's proxy, compared with those in the register.
+        """Return the logins at a host's proxy, compared with the logins in the register.
 
         They are judged under the access that the sources ask for, so a hold hides no loss.
         """
-        # `last_entry` also finds a protected host that was removed, and may return without a login.
+        # This also finds a protected host that was removed, and may return without a login.
         entry = self._request.memory.find_last_entry(resource.host)
         policy = self._compute_effective_policy(self._hosts.planned.get(resource.host, resource))
         before = entry.proxy if entry else None
@@ -306,7 +294,7 @@ class SharedHostGuard:
         return (resource.namespace,)
 
     def _compute_effective_policy(self, resource: Resource) -> AccessPolicy:
-        """Return whom Pangolin will let into a host once the resource is deployed."""
+        """Return the policy that Pangolin will enforce once the resource is deployed."""
         return effective_access.compute_policy_after(
             resource, self._hosts.find_current_object(resource)
         )
@@ -423,7 +411,7 @@ class SharedHostGuard:
         """Record the approvals and the state of the proxy for one host, and block it if necessary.
 
         Args:
-            builder: What the run declares. It is changed in place.
+            builder: The resources that the run declares. It is changed in place.
             virtual_host: The routes and filters that the proxy has for the host.
             approved: The host's tokens, from the register and from the approvals of this run.
             is_reported: Whether a held change already tells the user of the host's unknown filters.
@@ -470,7 +458,7 @@ class SharedHostGuard:
     ) -> tuple[str, ...]:
         """Return the approval tokens that the register must keep for a host.
 
-        `select_kept_tokens` chooses them, given all that would need an approval if the host were new.
+        They depend on the items that would need an approval if the host were new.
         """
         if not approved:
             return ()
@@ -501,7 +489,7 @@ class SharedHostGuard:
 
         Those are the filters that visitors pass, the routes that strangers can reach (`public`),
         and the routes that have claimed the host (`sources`). A route is stored as a short hash,
-        its *mark*.
+        its mark.
         """
         virtual_host = unapproved.virtual_host
         entry = self._find_current_entry(resource)
@@ -591,7 +579,7 @@ class SharedHostGuard:
     def warn_of_exposures(self, declared: Mapping[str, Resource], digests: Digests) -> None:
         """Warn about the routes and filters that visitors reach already, and nobody approved.
 
-        `declared` has the resources that will be deployed. If a host has an *offer*, a change whose
+        `declared` has the resources that will be deployed. If a host has an offer, a change whose
         approval only ends this warning, the warning names its digest.
         """
         offers = ProxyOffers(self.offers, digests)
@@ -695,7 +683,7 @@ def _is_on_new_route(route_filter: RouteFilter, before: ProxyEntry | None) -> bo
 
     `before` is what the register noted in that run. Its `public` has a short hash of each route
     that strangers reached, and the name of each kind that pic could not list. If pic cannot tell,
-    the answer is False.
+    the result is False.
     """
     route = route_filter.route
     # An external check or an unread proxy is no reason to block a host.

@@ -1,10 +1,9 @@
-"""Defines what a host exposes at its proxy without an approval, and how long an approval lasts.
+"""Defines the unapproved routes and filters at a host's proxy, and how long an approval lasts.
 
 An approval is for a path of a namespace at one host, and for a filter also for its content. It does
 not name the route, so it survives if the route is renamed or created again.
 
-The *register*, pic's memory between runs, stores each approval as a *token*, a short text that is
-mostly a hash. A *digest* is the hash with which a user approves a change that pic holds back.
+The register stores each approval as a token, which is mostly a hash.
 """
 
 from collections.abc import Collection, Iterable, Sequence
@@ -125,8 +124,8 @@ class Unapproved:
     def make_change(self, host: HostSubject, while_held: str) -> GuardedChange:
         """Return the change that exposes these routes and filters.
 
-        `while_held` describes the host until the approval, such as "blocked". Digests contain these
-        words, so never reword them.
+        `while_held` describes the host until the approval, such as "blocked". Digests contain this
+        text, so never reword it.
         """
         items = self.items
         tokens = dict.fromkeys(exposed.token for exposed in items)

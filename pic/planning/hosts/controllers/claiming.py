@@ -113,8 +113,8 @@ class _ControllerIngresses:
         source = replace(
             ingress, annotations=proxy_service.without_reserved_annotations(ingress.annotations)
         )
-        # The controller still applies its own annotations. Hide them from `options_of`, which would
-        # warn that they have no effect.
+        # The controller still applies its own annotations. Hide them from the parser of options,
+        # which would warn that they have no effect.
         without_applied = replace(
             source,
             annotations={k: v for k, v in source.annotations.items() if not is_applied(k, tables)},
@@ -161,7 +161,7 @@ class _ControllerIngresses:
         return None
 
     def _find_https_redirect(self, ingress: Ingress, controller: ControllerEntry) -> str:
-        """Return what redirects the visitors of an Ingress to HTTPS; empty if pic sees nothing.
+        """Return the cause of an Ingress's redirect to HTTPS; empty if pic sees none.
 
         The result names a Traefik Middleware, an annotation or `spec.tls`. `product` is the kind of
         controller, such as Traefik. It is empty if pic cannot tell, and then all three count.

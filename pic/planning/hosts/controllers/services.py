@@ -81,7 +81,7 @@ class ControllerServices:
         )
         address = f"{backend.service}.{backend.namespace}.svc.{self._settings.cluster_domain}"
         try:
-            # The backend names its own namespace. `target.ip` may be a DNS name.
+            # The backend names its own namespace. `resolved.ip` may be a DNS name.
             resolved = self._resolver.resolve(backend, "", scheme).backend
         except BackendError as error:
             self.problems[class_name] = self._make_unreachable_problem(controller, error.problem)

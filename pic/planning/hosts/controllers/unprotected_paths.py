@@ -13,7 +13,7 @@ from pic.planning.sources import paths
 
 
 def find_left_proxy(planned: Resource, inventory: Inventory) -> ProxyEntry | None:
-    """Return what the register remembers of the proxy that a host would bypass; else None.
+    """Return the register's entry for the proxy that a host would bypass; else None.
 
     A host bypasses its proxy if its owners stay, and it is planned with none of its live backends.
     """
@@ -38,8 +38,8 @@ def select_claims_adding_paths(
     Args:
         claims: The claims that only another controller protects.
         routes: The routes of all claims of the host.
-        planned: What the host would become.
-        live: What it is.
+        planned: The spec that the host would get.
+        live: The host's live resource.
     """
 
     def make_key(backend: Backend) -> tuple[object, ...]:

@@ -65,7 +65,7 @@ def select_gateway_defaults(gateway: Ingress) -> dict[str, str | None]:
 def merge_route_options(
     route: Ingress, inherited: IngressOptions, settings: Settings
 ) -> IngressOptions:
-    """Return what the annotations of a route ask for, combined with those of its Gateway.
+    """Return the options of a route, combined with the options of its Gateway.
 
     A route can override a default, but it cannot let anyone in whom its Gateway keeps out. If the
     rules of one side only deny, they go first, and the other side's follow. If the first side also
@@ -73,7 +73,7 @@ def merge_route_options(
 
     Args:
         route: The route, with the Gateway's defaults among its annotations.
-        inherited: What the Gateway alone asks for.
+        inherited: The options of the Gateway alone.
         settings: The settings of the stack.
     """
     own = parse_options(route, settings, inherited.access)
@@ -90,7 +90,7 @@ def merge_route_options(
         sso=access_merge.has_sso((own, inherited)),
         block_access=own.block_access or inherited.block_access,
         require_login=own.require_login or inherited.require_login,
-        # `merged` takes claims, so each set of options is wrapped in a claim without a host.
+        # `merge_access` takes claims, so each set of options is wrapped in a claim without a host.
         access=access_merge.merge_access(
             [Claim("", route, options) for options in (own, inherited)]
         ),
@@ -237,7 +237,7 @@ class RouteClaims:
             for source in (gateway.source for gateway in snapshot.gateways)
         }
         self._by_host: dict[str, list[tuple[Ingress, Attachment]]] = defaultdict(list)
-        # Many routes may share a host, so these answers about a host are computed only once.
+        # Many routes may share a host, so these results for a host are computed only once.
         self._split_routes_error = cache(self._find_split_routes_error)
         self._not_served_error = cache(self._find_not_served_error)
 
@@ -421,7 +421,7 @@ class RouteClaims:
     def _inherit_gateway_defaults(
         self, route: Ingress, gateway: Key | None
     ) -> tuple[Ingress, IngressOptions, Mapping[str, str | None]]:
-        """Return a route with its Gateway's defaults, what both ask for, and those defaults."""
+        """Return a route with its Gateway's defaults, their merged options, and the defaults."""
         inherited, asked = self._defaults.get(gateway, ({}, annotations.NO_OPTIONS))
         route = replace(route, annotations={**inherited, **route.annotations})
         return route, merge_route_options(route, asked, self._settings), inherited
@@ -504,8 +504,8 @@ class RouteClaims:
     ) -> Iterator[Claim]:
         """Warn about a route's hostnames that no listener takes, and yield claims that keep them.
 
-        A route is *detached* for such a hostname. Each claim has an error, so it keeps a live host
-        as it is. A change at the Gateway therefore removes no host.
+        Each claim has an error, so it keeps a live host as it is. A change at the Gateway therefore
+        removes no host.
 
         Args:
             route: The route.

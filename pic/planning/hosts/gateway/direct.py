@@ -40,7 +40,7 @@ _MOST_HEADERS = 10
 
 def find_route_problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> Problem | None:
     """Return the first reason why Pangolin cannot apply all rules of a route; None if it can."""
-    # `mistakes` are what the API server would refuse, each as a reason and a message.
+    # `mistakes` are the errors that the API server would refuse, each as a reason and a message.
     if mistakes := [mistake for rule in route.rules for mistake in rule.mistakes]:
         return Problem(*mistakes[0])
     if fields := [field for rule in route.rules for field in rule.unsupported]:
@@ -112,7 +112,7 @@ def complete_route_options(
 ) -> IngressOptions:
     """Return a route's options, with its Gateway's scheme and the headers that its rules set.
 
-    `annotated` is what the route's annotations ask for, and its scheme wins over the Gateway's.
+    `annotated` has the options of the route's annotations, and its scheme wins over the Gateway's.
     Only the Integration API (`schema.access`) can set headers. The result has warnings about
     variables in headers, and about fields that Pangolin ignores.
     """
@@ -122,7 +122,7 @@ def complete_route_options(
     if gateway_settings.scheme and not result.scheme:
         result = replace(result, scheme=gateway_settings.scheme.value)
     # Pangolin sets headers for a whole host, so the first rule's headers (`host_access`) stand for
-    # all. The module `require_whole_hosts` checks that the other rules agree.
+    # all. `claiming.require_whole_hosts` checks that the other rules agree.
     if schema.access and first_rule.filters and first_rule.host_access != NO_ACCESS:
         result = replace(result, access=first_rule.host_access.with_defaults(result.access))
         problems += _check_header_variables(route)

@@ -54,7 +54,7 @@ class GatewayBackends:
     def find_services(
         self, gateway: Gateway, gateway_settings: GatewayEntry | None
     ) -> tuple[ServiceBackend, ...]:
-        """Return the Service that the settings name for a Gateway, or else those that pic finds."""
+        """Return the Service that the settings name for a Gateway, or else the Services found."""
         if gateway_settings and gateway_settings.service:
             return (parse_service_setting(gateway_settings, gateway.source.namespace),)
         found = self._services.find_services(gateway)

@@ -106,7 +106,7 @@ class GatewayServices:
         services = [
             service for service in self._services if not _is_of_another_gateway(service, gateway)
         ]
-        # `it.gateway` is the value of the Gateway API's label.
+        # `service.gateway` is the value of the Gateway API's label.
         if with_standard_label := [
             service
             for service in services

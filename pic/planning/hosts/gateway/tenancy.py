@@ -1,8 +1,8 @@
-"""Decides which namespaces own a host behind a Gateway. These owners are its tenants.
+"""Decides which namespaces own a host behind a Gateway.
 
 The host's object is in the namespace of the Gateway, so only the register says whose the host is.
-A route that another namespace adds later is a guest. The Gateway serves it whatever pic does, so
-its login and its block count. But it neither keeps the host nor inherits it from the owners.
+The Gateway serves a route that another namespace adds later, whatever pic does, so its login and
+its block count. But that route neither keeps the host nor inherits it from the owners.
 """
 
 import math

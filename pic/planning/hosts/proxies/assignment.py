@@ -21,7 +21,7 @@ from pic.planning.sources import selection
 from pic.settings.parse import Settings
 
 _CILIUM_MODE_ANNOTATION = "ingress.cilium.io/loadbalancer-mode"
-# What Traefik's chart calls its entry points.
+# The names of the entry points in Traefik's chart.
 _ENTRY_POINT_SCHEMES = {"web": "http", "websecure": "https"}
 
 
@@ -71,7 +71,7 @@ class RouteAssignment:
         """Return who serves a route, by its class or Gateway and the addresses in their status.
 
         This proxy serves the route, unless something shows otherwise. If the load balancer
-        addresses of the route and the proxy differ, the answer is `ANOTHER_PROXY`. It is only
+        addresses of the route and the proxy differ, the result is `ANOTHER_PROXY`. It is only
         `LIKELY_ANOTHER_PROXY` if both have the same controller.
         """
         if is_own_route(route, proxy):

@@ -1,4 +1,4 @@
-"""Reports what a host exposes at its proxy, and closes a host that would bypass an address list.
+"""Reports a host's routes at its proxy, and closes a host that would bypass an address list.
 
 The proxy sees the address of the tunnel in place of the visitor's. That address is inside the
 cluster, so a list of local addresses would admit the whole internet.
@@ -109,7 +109,7 @@ def make_bypassed_list_notice(
 ) -> Notice:
     """Return the warning that a host is closed, because strangers would pass an address list.
 
-    `outcome` has words such as "is blocked". The message names only the first of `lists`.
+    `outcome` is a text such as "is blocked". The message names only the first of `lists`.
     """
     why = (
         f"The {virtual_host.proxy.noun} sees only the address of the tunnel, so the list cannot"
@@ -152,8 +152,8 @@ def _check_routes(
     """Yield notices on a host's other routes, the proxy's logins, and sources with an outage.
 
     `sources` claim the host, and `is_new` says that the host is not live behind a proxy yet. An
-    *outage* is a reason why the proxy may not serve a source to the tunnel. There is also a warning
-    if every route is *bare*, which means that it has no backend Service.
+    outage is a reason why the proxy may not serve a source to the tunnel. There is also a warning
+    if no route has a backend Service.
     """
     host = virtual_host.host
     proxy = virtual_host.proxy
@@ -184,7 +184,7 @@ def _check_routes(
 def check_filters(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -> Iterator[Notice]:
     """Yield notices on filters that need no approval, and on lists that may refuse the tunnel.
 
-    An *unlisted* annotation has the proxy's prefix, but pic does not know it. A blocked host gets
+    An `UNLISTED` annotation has the proxy's prefix, but pic does not know it. A blocked host gets
     no notice on address lists, since nobody reaches them.
     """
     host = virtual_host.host

@@ -34,11 +34,12 @@ class Filters:
         self._has_cluster = bool(snapshot.cluster_id)
 
     def list_route_filters(self, route: ProxyRoute, proxy: Proxy) -> tuple[Filter, ...]:
-        """Return the filters of a route, without those that are harmless.
+        """Return the filters of a route, except the harmless ones.
 
         An `UNLISTED` filter, such as an annotation that pic does not know, only causes a warning.
         With `foreignProtection: hold` it becomes `UNKNOWN`, which needs an approval. At a proxy
-        that pic does not understand, it is left out, because `make_unread_proxy_filter` says the same.
+        that pic does not understand, it is left out, because the filter from
+        `make_unread_proxy_filter` says the same.
         """
         found = []
         for route_filter in dict.fromkeys(self._list_all_filters(route, proxy)):
@@ -253,7 +254,7 @@ def is_trusted(found: Filter, proxy: Proxy) -> bool:
 
 
 def format_trusted_name(found: Filter) -> str:
-    """Return what a user must add to the setting `trusted` to accept a filter, or else "".
+    """Return the name that a user must add to the setting `trusted` to accept a filter, or "".
 
     For a Middleware (`apps-auth@kubernetescrd`), a class or another object (`Kind namespace/name`),
     that is its name. For an annotation, it is `prefix/key=value`. No other filter can be trusted.

@@ -44,7 +44,7 @@ class Proxy:
 
     @property
     def noun(self) -> str:
-        """What messages call the proxy. It is "proxy" if it is both a controller and a Gateway.
+        """The noun for the proxy in messages; "proxy" if it is both a controller and a Gateway.
 
         Only a Gateway that `pic:gateways` lists (`listed`) counts for that.
         """
@@ -77,7 +77,7 @@ class ProxyIndex:
         self._settings = settings
         self._classes = Classes(snapshot)
         self._controllers = ControllerServices(snapshot, settings)
-        # Those with a parent are ListenerSets, which have no Service of their own.
+        # The objects with a parent are ListenerSets, which have no Service of their own.
         self._gateways = {
             gateway.source.about: gateway for gateway in snapshot.gateways if not gateway.parent
         }

@@ -48,7 +48,7 @@ class Middlewares:
             ].append(middleware)
 
     def list_filters(self, listed: Iterable[str]) -> Iterator[Filter]:
-        """Yield the filters of named Middlewares and chains, without those that are harmless.
+        """Yield the filters of named Middlewares and chains, except the harmless ones.
 
         A name without a Middleware yields an unknown filter. Several Middlewares may have one full
         name, and then it is a login only if all of them are.
@@ -81,7 +81,7 @@ class Middlewares:
         ]
 
     def _resolve_chains(self, listed: Iterable[str]) -> dict[str, list[Middleware]]:
-        """Return the listed Middlewares and all that they chain, by name. A missing one has []."""
+        """Return the listed and the chained Middlewares, by name. A missing one has []."""
         waiting = list(listed)
         found = dict[str, list[Middleware]]()
         while waiting:

@@ -23,7 +23,7 @@ class Outages:
         self._filters = filters
         self._middlewares = filters.middlewares
         self._services = snapshot.index_services()
-        # Manifest files may be only a part of what the cluster has.
+        # Manifest files may have only some of the cluster's objects.
         is_partial = bool(snapshot.files and snapshot.files.partial)
         self._has_all_services = snapshot.services is not None and not is_partial
         is_unread = any(
@@ -109,7 +109,7 @@ class Outages:
         return ""
 
     def _find_https_redirect(self, route: ProxyRoute) -> str:
-        """Return what redirects the requests of a route to HTTPS; empty if nothing does."""
+        """Return the cause of a route's redirect to HTTPS; empty if it does not redirect."""
         if route.rule.redirects:
             return "a filter"
         if route.software.name != TRAEFIK:

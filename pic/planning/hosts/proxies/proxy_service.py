@@ -50,7 +50,7 @@ class ProxyService:
 
 
 def without_reserved_annotations(annotations: Mapping[str, str | None]) -> dict[str, str | None]:
-    """Return a source's annotations without those that pic ignores behind a proxy.
+    """Return the annotations of a source that count behind a proxy.
 
     pic ignores the `RESERVED` annotations, such as `subdomain`. With them, a source could send its
     visitors to another host at the proxy, and so bypass that host's login.

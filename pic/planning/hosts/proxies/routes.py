@@ -1,4 +1,4 @@
-"""Gives Ingresses, HTTPRoutes and IngressRoutes one form, and finds those that can match a host."""
+"""Gives Ingresses, HTTPRoutes and IngressRoutes one form, and finds the routes that fit a host."""
 
 import re
 from collections import defaultdict
@@ -55,7 +55,7 @@ class ProxyRoute:
     Attributes:
         host: The hostname, which may be a wildcard or `EVERY_HOST`.
         software: The program that serves the route's class or Gateway.
-        source: The Ingress or HTTPRoute; None for an IngressRoute, or what pic cannot parse.
+        source: The Ingress or HTTPRoute; None for an IngressRoute, or an unparsable object.
         listener: The listener that an HTTPRoute is attached to.
         entry_points: The entry points of Traefik to which the route is confined; empty for all.
         parents: The IngressRoutes that pass requests on to this route.
@@ -84,7 +84,7 @@ class ProxyRoute:
 
     @property
     def shown_paths(self) -> list[str]:
-        """The route's paths for a message. Approval tokens hash these words, so they must stay.
+        """The route's paths for a message. Approval tokens hash these texts, so they must stay.
 
         A path of a wildcard or of an empty host names that too, as in `/api of *.example.com`.
         """
@@ -225,7 +225,7 @@ def _collect_hostnames(source: Ingress) -> set[str]:
 def _convert_ingress(ingress: Ingress, hostname: str, classes: Classes) -> Iterator[ProxyRoute]:
     """Yield the routes that an Ingress has for a hostname, by a rule or by an alias.
 
-    An *alias* is a further hostname in an annotation, for which all rules of the Ingress apply.
+    An alias is a further hostname in an annotation, for which all rules of the Ingress apply.
     Each path gives one route. The default backend gives a route only for `EVERY_HOST`.
     """
     class_name = selection.get_class_name(ingress)

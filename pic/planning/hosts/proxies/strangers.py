@@ -1,7 +1,4 @@
-"""Says whether Pangolin keeps strangers away from a route, so that its filters do not matter.
-
-A stranger is a visitor from any address who has no credentials.
-"""
+"""Says whether Pangolin keeps strangers away from a route, so that its filters do not matter."""
 
 from collections.abc import Iterable
 from dataclasses import replace

@@ -44,7 +44,7 @@ _DENIED_BY_PATH_DOUBT = (
 
 @dataclass(frozen=True, eq=False)
 class ServedObject:
-    """An Ingress, HTTPRoute or IngressRoute, with those of its routes that serve one host."""
+    """An Ingress, HTTPRoute or IngressRoute, with its routes that serve one host."""
 
     about: Ref
     routes: Sequence[ProxyRoute]
@@ -159,7 +159,7 @@ class VirtualHost:
         logins: The routes at which the proxy surely asks for a login, with the logins' names.
         missing_middlewares: The name of a Middleware that does not exist, by the object in
             `outages` that uses it.
-        foreign_protection: The setting that says what the filters of `unverified` need.
+        foreign_protection: The setting that says whether unverified filters need an approval.
     """
 
     host: str
@@ -231,7 +231,7 @@ class VirtualHost:
         - unknown filters that strangers can reach;
         - address lists that strangers can reach, and that may not apply (`doubt`);
         - address lists at paths that Pangolin's rules deny, since a crafted path can get past them;
-        - with `foreignProtection: hold`, those of `unverified`.
+        - with `foreignProtection: hold`, the filters of `find_unverified_filters`.
         """
         if not self.filters or not strangers.can_enter(policy):
             return []
@@ -408,7 +408,7 @@ class VirtualHosts:
     def _is_down(self, route: ProxyRoute, proxy: Proxy) -> bool:
         """Say whether a proxy may drop a route, because of an outage or a missing backend.
 
-        An *outage* is a fault such as a missing Middleware or a wrong port. A missing backend
+        An outage is a fault such as a missing Middleware or a wrong port. A missing backend
         counts only for Traefik, which then drops the route.
         """
         if self._outage_of(route, proxy):

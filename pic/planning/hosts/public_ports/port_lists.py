@@ -137,7 +137,7 @@ def _parse_range(numbers: str) -> range:
 
 
 def _describe_range_flaw(public: range, backends: Sequence[int | str], ports_left: int) -> str:
-    """Return what is wrong with the public ports and backend ports of an item; else empty.
+    """Return why the public ports and backend ports of an item are invalid; else empty.
 
     `ports_left` is how many ports the list's ranges may still have. A single port always fits.
     """
@@ -153,5 +153,5 @@ def _describe_range_flaw(public: range, backends: Sequence[int | str], ports_lef
 
 
 def _make_annotation_problem(key: str, flaw: str, host: str | None = None) -> Problem:
-    """Return the problem of the annotation `key`. `flaw` says what is wrong with its value."""
+    """Return the problem of the annotation `key`. `flaw` says why its value is invalid."""
     return Problem(Reason.INVALID_ANNOTATION, f"{key} {flaw}. Until then {_PORTS_STAY}", host, key)

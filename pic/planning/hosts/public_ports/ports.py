@@ -160,7 +160,7 @@ class PortClaims:
             if claim.port and allows(
                 self.settings.port_policy, claim.ingress.namespace, claim.port
             ):
-                # `record_decision` records the claim for explanations.
+                # The log keeps the claim, so that pic can explain its decision later.
                 self.notices.record_decision(claim.ingress.key, claim)
                 yield claim
             else:

@@ -1,4 +1,4 @@
-"""Lists what keeps visitors from the load balancer of a Service.
+"""Lists the annotations that keep visitors from the load balancer of a Service.
 
 pic reaches a Service inside the cluster, so none of this limits who connects to its public ports.
 """

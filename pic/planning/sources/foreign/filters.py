@@ -1,7 +1,7 @@
 """Turns the annotations of a proxy into the filters that it puts in front of a route.
 
-An annotation is harmless only if its row in the table says so. Each function gives the same answer
-for what a snapshot keeps of the annotations.
+An annotation is harmless only if its row in the table says so. Each function gives the same result
+for the original annotations and for the values that a snapshot stores.
 """
 
 from collections.abc import Collection, Iterator, Mapping
@@ -155,7 +155,7 @@ def _applies_annotation(controller: Controller, key: str) -> bool:
     """Say whether a controller surely applies an annotation to requests from the tunnel.
 
     pic's table for the controller must have the key. A key that no table has counts too, if it has
-    the controller's prefix and its name suggests no protection. The answer is no for other
+    the controller's prefix and its name suggests no protection. The result is False for other
     controllers for Pangolin (`PEERS`), and for prefixes that only some installations read
     (`doubtful`).
     """
@@ -180,7 +180,7 @@ def _asks_for_login(
     """Say whether a login annotation really makes every visitor log in.
 
     `row` describes the annotation in pic's table. If a login needs several annotations, all must be
-    there, and the answer is yes only for the main one, such as `auth-tls-secret` or `auth-type`.
+    there, and the result is True only for the main one, such as `auth-tls-secret` or `auth-type`.
     TLS passthrough bypasses every login, and `satisfy: any` lets listed addresses skip it.
     """
     applying = [
@@ -194,7 +194,7 @@ def _asks_for_login(
 
     def is_sibling_on(other: str) -> bool:
         """Say whether the annotation `other` with the same prefix is set and not off."""
-        # The topic `DETAIL` has no special values, so only words such as false are off.
+        # The topic `DETAIL` has no special values, so only values such as false are off.
         return foreign_annotations.is_switched_on(Topic.DETAIL, get_sibling_value(other))
 
     if not applying or is_sibling_on("ssl-passthrough"):

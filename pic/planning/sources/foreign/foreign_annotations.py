@@ -1,4 +1,4 @@
-"""Finds the annotations of other controllers on an Ingress, and what is lost with each of them.
+"""Looks up the annotations of other controllers, and chooses the values that a snapshot stores.
 
 An annotation that the table does not have counts by its prefix and its name. Its value counts only
 where it plainly asks for nothing.
@@ -47,9 +47,9 @@ CONTROLLERS = (
     clouds.OPENSHIFT,
     *peers.PEERS,
 )
-# What `pic plan --from` takes.
+# The controllers that `pic plan --from` accepts.
 ORIGINS = (*CONTROLLERS, balancers.LOAD_BALANCERS)
-# Stands for whatever reads a key with a protecting word under a prefix that pic does not know. That
+# Stands for any tool that reads a protecting key under a prefix that pic does not know. That
 # may be no controller at all: a dashboard has keys such as `widget.password`.
 UNKNOWN_TOOL = Controller("", "an unknown tool", "", (), (), "")
 
@@ -105,7 +105,7 @@ _PROTECTING_TERMS = re.compile(
     r"client-ca|white-?list|allow-?list|deny-?list|black-?list|block-?list|acl|waf|modsecurity|"
     r"firewall|middlewares?|plugins?|login|password|captcha|crowdsec|iap)\b"
 )
-# Below a prefix that names Pangolin, its own words for access protect too.
+# Below a prefix that names Pangolin, its own terms for access protect too.
 _PANGOLIN_ACCESS_TERMS = re.compile(
     r"(?<!disable-)\b(sso|roles?|users?|rules?|pin(code)?|policy)\b"
 )
@@ -188,7 +188,7 @@ def make_stored_value(key: str, value: object) -> str | None:
 
 
 def _make_stored_proxy_value(controller: Controller, row: AnnotationRow, text: str) -> str:
-    """Return what a snapshot stores of a proxy's annotation; empty if its value does not matter.
+    """Return the value that a snapshot stores for a proxy's annotation; empty if it is irrelevant.
 
     An allow list that admits everyone becomes 0.0.0.0/0, and aliases become a list of hosts.
     Protocols by port become a list of ports. A value that may restrict visitors becomes a summary
@@ -197,7 +197,7 @@ def _make_stored_proxy_value(controller: Controller, row: AnnotationRow, text: s
     if not is_switched_on(row.topic, text):
         if row.topic is Topic.ALLOWED:
             return _ALL_ADDRESSES
-        # A value that turns nothing on is a known word such as "optional", so it is no secret.
+        # A value that turns nothing on is a known one such as "optional", so it is no secret.
         value_matters = not row.listed or row.topic in (Topic.CERTIFICATE, Topic.REGEX)
         return text if value_matters else ""
     if row.topic is Topic.SCHEME and (ports := _parse_ports(row.key, text)) is not None:
@@ -227,7 +227,7 @@ def _parse_ports(key: str, value: str) -> list[str] | None:
 
 
 def read_for_port(service: Service, port: ServicePort) -> tuple[ForeignAnnotation, ...]:
-    """Return the foreign annotations of a Service, without those that name only other ports."""
+    """Return a Service's foreign annotations, except for any that name only other ports."""
     annotations = {}
     for key, value in service.foreign:
         ports = _parse_ports(key, value)
@@ -278,11 +278,11 @@ def _is_read_at_backend(key: str) -> bool:
 def compute_effect(
     controller: Controller, row: AnnotationRow, value: str | None
 ) -> AnnotationEffect:
-    """Return what is lost because pic does not apply an annotation with this value.
+    """Return the effect of ignoring an annotation with this value.
 
     Nothing is lost if the value turns nothing on. A snippet or a route's conditions count as a
     protection if their text may keep visitors out. In every other case, the annotation's `row` in
-    pic's table has the answer.
+    pic's table decides.
     """
     text = value or ""
     if not is_switched_on(row.topic, text):
@@ -321,7 +321,7 @@ def is_switched_on(topic: Topic, value: str) -> bool:
 def find_row(key: str) -> _Match | None:
     """Return the controller that a foreign annotation belongs to, and its row in pic's table.
 
-    An exact key wins, then the longest row that ends in `*`, then a guess from the key's words. The
+    An exact key wins, then the longest row that ends in `*`, then a guess from the key's name. The
     result is None for pic's own keys, even if misspelt, and for a key that suggests no controller.
     """
     exact, open_ended = _index_rows()
@@ -376,7 +376,7 @@ def _guess_row(key: str) -> _Match | None:
 
 @cache
 def _index_rows() -> tuple[dict[str, _Match], dict[str, _Match]]:
-    """Return the rows by their whole key, and those that end in `*` by what precedes it.
+    """Return the exact rows by their key, and the rows that end in `*` by the start of their key.
 
     The first row for a key wins.
     """
@@ -472,7 +472,7 @@ def find_lost_protections(
     """Return each protection of another controller that a source loses under pic.
 
     `foreign` are its annotations of other controllers. Annotations on its backends and the defaults
-    of those controllers count too. What pic's own annotations (`options`) replace is left out.
+    of those controllers count too. Protections that pic's own `options` replace are left out.
     """
     found = (*foreign, *find_implied_protections(source, foreign))
     # A Service that lists a port has opted in, so another tool's `enabled: "false"` is no loss.
@@ -639,7 +639,7 @@ def _format_losses(lost: Sequence[ForeignAnnotation], service: str = "") -> str:
 
 
 def _describe_consequence(found: ForeignAnnotation) -> str:
-    """Return what happens under pic in place of a foreign annotation, for a message."""
+    """Return the consequence of ignoring a foreign annotation, for a message."""
     # The table's text (`plain_advice`) advises a login in place of a protection. That would be
     # wrong here, since pic's own annotations or the settings have already overruled the protection.
     protects = found.effect is AnnotationEffect.PROTECTS

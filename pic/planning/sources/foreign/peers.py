@@ -6,7 +6,7 @@ from pic.planning.sources.foreign.table import Controller
 
 
 def without_pass_through_rows(table: str) -> str:
-    """Return a table of another controller's annotations without those that pic reads too.
+    """Return a table of another controller's annotations without the keys that pic reads too.
 
     These are the `OPTIONS`, which pic passes on to Pangolin, so a move to pic loses none of them.
     Each line of the table begins with a key and `|`.
@@ -143,7 +143,7 @@ DXAS90 = Controller(
     switch="gateway.pangolin.net/disable-sso",
 )
 
-# Stands for a controller that is known only by the words of its annotations.
+# Stands for a controller that is known only by the names of its annotations.
 UNLISTED = Controller(
     "", "another controller for Pangolin", "", (), (), "", kinds=(INGRESS, HTTP_ROUTE, SERVICE)
 )

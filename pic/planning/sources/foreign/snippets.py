@@ -1,4 +1,4 @@
-"""Finds out what a snippet of nginx or HAProxy configuration checks about visitors.
+"""Finds the checks of visitors in a snippet of nginx or HAProxy configuration.
 
 Only the directives and variables that are listed here are harmless. All others are unknown.
 """
@@ -11,7 +11,7 @@ from enum import StrEnum
 
 
 class SnippetCheck(StrEnum):
-    """What a piece of configuration checks. Of several, the last in this order counts.
+    """The kind of check in a piece of configuration. Of several, the last in this order counts.
 
     Attributes:
         REQUEST: It refuses some requests, whoever sends them.
@@ -30,7 +30,7 @@ class SnippetCheck(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Summary:
-    """What a piece of configuration does.
+    """The effect of a piece of configuration on visitors.
 
     Attributes:
         ranges: The addresses that it admits; empty if pic cannot tell.
@@ -52,7 +52,7 @@ def _compile_alternatives(patterns: str) -> re.Pattern[str]:
     return re.compile("|".join(patterns.split()))
 
 
-# As in nginx, a quote, a `#` or a `}` inside a word is a part of the word.
+# As in nginx, a quote, a `#` or a `}` inside a token is a part of the token.
 _TOKEN = re.compile(
     r"""[ \t\r\n]+ | \#[^\n]* | (?P<end>[;{}])
     | (?P<quoted>"(?>(?:\\.|[^"\\])*)" | '(?>(?:\\.|[^'\\])*)')
@@ -101,12 +101,12 @@ _LOGINS = {
 
 
 def summarise_nginx(text: str) -> Summary:
-    """Return what a snippet of nginx checks about visitors."""
+    """Summarise how a snippet of nginx checks visitors."""
     return _Nginx().read(text)
 
 
 def _split_statements(text: str) -> Iterator[tuple[list[str], str]]:
-    """Yield the words of each nginx statement, and its closing `;`, `{` or `}` ("" at a fault)."""
+    """Yield each nginx statement's tokens, and its closing `;`, `{` or `}` ("" at a fault)."""
     tokens: list[str] = []
     for token in _TOKEN.finditer(text):
         if token["stray"]:
@@ -166,7 +166,7 @@ class _Nginx:
         )
 
     def _classify_directive(self, name: str, arguments: Sequence[str]) -> SnippetCheck:
-        """Return what one directive checks about visitors.
+        """Return the kind of check that one directive applies to visitors.
 
         `REQUEST` means that it refuses requests whoever sends them, as `return 403` does. A
         directive that is not known to be harmless is `UNKNOWN`.
@@ -184,7 +184,7 @@ class _Nginx:
         return SnippetCheck.NOTHING if is_harmless else SnippetCheck.UNKNOWN
 
     def _classify_allow_or_deny(self, name: str, whom: str) -> SnippetCheck:
-        """Return what an `allow` or `deny` directive checks, and record an allowed range.
+        """Return the check of an `allow` or `deny` directive, and record an allowed range.
 
         `whom` is the directive's argument. `deny all` refuses whoever sends the request
         (`REQUEST`), `allow all` checks nothing, and any other argument checks the address.
@@ -224,7 +224,7 @@ class _Nginx:
         return SnippetCheck.NOTHING
 
     def _classify_variables(self, arguments: Sequence[str]) -> SnippetCheck:
-        """Return what the nginx variables in a directive's arguments depend on.
+        """Return the check that the nginx variables in a directive's arguments imply.
 
         That is `ADDRESS` if one holds the client's address, else `UNKNOWN` if one is not known,
         else `NOTHING`. A variable that the snippet has set counts like its value.
@@ -263,7 +263,7 @@ _NEUTRAL_TERMS = _compile_alternatives(r"!* or \|\| TRUE FALSE HTTP METH_[A-Z]+"
 
 
 def summarise_haproxy(text: str) -> Summary:
-    """Return what a snippet of HAProxy checks about visitors.
+    """Summarise how a snippet of HAProxy checks visitors.
 
     Each line has an action and perhaps a condition, and the strictest check of all counts. An `acl`
     line defines a named condition. A line that cannot be parsed is `UNKNOWN`.
@@ -310,7 +310,7 @@ def _classify_action(line: str) -> SnippetCheck:
 def _classify_conditions(
     tokens: Sequence[str], acls: dict[str, SnippetCheck]
 ) -> Iterator[SnippetCheck]:
-    """Yield what each term after the `if` or `unless` of a line of HAProxy checks.
+    """Yield the check of each term after the `if` or `unless` of a line of HAProxy.
 
     A term is an inline test such as `{ src 10.0.0.0/8 }`, or the name of one of `acls`. Operators
     and harmless built-in names are skipped, and any other name is `UNKNOWN`.
@@ -331,7 +331,7 @@ def _classify_conditions(
 
 
 def _classify_fetch(fetch: str) -> SnippetCheck:
-    """Return what a sample fetch of HAProxy, such as `src` or `path`, checks about visitors.
+    """Return the check that a sample fetch of HAProxy, such as `src` or `path`, implies.
 
     That is `ADDRESS` for the client's address, `NOTHING` for a known part of the request, and else
     `UNKNOWN`.

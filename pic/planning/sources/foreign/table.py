@@ -1,4 +1,4 @@
-"""Defines the table of another controller's annotations, and what replaces each of them in pic.
+"""Defines the table of another controller's annotations, and pic's replacement for each.
 
 A table is text, one annotation on a line: its name without the prefix, its topic, and what it does
 under its own controller. A name that ends in `*` stands for every name that begins like it.
@@ -19,11 +19,11 @@ _OURS = "pangolin.ingress.k8s.io/"
 
 
 class AnnotationEffect(StrEnum):
-    """What it means that pic does not read an annotation.
+    """The consequence of pic's ignoring an annotation.
 
     Attributes:
         PROTECTS: The annotation limits who may open a host. Without it the host is public.
-        LOST: What it asks for does not happen.
+        LOST: The feature that it asks for is lost.
         NONE: Nothing: it is so here anyway, or only adds to another annotation.
     """
 
@@ -33,7 +33,7 @@ class AnnotationEffect(StrEnum):
 
 
 class Topic(StrEnum):
-    """What an annotation is about. `REMEDIES` says what pic does about each topic."""
+    """The topic of an annotation. `REMEDIES` has pic's remedy for each topic."""
 
     LOGIN = "login"
     NO_LOGIN = "no-login"
@@ -99,7 +99,7 @@ _HARMLESS = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class Remedy:
-    """What becomes of the annotations of a topic under pic.
+    """The effect of ignoring the annotations of a topic, and pic's replacement for them.
 
     Attributes:
         effect: What is lost.
@@ -257,12 +257,12 @@ class AnnotationRow:
 
     @property
     def effect(self) -> AnnotationEffect:
-        """What is lost because pic does not apply the annotation."""
+        """The effect of pic's ignoring the annotation."""
         return REMEDIES[self.topic].effect
 
     @property
     def advice(self) -> str:
-        """What happens under pic in place of the annotation, in Markdown."""
+        """The advice on pic's replacement for the annotation, in Markdown."""
         return wording.render(REMEDIES[self.topic].here)
 
     @property
@@ -272,7 +272,7 @@ class AnnotationRow:
 
     @property
     def plain_advice(self) -> str:
-        """What happens under pic in place of the annotation, as plain text."""
+        """The advice on pic's replacement for the annotation, as plain text."""
         return self.advice.replace("`", "")
 
 
@@ -281,8 +281,8 @@ class Controller:
     """A controller with its annotations.
 
     Attributes:
-        name: What `pic plan --from` calls it.
-        title: What people call it.
+        name: Its name for `pic plan --from`.
+        title: Its name in messages.
         source: The address of its documentation.
         prefixes: The prefixes of its annotations, each with the slash.
         classes: Patterns of the class names that its installation uses.
@@ -290,7 +290,7 @@ class Controller:
         others: More annotations, with their whole key.
         kinds: The kinds whose annotations it reads.
         switch: The annotation without which it protects a host; empty if it does not.
-        doubtful: Those of its prefixes that it does not read in every installation or place.
+        doubtful: The prefixes that it does not read in every installation or place.
         retired: Like `table`, with the annotations that only its former releases read.
     """
 

@@ -1,4 +1,4 @@
-"""Reads the value of an annotation that may check visitors, and says what a snapshot keeps of it.
+"""Summarises the value of an annotation that may check visitors, and builds its stored form.
 
 Such a value may hold a secret, so a snapshot keeps a summary and a hash in its place. To a proxy,
 that form is a comment or an illegal name. So whoever writes it into an annotation hides nothing.
@@ -22,7 +22,7 @@ _STORED_FORM = re.compile(
 _NO_HASH = "0" * 32
 _LOGIN_TOPICS = frozenset({Topic.LOGIN, Topic.BASIC, Topic.CERTIFICATE})
 _NGINX_AUTH_TYPE = "nginx.ingress.kubernetes.io/auth-type"
-# These two patterns only make a verdict stricter. What they miss is still not harmless.
+# These two patterns only make a result stricter. A value that they miss is still not harmless.
 _TESTS_ADDRESS = re.compile(
     r"""^[ \t]*SecRule[ \t]+"?REMOTE_ADDR"?[ \t]+"?! | \b(ClientIP|Source|SourceFromLast)\(
     | "source-ip" | \A!?src[ ]""",
@@ -103,7 +103,7 @@ def protects(controller: Controller, row: AnnotationRow, value: str) -> bool:
 
 
 def _list_possible_checks(row: AnnotationRow) -> tuple[SnippetCheck, ...]:
-    """Return the checks that `summary` can find for an annotation with this row of pic's table.
+    """Return the checks that `summarise_value` can find for an annotation with this table row.
 
     A snapshot stores `#pic|CHECK|…` in place of a value, but a user could write that text too. It
     is therefore believed only if its CHECK is one of these.

@@ -4,21 +4,18 @@ A caller needs this of the package: `connect`, and then `Client`, whose methods 
 from many threads; four requests are in flight at most.
 
 - `client.reader` lists sites, domains, roles, users and resources, and reads one resource deeply.
-- `client.create(wanted)` publishes a host. It looks for the host first, in one list that all
-  creates share. It takes over what a killed create of ours has left, and refuses the host of anyone
-  else. Pangolin may answer a second create of a host with success, so nothing relies on its 409.
-- `client.update(live, wanted)` sends what differs, as `updating` says. `live` comes from
-  `client.reader.live`, or from what the caller remembers, which saves two requests.
-- `client.delete(id)` unpublishes, and tolerates that the resource does not exist. `removing` looks
-  besides that it is gone.
+- `client.create_resource(wanted)` publishes a host. It looks for the host first, in one list that
+  all creates share. If a resource has our marker, or is the unmarked leftover of a killed create,
+  it updates that one instead of creating another. It refuses the host of anyone else. Pangolin may
+  answer a second create of a host with success, so nothing relies on its 409.
+- `client.update_resource(live, wanted)` sends the differences, as `updating` says. `live` comes
+  from `client.reader.fetch_live`, or from the caller's memory, which saves two requests.
+- `client.delete_resource(id)` unpublishes, and tolerates that the resource does not exist.
+  `removing` also verifies that it is gone.
 
-A create whose answer is lost is never sent again without a look: the client reads what Pangolin
-has and decides again. After any failure, what Pangolin has is closed rather than open, and the next
-call continues from there.
-
-A resource is ours if it has our marker, the niceId that this stack gives the host, or if it is the
-unmarked leftover of a killed create. To take it over is to update it instead of creating another.
-The base domain is the domain in Pangolin that a host is or lies below.
+A create whose response is lost is never sent again blindly: the client reads the host's resources
+and decides again. After any failure, the resource is closed rather than open, and the next call
+continues from there.
 """
 
 import time
@@ -173,7 +170,7 @@ class Client:
     ) -> tuple[PublicResource, ...]:
         """Wait after a failed create, and return the resources that the host has then.
 
-        A create whose answer was lost may have succeeded. If the result is empty, it has not, and
+        A create whose response was lost may have succeeded. If the result is empty, it has not, and
         may be sent again. An error that another attempt cannot mend is raised.
         """
         is_taken = isinstance(error, ConflictError)
@@ -217,7 +214,7 @@ class Client:
         return self._run_update(live, wanted, earlier)
 
     def delete_resource(self, resource: ResourceId, port: Port | None = None) -> None:
-        """Unpublish a host: delete its resource with all that belongs to it, if it exists.
+        """Unpublish a host: delete its resource with its backends and rules, if it exists.
 
         Args:
             resource: Its id.
@@ -241,7 +238,7 @@ class Client:
         """Give a UDP port a route that answers no one, and wait until the proxy has it.
 
         Traefik keeps the last route of a UDP entry point when there is none any more, and newt
-        keeps deleted targets. So the backend would stay reachable until one of them restarts.
+        keeps deleted backends. So the backend would stay reachable until one of them restarts.
         """
         if not live.targets:
             return
@@ -256,7 +253,7 @@ class Client:
         self.sleep(ROUTES)
 
     def _create_bare_resource(self, wanted: Wanted) -> Live:
-        """Create a resource without targets, which is not yet public, and return it."""
+        """Create a resource without backends, which is not yet public, and return it."""
         path = f"{self.reader.org_path}/{self.reader.dialect.resource_segment}"
         try:
             row = self.reader.send_request(

@@ -22,11 +22,11 @@ from pic.targets.pangolin_api.client.errors import GivenUpError, make_invalid_er
 
 KEY = credentials.API_KEY
 IN_FLIGHT = 4
-# What the versions of OpenSSL call an answer in plain text.
+# The reasons that versions of OpenSSL give for a response in plain text.
 _NOT_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE")
 _PREFIX = "/v1"
 DOWN = (502, 503, 504)  # what a proxy answers in place of a dead Pangolin
-LARGEST = 256 * 2**20  # bytes of an answer; far more than any page of a list
+LARGEST = 256 * 2**20  # bytes of a response; far more than any page of a list
 # More than are in flight, so that one short outage does not end a run.
 FAILURES = 8
 
@@ -80,7 +80,7 @@ class PangolinTimeouts(http.Timeouts):
     """How long to wait for Pangolin.
 
     Attributes:
-        health: For a new target to become healthy, before the one that it replaces goes.
+        health: For a new backend to become healthy, before the one that it replaces goes.
     """
 
     read: float = 20.0
@@ -89,13 +89,13 @@ class PangolinTimeouts(http.Timeouts):
 
 @dataclass(frozen=True, slots=True)
 class ApiResponse:
-    """An answer of any status.
+    """A response of any status.
 
     Attributes:
-        body: The decoded JSON object; None if the answer is anything else, such as HTML.
-        text: The beginning of the answer if it is not a JSON object.
+        body: The decoded JSON object; None if the response is anything else, such as HTML.
+        text: The beginning of the response if it is not a JSON object.
         retry_after: The seconds of its `Retry-After`; None if it has none.
-        server: What messages call its sender: the URL that was asked.
+        server: The name of its sender in messages: the URL that was asked.
     """
 
     status: int
@@ -169,7 +169,7 @@ class Connection:
         body: Raw | None = None,
         query: Mapping[str, str] | None = None,
     ) -> ApiResponse:
-        """Send a request and return its answer.
+        """Send a request and return its response.
 
         Args:
             method: The HTTP method.
@@ -178,7 +178,7 @@ class Connection:
             query: The parameters of the query.
 
         Raises:
-            PangolinError: There is no answer, or it is a redirect.
+            PangolinError: There is no response, or it is a redirect.
         """
         parameters = f"?{urlencode(query)}" if query else ""
         with self._patience.take_turn():
@@ -193,7 +193,7 @@ class Connection:
             return response
 
     def _record_failure(self, method: str, problem: str) -> None:
-        """Count an unanswered request towards giving up on Pangolin, unless it is a create.
+        """Count a request without a response towards giving up on Pangolin, unless it is a create.
 
         A create is not retried, so many fail in a short outage. The read that follows a failed
         create counts instead.
@@ -202,7 +202,6 @@ class Connection:
             self._patience.record_failure(problem)
 
     def _send_with_retries(self, method: str, path_and_query: str, body: Raw | None) -> ApiResponse:
-        """Send a request with its retries; `path_and_query` is the path with its query."""
         headers = {
             "Accept": "application/json",
             "Authorization": f"Bearer {self._key}",
@@ -231,7 +230,7 @@ class Connection:
         )
 
     def _make_connection_error(self, error: http.NoResponseError) -> PangolinError:
-        """Return the error, with its remedy, for a rejected certificate or a missing answer."""
+        """Return the error, with its remedy, for a rejected certificate or a missing response."""
         cause = error.root
         if isinstance(cause, ssl.SSLCertVerificationError):
             remedy = Set("pangolinCa", "a file with the certificate of its issuer")
@@ -282,7 +281,6 @@ def open_connection(url: str, key: str, timeouts: PangolinTimeouts, ca: str = ""
 
 
 def _describe_connection_failure(error: http.NoResponseError) -> str:
-    """Return in a few words why a request got no answer."""
     if isinstance(error, http.LimitError):
         return str(error)
     if error.unconnected:

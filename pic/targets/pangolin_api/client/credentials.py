@@ -1,10 +1,7 @@
 """Decides which of password, PIN and basic login stay, go and come. No I/O.
 
-Pangolin replaces a lock by deleting it, hashing the value and storing it. A host whose only login
-that is, is open in between, and the proxy's cache keeps it so for seconds.
-
-A lock is a password, a PIN or basic authentication. Its stamp names the version of the Secret that
-its value comes from.
+Pangolin replaces a credential by deleting it, hashing the value and storing it. A host whose only
+login that is, is open in between, and the proxy's cache keeps it so for seconds.
 """
 
 from dataclasses import dataclass
@@ -15,7 +12,7 @@ from pic.targets.pangolin_api.client.model import CredentialValue, Live, Wanted
 
 
 class CredentialEndpoint(NamedTuple):
-    """Where a lock is set, the action of the key for that, and the field of its id in the list."""
+    """The path that sets a credential, the key's action for it, and its id's field in the list."""
 
     path: str
     action: str
@@ -31,10 +28,10 @@ ROUTES = {
 
 @dataclass(frozen=True, slots=True)
 class CredentialChange:
-    """The locks of a resource, by their names. One that gets another value goes and comes.
+    """The credentials of a resource, by their names. One that gets another value goes and comes.
 
     Attributes:
-        staying: Also those that others have set.
+        staying: Includes the credentials that others have set.
     """
 
     staying: frozenset[str]
@@ -43,9 +40,9 @@ class CredentialChange:
 
 
 def compute_change(live: Live, wanted: Wanted) -> CredentialChange:
-    """Return which locks stay, are removed (`going`) and are set (`coming`).
+    """Return which credentials stay, are removed (`going`) and are set (`coming`).
 
-    An empty stamp in `wanted.locks` asks to remove a lock. A lock that is not named there stays.
+    An empty stamp in `wanted.credentials` asks to remove one. One that is not named there stays.
     """
     have = frozenset(live.credentials)
     asked = frozenset(name for name, stamp in wanted.credentials.items() if stamp)
@@ -56,7 +53,7 @@ def compute_change(live: Live, wanted: Wanted) -> CredentialChange:
 
 
 def build_body(name: str, credential: CredentialValue | None) -> Raw:
-    """Return the body that sets a lock, or without credentials removes it."""
+    """Return the body that sets a credential, or that removes it if `credential` is None."""
     value = credential.value if credential else None
     if name != "basic_auth":
         return {name: value}

@@ -1,7 +1,7 @@
-"""Defines the answers of Pangolin that its client tells apart from other failures.
+"""Defines the failures of Pangolin that its client tells apart from others.
 
 PangolinError
-├── GoneError         the resource, target or rule does not exist
+├── GoneError         the resource, backend or rule does not exist
 ├── ConflictError     another resource has the host or the niceId
 ├── NoRouteError      this Pangolin does not have the route
 ├── RejectedError     Pangolin lives, and rejects this very request
@@ -17,7 +17,7 @@ from pic.model.resource_id import ResourceId
 
 
 class GoneError(PangolinError):
-    """What the request names does not exist, so a delete has nothing to do."""
+    """The object that the request names does not exist, so a delete has nothing to do."""
 
 
 class ConflictError(PangolinError):
@@ -50,7 +50,7 @@ class NotInForceError(PangolinError):
     """Pangolin has accepted a change of access, but its proxy would not use it.
 
     Attributes:
-        gaps: What differs, without what became of the host.
+        gaps: The differences, without the sentence on the outcome for the host.
     """
 
     def __init__(self, message: str, gaps: str) -> None:

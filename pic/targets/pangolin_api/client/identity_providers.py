@@ -1,7 +1,7 @@
 """Finds the identity providers that a host of the organisation can send its visitors to.
 
 On Pangolin Cloud, and on a server that is set up so, a provider serves only the organisations that
-it is linked to. On any other server each provider serves all. No answer says which kind a server
+it is linked to. On any other server each provider serves all. No response says which kind a server
 is, but the dashboard lets an organisation's key list its providers only on the first kind.
 """
 
@@ -32,7 +32,7 @@ class Providers:
 
 
 def fetch_providers(reader: Reader) -> Providers:
-    """Return the organisation's providers, and those of the server if they may serve it too.
+    """Return the organisation's providers, and the server's providers if they may serve it too.
 
     Raises:
         PangolinError: A list cannot be read.

@@ -44,8 +44,9 @@ def compute_remaining(state: Raw, before: Wanted, wanted: Wanted, now: float) ->
 
     Args:
         state: The outputs of the last run that finished.
-        before: What that run asked for. One that was killed may have sent any part of the rest.
-        wanted: What is asked for now.
+        before: The resource that this last run asked for. A killed run may since have sent any part
+            of the change.
+        wanted: The resource that is asked for now.
         now: The time in seconds since the epoch.
     """
     # The clock of another machine may be ahead.

@@ -1,4 +1,4 @@
-"""Keeps what Pangolin has answered, so that a reading of many hosts asks nothing twice."""
+"""Caches the responses of Pangolin, so that a reading of many hosts asks nothing twice."""
 
 import re
 from collections.abc import Callable
@@ -28,7 +28,7 @@ class Memo:
         self._results: dict[str, Any] = {}
 
     def read_once(self, path: str, read: Callable[[], T]) -> T:
-        """Return what the first `read` of a path returned, or raise its lasting error again."""
+        """Return the result of the first `read` of a path, or raise its lasting error again."""
         with self._lock:
             if path not in self._results:
                 try:
@@ -53,10 +53,10 @@ class Refusals:
         """Send a request, or return the refusal that the first request for its route got.
 
         A route is a path without its ids. If the key may not read `/resource/1/rules`, then
-        `/resource/2/rules` gets the same answer without a request.
+        `/resource/2/rules` gets the same response without a request.
         """
         route = re.sub(r"/\d+", "/ID", path)
-        # The other threads wait for the first answer, which may spare them their requests.
+        # The other threads wait for the first response, which may spare them their requests.
         with self._lock:
             # The reading has failed. Otherwise each thread in turn would wait for its time-out.
             if self._connection_error:

@@ -1,9 +1,4 @@
-"""Defines a resource as it is wanted and as it is live. `pic.model.published` has the lists.
-
-A lock is a password, a PIN or basic authentication. Its stamp names the version of the Secret that
-its value comes from. The marker is the niceId by which a stack recognises its resources. A target
-is Pangolin's word for a backend.
-"""
+"""Defines a resource as it is wanted and as it is live. `pic.model.published` has the lists."""
 
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
@@ -26,7 +21,7 @@ BLOCK = "blockAccess"
 ENABLED = "enabled"
 POLICY = "resourcePolicyId"
 INLINE = "defaultResourcePolicyId"
-# What Pangolin calls the actions; it writes what a rule looks at in capitals.
+# Pangolin's names for the actions of a rule. It writes the kind of a match in capitals too.
 ACTIONS = {ALLOW: "ACCEPT", DENY: "DROP", PASS: "PASS"}
 _PLANNED_ACTIONS = {api_name: action for action, api_name in ACTIONS.items()}
 
@@ -56,7 +51,7 @@ class PangolinRule:
 
 @dataclass(frozen=True, slots=True)
 class CredentialValue:
-    """The value of a lock.
+    """The value of a credential.
 
     Attributes:
         user: Only a basic login has one.
@@ -68,7 +63,7 @@ class CredentialValue:
 
 @dataclass(frozen=True, slots=True)
 class Wanted(HostOrPort):
-    """A resource as it should be. What is None stays as it is in Pangolin.
+    """A resource as it should be. A field that is None stays as it is in Pangolin.
 
     Attributes:
         host: The public host in small letters, or a `Port.name`; also its name.
@@ -81,11 +76,11 @@ class Wanted(HostOrPort):
         roles: The ids of roles, without the one of administrators.
         emails: The whitelist; an empty one switches it off.
         headers: All request headers, as lines `Name: value`, like `response_headers`.
-        credentials: The stamp of each lock that is pic's, by its name in `access.LOCKS`; an empty one
-            removes the lock.
-        renewed: The locks whose stamp is not the one that was written last.
-        read_credential: Returns the value of a stamp for a lock, or raises a `PangolinError`. To write
-            a lock ends its sessions, so only one that is renewed or missing is asked for.
+        credentials: The stamp of each credential that is pic's, by its name in
+            `access.CREDENTIALS`; an empty one removes the credential.
+        renewed: The credentials whose stamp is not the one that was written last.
+        read_credential: Returns the value for a name and a stamp, or raises a `PangolinError`. To
+            write a credential ends its sessions, so only a renewed or missing one is asked for.
         private: Whether it is a private resource, with one address on each site.
     """
 
@@ -130,7 +125,7 @@ class Wanted(HostOrPort):
 
 @dataclass(frozen=True, slots=True)
 class LiveBackend:
-    """A target in Pangolin; `fields` are all that it has."""
+    """A backend in Pangolin, with all its fields."""
 
     id: int
     fields: Raw
@@ -142,14 +137,14 @@ class Live(HostOrPort):
 
     Attributes:
         host: `fullDomain` in small letters, or a `Port.name`.
-        fields: All that the resource itself has.
+        fields: All fields of the resource itself.
         rules: With their ids. Empty, like the next three, if they were not read.
         roles: Without the one of administrators.
         emails: Kept while the whitelist is off.
         hides_users: Why more users may pass than `users` has; None if it has them all.
         unread: The parts that were asked for and could not be read, each with the error.
-        credentials: The id of each lock that it has, by its name in `access.LOCKS`. Only the list has
-            them, so they are read where `Wanted.credentials` names one.
+        credentials: The id of each credential that it has, by its name in `access.CREDENTIALS`.
+            Only the list has them, so they are read where `Wanted.credentials` names one.
     """
 
     id: ResourceId
@@ -171,7 +166,7 @@ class Live(HostOrPort):
 
     @property
     def nice_id(self) -> str:
-        """Its niceId, which is the marker if pic has made it."""
+        """The resource's niceId, which is the marker if pic has made it."""
         return as_str(self.fields.get("niceId"))
 
     @property
@@ -197,7 +192,7 @@ class Live(HostOrPort):
 
     @property
     def has_inline_policy(self) -> bool:
-        """Whether it has a policy of its own, as resources do from Pangolin 1.19 on."""
+        """Whether the resource has a policy of its own, as resources do from Pangolin 1.19 on."""
         return self.fields.get(INLINE) is not None
 
     @property

@@ -16,7 +16,7 @@ _HASH_LENGTH = 12  # hexadecimal digits; with 8, two of 10,000 hosts would often
 
 
 def format_prefix(stack: str, stack_id: str) -> str:
-    """Return what the niceIds of a stack begin with: `pic-<stack>-<8 of stack id>-`.
+    """Return the prefix of the niceIds of a stack: `pic-<stack>-<8 of stack id>-`.
 
     Pangolin allows letters, digits and hyphens only. The id tells stacks apart whose names become
     equal.
@@ -68,9 +68,9 @@ def is_ours(resource: PublicResource, nice: str) -> bool:
 
 
 def is_unfinished(resource: PublicResource) -> bool:
-    """Say whether a resource is what a killed create leaves: named by its host, without targets.
+    """Say whether a resource is the leftover of a killed create: named by its host, no backends.
 
-    Such a resource has no marker yet, and is an HTTP host or a port, as all that pic creates.
+    Such a resource has no marker yet, and is an HTTP host or a port, like each that pic creates.
     """
     is_marked = resource.nice_id.startswith(MARK)
     is_bare = resource.name == resource.host and not resource.targets

@@ -21,14 +21,14 @@ RESOURCE_SEGMENTS = ("public-resource", "resource")  # the newest first
 
 @dataclass(frozen=True, slots=True)
 class Dialect:
-    """What this Pangolin can do. A caller may keep it, because only an update changes it.
+    """The routes and fields of this Pangolin. A caller may keep it: only an update changes it.
 
     Attributes:
-        resource_segment: What a resource is called in paths: `resource` or `public-resource`.
+        resource_segment: The name of a resource in paths: `resource` or `public-resource`.
         create: The fields of a create.
         update: The fields of an update.
-        backend: The fields of a target; as the other fields, only those need it that write.
-        matches: What a rule can look at; empty if the document does not say it.
+        backend: The fields of a backend. Like the other fields, only callers that write need them.
+        matches: The kinds of match that a rule can have; empty if the document does not list them.
         org_providers: Whether it has a list of an organisation's identity providers, which the free
             edition lacks.
     """
@@ -42,7 +42,7 @@ class Dialect:
 
     @property
     def response_headers(self) -> bool:
-        """Whether it can set headers of responses."""
+        """Whether this Pangolin can set headers of responses."""
         return "responseHeaders" in self.update
 
 

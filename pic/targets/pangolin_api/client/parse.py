@@ -1,4 +1,4 @@
-"""Parses the rows of Pangolin's answers into values. No I/O.
+"""Parses the rows of Pangolin's responses into values. No I/O.
 
 Raises `MalformedError` for a row without its id, because everything else has a default.
 """
@@ -37,7 +37,7 @@ RESPONSE_HEADERS = "responseHeaders"
 _OF_PORT = dict.fromkeys((SSO, WHITELIST, RULED, BLOCK), False)
 _EXACT = "cname"  # the kind of a base domain that covers no host below it
 _LOCAL = "local"  # the kind of a site that is no tunnel, so that nothing reports it as online
-_CHECKING = "newt"  # the only kind of a site that checks the health of targets
+_CHECKING = "newt"  # the only kind of a site that checks the health of backends
 
 # Each new set takes 200 bytes, even an empty one.
 _NO_CREDENTIALS: frozenset[str] = frozenset()
@@ -109,8 +109,7 @@ def parse_user(row: Raw) -> User:
 def parse_listed_resource(row: Raw) -> PublicResource:
     """Parse a row of the list of resources.
 
-    A port has no login, whatever Pangolin has stored for it. A lock is a password, a PIN or basic
-    authentication.
+    A port has no login, whatever Pangolin has stored for it.
     """
     port = _parse_port_name(row)
     credential_ids: dict[str, int] = {}
@@ -161,7 +160,7 @@ def _parse_listed_site(row: Raw) -> ListedSite:
 
 
 def _parse_listed_backend(row: Raw) -> PublicBackend:
-    """Parse a target as the list of resources shows it, which is without its path."""
+    """Parse a backend as the list of resources shows it, which is without its path."""
     return PublicBackend(
         id=require_number(row, "targetId"),
         site=as_int(row.get("siteId")) or 0,
@@ -173,7 +172,7 @@ def _parse_listed_backend(row: Raw) -> PublicBackend:
 
 
 def parse_live_resource(row: Raw) -> Live:
-    """Parse a resource, without its targets and rules."""
+    """Parse a resource, without its backends and rules."""
     switches = {name: get_flag(row, name) for name in (SSO, WHITELIST, RULED, BLOCK, ENABLED)}
     headers = _parse_headers(row.get(REQUEST_HEADERS) or row.get(HEADERS))
     port = _parse_port_name(row)
@@ -188,7 +187,7 @@ def parse_live_resource(row: Raw) -> Live:
 
 
 def parse_backend(row: Raw) -> LiveBackend:
-    """Parse a target."""
+    """Parse a row of the list of a resource's backends."""
     switches = {
         "enabled": get_flag(row, "enabled") is not False,
         "hcEnabled": get_flag(row, "hcEnabled") is True,
@@ -198,7 +197,7 @@ def parse_backend(row: Raw) -> LiveBackend:
 
 
 def _parse_headers(value: object) -> object:
-    """Return a list of headers, or None; some answers have it as a text of JSON."""
+    """Return a list of headers, or None; some responses have it as a text of JSON."""
     if not value:
         return None
     if not isinstance(value, str):

@@ -3,11 +3,8 @@
 Under a shared policy, the proxy heeds the lists of the policy and those of the resource, whose
 rules come first. A part that the key may not read is said to be unknown, never taken for empty.
 
-A part is one aspect of access, such as the rules or the share links. "The list" is the list of all
-resources, and `row` is an entry of it. `LISTS` are the parts that take a request of their own.
-Members are roles and users. A shared policy is a set of access settings in Pangolin that several
-resources use. An `AccessPolicy` marks the parts that were not requested as `remembered`, and those
-whose request failed as `unknown`.
+An `AccessPolicy` marks the parts that were not requested as `remembered`, and the parts whose
+request failed as `unknown`.
 """
 
 from collections.abc import Callable, Collection, Mapping
@@ -38,8 +35,8 @@ PROTECTION = (Part.RULES, Part.EMAILS)
 EVERYTHING = (*LISTS, Part.LINKS, Part.CLIENTS)
 _SWITCHES = {Part.RULES: RULED, Part.ROLES: SSO, Part.USERS: SSO, Part.EMAILS: WHITELIST}
 _MOST_LINKS = 20 * PAGE
-# The most requests that `whole` sends for one host: the resource, its targets, its policies and the
-# four lists. A list with more than `PAGE` rows takes one more for each further page.
+# The most requests that `fetch_resource_and_policy` sends for one host: the resource, its backends,
+# its policies and the four lists. A list with more than `PAGE` rows takes one more for each page.
 MOST_REQUESTS = 7
 Row = TypeVar("Row")
 
@@ -81,20 +78,20 @@ def _intern_parts(*parts: Part) -> frozenset[Part]:
 def fetch_resource_and_policy(
     reader: Reader, row: PublicResource, members: Members | None, asked: Access
 ) -> tuple[Live | RejectedError, AccessPolicy]:
-    """Return a resource with its targets, and all that decides who gets in.
+    """Return a resource with its backends, and its whole access policy.
 
     A public host takes two requests, one with rules three, and one with a login four: the proxy
-    also lets in users of the resource itself, whom the answer for its policies leaves out.
+    also lets in users of the resource itself, whom the response for its policies leaves out.
 
     Args:
-        reader: Sends the requests. It keeps the share links and what the
-            key may not do for all hosts, so each round of reading needs a new one.
+        reader: Sends the requests. It keeps the share links and the refused routes for all hosts,
+            so each round of reading needs a new one.
         row: The resource in the list.
         members: The roles and users of the organisation, for their names.
         asked: The lists that the resource is to come with, even if they are switched off.
 
     Returns:
-        In place of the resource, the error if Pangolin rejects to show it or its targets.
+        In place of the resource, the error if Pangolin refuses to show it or its backends.
 
     Raises:
         GoneError: Pangolin does not have it any more.
@@ -119,7 +116,7 @@ def fetch_existing_resource(reader: Reader, row: PublicResource, asked: Access) 
 def fetch_policy(
     reader: Reader, row: PublicResource, members: Members | None, parts: Collection[Part]
 ) -> AccessPolicy:
-    """Return who gets into a resource, by one request and one for each part that is switched on.
+    """Return a resource's access policy, by one request and one for each part that is switched on.
 
     Args:
         reader: Sends the requests.
@@ -160,7 +157,7 @@ def fetch_rest_of_policy(
     members: Members | None,
     have: Asked,
 ) -> AccessPolicy:
-    """Return who gets into a resource that was read with the lists that `have` names.
+    """Return the access policy of a resource that was read with the lists that `have` names.
 
     Rules and a whitelist that others have switched on take one more request each.
     """
@@ -240,12 +237,12 @@ def _make_asked_access(parts: Collection[Part]) -> Access:
 
 
 def _fetch_active_lists(reader: Reader, live: Live, parts: Collection[Part]) -> Live:
-    """Return a resource with those of the given lists read that are switched on."""
+    """Read each of the given lists that is switched on, and return the resource with them."""
     return reader.fetch_access(live, _make_asked_access(_select_active_lists(live, parts)))
 
 
 def _select_active_lists(live: Live, parts: Collection[Part]) -> list[Part]:
-    """Return those of `parts` that are lists whose switch is on.
+    """Return the lists among `parts` whose switch is on.
 
     Roles and users also count while only the whitelist is on, because `sso` may replace it.
     """
@@ -271,7 +268,7 @@ def _fetch_private_policy(
 
 
 def _fetch_shared_policy(reader: Reader, live: Live) -> Live:
-    """Return the resource as if all that its shared policy has were its own.
+    """Return the resource as if the lists of its shared policy were its own.
 
     If the shared policy cannot be read, all lists are marked as unread.
     """
@@ -288,7 +285,7 @@ def _fetch_shared_policy(reader: Reader, live: Live) -> Live:
 
 
 def _fetch_and_merge_lists(reader: Reader, live: Live, policies: Raw) -> Live:
-    """Read a resource's own lists, and add those of `policies`, the answer for its policies."""
+    """Read a resource's own lists, and add the lists in the response for its `policies`."""
     shared = as_map(policies.get("sharedPolicy"), "sharedPolicy")
     inline = as_map(policies.get("defaultPolicy"), "defaultPolicy")
     shared_rules = _parse_rows(shared, "rules", parse.parse_rule)
@@ -319,7 +316,7 @@ def _parse_rows(policy: Raw, name: str, make: Callable[[Raw], Row]) -> list[Row]
 def _fetch_link_count(reader: Reader, resource: int, policy: AccessPolicy) -> AccessPolicy:
     """Return a policy with the number of the resource's share links that have not expired.
 
-    Pangolin lists those of all resources even if it is asked for one, and with a wrong total.
+    Pangolin lists the links of all resources even if it is asked for one, and with a wrong total.
     """
     path = f"{reader.org_path}/access-tokens?limit={PAGE}&offset="
     linked_resources: list[object] = []

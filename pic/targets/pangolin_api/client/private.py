@@ -24,7 +24,7 @@ BLOCKED_AND_DISABLED = " (blocked, disabled)"
 
 
 def format_path(resource: ResourceId) -> str:
-    """Return the path of a private resource, by the word that all versions know."""
+    """Return the path of a private resource, in the spelling that all versions know."""
     return f"/site-resource/{resource.number}"
 
 
@@ -105,9 +105,9 @@ def _parse_row(row: Raw) -> tuple[PublicResource, Live]:
 
 
 def _build_live_resource(listed: PublicResource, extra_fields: Raw) -> Live:
-    """Return a private resource in the shape of a public one: `sso` on, a target for each site.
+    """Return a private resource in the shape of a public one: `sso` on, a backend for each site.
 
-    Its targets are no objects in Pangolin, so their ids are 0.
+    Its backends are no objects in Pangolin, so their ids are 0.
     """
     fields = {
         **extra_fields,

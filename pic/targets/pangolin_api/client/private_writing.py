@@ -1,8 +1,7 @@
-"""Creates, updates and deletes private resources, and reads back what Pangolin has then.
+"""Creates, updates and deletes private resources, and reads them back.
 
 A request that fails may have changed the backend and not the members, so members are removed
-first. Members are the roles and users who may reach a resource. A resource is ours if it has the
-wanted niceId.
+first. A resource is ours if it has the wanted niceId.
 """
 
 import contextlib
@@ -31,7 +30,7 @@ _MISSING_MEMBERS = re.compile(r'at "(role|user|client)Ids"')
 
 
 def create_resource(reader: Reader, wanted: Wanted) -> ResourceId:
-    """Publish a host to clients, or take what a killed run of ours has made; return its id.
+    """Publish a host to clients, or take over the resource of a killed run; return its id.
 
     Raises:
         ConflictError: A private resource that is not ours has the host.

@@ -1,11 +1,7 @@
-"""Says how the access that Pangolin's proxy will use differs from what was asked for. No I/O.
+"""Says how the access that Pangolin's proxy will use differs from the wanted access. No I/O.
 
 That Pangolin has accepted a request says little: several versions store a switch in a place that
 the proxy does not read.
-
-A gap is such a difference. It opens if it may admit visitors who were not asked for. A lock is a
-password, a PIN or basic authentication. An empty stamp in `Wanted.credentials` asks to remove the lock. A
-shared policy is a set of access settings in Pangolin that several resources use.
 """
 
 from collections.abc import Iterator, Mapping
@@ -38,7 +34,7 @@ _OLD_GRANTS = (
 
 @dataclass(frozen=True, slots=True)
 class Mismatch:
-    """One difference.
+    """One difference between the access in force and the wanted access.
 
     Attributes:
         opens: Whether visitors may pass by it who were not asked for.
@@ -92,10 +88,10 @@ def find_mismatches(
     """Return the differences. A switch that `live` does not have was not read.
 
     Args:
-        live: What was read back, with the parts that `wanted` names.
-        wanted: What was asked for.
-        ended: The ids that locks had before they were replaced or removed.
-        is_final: Whether all was sent. Before that, only what opens is a difference.
+        live: The resource as it was read back, with the parts that `wanted` names.
+        wanted: The resource as it was asked for.
+        ended: The ids that credentials had before they were replaced or removed.
+        is_final: Whether all requests were sent. Before that, only a mismatch that opens counts.
     """
     switches = [*_compare_switch(live, BLOCK, wanted.block, opens=wanted.block)]
     switches += _compare_switch(live, ENABLED, wanted.enabled, opens=not wanted.enabled)
@@ -108,7 +104,7 @@ def find_mismatches(
 
 
 def _compare_switch(live: Live, name: str, wanted: bool, *, opens: bool) -> Iterator[Mismatch]:  # noqa: FBT001
-    """Yield a gap if a switch was read and is not as wanted; `opens` is passed on to the gap."""
+    """Yield a mismatch, with the given `opens`, if a switch was read and is not as wanted."""
     value = live.get_flag(name)
     if name in live.fields and value is not wanted:
         state = {True: "on", False: "off", None: "unknown"}[value]
@@ -116,7 +112,7 @@ def _compare_switch(live: Live, name: str, wanted: bool, *, opens: bool) -> Iter
 
 
 def _compare_logins(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[Mismatch]:
-    """Yield the gaps of `sso`, of the whitelist's switch and of its emails."""
+    """Yield the mismatches of `sso`, of the whitelist's switch and of its emails."""
     # Each kind of login is one more way in, so one too many opens, as none at all does.
     lacks_login = wanted.declared.has_login and not live.in_force.has_login
     sso_opens = lacks_login if wanted.sso else wanted.declared.has_login
@@ -136,9 +132,10 @@ def _compare_logins(live: Live, wanted: Wanted, *, is_final: bool) -> Iterator[M
 def _compare_credentials(
     live: Live, wanted: Wanted, ended: Mapping[str, int]
 ) -> Iterator[Mismatch]:
-    """Yield a gap for each lock that is missing, or should have been removed or replaced.
+    """Yield a mismatch for each credential that is missing, or was not removed or replaced.
 
-    A lock gets a new id with each value. So one that still has its id in `ended` was not replaced.
+    An empty stamp asks to remove a credential. A credential gets a new id with each value, so one
+    that still has its id in `ended` was not replaced.
     """
     for name, stamp in sorted(wanted.credentials.items()):
         if name not in live.credentials:
@@ -153,7 +150,7 @@ def _compare_credentials(
 
 
 def _compare_members(live: Live, wanted: Wanted) -> Iterator[Mismatch]:
-    """Yield the gaps of the roles and users that pic sets.
+    """Yield the mismatches of the roles and users that pic sets.
 
     If pic cannot see all users, the wanted ones count as present.
     """
@@ -171,7 +168,7 @@ def _compare_members(live: Live, wanted: Wanted) -> Iterator[Mismatch]:
 def _compare_lists(
     noun: str, live: frozenset[object], wanted: frozenset[object], *, opens: bool
 ) -> Iterator[Mismatch]:
-    """Yield one gap for surplus entries of a list, and one for missing ones, which never opens."""
+    """Yield one mismatch for surplus entries, and one for missing ones, which never opens."""
     if surplus := live - wanted:
         yield Mismatch(f"{noun} {_format_first_few(surplus)} is still there", opens)
     if missing := wanted - live:

@@ -1,12 +1,10 @@
-"""Reads what the organisation has, and one resource with all that belongs to it.
+"""Reads the lists of the organisation, and one resource with its backends and its access.
 
 A list has two forms of paging. Both fall back to defaults without an error, so a list counts only
 when it is as long as its own total, with each id once.
 
-An action is a permission of the API key, such as `createResource`. A lock is a password, a PIN or
-basic authentication. From Pangolin 1.19 on, a resource keeps its access settings in an inline
-policy of its own, or uses a shared policy. In the methods that read lists, `name` is the list's
-field in the answer, and `make` parses one row.
+From Pangolin 1.19 on, a resource keeps its access settings in an inline policy of its own, or uses
+a shared policy.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -37,7 +35,7 @@ Paging = Callable[[int, int], Mapping[str, str]]
 
 
 def fetch_dialect(connection: Connection) -> openapi.Dialect:
-    """Ask the server what it can do; it costs no check of the key.
+    """Ask the server which routes and fields it has; that costs no check of the key.
 
     Raises:
         PangolinError: It is no Pangolin, or too old.
@@ -58,7 +56,7 @@ def fetch_dialect(connection: Connection) -> openapi.Dialect:
 
 
 def parse_resource_response(row: Raw, request: str) -> Live:
-    """Parse the resource that is the answer to a request.
+    """Parse the resource in the response to a request.
 
     Raises:
         PangolinError: It has a form that pic does not know.
@@ -70,9 +68,9 @@ def parse_resource_response(row: Raw, request: str) -> Live:
 
 
 def with_listed_login(live: Live, rows: Iterable[PublicResource]) -> Live:
-    """Return a resource with the login and the locks that the list of resources shows for it.
+    """Return a resource with the login and the credentials that the list of resources shows for it.
 
-    The list has the switches that the proxy uses. The resource's own answer may have others.
+    The list has the switches that the proxy uses. The resource's own response may have others.
     """
     row = next((row for row in rows if row.id == live.id), None)
     if row is None:
@@ -102,7 +100,7 @@ class Reader:
     Attributes:
         org_lists: The lists of the organisation that its `ResourceReader`s share.
         refusals: The routes that Pangolin has refused them, which they do not ask for again.
-        kept: If given, it keeps their answers for later looks at the same resource, by its id.
+        kept: If given, it keeps their responses for later reads of the same resource, by its id.
     """
 
     connection: Connection
@@ -131,7 +129,7 @@ class Reader:
         Args:
             method: The HTTP method.
             path: The path below `/v1`.
-            action: The action of the key that it wants.
+            action: The permission of the API key that the request needs, such as `createResource`.
             body: Sent as JSON.
         """
         response = self.connection.send(method, path, body)
@@ -170,12 +168,12 @@ class Reader:
 
     def fetch_org_providers(self) -> Sequence[Raw]:
         """Return the identity providers that are linked to the organisation."""
-        # The total of this list counts the whole server, so `pages` would never find it complete.
-        # One answer has up to 1,000 rows.
+        # The total of this list counts the whole server, so `fetch_paged_list` would never find it
+        # complete. One response has up to 1,000 rows.
         return self.fetch_rows(f"{self.org_path}/idp", "idps", "listIdps", dict)
 
     def has_root_key(self) -> bool:
-        """Say whether the key is one of the whole server, by a request that only those may send."""
+        """Say whether the key is for the whole server, by a request that needs such a key."""
         response = self._send_get("/orgs", {"limit": "1"})
         if responses.needs_root(response):
             return False
@@ -202,14 +200,14 @@ class Reader:
         return tuple(row for row in rows if row.host == host)
 
     def fetch_credential_ids(self, resource: int, host: str) -> Mapping[str, int]:
-        """Return the id of each lock of a resource, by one request."""
+        """Return the id of each credential of a resource, by one request."""
         return next(
             (row.credential_ids for row in self.fetch_host_resources(host) if row.id == resource),
             {},
         )
 
     def fetch_live(self, resource: int, wanted: Asked | None = None) -> Live | None:
-        """Read a resource with its targets, and with what `wanted` says of rules and access.
+        """Read a resource with its backends, and with the parts of access that `wanted` sets.
 
         A part that Pangolin rejects is in `Live.unread`, so that the rest can still be done.
 
@@ -243,7 +241,7 @@ class Reader:
         live = parse_resource_response(self.fetch_data(path, "getResource"), f"GET {path}")
         if live.policy is None:
             return live
-        # Under a shared policy the answer has switches that the proxy ignores.
+        # Under a shared policy the response has switches that the proxy ignores.
         return replace(live, fields={**live.fields, SSO: None, WHITELIST: None, RULED: None})
 
     def has_resource(self, resource: int) -> bool:
@@ -264,7 +262,7 @@ class Reader:
         return f"/{self.dialect.resource_segment}/{resource}"
 
     def fetch_access(self, live: Live, wanted: Asked) -> Live:
-        """Return a resource with those of its rules, roles, users and emails that `wanted` sets.
+        """Return a resource with its rules, roles, users and emails, as far as `wanted` sets them.
 
         Under a shared policy, none of them is read.
         """
@@ -316,7 +314,7 @@ class Reader:
         return replace(live, roles=frozenset(role.id for role in roles if not role.admin))
 
     def _fetch_resource_users(self, live: Live, path: str) -> Live:
-        """Read the users of the resource and those of its own policy: the proxy lets in both.
+        """Read the users of the resource and of its own policy: the proxy lets in both.
 
         From 1.19 to 1.22, Pangolin writes the second kind and lists the first.
         """
@@ -391,7 +389,7 @@ class Reader:
         parse_row: Callable[[Raw], Row],
         paging: Paging = _build_page_query,
     ) -> tuple[Row, ...]:
-        """Return a whole list that has pages; `name` is its field in the answer."""
+        """Return a whole list that has pages; `name` is its field in the response."""
 
         def read_list() -> tuple[Row, ...]:
             return self._read_pages(path, name, action, parse_row, paging)
@@ -424,7 +422,7 @@ class Reader:
         )
 
     def _read_through_cache(self, _path: str, read: Callable[[], Row], /) -> Row:
-        """Return what `read` returns. A `ResourceReader` overrides this to cache it by its path."""
+        """Return the result of `read`. Only a `ResourceReader` caches it, by its path."""
         return read()
 
     def _send_get(self, path: str, query: Mapping[str, str] | None = None) -> ApiResponse:
@@ -433,7 +431,7 @@ class Reader:
     def _parse_rows(
         self, data: Raw, name: str, path: str, parse_row: Callable[[Raw], Row]
     ) -> tuple[list[Row], int]:
-        """Return the parsed rows of one answer, and how many rows the list has on all its pages."""
+        """Return the parsed rows of one response, and how many rows the list has on all pages."""
         if not isinstance(data.get(name), list):
             raise responses.make_malformed_error(f"GET {path}", f"it has no list {name}")
         try:
@@ -446,7 +444,7 @@ class Reader:
     def fetch_rows(
         self, path: str, name: str, action: str, parse_row: Callable[[Raw], Row]
     ) -> list[Row]:
-        """Return a list that comes in one answer."""
+        """Return a list that comes in one response; `name` is its field there."""
         return self._parse_rows(self.fetch_data(path, action), name, path, parse_row)[0]
 
 
@@ -456,7 +454,7 @@ class ResourceReader(Reader):
 
     Attributes:
         row: The resource in the list.
-        own: The answers about that resource.
+        own: The responses about that resource.
     """
 
     row: PublicResource = field(kw_only=True)

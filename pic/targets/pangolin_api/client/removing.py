@@ -1,7 +1,7 @@
 """Unpublishes hosts, and verifies that their resources are gone.
 
-A look is that verification. Each request costs Pangolin the same, so many removals share one look
-at the list of resources, as soon as enough deletes are done or no other delete is in flight.
+Each request costs Pangolin the same, so many removals share one read of the list of resources, as
+soon as enough deletes are done or no other delete is in flight.
 """
 
 from collections.abc import Mapping
@@ -42,7 +42,7 @@ class Removals:
             with self._lock:
                 self._waiting[resource] = verification
         finally:
-            # Whoever is the last one looks for all, also if its own delete has failed.
+            # The last thread verifies for all, also if its own delete has failed.
             self._verify_removals(self._finish_sending())
         verification.result()
 
@@ -74,7 +74,7 @@ class Removals:
                 verification.set_result(None)
 
     def _fetch_existing_ids(self, due: Verifications) -> set[ResourceId]:
-        """Return ids that Pangolin still has, among them those of `due` that are not gone.
+        """Return ids that Pangolin still has, among them each id of `due` that is not gone.
 
         A few resources are asked for one by one. For more, the whole list is cheaper.
         """

@@ -1,8 +1,4 @@
-"""Decides what an answer of Pangolin means: its data, or an error that names the remedy.
-
-An action is a permission of the API key, such as `createResource`.
-A route is an endpoint of the API.
-"""
+"""Turns a response of Pangolin into its data, or into an error that names the remedy."""
 
 import re
 from dataclasses import replace
@@ -30,7 +26,7 @@ _PIECE = 4  # characters; fewer give nothing away, and occur in ordinary words
 _LONGEST_WORD = 40  # characters; a longer word may be the secret in base64, in hex or as a hash
 _HIDDEN = "[hidden]"
 
-# The actions that the dashboard does not label with their own words.
+# The actions whose label in the dashboard does not follow from their name.
 _LABELS = {
     "listOrgDomains": "List Organization Domains",
     "listIdps": "List IDP",
@@ -47,15 +43,15 @@ _REMEDIES = {
 
 
 def require_data(response: ApiResponse, request: str, action: str) -> Raw:
-    """Return the data of a successful answer.
+    """Return the data of a successful response.
 
     Args:
-        response: The answer.
+        response: The response of the server.
         request: The method and the path, for messages.
-        action: The action of the key that the route wants, such as `createResource`.
+        action: The permission of the API key that the endpoint needs, such as `createResource`.
 
     Raises:
-        PangolinError: The request failed, or the answer is not of Pangolin.
+        PangolinError: The request failed, or the response is not from Pangolin.
     """
     if response.status >= 400:
         raise _make_status_error(response, request, action)
@@ -73,21 +69,21 @@ def require_data(response: ApiResponse, request: str, action: str) -> Raw:
 
 
 def without_message(response: ApiResponse) -> ApiResponse:
-    """Return the answer to a request with a secret, without Pangolin's message.
+    """Return the response to a request with a secret, without Pangolin's message.
 
     The message may quote the secret, so a fixed text replaces it.
     """
     if response.body is None:
         return replace(response, text="")
     if _lacks_action(response):
-        message = _LACKS_ACTION  # by this word, `data` still recognises a missing permission
+        message = _LACKS_ACTION  # so `require_data` still recognises a missing permission
     else:
         message = "pic does not show the answer, because it may contain a secret"
     return replace(response, body={"message": message, "data": {}})
 
 
 def mask_secret(response: ApiResponse, secret: str) -> ApiResponse:
-    """Return the answer to a request with a random secret, hiding the words that may echo it.
+    """Return the response to a request with a random secret, hiding the words that may echo it.
 
     Quotes and escapes leave letters and digits as they are, so an echo of such a secret has pieces
     of it, even if it is cut short. Any other secret could come back in too many forms, so then
@@ -128,7 +124,7 @@ def _lacks_route(response: ApiResponse) -> bool:
 
 
 def make_malformed_error(request: str, problem: str) -> PangolinError:
-    """Return the error for an answer with a form that pic does not know."""
+    """Return the error for a response with a form that pic does not know."""
     return RejectedError(
         f"the answer to {request} has a form that pic does not know: {problem}. Check the version"
         " of Pangolin",
@@ -137,7 +133,7 @@ def make_malformed_error(request: str, problem: str) -> PangolinError:
 
 
 def _make_status_error(response: ApiResponse, request: str, action: str) -> PangolinError:
-    """Return the error for a failed answer, of the class by which callers tell the causes apart."""
+    """Return the error for a failed response. Callers tell the causes apart by its class."""
     if _lacks_route(response):
         return NoRouteError(
             f"{response.server} does not know {request} (404, not JSON). Check that"
@@ -185,7 +181,7 @@ def _classify_status(status: int) -> FailureClass:
 
 
 def format_action_label(action: str) -> str:
-    """Return what the dashboard calls an action of a key."""
+    """Return the dashboard's label for an action, which is a permission of an API key."""
     return _LABELS.get(action) or re.sub(r"(?<=[a-z])(?=[A-Z])", " ", action).title()
 
 
@@ -216,7 +212,7 @@ def _make_forbidden_error(message: str, request: str, action: str) -> PangolinEr
 
 
 def quote_message(response: ApiResponse) -> str:
-    """Return the beginning of what Pangolin says, on one line."""
+    """Return the beginning of Pangolin's message, on one line."""
     return " ".join(_split_message(response))[:_LONGEST_QUOTE] or "no message"
 
 

@@ -3,13 +3,11 @@
 The priorities of rules say their order and nothing else. So a rule that Pangolin has keeps its
 priority, and new ones get numbers in between.
 
-ACCEPT opens and DROP closes, wherever they are. So before the targets change, ACCEPTs go and DROPs
-come; afterwards, ACCEPTs come and DROPs go. PASS asks for the login: it closes against an ACCEPT
-below it, and opens against a DROP below it. Where both are below one that comes or goes, the
-ACCEPTs go for as long as the change takes, since then PASS only opens. No I/O.
-
-A rule is "below" another if Pangolin evaluates it later, so its priority is a higher number. To
-open is to admit more visitors, and to close is to admit fewer. Targets are the backends.
+ACCEPT opens a host to more visitors and DROP closes it, wherever they are. So before the backends
+change, ACCEPTs go and DROPs come; afterwards, ACCEPTs come and DROPs go. PASS asks for the login:
+it closes against an ACCEPT below it (with a higher number, so evaluated later), and opens against a
+DROP below it. Where both are below one that comes or goes, the ACCEPTs go for as long as the change
+takes, since then PASS only opens. No I/O.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -29,7 +27,7 @@ Pairs = tuple[tuple[int, LiveRule], ...]  # positions among the wanted rules, wi
 
 @dataclass(frozen=True, slots=True)
 class RuleBatch:
-    """What happens to rules at one time: some come first, and then some go."""
+    """One batch of changes: the new rules are created first, and then the old ones are deleted."""
 
     new: tuple[PangolinRule, ...] = ()
     old: tuple[int, ...] = ()
@@ -40,7 +38,7 @@ class LoginPhases:
     """Whether a visitor has to log in if no rule matches the request.
 
     Attributes:
-        before: Before the targets change.
+        before: Before the backends change.
         between: Once they have changed, until everything is as wanted.
     """
 
@@ -53,7 +51,7 @@ def require_supported_matches(rules: Sequence[PangolinRule], matches: frozenset[
 
     Args:
         rules: The wanted rules.
-        matches: What its rules can look at; empty if that is unknown.
+        matches: The kinds of match that its rules can have; empty if they are unknown.
 
     Raises:
         PangolinError: It does not have one of them.
@@ -69,11 +67,11 @@ def require_supported_matches(rules: Sequence[PangolinRule], matches: frozenset[
 
 
 class RuleChange:
-    """What has to be done with the rules of a resource.
+    """The rules of a resource to create and to delete, in phases.
 
     Attributes:
-        closing: What comes and goes before the targets change.
-        opening: What comes afterwards.
+        closing: The rules that come and go before the backends change.
+        opening: The rules that come afterwards.
         last: The ids of the rules that go at the very end.
     """
 
@@ -89,8 +87,8 @@ class RuleChange:
 
         Args:
             live: The rules that Pangolin has.
-            wanted: Those that it should have; their priorities say their order.
-            logins: What happens to visitors whom no rule concerns.
+            wanted: The rules that it should have; their priorities say their order.
+            logins: Whether visitors whom no rule concerns have to log in.
             is_ruled: Whether the live rules are in force.
         """
         self._is_ruled = is_ruled
@@ -108,14 +106,14 @@ class RuleChange:
             self._record_gone_and_new(live, rules)
 
     def _record_gone_and_new(self, live: Sequence[LiveRule], rules: Sequence[PangolinRule]) -> None:
-        """Note the live rules to delete and the `rules` to create, given those that are kept."""
+        """Note the live rules to delete and the `rules` to create, given the kept rules."""
         kept_priorities = {rule.priority for rule in self._kept.values()}
         self._gone = [(rule_id, rule) for rule_id, rule in live if rule_id not in self._kept]
         self._new = [rule for rule in rules if rule.priority not in kept_priorities]
 
     @property
     def closing(self) -> tuple[RuleBatch, ...]:
-        """The rules to create and delete before the targets change, in this order.
+        """The rules to create and delete before the backends change, in this order.
 
         If the live rules are not in force, all that are not kept are deleted first.
         """
@@ -132,7 +130,7 @@ class RuleChange:
 
     @property
     def opening(self) -> tuple[PangolinRule, ...]:
-        """Which rules come after the targets have changed, in this order."""
+        """The rules to create after the backends have changed, in this order."""
         if not self._is_ruled:
             return self._select_new_rules(_ACCEPT)
         late = (
@@ -156,7 +154,7 @@ class RuleChange:
     def _passes_coming_early(self) -> tuple[PangolinRule, ...]:
         """The new PASS rules with no live DROP below them.
 
-        They only close, so they are created before the targets change.
+        They only close, so they are created before the backends change.
         """
         present = [*self._kept.values(), *(rule for _, rule in self._gone)]
         return tuple(
@@ -169,7 +167,7 @@ class RuleChange:
     def _passes_leaving_early(self) -> list[LiveRule]:
         """The PASS rules to delete that have a kept or new DROP below them.
 
-        They let visitors past that DROP, so they are deleted before the targets change.
+        They let visitors past that DROP, so they are deleted before the backends change.
         """
         staying = [*self._kept.values(), *self._new]
         return [
@@ -212,7 +210,7 @@ def _align_rules(
 ) -> tuple[dict[int, PangolinRule], tuple[PangolinRule, ...]]:
     """Return the live rules that stay, by their ids, and all rules as Pangolin should have them.
 
-    Those have the priority of the live rule that stays for them, or a new one in between.
+    A wanted rule has the priority of the live rule that stays for it, or a new one in between.
     """
     ordered = sorted(set(wanted))
     kept = _find_common_subsequence(_select_one_per_priority(live), ordered)
@@ -231,7 +229,7 @@ def _align_rules(
 
 
 def _select_one_per_priority(live: Sequence[LiveRule]) -> list[LiveRule]:
-    """Return the live rules in their order. Of those with one priority, the lowest id counts."""
+    """Return the live rules in their order. Among rules with one priority, the lowest id counts."""
     first: dict[int, LiveRule] = {}
     for rule_id, rule in sorted(live, key=lambda live_rule: (live_rule[1].priority, live_rule[0])):
         first.setdefault(rule.priority, (rule_id, rule))

@@ -3,11 +3,8 @@
 The Pangolin of a user is soon newer than any that pic was run against. This finds what it does
 differently before a host depends on it.
 
-The host and the ports have no targets, so the proxy gets no route for them. A private resource must
-have a destination, and gets a name that no DNS has.
-
-An action is a permission of the API key, such as `createResource`. A lock is a password, a PIN or
-basic authentication. A state is a set of fields of `Wanted`, such as `{"block": True}`.
+The host and the ports have no backends, so the proxy gets no route for them. A private resource
+must have a destination, and gets a name that no DNS has.
 """
 
 import secrets
@@ -85,7 +82,7 @@ _BLOCK_AND_LIFT: tuple[Fields, ...] = ({"block": True}, {"block": False})
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """What became of one feature.
+    """The outcome of the test of one feature.
 
     Attributes:
         error: Why it fails; None if it works, or was not tried.
@@ -166,7 +163,7 @@ def _format_test_label(name: str, stack_id: str) -> str:
 
 
 def _build_test_host(domain: BaseDomain, label: str) -> Wanted:
-    """Return the host `label` below a base domain, without targets and without a login."""
+    """Return the host `label` below a base domain, without backends and without a login."""
     return Wanted(
         host=f"{label}.{domain.base}",
         nice_id=label,
@@ -203,7 +200,7 @@ def _make_mismatch_error(how: str) -> PangolinError:
 
 
 def _generate_credential(credential: str, _stamp: str) -> CredentialValue:
-    """Return a random value for a lock, which nobody ever learns."""
+    """Return a random value for a credential, which nobody ever learns."""
     if credential == "pincode":
         return CredentialValue(f"{secrets.randbelow(10**6):06}")
     return CredentialValue(secrets.token_urlsafe(), _NAME if credential == "basic_auth" else "")
@@ -220,7 +217,7 @@ class _TestResource(ABC):
 
     @abstractmethod
     def try_features(self) -> Iterator[Result]:
-        """Create the resource, and try on it what its kind can have."""
+        """Create the resource, and try on it each feature that its kind can have."""
 
     @abstractmethod
     def _fetch_own_rows(self) -> list[PublicResource]:
@@ -253,7 +250,7 @@ class _TestResource(ABC):
 
     def _create_and_check(self) -> None:
         """Create the resource and check it. Its id is noted even if the create fails half-way."""
-        self.delete_own_resources()  # what a killed run has left
+        self.delete_own_resources()  # the leftovers of a killed run
         try:
             self._id = self._create_resource()
         except UnfinishedError as error:
@@ -280,7 +277,7 @@ class _TestResource(ABC):
         return _run_feature_test(name, lambda: self._write_and_check_states(*states))
 
     def _write_and_check_states(self, *states: Fields) -> None:
-        """Update the resource to each state in turn, and check that Pangolin reads it back so."""
+        """Write each state, such as `{"block": True}`, and check that Pangolin reads it back."""
         for fields in states:
             live = self._fetch_live(replace(self._wanted, **fields))
             # What an earlier feature has left must not fail this one.
@@ -331,7 +328,7 @@ class _TestResource(ABC):
 
 
 class _Host(_TestResource):
-    """A public host without targets."""
+    """A public host without backends."""
 
     def __init__(self, client: Client, stack_id: str, domain: BaseDomain) -> None:
         wanted = _build_test_host(domain, _format_test_label("self-test", stack_id))
@@ -383,7 +380,7 @@ class _Host(_TestResource):
         )
 
     def _fetch_own_rows(self) -> list[PublicResource]:
-        """Return the hosts of this test or a killed one: ours, with its label, without targets."""
+        """Return the hosts of this test or a killed one: ours, with its label, without backends."""
         # A killed test may have chosen another base domain.
         label = self._wanted.nice_id
         rows = [
@@ -393,7 +390,7 @@ class _Host(_TestResource):
 
 
 class _Port(_TestResource):
-    """A port without targets, whose number neither the stack nor another resource has."""
+    """A port without backends, whose number neither the stack nor another resource has."""
 
     def __init__(
         self,
@@ -437,7 +434,7 @@ class _Port(_TestResource):
             ) from error
 
     def _fetch_own_rows(self) -> list[PublicResource]:
-        """Return the ports without targets that have this test's niceId, or are killed creates."""
+        """Return the ports without backends that have this test's niceId, or are killed creates."""
         # A create that was killed has no marker yet, so only its number tells that it is ours.
         return [
             row

@@ -2,17 +2,13 @@
 
 The order is safety: at no moment may more visitors pass than either before or after.
 
-    tighten  →  new targets  →  changed targets  →  old targets go  →  loosen
+    tighten  →  new backends  →  changed backends  →  old backends go  →  loosen
 
-A resource without targets is not public, so a new one gets everything else before its first target.
-Pangolin asks for a login, by `sso`, by a whitelist of emails or at a lock, and a visitor passes
-with any of them. So one that replaces another is switched on before the other is switched off.
-Where locks change and no login stays, the host is blocked meanwhile. Rules come before the login:
-`ACCEPT` opens, `DROP` closes, `PASS` asks for the login.
-
-A target is a backend. A lock is a password, a PIN or basic authentication. Members are roles and
-users. An update is a request that changes fields of the resource itself. The dialect says which
-fields this Pangolin has.
+A resource without backends is not public, so a new one gets everything else before its first
+backend. Pangolin asks for a login, by `sso`, by a whitelist of emails or by a credential, and a
+visitor passes with any of them. So one that replaces another is switched on before the other is
+switched off. Where credentials change and no login stays, the host is blocked meanwhile. Rules come
+before the login: `ACCEPT` opens, `DROP` closes, `PASS` asks for the login.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -50,8 +46,8 @@ class WriteStep:
 
     Attributes:
         path: The path below the one of the resource, or a whole one if it begins with `/target`.
-        action: The action of the key that it wants.
-        credential: The lock that it removes, or without a body sets: no step has a secret.
+        action: The permission of the API key that it needs.
+        credential: The credential that it removes, or without a body sets: no step has a secret.
     """
 
     method: str
@@ -66,7 +62,7 @@ class Steps:
     """All requests of an update, in this order.
 
     Attributes:
-        wait_for_health: Whether the new targets must be healthy before `old` is sent.
+        wait_for_health: Whether the new backends must be healthy before `old` is sent.
         closes: Whether `tighten` changes who may pass; `loosen` always does.
         is_blocked: Whether the host is blocked while its login changes. The proxy must have that
             block before `loosen` is sent.
@@ -224,7 +220,7 @@ def build_protection_fields(live: Live, wanted: Wanted) -> Raw:
 
 
 def _build_backend_steps(change: targets.BackendChanges) -> Iterator[WriteStep]:
-    """Yield the requests that create targets, and then those that update targets."""
+    """Yield the requests that create backends, and then the requests that update backends."""
     for body in change.creates:
         yield WriteStep("PUT", "/target", "createTarget", body)
     for backend_id, body in change.updates:
@@ -241,7 +237,7 @@ def _list_update_bodies(steps: Iterable[WriteStep]) -> list[Raw]:
 
 
 def _merge_updates(steps: list[WriteStep]) -> list[WriteStep]:
-    """Return the steps with all updates merged into one, for a resource that has no targets.
+    """Return the steps with all updates merged into one, for a resource that has no backends.
 
     Such a resource is not public, so the order of tightening and loosening does not matter.
 
@@ -329,7 +325,7 @@ def _is_suspended(live: Live) -> bool:
 
 
 def _select_changed_fields(live: Live, fields: Mapping[str, object]) -> dict[str, object]:
-    """Return those of `fields` whose values differ from the live ones."""
+    """Return the fields whose values differ from the live ones."""
     # An empty text and null are the same for Pangolin.
     return {
         name: value
@@ -361,7 +357,7 @@ def _is_switch_on(live: Live, switch: str, wanted: object) -> bool:
 
 
 def _list_login_switches(*, sso: bool, whitelist: bool) -> set[str]:
-    """Return the names of those of the two login switches that are on."""
+    """Return the names of the login switches that are on."""
     switches: set[str] = set()
     if sso:
         switches.add(SSO)
@@ -376,9 +372,9 @@ def _build_switch_fields(start: set[str], end: set[str]) -> dict[str, object]:
 
 
 class _AccessChange:
-    """Decides which part of a change of access comes before the targets change, and which after.
+    """Decides which part of a change of access comes before the backends change, and which after.
 
-    Between the two, only those pass who pass before and after. `_logins_before`, `_logins_between`
+    In between, only visitors pass who pass before and after. `_logins_before`, `_logins_between`
     and `_logins_after` name the login switches that are on in each of the three phases.
 
     Attributes:
@@ -386,7 +382,7 @@ class _AccessChange:
     """
 
     def __init__(self, live: Live, wanted: Wanted, *, moves: bool) -> None:
-        """Decide the phases; `moves` says whether any target is created, updated or deleted."""
+        """Decide the phases; `moves` says whether any backend is created, updated or deleted."""
         self._live = live
         self._wanted = wanted
         self._is_ruled = _is_switch_on(live, RULED, wanted.rules)
@@ -411,7 +407,7 @@ class _AccessChange:
             wanted.host
         )
         self.needs_block = bool(live.targets) and (credentials_need_block or has_leftover_block)
-        # The locks that come and go before the targets change; the others do so afterwards.
+        # The credentials that come and go before the backends change; the others do so afterwards.
         self._credentials = credential_change
         self._early_credentials = credentials.CredentialChange(
             staying=credential_change.staying, going=_NONE, coming=_NONE
@@ -441,7 +437,7 @@ class _AccessChange:
         )
 
     def plan_tightening(self) -> list[WriteStep]:
-        """Return the requests that are sent before the targets change, and admit fewer visitors."""
+        """Return the requests that come before the backends change, and admit fewer visitors."""
         fields = _build_switch_fields(self._logins_before, self._logins_between)
         if self._wanted.block or (WHITELIST in fields and self._has_old_emails()):
             fields |= _select_changed_fields(self._live, {"blockAccess": True})
@@ -460,7 +456,7 @@ class _AccessChange:
         ]
 
     def plan_loosening(self) -> list[WriteStep]:
-        """Return the requests that are sent after the targets change, and admit more visitors."""
+        """Return the requests that come after the backends change, and admit more visitors."""
         whitelist_fields = self._build_late_whitelist_fields()
         fields = _build_switch_fields(
             self._logins_between | whitelist_fields.keys(), self._logins_after
@@ -487,7 +483,7 @@ class _AccessChange:
         ]
 
     def _build_late_whitelist_fields(self) -> dict[str, object]:
-        """Return the fields that switch the whitelist on, if that happens after the targets change.
+        """Return the fields that switch the whitelist on, if that comes after the backends change.
 
         Its emails can only be set afterwards, so a block keeps out the old ones until then.
         """
@@ -499,9 +495,9 @@ class _AccessChange:
         return fields
 
     def _build_late_credential_steps(self) -> list[WriteStep]:
-        """Return the requests for the changes of locks that `tighten` has not made."""
+        """Return the requests for the changes of credentials that the tightening has not made."""
         coming = self._credentials.coming - self._early_credentials.coming
-        # To set a lock replaces its old value, so a lock that comes needs no removal.
+        # To set a credential replaces its old value, so one that comes needs no removal.
         going = self._credentials.going - self._early_credentials.going - self._credentials.coming
         return _build_credential_steps(coming, going)
 
@@ -510,14 +506,14 @@ class _AccessChange:
     def _has_old_emails(self) -> bool:
         """Say whether the whitelist begins with emails that must not pass, so a block is needed.
 
-        Where all visitors pass before, the emails are replaced before the targets change.
+        Where all visitors pass before, the emails are replaced before the backends change.
         """
         begins = WHITELIST in self._logins_after - self._logins_before and self._had_login
         allowed = self._compute_admitted_emails() if SSO in self._logins_after else frozenset()
         return begins and bool(self._live.emails - allowed)
 
     def _compute_interim_emails(self) -> frozenset[str]:
-        """Return the emails that Pangolin stores after `tighten`, while the targets change.
+        """Return the emails that Pangolin stores after the tightening, while the backends change.
 
         A whitelist that stays on keeps only the emails that are still wanted. One that is the
         host's first login gets the wanted emails at once. Otherwise the stored emails stay.
@@ -536,7 +532,7 @@ class _AccessChange:
         return self._compute_interim_emails()
 
     def _compute_admitted_emails(self) -> frozenset[str]:
-        """Return whom the whitelist lets pass in the end."""
+        """Return the emails that the whitelist lets pass in the end."""
         if WHITELIST not in self._logins_after:
             return frozenset()
         return self._live.emails if self._wanted.emails is None else self._wanted.emails
@@ -570,7 +566,7 @@ class _AccessChange:
         return any(rule.action != "ACCEPT" for rule in self._wanted.rules or ())
 
     def _build_closing_rule_steps(self) -> list[WriteStep]:
-        """Return the requests that create and delete rules before the targets change."""
+        """Return the requests that create and delete rules before the backends change."""
         steps: list[WriteStep] = []
         for batch in self._rules.closing:
             steps += [_build_rule_creation(rule) for rule in batch.new]
@@ -578,18 +574,18 @@ class _AccessChange:
         return steps
 
     def _build_opening_rule_steps(self) -> list[WriteStep]:
-        """Return the requests that create rules after the targets have changed."""
+        """Return the requests that create rules after the backends have changed."""
         return [_build_rule_creation(rule) for rule in self._rules.opening]
 
     def _build_last_rule_steps(self) -> list[WriteStep]:
-        """Return the requests that delete rules at the end of `loosen`."""
+        """Return the requests that delete rules at the end of the loosening."""
         return [_build_rule_deletion(rule_id) for rule_id in self._rules.last]
 
 
 def _build_credential_steps(coming: Iterable[str], going: Iterable[str]) -> list[WriteStep]:
-    """Return the requests that set the `coming` locks, and then remove the `going` ones.
+    """Return the requests that set the `coming` credentials, and then remove the `going` ones.
 
-    A step that sets a lock has no body. The secret value is added only when it is sent.
+    A step that sets a credential has no body. The secret value is added only when it is sent.
     """
 
     def build_step(name: str, body: Raw | None) -> WriteStep:
@@ -623,7 +619,7 @@ def _choose_members_to_send(
 ) -> frozenset[Member] | None:
     """Return the list of roles or users to send in one phase; None if no request is needed.
 
-    Before the targets change, the list has only the members who stay. Afterwards it is the wanted
+    Before the backends change, the list has only the members who stay. Afterwards it is the wanted
     one. So from {a, b} to {b, c}, pic sends {b}, and later {b, c}.
     """
     if wanted is None:

@@ -1,10 +1,9 @@
-"""Writes backends as targets of the Integration API, reads them, and compares them. No I/O.
+"""Encodes, decodes and compares backends, which the Integration API calls targets. No I/O.
 
-Every update of a target restarts its connection, and a field that is not sent may be reset. So pic
-sends a target only if something differs, and then the whole of it, with what others have set.
+Every update of a backend restarts its connection, and a field that is not sent may be reset. So pic
+sends a backend only if something differs, and then all of it, with the fields that others have set.
 
-The pool is the set of targets to which the proxy sends requests. Fields that begin with `hc` belong
-to a target's health check, which newt, the tunnel client, runs.
+Fields that begin with `hc` belong to a backend's health check, which newt, the tunnel client, runs.
 """
 
 from collections.abc import Iterable, Sequence
@@ -24,14 +23,14 @@ _KEY = ("siteId", "ip", "port", "method", "path", "pathMatchType")
 
 @dataclass(frozen=True, slots=True)
 class BackendChanges:
-    """What has to be done, in this order.
+    """The backends to create, update and delete, in this order.
 
     Attributes:
-        creates: The bodies of new targets.
-        updates: The ids of targets, with their whole bodies.
-        deletes: The ids of targets.
-        wait_for_health: Whether a target that stays is in the pool only when it is healthy, and
-            another one goes.
+        creates: The bodies of new backends.
+        updates: The ids of backends, with their whole bodies.
+        deletes: The ids of backends.
+        wait_for_health: Whether a backend that stays is in the proxy's pool only when it is
+            healthy, and another one goes.
     """
 
     creates: tuple[Raw, ...] = ()
@@ -43,15 +42,15 @@ class BackendChanges:
 def compute_changes(
     live: Sequence[LiveBackend], wanted: Sequence[Backend], fields: frozenset[str]
 ) -> BackendChanges:
-    """Return the changes from live targets to wanted ones.
+    """Return the changes from live backends to wanted ones.
 
-    A target whose address or path differs is another target: the new one comes before the old one
+    A backend whose address or path differs is another backend: the new one comes before the old one
     goes.
 
     Args:
-        live: The targets of Pangolin.
-        wanted: The targets as they should be.
-        fields: The fields of a target that this Pangolin has.
+        live: The backends that Pangolin has.
+        wanted: The backends as they should be.
+        fields: The fields of a backend that this Pangolin has.
     """
     unmatched = list(live)
     has_checks = False
@@ -87,7 +86,7 @@ def compute_changes(
 
 
 def _has_check(fields: Raw, wanted: HealthCheck | None) -> bool:
-    """Say whether a live target runs the wanted check, so that pic need not write it.
+    """Say whether a live backend runs the wanted check, so that pic need not write it.
 
     A check has parts that a plan cannot say, such as its host name, and writing it resets them.
     That matters most for a host whose change awaits approval, which is planned as it is read.
@@ -102,17 +101,17 @@ def _has_check(fields: Raw, wanted: HealthCheck | None) -> bool:
 
 
 def _can_update_in_place(fields: Raw, body: Raw) -> bool:
-    """Say whether a live target can become the wanted one while it serves.
+    """Say whether a live backend can become the wanted one while it serves.
 
-    Whoever begins to check a target takes it out of the pool until the first answer, so a checked
-    target is another one.
+    A new health check takes a backend out of the proxy's pool until the first response, so a
+    checked backend is another one.
     """
     begins_check = body.get("hcEnabled") is True and fields.get("hcEnabled") is not True
     return _make_identity_key(fields) == _make_identity_key(body) and not begins_check
 
 
 def _make_identity_key(fields: Raw) -> tuple[object, ...]:
-    """Return what identifies a target: its site, address, method and path."""
+    """Return the values that identify a backend: its site, address, method and path."""
     return tuple(_get_normalised_field(fields, name) for name in _KEY)
 
 
@@ -134,7 +133,7 @@ def _build_body(backend: Backend) -> Raw:
 
 
 def decode_backend(fields: Raw) -> Backend:
-    """Return the backend that a live target is."""
+    """Return the backend that Pangolin's fields describe."""
     # Pangolin strips a prefix with an empty replacement as it does with `/`, but not with null.
     if fields.get("rewritePathType") == "stripPrefix" and fields.get("rewritePath") == "":
         fields = {**fields, "rewritePath": "/"}
@@ -146,7 +145,7 @@ def decode_backend(fields: Raw) -> Backend:
 
 
 def decode_health_check(fields: Raw) -> HealthCheck:
-    """Return the health check of a live target for which `is_checked` is true."""
+    """Return the health check of a live backend for which `is_checked` is true."""
     checked_port = as_int(fields.get("hcPort"))
     interval = as_int(fields.get("hcInterval"))
     port = None if checked_port == as_int(fields.get("port")) else checked_port
@@ -170,7 +169,7 @@ def has_own_request(fields: Raw) -> bool:
 def list_vital_check_parts(fields: Raw) -> list[str]:
     """Return the parts of a live check that no annotation can say, and without which it may fail.
 
-    Pangolin takes a target out of its pool if the check fails.
+    Pangolin takes a backend out of its pool if the check fails.
     """
     if not is_checked(fields):
         return []
@@ -194,7 +193,7 @@ def list_vital_check_parts(fields: Raw) -> list[str]:
 
 
 def _build_health_fields(backend: Backend, health: HealthCheck) -> Raw:
-    """Return the fields of a request that set the health check of a target, or switch it off."""
+    """Return the fields of a request that set the health check of a backend, or switch it off."""
     if not health.enabled:
         return {"hcEnabled": False}
     interval = {} if health.interval is None else {"hcInterval": health.interval}
@@ -248,7 +247,7 @@ def are_in_pool(backend_rows: Iterable[Raw]) -> bool:
 
 
 def is_checked(fields: Raw) -> bool:
-    """Say whether a live target has a health check that can succeed."""
+    """Say whether a live backend has a health check that can succeed."""
     possible_mode = _choose_check_mode(
         fields.get("method"), on_own_port=fields.get("hcPort") == fields.get("port")
     )

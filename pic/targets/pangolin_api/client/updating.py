@@ -1,15 +1,12 @@
-"""Sends the requests that make one live resource the wanted one, and reads back what is in force.
+"""Sends the requests that make one live resource the wanted one, and reads back its access.
 
-    tighten → read back → pause → targets → pause → loosen → read back
+    tighten → read back → pause → backends → pause → loosen → read back
 
 Where the only login is replaced, `tighten` blocks the host, and a last request lifts the block.
+A resource without backends is not public.
 
 The proxy learns of access and of routes independently, each within some seconds. So where both
 change, each waits until the one before it has arrived. Hosts wait at the same time.
-
-To tighten is to admit fewer visitors, and to loosen is to admit more. A target is a backend, and a
-resource without targets is not public. A lock is a password, a PIN or basic authentication. A
-shared policy is a set of access settings in Pangolin that several resources use.
 """
 
 import contextlib
@@ -54,7 +51,7 @@ from pic.targets.pangolin_api.client.model import (
 from pic.targets.pangolin_api.client.steps import Steps, WriteStep
 
 ATTEMPTS = 3
-_POLL = 1.0  # seconds between two looks at the health of a target
+_POLL = 1.0  # seconds between two looks at the health of a backend
 _MEMBER_PATHS = ("/roles", "/users", "/whitelist")
 # A field of 1.25. Before, an update without the id of a shared policy erases the resource's own
 # rules, users and passwords.
@@ -98,16 +95,16 @@ class ResourceUpdate:
         self._is_unconfirmed = False  # a change of access has not been read back yet
         self._has_sent_block_field = False  # to block the host, or to lift a block
         self._access_pause = 0.0  # seconds until the proxy has the access that was sent
-        self._route_pause = 0.0  # seconds until the proxy has the targets that were sent
+        self._route_pause = 0.0  # seconds until the proxy has the backends that were sent
         self._credential_values: dict[str, CredentialValue] = {}
-        self._old_credential_ids: dict[str, int] = {}  # of the locks that were replaced or removed
+        self._old_credential_ids: dict[str, int] = {}  # of the replaced or removed credentials
         self._has_temporary_block = False  # pic blocks the host while its login changes
-        self._is_credential_refused = False  # the only request for a lock was answered with 403
+        self._is_credential_refused = False  # the only request for a credential got a 403
         self._original = live  # `_live` is read again for each further attempt
         self._credentials_sent = 0
 
     def run(self, earlier: lag.Lag) -> lag.Lag:
-        """Send what differs, and return how far the proxy lags behind then.
+        """Send the differences, and return how far the proxy lags behind then.
 
         Args:
             earlier: How far it may lag behind already.
@@ -137,10 +134,10 @@ class ResourceUpdate:
         return lag.Lag(access=self._access_pause, routes=self._route_pause)
 
     def _settle_temporary_block(self) -> str:
-        """After a failure, lift pic's temporary block if that is safe, and say what the host has.
+        """After a failure, lift pic's temporary block if that is safe, and describe the outcome.
 
-        It is safe only if the change just gives locks new values, Pangolin has refused the first of
-        them, and the old locks are all still there. The result is a sentence for the error.
+        It is safe only if the change just gives credentials new values, Pangolin has refused the
+        first of them, and the old ones are all still there. The result is a sentence for the error.
         """
         original = self._original
         wanted = self._wanted
@@ -188,7 +185,7 @@ class ResourceUpdate:
         """Return the requests to send; raise if the live access is unknown or not pic's to set."""
         live = self._live
         wanted = self._wanted
-        # Without a target nothing is public, so every unknown switch can just be sent.
+        # Without a backend nothing is public, so every unknown switch can just be sent.
         unknown = (
             readback.describe_unknown_access(live, wanted) if live.targets or live.unread else ""
         )
@@ -200,7 +197,7 @@ class ResourceUpdate:
         return change
 
     def _read_credentials(self, change: Steps) -> None:
-        """Get the values of locks before anything is sent: without one, all stays as it is."""
+        """Read the credentials before anything is sent: if one is missing, nothing changes."""
         read_value = self._wanted.read_credential
         names = {step.credential for step in change.all if step.credential and step.body is None}
         for name in sorted(names - self._credential_values.keys()):
@@ -209,7 +206,7 @@ class ResourceUpdate:
             self._credential_values[name] = read_value(name, self._wanted.credentials[name])
 
     def _without_shared_policy_parts(self) -> Wanted:
-        """Return what is wanted, without what a shared policy decides."""
+        """Return the wanted resource, without the parts that a shared policy decides."""
         if self._live.policy is None:
             return self._wanted
         sso = bool(self._live.get_flag(SSO))
@@ -254,14 +251,14 @@ class ResourceUpdate:
             ) from error
 
     def _change_backends(self, change: Steps) -> None:
-        """Create and update targets, wait for their health if need be, and delete the old ones."""
+        """Create and update backends, wait for their health if need be, and delete the old ones."""
         self._send_steps(change.new)
         if change.wait_for_health:
             self._wait_for_health({step.path for step in change.old})
         self._send_steps(change.old)
 
     def _loosen_access(self, part: Sequence[WriteStep], wanted: Wanted) -> None:
-        """Send requests that admit more visitors, once the proxy has the new targets; read back."""
+        """Send requests that admit more visitors once the proxy has the new backends; read back."""
         if part:
             self._pause(self._route_pause)
             self._route_pause = 0.0
@@ -293,18 +290,18 @@ class ResourceUpdate:
             try:
                 self._reader.send_request(step.method, path, step.action, step.body)
             except GoneError:
-                # A retry of a delete whose answer was lost, or someone else was faster.
+                # A retry of a delete whose response was lost, or someone else was faster.
                 if step.method != "DELETE":
                     raise
 
     def _send_credential(self, step: WriteStep) -> None:
-        """Set or remove a lock. No error quotes Pangolin's answer, which may echo the secret."""
+        """Set or remove a credential. No error quotes the response, which may echo the secret."""
         name = step.credential
         path = f"{self._reader.format_resource_path(self._live.id)}{step.path}"
         body = step.body or credentials.build_body(name, self._credential_values[name])
         self._credentials_sent += 1
         response = self._reader.connection.send(step.method, path, body)
-        # After any other answer Pangolin may still be at work on the lock.
+        # After any other response Pangolin may still be at work on the credential.
         self._is_credential_refused = response.status == 403 and self._credentials_sent == 1
         responses.require_data(
             responses.without_message(response), f"{step.method} {path}", step.action
@@ -338,7 +335,7 @@ class ResourceUpdate:
         self._reader.send_request("POST", path, "updateResource", fields)
 
     def _confirm_access(self, wanted: Wanted, *, is_final: bool) -> None:
-        """Read back what the proxy will use.
+        """Read back the access that the proxy will use.
 
         Raises:
             NotInForceError: It differs. Where it is more open, the host is switched off.
@@ -472,7 +469,7 @@ class ResourceUpdate:
         return "The host may still be public"
 
     def _wait_for_health(self, old_paths: set[str]) -> None:
-        """Wait until the new targets are in the pool, because the old ones are about to go."""
+        """Wait until the new backends are in the pool, because the old ones are about to go."""
         waited = 0.0
         while True:
             live = self._reader.fetch_live(self._live.id)

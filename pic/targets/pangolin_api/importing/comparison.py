@@ -1,11 +1,8 @@
-"""Says what a plan that takes over a resource would change for its visitors. No I/O.
-
-To take over, or move, a resource means that pic begins to manage one that was made in Pangolin's
-dashboard. A proposal has the annotations for that. A target is a backend of the resource.
+"""Finds the changes that visitors would notice if a plan took over a resource. No I/O.
 
 A deployment holds a change, which then waits for approval, if the change opens a host. This module
-makes the same checks in both directions, because a move must neither open nor close a host. It also
-compares each target with the one that pic would write.
+makes the same checks in both directions, because a move to pic must neither open nor close a host.
+It also compares each backend with the one that pic would write.
 """
 
 from collections import defaultdict
@@ -31,7 +28,7 @@ _NO_HTTPS = "HTTPS stays switched off, which pic status reports as an error"
 
 
 class _Change(NamedTuple):
-    """Something that pic would store differently. Only a noticeable one makes a host unequal."""
+    """A value that pic would store differently. Only a noticeable change makes a host unequal."""
 
     text: str
     is_noticeable: bool = True
@@ -60,7 +57,7 @@ class Trial:
     def verify_proposal(
         self, entry: Entry, proposal: ProposedMove, asked: Resource | None
     ) -> Entry:
-        """Return the report's entry for a resource, with its proposal and what the move changes.
+        """Return the report's entry for a resource, with its proposal and the move's changes.
 
         `asked` is the host as its Ingresses ask for it, before any of its changes is held.
 
@@ -111,7 +108,7 @@ class Trial:
         )
 
     def _list_backend_changes(self, live: LiveResource, planned: Resource) -> Iterator[_Change]:
-        """Yield how each target would change, or raise a `CannotMoveError`."""
+        """Yield how each backend would change, or raise a `CannotMoveError`."""
         old, new = self._list_old_and_new_backends(live, planned)
         self._check_reach(old, new, planned)
         for backend in old:
@@ -131,7 +128,7 @@ class Trial:
     def _list_old_and_new_backends(
         self, live: LiveResource, planned: Resource
     ) -> tuple[list[Backend], list[Backend]]:
-        """Return the enabled targets of a resource and the planned ones, each with its site."""
+        """Return the enabled backends of a resource and the planned ones, each with its site."""
         detail = self._published.get_detail(live.pangolin_id)
         old = [backend for backend in detail.targets if backend.enabled] if detail else []
         placed = sites.spread_over_sites(self._published, planned, live.pangolin_id) or ()
@@ -140,7 +137,7 @@ class Trial:
     def _compute_routes(
         self, backends: Iterable[Backend], planned: Resource
     ) -> list[reach.PathRoute]:
-        """Return which paths the targets send to which backends, however an address is spelt."""
+        """Return which paths lead to which backends, however an address is spelt."""
         return reached.build_path_routes(
             backends, self._snapshot, self._cluster_sites, planned.port, by_scheme=True
         )
@@ -164,7 +161,7 @@ class Trial:
     def _find_successor(
         self, backend: Backend, new: Sequence[Backend], planned: Resource
     ) -> Backend:
-        """Return the planned target with the same site, scheme, backend and path."""
+        """Return the planned backend with the same site, scheme, destination and path."""
         # Both sides get the same priority, so that a difference in priority does not count.
         for candidate in new:
             after = self._compute_routes([replace(candidate, priority=1)], planned)
@@ -185,7 +182,7 @@ class Trial:
         detail = self._published.get_detail(live.pangolin_id)
         key = (backend.ip, backend.port, backend.path)
         vital_parts = detail.vital_checks.get(key) if detail else None
-        # Pangolin keeps a target, and so its check, only while its address and its path stay.
+        # Pangolin keeps a backend, and so its check, only while its address and its path stay.
         old_route = (backend.ip, backend.path, backend.match)
         stays = old_route == (successor.ip, successor.path, successor.match)
         is_untouched = successor.health is None or successor.health.is_met_by(backend.health)

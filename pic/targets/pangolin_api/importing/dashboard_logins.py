@@ -20,7 +20,7 @@ _SSO = f"{PREFIX}sso"
 
 
 def describe_login(policy: AccessPolicy) -> str:
-    """Return words such as "password and PIN"; empty without a login, or with one in code."""
+    """Return a phrase such as "password and PIN"; empty without a login, or with one in code."""
     if policy.sso or policy.emails:
         return ""
     methods = [CREDENTIALS[credential] for credential in policy.credentials]

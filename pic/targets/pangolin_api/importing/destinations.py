@@ -1,7 +1,6 @@
-"""Finds the Services and routes of the cluster to which a resource's targets lead. No I/O.
+"""Finds the Services and routes of the cluster to which a resource's backends lead. No I/O.
 
-A target is a backend in Pangolin: an address and a port at a site, which is the far end of a
-tunnel. An address can mean a Service only at a site that resolves the cluster's names.
+An address can mean a Service only at a site that resolves the cluster's names.
 """
 
 from collections.abc import Mapping, Sequence
@@ -24,16 +23,16 @@ from pic.targets.pangolin_api import sites
 
 @dataclass(frozen=True, slots=True)
 class Destination:
-    """Where the requests for one resource go.
+    """The backends, Services and routes that get the requests for one resource.
 
     Attributes:
-        backends: Its enabled targets, once for each site.
-        endpoints: The Service at each address and port of the targets that is one.
-        outside_sites: Those of its sites that are not known to resolve the cluster's names.
-        site_titles: What a manifest calls each of its sites, by the site's reference.
+        backends: Its enabled backends, once for each site.
+        endpoints: The Service at each address and port of the backends that is one.
+        outside_sites: Its sites that are not known to resolve the cluster's names.
+        site_titles: The name of each of its sites in a manifest, by the site's reference.
         proxy: The ingress controller or Gateway among those Services; None without one.
         routes: The routes of that proxy that name the host.
-        lines: Each target and each route with its backend, for a report.
+        lines: A line for each backend and each route, for a report.
         is_gone: Whether it leads only to Services that do not exist.
     """
 
@@ -47,7 +46,7 @@ class Destination:
     is_gone: bool
 
     def get_endpoint(self, backend: Backend) -> ServiceAndPort | None:
-        """Return the Service of a target; None if its address has to stay as it is."""
+        """Return the Service of a backend; None if its address has to stay as it is."""
         return self.endpoints.get((backend.ip, backend.port))
 
 
@@ -80,7 +79,7 @@ class Destinations:
             replace(backend, site=site)
             for site, backend in sites.list_enabled_backends((detail or row).targets)
         ]
-        # pic gives each site of a host the same targets, so all of them must resolve a name.
+        # pic gives each site of a host the same backends, so all of them must resolve a name.
         outside_addresses = {backend.ip for backend in backends if backend.site not in self.sites}
         endpoints = {}
         for backend in backends:
@@ -166,7 +165,7 @@ class Destinations:
         return f"{backend.path or ''} → {address}{port} at site {site}".strip()
 
     def _with_service_address(self, backend: Backend, endpoint: ServiceAndPort | None) -> Backend:
-        """Return a target with its Service's full name as the address; empty without a Service.
+        """Return a backend with its Service's full name as the address; empty without a Service.
 
         pic recognises a proxy by that form of the address.
         """

@@ -1,8 +1,4 @@
-"""Says who gets into a resource, what is wrong with it, and whether pic may touch it. No I/O.
-
-An entry is the report of `pic import` on one resource. A proposal has the annotations under which
-pic would take the resource over.
-"""
+"""Reports a resource's access and flaws, and checks whether pic may take it over. No I/O."""
 
 from pic.core import wording
 from pic.model.access import PASS
@@ -26,7 +22,7 @@ from pic.targets.pangolin_api.importing.proposals import CannotMoveError
 
 
 def build_entry(org: Organisation, row: PublicResource, destination: Destination) -> Entry:
-    """Return the entry of a resource, with all that is known before any proposal."""
+    """Return the report's entry for a resource, with the facts that need no proposal."""
     live = org.build_live_host(row)
     return Entry(
         host=row.host,
@@ -92,7 +88,7 @@ def check_movable(org: Organisation, row: PublicResource, entry: Entry, settings
 
 
 def _check_fully_read(org: Organisation, live: LiveResource) -> None:
-    """Raise a `CannotMoveError` if pic has not read all that a move could change."""
+    """Raise a `CannotMoveError` if pic has not read every part that a move could change."""
     # pic never changes share links, so unread ones do not prevent a move.
     unread = [why for part, why in live.policy.unknown.items() if part is not Part.LINKS]
     unread += [org.unread.get("sites", ""), org.unread.get("base domains", ""), live.access.why]

@@ -1,8 +1,4 @@
-"""Writes the annotations of proposals into the cluster's objects and into manifests. No I/O.
-
-A proposal of `pic import` lists the edits under which pic would take over a resource of Pangolin.
-An edit adds annotations to one object, or creates the object.
-"""
+"""Puts the annotations of proposals into manifests, and into a copy of the cluster. No I/O."""
 
 import json
 from collections.abc import Iterable

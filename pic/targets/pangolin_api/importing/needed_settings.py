@@ -1,8 +1,4 @@
-"""Says which settings a stack needs for some proposals, and allows nothing beyond them. No I/O.
-
-A proposal of `pic import` lists what pic needs in order to take over one resource of Pangolin. A
-policy, such as `pic:hostPolicy`, lists for each namespace what the namespace may expose.
-"""
+"""Says which settings a stack needs for some proposals, and allows nothing beyond them. No I/O."""
 
 import json
 from collections import Counter

@@ -1,4 +1,4 @@
-"""Reads every resource of an organisation, with all that decides who gets in. It only sends GET."""
+"""Reads every resource of an organisation, with its whole access policy. It only sends GET."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
@@ -27,11 +27,11 @@ _ALL_OPTIONS = Access(pass_through=OptionValues(dict.fromkeys(OPTIONS, "")))
 
 @dataclass(frozen=True, slots=True)
 class Organisation:
-    """All that an organisation has.
+    """The resources, sites, base domains and members of an organisation.
 
     Attributes:
         published: Has a reading of each resource, and also the resources without a host.
-        reader: Answers further questions from the answers that it has, as far as it can.
+        reader: Answers further questions from the responses that it has, as far as it can.
         unread: Why Pangolin did not give a list, by the list's title, such as `sites`.
         hindrances: Why pic cannot take over a resource, wherever it leads.
     """

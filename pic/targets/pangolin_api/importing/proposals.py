@@ -1,12 +1,9 @@
 """Proposes the annotations under which pic would keep a resource as it is. No I/O.
 
-The resource was made in Pangolin, and moves to pic when pic takes it over. A target is one of its
-backends, and a proxy is an ingress controller or a Gateway.
-
-A proposal is only a guess until a plan has confirmed it, so this module refuses only what it cannot
-write down. Requests keep their way: a host behind a proxy opts in with the annotation `enabled` on
-an object of that proxy, and any other host gets a new Ingress. A target that is no Service of the
-cluster keeps its address, through a new Service of the type ExternalName.
+A proposal is only a guess until a plan has confirmed it, so this module refuses only resources that
+it cannot write down. Requests keep their way: a host behind a proxy opts in with the annotation
+`enabled` on an object of that proxy, and any other host gets a new Ingress. A backend that is no
+Service of the cluster keeps its address, through a new Service of the type ExternalName.
 """
 
 import json
@@ -63,10 +60,10 @@ class Edit(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class ProposedMove:
-    """What pic needs in order to take over one resource.
+    """The edits and settings that pic needs in order to take over one resource.
 
     Attributes:
-        entry: What `pic:controllers` or `pic:gateways` lacks; None if they lack nothing.
+        entry: The entry that `pic:controllers` or `pic:gateways` lacks; None if they lack none.
         addresses: The entries of `pic:addressPolicy` that it needs, each with its namespace.
     """
 
@@ -90,7 +87,7 @@ class ProposedMove:
 
 
 class _ServiceBackend(NamedTuple):
-    """A target, with the Service and the port by which an object names it."""
+    """A backend, with the Service and the port by which an object names it."""
 
     backend: Backend
     service: Service
@@ -137,7 +134,7 @@ def propose_move(
 
 
 def _check_cluster_domain(destination: Destination, settings: Settings) -> None:
-    """Raise a `CannotMoveError` if a target's domain after `.svc.` is not `pic:clusterDomain`."""
+    """Raise a `CannotMoveError` if a backend's domain after `.svc.` is not `pic:clusterDomain`."""
     for address, _ in destination.endpoints:
         domain = address.lower().partition(".svc.")[2]
         if domain and domain != settings.cluster_domain:
@@ -156,7 +153,7 @@ def _propose_direct(
 ) -> ProposedMove:
     """Return the proposal for a port, or for a host whose backends are no proxy.
 
-    A port gets an annotation on its Service, and a host gets new Ingresses. A target that is no
+    A port gets an annotation on its Service, and a host gets new Ingresses. A backend that is no
     Service gets an ExternalName Service first.
     """
     namespace = _choose_namespace(destination, settings, external)
@@ -217,7 +214,7 @@ def _choose_namespace(
 
 
 def _format_external_name(backend: Backend) -> str:
-    """Return the address of a target as the `externalName` of a Service."""
+    """Return the address of a backend as the `externalName` of a Service."""
     try:
         return addresses.normalise(backend.ip)
     except names.UnusableHostError as error:
@@ -335,7 +332,7 @@ def _build_new_ingresses(
     values: Values,
     settings: Settings,
 ) -> Iterator[Edit]:
-    """Yield one Ingress, or several if the targets differ in what an annotation sets."""
+    """Yield one Ingress, or several if the backends need different annotations."""
     paths_by_annotations: dict[tuple[tuple[str, str], ...], list[Raw]] = {}
     namespace = ""
     for backend, service, port in service_backends:

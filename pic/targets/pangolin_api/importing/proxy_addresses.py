@@ -2,8 +2,8 @@
 
 pic checks the routes and filters behind a proxy only if a host leads to the proxy's Service. As a
 plain address, a proxy would serve whatever route names the host, with no check. So `pic import`
-proposes nothing for a target (a backend in Pangolin) whose plain address may be a proxy's. In
-doubt, an address counts as a proxy's.
+proposes nothing for a backend whose plain address may be a proxy's. In doubt, an address counts as
+a proxy's.
 """
 
 import shlex
@@ -53,7 +53,7 @@ class WaysToProxies:
                 self._status_addresses.update(ingress.addresses)
 
     def check_destination(self, destination: Destination) -> None:
-        """Raise a `CannotMoveError` if a target that would keep its address may be a proxy."""
+        """Raise a `CannotMoveError` if a backend that would keep its address may be a proxy."""
         for backend in destination.backends:
             if destination.get_endpoint(backend):
                 continue
@@ -112,7 +112,7 @@ class WaysToProxies:
     def _describe_refusal(
         self, backend: Backend, proxy: Key | None, destination: Destination
     ) -> str:
-        """Return why a target that may be a proxy is refused, and what the user can do next."""
+        """Return why a backend that may be a proxy is refused, with the user's next step."""
         whose = f"the proxy {'/'.join(proxy)}" if proxy else "a proxy of the cluster"
         reason = (
             f"{backend.ip}:{backend.port} may be {whose}, and pic checks a proxy's routes only for a"

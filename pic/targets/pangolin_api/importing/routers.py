@@ -1,9 +1,9 @@
-"""Says how the router that Pangolin builds for a planned target differs from the old one. No I/O.
+"""Says how the router that Pangolin builds for a planned backend differs from the old one. No I/O.
 
-For each target, which is a backend with its path, Pangolin gives Traefik a router: a rule that
-matches requests, and perhaps a middleware that rewrites their path.
+For each backend with its path, Pangolin gives Traefik a router: a rule that matches requests, and
+perhaps a middleware that rewrites their path.
 
-Two targets are equal if Pangolin gives its proxy the same rule and the same middleware for them,
+Two backends are equal if Pangolin gives its proxy the same rule and the same middleware for them,
 however their fields spell that.
 """
 
@@ -42,7 +42,7 @@ class _Middleware(NamedTuple):
 
 
 def describe_differences(old: Backend, new: Backend) -> Iterator[str]:
-    """Yield how the router of a target changes. `new` is the planned target for the same path.
+    """Yield how the router of a backend changes. `new` is the planned backend for the same path.
 
     Raises:
         CannotMoveError: The backend would get other requests, or get them at other paths.
@@ -83,7 +83,7 @@ def _describe_new_rule(rule: _Rule, new: Backend) -> str:
 
 
 def _build_rule(backend: Backend) -> _Rule:
-    """Return the rule that Pangolin builds for a target."""
+    """Return the rule that Pangolin builds for a backend."""
     if not (backend.path and backend.match):
         return _Rule(MatchType.PREFIX, "/")
     if backend.match == MatchType.REGEX:
@@ -92,7 +92,7 @@ def _build_rule(backend: Backend) -> _Rule:
 
 
 def _build_middleware(backend: Backend) -> _Middleware | None:
-    """Return the middleware that Pangolin builds for a target; None if it builds none."""
+    """Return the middleware that Pangolin builds for a backend; None if it builds none."""
     kind = backend.rewrite_type
     new_path = backend.rewrite
     if not (kind and new_path and backend.path and backend.match):

@@ -1,4 +1,4 @@
-"""Says how an Ingress writes the path, scheme, rewrite and health check of one target. No I/O."""
+"""Says how an Ingress writes the path, scheme, rewrite and health check of one backend. No I/O."""
 
 from collections.abc import Mapping
 
@@ -15,7 +15,7 @@ _EXPRESSION = "ImplementationSpecific"
 
 
 def build_annotations(backend: Backend, service: Service, settings: Settings) -> Values:
-    """Return the annotations for one target (a backend): scheme, rewrite and health check."""
+    """Return the annotations for one backend: scheme, rewrite and health check."""
     _, path_type = compute_ingress_path(backend)
     return {
         "backend-scheme": _choose_scheme(backend, service, settings),
@@ -26,7 +26,7 @@ def build_annotations(backend: Backend, service: Service, settings: Settings) ->
 
 
 def compute_ingress_path(backend: Backend) -> tuple[str, str]:
-    """Return the `path` and `pathType` of an Ingress for a target. The path begins with `/`."""
+    """Return the `path` and `pathType` of an Ingress for a backend. The path begins with `/`."""
     if not (backend.path and backend.match):
         return "/", "Prefix"
     if backend.match == MatchType.REGEX:
@@ -57,7 +57,7 @@ def _choose_scheme(backend: Backend, service: Service, settings: Settings) -> Sc
 
 
 def _build_rewrite_annotations(backend: Backend, path_type: str) -> Values:
-    """Return the annotations for the rewrite of a target. One without a new path does nothing."""
+    """Return the annotations for the rewrite of a backend. One without a new path does nothing."""
     kind = backend.rewrite_type
     new_path = backend.rewrite
     if not (kind and new_path):
@@ -75,7 +75,6 @@ def _build_rewrite_annotations(backend: Backend, path_type: str) -> Values:
 
 
 def _build_health_check_annotations(backend: Backend) -> Values:
-    """Return the annotations for the health check of a target."""
     check = backend.health
     # A check that annotations cannot describe comes without a path, and pic leaves it alone.
     if not (check and check.path):

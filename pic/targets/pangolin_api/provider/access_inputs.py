@@ -149,7 +149,7 @@ def _decode_role_id(value: object) -> int:
 
 
 def check_list(name: str, value: object) -> Iterator[str]:
-    """Yield what is wrong with one of the `LISTS`. Only rules are checked beyond their type.
+    """Yield the problems of one of the `LISTS`. Only rules are checked beyond their type.
 
     Raises:
         MalformedError: The property has the wrong type.
@@ -183,8 +183,8 @@ def with_removals(before: Raw, properties: Raw) -> dict[str, object]:
     []`, which clears the whitelist. An absent property would leave the whitelist as it is.
 
     Args:
-        before: What the engine stores of the last deployment.
-        properties: What is asked for now.
+        before: The properties that the engine stores of the last deployment.
+        properties: The properties that are declared now.
     """
     ended = {}
     for name, old_value in normalise(before).items():

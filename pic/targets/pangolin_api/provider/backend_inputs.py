@@ -1,7 +1,4 @@
-"""Converts the backends of a host to the Pulumi property `targets`, and back. No I/O.
-
-A target is Pangolin's word for a backend. The state is Pulumi's record of the last deployment.
-"""
+"""Converts the backends of a host to the Pulumi property `targets`, and back. No I/O."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -48,7 +45,7 @@ TYPES: Mapping[str, object] = {
 
 
 def encode(backend: Backend) -> dict[str, object]:
-    """Return the properties of a backend, without those that are unset."""
+    """Return the properties of a backend that are set."""
     row = backends.serialise_route(backend)
     row.update(siteId=backend.site, enabled=backend.enabled)
     if backend.health:
@@ -86,7 +83,7 @@ def _encode_health(check: HealthCheck) -> Raw:
 
 
 def _decode_health(value: object) -> HealthCheck | None:
-    """Return the health check of a target; None if pic leaves the live check as it is."""
+    """Return the health check of a backend; None if pic leaves the live check as it is."""
     if value is None:
         return None
     row = as_map(value, "a health check")
@@ -161,7 +158,7 @@ def _make_identity_key(backend: Backend) -> tuple[object, ...]:
 
 
 def _decode_live_health(row: Raw, asked: HealthCheck) -> HealthCheck:
-    """Return the health check of a live target, without the fields that `asked` leaves unset."""
+    """Return the health check of a live backend, without the fields that `asked` leaves unset."""
     if not targets.is_checked(row):
         return CHECK_OFF
     check = targets.decode_health_check(row)

@@ -1,12 +1,11 @@
-"""Records in Pulumi's state which version of a Secret each lock of a host was written from.
+"""Records in Pulumi's state which version of a Secret each credential of a host was written from.
 
-A lock is a password, a PIN or a basic login. Its stamp names a Secret with its uid and version. An
-empty stamp asks for the removal of the lock. The module does no I/O.
+An empty stamp asks for the removal of the credential. The module does no I/O.
 
-Pangolin never shows the value of a lock, only an id that changes with each write. So the state
-stores that id too, and a stamp is proven for as long as Pangolin shows the same id. Otherwise the
-lock is in doubt, and its stamp is cut down to the Secret's name: pic still manages the lock, and
-the next update writes it again.
+Pangolin never shows the value of a credential, only an id that changes with each write. So the
+state stores that id too, and a stamp is proven for as long as Pangolin shows the same id. Otherwise
+the credential is in doubt, and its stamp is cut down to the Secret's name: pic still manages the
+credential, and the next update writes it again.
 """
 
 from collections.abc import Iterator, Mapping
@@ -17,15 +16,15 @@ from pic.model.plan import CREDENTIAL_IDS
 from pic.model.secrets import Stamp
 
 STAMPS = "locks"
-# The id that Pangolin has given each lock, by the name of the lock.
+# The id that Pangolin has given each credential, by the name of the credential.
 Ids = Mapping[str, int]
 
 
 def parse_stamps(properties: Raw) -> dict[str, str]:
-    """Return the stamp of each lock in the properties of a resource.
+    """Return the stamp of each credential in the properties of a resource.
 
     Raises:
-        MalformedError: The property `locks` is no map.
+        MalformedError: The property with the stamps is no map.
     """
     return {
         name: as_str(stamp)
@@ -34,7 +33,7 @@ def parse_stamps(properties: Raw) -> dict[str, str]:
 
 
 def check_stamps(value: object) -> Iterator[str]:
-    """Yield what is wrong with the stamps, or raise a `MalformedError` if they are no map."""
+    """Yield the problems of the stamps, or raise a `MalformedError` if they are no map."""
     for name, stamp in as_map(value, STAMPS).items():
         if name not in CREDENTIALS or not isinstance(stamp, str):
             yield f"{name} is not an authentication method that refers to a version of a Secret"
@@ -48,7 +47,7 @@ def _parse_stored_ids(state: Raw) -> dict[str, int | None]:
 
 
 def find_unproven(state: Raw, properties: Raw, live: Ids) -> frozenset[str]:
-    """Return the declared locks that must be written, because their stamp is not proven."""
+    """Return the declared credentials that must be written, because their stamp is not proven."""
     proven = parse_stamps(build_refreshed_outputs(state, live))
     return frozenset(
         name
@@ -58,9 +57,9 @@ def find_unproven(state: Raw, properties: Raw, live: Ids) -> frozenset[str]:
 
 
 def build_refreshed_outputs(state: Raw, live: Ids) -> dict[str, object]:
-    """Return the lock outputs of the state, checked against the ids that Pangolin has (`live`).
+    """Return the state's credential outputs, checked against the ids that Pangolin has (`live`).
 
-    A lock that Pangolin no longer has is dropped. A lock whose id has changed is in doubt.
+    A credential that Pangolin no longer has is dropped. One whose id has changed is in doubt.
     """
     stored_ids = _parse_stored_ids(state)
     kept = {name: stamp for name, stamp in parse_stamps(state).items() if stamp and name in live}
@@ -69,20 +68,20 @@ def build_refreshed_outputs(state: Raw, live: Ids) -> dict[str, object]:
 
 
 def build_written_outputs(properties: Raw, live: Ids) -> dict[str, object]:
-    """Return the lock outputs after a successful write. `live` has the ids after that write."""
+    """Return the credential outputs after a successful write. `live` has the ids after it."""
     asked = parse_stamps(properties)
     ids = {name: live[name] for name in asked if asked[name] and name in live}
     return _build_outputs(asked, ids)
 
 
 def build_unfinished_outputs(state: Raw, properties: Raw, new: Ids) -> dict[str, object]:
-    """Return the lock outputs after a create or an update that has failed half-way.
+    """Return the credential outputs after a create or an update that has failed half-way.
 
     Args:
-        state: The outputs before the attempt. A lock keeps its old stamp unless it is in `new`, so
-            the next run still replaces or removes that lock.
+        state: The outputs before the attempt. A credential keeps its old stamp unless it is in
+            `new`, so the next run still replaces or removes that credential.
         properties: The inputs of the attempt.
-        new: The locks that were seen to be written, which a second attempt need not write again.
+        new: The credentials that were seen to be written, which a second attempt can skip.
     """
     before = parse_stamps(state)
     asked = parse_stamps(properties)
@@ -97,7 +96,7 @@ def build_unfinished_outputs(state: Raw, properties: Raw, new: Ids) -> dict[str,
 
 
 def _build_outputs(credential_stamps: Mapping[str, str], ids: Ids) -> dict[str, object]:
-    """Return the outputs for stamps and ids. A lock without an id is stored as in doubt."""
+    """Return the outputs for stamps and ids. A credential without an id is stored as in doubt."""
     stored_stamps = {}
     for name, stamp in credential_stamps.items():
         is_in_doubt = bool(stamp) and name not in ids

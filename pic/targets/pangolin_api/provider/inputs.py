@@ -1,6 +1,6 @@
 """Converts a `Wanted`, a resource as it should be in Pangolin, to Pulumi properties and back.
 
-The module does no I/O. `access_inputs`, `backend_inputs` and `locks` convert their own parts.
+The module does no I/O. `access_inputs`, `backend_inputs` and `credentials` convert their own parts.
 """
 
 from pic.core.json_values import Raw, as_str
@@ -37,7 +37,7 @@ def encode(wanted: Wanted) -> dict[str, object]:
 
 
 def decode(properties: Raw) -> Wanted:
-    """Return what the properties of a resource ask for.
+    """Return the wanted resource that the properties describe.
 
     A flag that is no boolean closes the host rather than opening it.
 

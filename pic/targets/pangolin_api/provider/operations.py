@@ -1,9 +1,7 @@
 """Creates, reads, updates and deletes one resource of Pangolin, and returns its Pulumi outputs.
 
 `properties` are the inputs that the program declares, and `state` has the outputs that Pulumi
-stored last. A lock is a password, a PIN or a basic login, and its stamp names the version of the
-Secret that has its value. A marker is the niceId that pic gives a resource, which names the stack.
-The guard is the step of planning that makes a risky change wait for approval.
+stored last.
 """
 
 import contextlib
@@ -50,7 +48,7 @@ from pic.targets.pangolin_api.provider import (
     resource,
 )
 
-# Takes the name of a lock and its stamp, and returns the value from the Secret.
+# Takes the name of a credential and its stamp, and returns the value from the Secret.
 ReadSecret = Callable[[str, str], CredentialValue]
 
 
@@ -118,8 +116,8 @@ def create_resource(link: SharedClient, properties: Raw) -> tuple[ResourceId, Ra
     """
     wanted = inputs.decode(properties)
     client = link.client
-    # Read the Secrets first, so that an unusable one fails before anything is created. All locks
-    # are written, because the values that a killed run may have left are unknown.
+    # Read the Secrets first, so that an unusable one fails before anything is created. All
+    # credentials are written, because the values that a killed run may have left are unknown.
     values = {
         credential: link.read_secret(credential, stamp)
         for credential, stamp in wanted.credentials.items()
@@ -197,8 +195,8 @@ def update_resource(link: SharedClient, number: ResourceId, state: Raw, properti
         # The resource was only imported, and these inputs come from that import and not from a
         # plan, which would set `OBJECT`. So the resource is not pic's to change.
         return state
-    # An absent value leaves Pangolin's. So `wanted` has an empty value for each setting or lock
-    # that only the last deployment declared, while `declared` has the inputs as they are.
+    # An absent value leaves Pangolin's. So `wanted` has an empty value for each setting or
+    # credential that only the last deployment declared, while `declared` has the plain inputs.
     with_removals = backend_inputs.with_removals(
         state, access_inputs.with_removals(state, properties)
     )
@@ -213,8 +211,8 @@ def update_resource(link: SharedClient, number: ResourceId, state: Raw, properti
         read_credential=link.read_secret,
     )
     declared = inputs.decode(properties)
-    # The id that each lock to be written had before the write; None for a new lock. A write changes
-    # the id, so after a failure these ids show which locks were written.
+    # The id that each credential to be written had before the write; None for a new one. A write
+    # changes the id, so after a failure these ids show which credentials were written.
     old_credential_ids: dict[str, int | None] = {}
 
     def send_change(live: Live) -> lag.Lag:
@@ -263,10 +261,10 @@ def update_resource(link: SharedClient, number: ResourceId, state: Raw, properti
 def _select_credentials_to_write(
     wanted: Wanted, live: Live, state: Raw, properties: Raw
 ) -> frozenset[str]:
-    """Return the locks that an update has to write from their Secrets.
+    """Return the credentials that an update has to write from their Secrets.
 
-    `KEEPS_CREDENTIALS` says that a Secret of the host was missing or unusable when pic planned. Then a
-    live lock stays as it is if the state does not know the lock, or if its Secret gives no value.
+    `KEEPS_CREDENTIALS` says that a Secret of the host was missing or unusable when pic planned.
+    Then a live credential stays if the state does not know it, or if its Secret gives no value.
     """
     renewed = credentials.find_unproven(state, properties, live.credentials)
     if not properties.get(resource.KEEPS_CREDENTIALS):
@@ -289,7 +287,7 @@ def _with_unseen_block(wanted: Wanted, live: Live, state: Raw, properties: Raw) 
     to forget a health check that is off.
 
     A block is not kept after an unfinished update, which may have set the block itself. Such an
-    update leaves a state without targets or, if it was killed, a special name on the resource.
+    update leaves a state without backends or, if it was killed, a special name on the resource.
     """
     is_marked = live.fields.get("name") == naming.format_temporary_block_name(wanted.host)
     is_unfinished = is_marked or not state.get(backend_inputs.BACKENDS)
@@ -299,7 +297,6 @@ def _with_unseen_block(wanted: Wanted, live: Live, state: Raw, properties: Raw) 
 
 
 def _can_read_credential(wanted: Wanted, credential: str) -> bool:
-    """Say whether the value of a lock can be read from its Secret."""
     with contextlib.suppress(PangolinError):
         return bool(
             wanted.read_credential
@@ -309,10 +306,10 @@ def _can_read_credential(wanted: Wanted, credential: str) -> bool:
 
 
 def _without_widening_removals(wanted: Wanted, declared: Wanted, live: Live) -> Wanted:
-    """Return `wanted` without those removals of rules or logins that would let in new visitors.
+    """Return `wanted` without the removals of rules or logins that would let in new visitors.
 
     The guard has judged only `declared`, and has assumed that all undeclared protection stays.
-    `wanted` also removes what an earlier deployment declared, such as a password.
+    `wanted` also removes the protection that an earlier deployment declared, such as a password.
     """
     in_force = live.in_force
     as_judged = declared.declared.with_unmanaged_from(in_force)
@@ -345,7 +342,7 @@ def _read_and_send(
 
 
 def _fetch_outputs(client: Client, number: ResourceId, properties: Raw) -> Raw:
-    """Return the outputs after a successful write, with the ids that the locks have now."""
+    """Return the outputs after a successful write, with the ids that the credentials have now."""
     has_credentials = any(credentials.parse_stamps(properties).values())
     ids = (
         _fetch_credential_ids(client, number, as_str(properties.get(resource.HOST)))
@@ -359,9 +356,9 @@ def _fetch_outputs(client: Client, number: ResourceId, properties: Raw) -> Raw:
 
 
 def _fetch_credential_ids(client: Client, number: ResourceId, host: str) -> credentials.Ids:
-    """Return the ids of a resource's locks, or none if Pangolin fails to list them.
+    """Return the ids of a resource's credentials, or none if Pangolin fails to list them.
 
-    The next update writes a lock again whose id the state lacks.
+    The next update writes a credential again whose id the state lacks.
     """
     with contextlib.suppress(PangolinError):
         return client.reader.fetch_credential_ids(number, host)

@@ -2,8 +2,6 @@
 
 The provider reads the key from the environment when it needs its client, and stores it nowhere. A
 preview sends Pangolin only the reads of a refresh or an import.
-
-The engine is Pulumi's. A marker is the niceId that pic gives a resource, which names the stack.
 """
 
 import asyncio
@@ -145,7 +143,7 @@ class PangolinProvider(sdk.Provider):
         return sdk.ReadResponse(request.resource_id, wrap_values(found), wrap_values(new_inputs))
 
     async def update(self, request: sdk.UpdateRequest) -> sdk.UpdateResponse:
-        """Change a resource in place, from what Pangolin has now.
+        """Change a resource in place, starting from its live form in Pangolin.
 
         Raises:
             PartialError: The update failed, and the state must show that a part may be written.
@@ -167,7 +165,7 @@ class PangolinProvider(sdk.Provider):
         await self._run_in_thread(lambda link: operations.remove_resource(link, number, state))
 
     async def cancel(self) -> None:
-        """Finish the calls that have begun, and refuse those that wait."""
+        """Finish the calls that have begun, and refuse the waiting calls."""
         self._is_cancelled = True
         await asyncio.to_thread(self._threads.shutdown)
 

@@ -1,9 +1,7 @@
 """Defines the Pulumi resource of a host: its schema, validation, outputs and diff. No I/O.
 
-The engine is Pulumi's, and the state has the outputs that it stored last. A target is a backend.
-Two lists of targets are equal if they differ only in order, or in naming the default priority. A
-lock is a password, a PIN or a basic login. A marker is the niceId that pic gives a resource:
-`pic-<stack>-<stack id>-<hash of the host>`.
+Two lists of backends are equal if they differ only in order, or in naming the default priority. The
+niceId that pic gives a resource has the form `pic-<stack>-<stack id>-<hash of the host>`.
 """
 
 import re
@@ -102,7 +100,7 @@ def parse_id(identifier: str) -> ResourceId:
 
 
 def check_inputs(properties: Raw) -> Iterator[tuple[str, str]]:
-    """Yield the name of each invalid input, with what is wrong."""
+    """Yield the name of each invalid input, with its problem."""
     for name in sorted(properties.keys() - _FIELDS.keys()):
         yield name, "is not a property of a public host"
     is_port = Port.parse(as_str(properties.get(HOST)))
@@ -121,7 +119,7 @@ def check_inputs(properties: Raw) -> Iterator[tuple[str, str]]:
 
 
 def _check_input(name: str, value: object) -> Iterator[str]:
-    """Yield what is wrong with an input, or raise a `MalformedError` if it has another shape."""
+    """Yield the problems of an input, or raise a `MalformedError` if it has another shape."""
     match name:
         case "host" if not Port.parse(str(value)):
             yield from _check_host(str(value))
@@ -150,9 +148,9 @@ def _check_host(host: str) -> Iterator[str]:
 
 
 def _check_backends(value: object) -> Iterator[str]:
-    """Yield what is wrong with the input `targets`: first the fields, then their meaning.
+    """Yield the problems of the input `targets`: first of the fields, then of their meaning.
 
-    The second step finds targets that Pangolin would accept but route wrongly, such as one with an
+    The second step finds backends that Pangolin would accept but route wrongly, such as one with an
     IPv6 address, or with a backtick in its path.
     """
     rows = [as_map(row, "a target") for row in as_list(value, BACKENDS)]
@@ -164,7 +162,7 @@ def _check_backends(value: object) -> Iterator[str]:
 
 
 def _check_backend_fields(row: Raw) -> Iterator[str]:
-    """Yield a message for each field of one target that is unknown, missing or invalid."""
+    """Yield a message for each field of one backend that is unknown, missing or invalid."""
     port = as_int(row.get("port"))
     where = f"target {as_str(row.get('ip'))}:{'' if port is None else port}"
     for name in sorted(row.keys() - PROPERTIES.keys()):
@@ -208,7 +206,7 @@ def list_differences(old: Raw, new: Raw) -> Iterator[tuple[str, bool]]:
 
 
 def build_outputs(properties: Raw) -> dict[str, object]:
-    """Return the outputs after a successful write: the normalised inputs, each target once."""
+    """Return the outputs after a successful write: the normalised inputs, each backend once."""
     normal = _normalise_properties(properties)
     distinct = {repr(backend): backend for backend in backend_inputs.normalise(properties)}
     return {**normal, BACKENDS: [*distinct.values()]}
@@ -219,14 +217,14 @@ def build_unfinished_outputs(
 ) -> dict[str, object]:
     """Return outputs that make the next run update a resource that is not yet as declared.
 
-    The outputs have no targets, so they differ from the targets that the next run declares. They
+    The outputs have no backends, so they differ from the backends that the next run declares. They
     keep the access settings of `before` that are no longer declared, so that the next run still
-    clears those.
+    clears them.
 
     Args:
-        properties: What was asked for.
-        before: What the engine knew before; empty for a new one.
-        written: The locks that were seen to be written.
+        properties: The inputs of the attempt.
+        before: The state before the attempt; empty for a new resource.
+        written: The credentials that were seen to be written.
     """
     kept = credentials.build_unfinished_outputs(before, properties, written or {})
     if before.get(UNCLAIMED):
@@ -244,7 +242,7 @@ def build_live_outputs(live: Live, state: Raw) -> dict[str, object]:
 
     Args:
         live: The resource in Pangolin.
-        state: What the engine knows of it; empty for an import.
+        state: The properties that the engine has stored; empty for an import.
     """
     host = as_str(state.get(HOST)) or live.host
     # Another base domain is no drift while the host is the same, so the state's values stay. If the
@@ -279,7 +277,7 @@ def build_live_inputs(found: Raw, given: Raw) -> dict[str, object]:
     Where nothing differs, they stay as the program wrote them.
 
     Args:
-        found: What `build_live_outputs` returned.
+        found: The result of `build_live_outputs`.
         given: The inputs in the state; empty for an import.
     """
     found = {
@@ -301,7 +299,7 @@ def is_same(host: str, nice_id: str, state: Raw) -> bool:
     Args:
         host: The host of the live resource.
         nice_id: Its niceId.
-        state: What the engine knows; empty for an import.
+        state: The properties that the engine has stored; empty for an import.
     """
     if not state:
         return True

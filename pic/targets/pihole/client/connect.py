@@ -26,7 +26,7 @@ Environment = Mapping[str, str]
 
 @dataclass(frozen=True, slots=True)
 class SessionTimeouts:
-    """How long to wait for other runs and for answers.
+    """How long to wait for other runs and for responses.
 
     Attributes:
         sleep: Waits between login attempts.
@@ -156,10 +156,10 @@ def ping(settings: Settings, timeouts: SessionTimeouts) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class PiholeContents:
-    """What Pi-hole has.
+    """The records of a Pi-hole, and the settings that override them.
 
     Attributes:
-        shadows: What it answers for a host in place of its record, by host.
+        shadows: The DNS response that it gives for a host in place of its record, by host.
     """
 
     records: tuple[LiveRecord, ...]

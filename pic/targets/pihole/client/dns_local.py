@@ -29,7 +29,7 @@ Failures = dict[RecordEdit, PiholeError]
 
 
 class DnsLocal:
-    """Implements `Hosts` for dns-local, which has no sessions."""
+    """Implements `LocalRecords` for dns-local, which has no sessions."""
 
     def __init__(
         self,
@@ -54,7 +54,7 @@ class DnsLocal:
         self._take_over = take_over
 
     def read(self) -> tuple[LiveRecord, ...]:
-        """Return every record, as `Hosts.read` does."""
+        """Return every record, as `LocalRecords.read` does."""
         records = [
             LiveRecord(host, ip, host in self._owned)
             for host, addresses in self._fetch_addresses().items()
@@ -63,11 +63,11 @@ class DnsLocal:
         return tuple(sorted(records, key=lambda record: (*record.key, record.ip)))
 
     def read_shadows(self) -> Mapping[str, str]:
-        """Return nothing: this interface does not show other answers."""
+        """Return nothing: this interface does not show the settings that override a record."""
         return {}
 
     def apply_edits(self, edits: Sequence[RecordEdit]) -> Mapping[RecordEdit, PiholeError]:
-        """Apply edits, as `Hosts.apply` does; the last edit of a host counts.
+        """Apply edits, as `LocalRecords.apply_edits` does; the last edit of a host counts.
 
         The first round adds the new address next to the old one, so that the host always resolves.
         If the old address stays, the next round deletes the host and adds it again.
@@ -160,10 +160,10 @@ class DnsLocal:
     def _send_request(
         self, method: str, path: str, body: Mapping[str, str] | None = None
     ) -> PiholeResponse:
-        """Send a request and return its answer.
+        """Send a request and return its response.
 
         Raises:
-            PiholeError: There is no answer, or every other request would get the same refusal.
+            PiholeError: There is no response, or every other request would get the same refusal.
         """
         response = self._client.send(method, path, body, self._headers)
         if response.status in (401, 403, 429):

@@ -1,4 +1,4 @@
-"""Decides what edits change in the lines of `dns.hosts`, and which lines are ours. No I/O.
+"""Decides how edits change the lines of `dns.hosts`, and which lines are ours. No I/O.
 
 A line is ours if it has the form that pic writes: one name, and the marker of the stack as its
 whole comment. Where a list is long, names with one address share a line. Then the marker ends with
@@ -199,7 +199,7 @@ def merge_edits(lines: Sequence[str], edits: Sequence[RecordEdit], rules: Rules)
 def compute_remaining_lines(
     lines: Sequence[str], changes: Sequence[LineChange], marker: str
 ) -> dict[int, str]:
-    """Return what is left of the shared lines that lose names, by position; "" for nothing."""
+    """Return the new text of each shared line that loses names, by position; "" if none is left."""
     leaving: dict[int, set[str]] = {}
     for change in changes:
         for index in change.left:

@@ -17,7 +17,7 @@ from pic.core.errors import FailureClass, PiholeError
 from pic.core.json_values import Raw
 from pic.targets.pihole.client.protocol import make_invalid_error
 
-# Bytes of an answer. It is far more than a list of records needs, and keeps a server that is not a
+# Bytes of a response. It is far more than a list of records needs, and keeps a server that is not a
 # Pi-hole from filling the memory.
 LARGEST_RESPONSE = 16 * 1024 * 1024
 
@@ -52,7 +52,7 @@ class HttpTimeouts(http.Timeouts):
 
 @dataclass(frozen=True, slots=True)
 class PiholeResponse:
-    """An answer of Pi-hole.
+    """A response of Pi-hole.
 
     Attributes:
         data: The body if it is a JSON object, else empty.
@@ -91,7 +91,7 @@ class PiholeClient:
 
     Attributes:
         url: The normalised URL.
-        settled: Whether the last request got its answer. If not, Pi-hole may still work on it.
+        settled: Whether the last request got its response. If not, Pi-hole may still work on it.
     """
 
     def __init__(
@@ -118,7 +118,7 @@ class PiholeClient:
         body: Raw | None = None,
         headers: Mapping[str, str] | None = None,
     ) -> PiholeResponse:
-        """Wait for other requests of this process, then send one and return its answer.
+        """Wait for other requests of this process, then send one and return its response.
 
         Args:
             method: The HTTP method.
@@ -127,10 +127,10 @@ class PiholeClient:
             headers: Additional headers: Latin-1 without line breaks.
 
         Returns:
-            An answer of any status.
+            A response of any status.
 
         Raises:
-            PiholeError: There is no answer, or it is a redirect.
+            PiholeError: There is no response, or it is a redirect.
         """
         content = None if body is None else encode_body(body)
         request = http.Request(method, self.url + path, {**_HEADERS, **(headers or {})}, content)

@@ -40,9 +40,9 @@ class LocalRecords(Protocol):
         """
 
     def read_shadows(self) -> Mapping[str, str]:
-        """Return what Pi-hole answers for a host in place of its record, in words, by host.
+        """Return a text about the setting that overrides a host's record, by host.
 
-        What Pi-hole does not let pic read is left out.
+        A setting that Pi-hole does not let pic read is left out.
 
         Raises:
             PiholeError: Pi-hole did not answer.

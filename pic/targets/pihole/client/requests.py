@@ -49,7 +49,7 @@ class Put:
 
 @dataclass(frozen=True, slots=True)
 class EditLines:
-    """Requests for single lines: first all that add one, so a name always resolves.
+    """Requests for single lines: the additions come first, so a name always resolves.
 
     Attributes:
         deletes: The lines to delete, each with the changes that need it.
@@ -155,7 +155,7 @@ def _plan_line_edits(lines: Sequence[str], changes: Sequence[LineChange], marker
     for change in possible:
         for index in (*change.removed, *change.left):
             by_index.setdefault(index, []).append(change)
-    # What is left of a shared line may be a line that another change removes as a repetition.
+    # The rest of a shared line may be a line that another change removes as a repetition.
     kept = {put.text for put in puts}
     deletes = tuple(
         (lines[index], tuple(by_index[index]))

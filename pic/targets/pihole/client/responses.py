@@ -1,4 +1,4 @@
-"""Turns the refusals of Pi-hole v6 into errors that say what to do. No I/O."""
+"""Turns the refusals of Pi-hole v6 into errors that name a remedy. No I/O."""
 
 import re
 
@@ -64,7 +64,7 @@ def describe_read_only_app_password() -> str:
 
 
 def describe_app_sudo_variable() -> str:
-    """Return the same message for a Pi-hole whose container is known to have the variable."""
+    """Return the message for an app password that a variable of the container makes read-only."""
     return (
         "Pi-hole allows app passwords to read only, since the variable"
         " FTLCONF_webserver_api_app_sudo of its container says so. Set the variable to true and"
@@ -81,11 +81,11 @@ def describe_read_only_cli_password() -> str:
 
 
 def make_refusal_error(response: PiholeResponse, action: str) -> PiholeError:
-    """Return the error that an unsuccessful answer stands for.
+    """Return the error that an unsuccessful response stands for.
 
     Args:
-        response: An answer with a status of 400 or higher.
-        action: What pic tried to do, as in `reading its records`.
+        response: A response with a status of 400 or higher.
+        action: The action that pic tried, as in `reading its records`.
     """
     problem = f"{action} failed: Pi-hole answered {_quote_response(response)}"
     match response.status:
@@ -108,12 +108,12 @@ def make_refusal_error(response: PiholeResponse, action: str) -> PiholeError:
 
 
 def get_error_key(response: PiholeResponse) -> str:
-    """Return the key of Pi-hole's error; empty if the answer has none."""
+    """Return the key of Pi-hole's error; empty if the response has none."""
     return _get_error_field(response, "key")
 
 
 def get_error_message(response: PiholeResponse) -> str:
-    """Return the message of Pi-hole's error; empty if the answer has none."""
+    """Return the message of Pi-hole's error; empty if the response has none."""
     return _get_error_field(response, "message")
 
 
@@ -124,7 +124,7 @@ def parse_rejected_line_index(response: PiholeResponse) -> int | None:
 
 
 def describe_rejected_line(response: PiholeResponse) -> str:
-    """Return what is wrong with the line that `position` names, in Pi-hole's words."""
+    """Return Pi-hole's own reason for rejecting a line."""
     hint = _get_error_field(response, "hint")
     # Versions before 6.0.3 take the comment of a line for a host name.
     advice = "; Pi-hole before v6.0.3 accepts no comments: update it" if '("#' in hint else ""
@@ -132,7 +132,7 @@ def describe_rejected_line(response: PiholeResponse) -> str:
 
 
 def _describe_forbidden_action(response: PiholeResponse, action: str) -> str:
-    # A 403 has three causes, and only the English text of the answer tells them apart.
+    # A 403 has three causes, and only the English text of the response tells them apart.
     hint = _get_error_field(response, "hint")
     if "app_sudo" in hint:
         return describe_read_only_app_password()

@@ -1,7 +1,7 @@
 """Reads and writes the local DNS records of Pi-hole v6: `dns.hosts` of its configuration.
 
-Pi-hole has no conditional writes: another program can overwrite what pic writes, and the other way
-round. So a write repeats three steps until nothing differs: read, merge, write what differs. The
+Pi-hole has no conditional writes: another program can overwrite pic's lines, and the other way
+round. So a write repeats three steps until nothing differs: read, merge, write the differences. The
 read of each round verifies the write before it.
 """
 
@@ -20,8 +20,8 @@ from pic.targets.pihole.client.requests import EditLines, Put, ReplaceList
 from pic.targets.pihole.client.v6_session import Session
 
 HOSTS_PATH = "/api/config/dns/hosts"
-# One for the whole list, one for what does not fit into it, and two to repeat what another program
-# undoes.
+# One for the whole list, one for the lines that do not fit into it, and two to repeat changes that
+# another program undoes.
 MAX_WRITES = 4
 
 Failures = dict[RecordEdit, PiholeError]
@@ -30,7 +30,7 @@ LINES = "misc.dnsmasq_lines"
 
 
 class V6:
-    """Implements `Hosts` for version 6, within a session that the caller opens and closes."""
+    """Implements `LocalRecords` for version 6, in a session that the caller opens and closes."""
 
     def __init__(self, session: Session, rules: hosts_lines.Rules) -> None:
         self._session = session
@@ -38,11 +38,11 @@ class V6:
         self._may_write = False
 
     def read(self) -> tuple[LiveRecord, ...]:
-        """Return every record, as `Hosts.read` does."""
+        """Return every record, as `LocalRecords.read` does."""
         return hosts_lines.parse_records(self.read_lines(), self._rules)
 
     def read_shadows(self) -> Mapping[str, str]:
-        """Return what other settings answer, as `Hosts.shadows` does."""
+        """Return the settings that override records, as `LocalRecords.read_shadows` does."""
         return parse_shadows(
             self._read_config_list("dns", "cnameRecords"),
             self._read_config_list("misc", "dnsmasq_lines"),
@@ -55,7 +55,7 @@ class V6:
         return [item for item in value if isinstance(item, str)] if isinstance(value, list) else []
 
     def apply_edits(self, edits: Sequence[RecordEdit]) -> Mapping[RecordEdit, PiholeError]:
-        """Apply edits, as `Hosts.apply` does."""
+        """Apply edits, as `LocalRecords.apply_edits` does."""
         failures: Failures = {}
         sent: Sequence[str] = ()
         writes = 0
@@ -152,7 +152,7 @@ class V6:
         response = self._session.request("PUT", f"{HOSTS_PATH}/{quote(text, safe='')}")
         if response.status < 300:
             current.append(text)
-        # An earlier write without an answer may have added this line, byte for byte.
+        # An earlier write without a response may have added this line, byte for byte.
         elif responses.get_error_message(response) != "Item already present":
             self._check_blocked(response, current)
             error = responses.make_refusal_error(response, f"writing {text!r}")
@@ -197,7 +197,7 @@ def check_rights(session: Session) -> None:
         PiholeError: There is such a setting, or Pi-hole did not return its configuration.
     """
     # With misc.readOnly, Pi-hole answers PUT and DELETE with success and forgets them at its next
-    # start. So the answer to a write does not show the problem.
+    # start. So the response to a write does not show the problem.
     detail = session.get(f"{HOSTS_PATH}?detailed=true", "reading its configuration")
     if get_config_value(detail, "dns", "hosts", "flags", "env_var") is True:
         raise make_invalid_error(responses.ENVIRONMENT)
@@ -209,7 +209,7 @@ def check_rights(session: Session) -> None:
 
 
 def get_config_value(response: Raw, *path: str) -> object:
-    """Return a value of Pi-hole's configuration; None if the answer has no such path."""
+    """Return a value of Pi-hole's configuration; None if the response has no such path."""
     # Pi-hole answers a path that it does not have with an empty object and status 200.
     return get_map(response, "config", *path[:-1]).get(path[-1])
 
@@ -249,7 +249,7 @@ def _make_overwritten_errors(merged: hosts_lines.Merged, lost: Sequence[str]) ->
 
 
 def parse_shadows(cname_records: Iterable[str], dnsmasq_lines: Iterable[str]) -> dict[str, str]:
-    """Return what answers for each host, in words.
+    """Return a text about the CNAME or `host-record` that answers for a host, by host.
 
     Measured with dnsmasq: a CNAME of exactly the host wins over a record, and a `host-record`
     answers too. A CNAME with a wildcard, `address=` and `server=` do not apply to a host with a
@@ -279,7 +279,7 @@ def _parse_dnsmasq_lines(lines: Iterable[str]) -> Iterator[tuple[str, str]]:
 
 def _parse_cname(record: str, source: str) -> Iterator[tuple[str, str]]:
     tokens = [token.strip() for token in record.split(",")]
-    # The last word may be the time to live.
+    # The last token may be the time to live.
     *aliases, canonical_name = tokens[:-1] if tokens[-1].isdecimal() else tokens
     for alias in aliases:
         yield normalise_name(alias), f"{normalise_name(canonical_name)}, a CNAME of {source}"

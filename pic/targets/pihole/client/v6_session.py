@@ -54,7 +54,7 @@ class Session:
         self._sid = None
 
     def request(self, method: str, path: str, body: Raw | None = None) -> PiholeResponse:
-        """Send a request and return its answer, whatever its status.
+        """Send a request and return its response, whatever its status.
 
         Raises:
             PiholeError: Pi-hole does not answer, or refuses a new login.
@@ -90,7 +90,7 @@ class Session:
 
         Args:
             path: The path below the URL.
-            action: What pic does, for the error message.
+            action: The purpose of the request, for the error message.
 
         Raises:
             PiholeError: Pi-hole did not return the object.
@@ -102,7 +102,7 @@ class Session:
 
     def _send(self, method: str, path: str, body: Raw | None = None) -> PiholeResponse:
         if not self._client.settled:
-            # Pi-hole may still work on a request that got no answer, and two at once can crash it.
+            # Pi-hole may still work on a request without a response, and two at once can crash it.
             self._sleep(PAUSE)
         headers = {} if self._sid is None else {"X-FTL-SID": self._sid}
         return self._client.send(method, path, body, headers)

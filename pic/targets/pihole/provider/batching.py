@@ -163,7 +163,7 @@ class Batcher:
         """Take the requests of the next batch: at most one edit of each record."""
         if self._ended:
             return []
-        # `LocalRecords.apply_edits` drops the first of two edits of a record, so the second has to wait.
+        # `apply_edits` drops the first of two edits of a record, so the second has to wait.
         keys: set[object] = set()
         batch: list[_Request] = []
         rest: list[_Request] = []
@@ -220,7 +220,7 @@ class _Connection:
             hosts = self._open(owned)
             failures = hosts.apply_edits([edit for edit in edits if edit]) if any(edits) else {}
             records = hosts.read() if None in edits else ()
-        except Exception as error:  # noqa: BLE001 - each caller waits for an answer
+        except Exception as error:  # noqa: BLE001 - each caller waits for a result
             self.close()
             # Unless the batch itself was invalid, the next one would fail in the same way, perhaps
             # after a long timeout. So all later batches fail at once with the same error.
