@@ -18,7 +18,7 @@ from bench.plan import HOSTS_PER_INGRESS, LABEL, make_snapshot
 from dev import browser
 from dev.browser import Browser, BrowserError
 from pic.planning.decision_log import FullDecisionLog
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.report import page
 from pic.report.explain import exposure
 from pic.report.explain.exposure import ExposureReport

@@ -21,12 +21,14 @@ from pic.model.ingress import (
     ServicePort,
 )
 from pic.model.operators import Tunnel
-from pic.model.plan import Plan, Snapshot
-from pic.planning.ownership.memory import Ownership
+from pic.model.plan import Plan
+from pic.model.snapshot import Snapshot
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.planning.sources.annotations import NAMES, PREFIX
 from pic.settings.field import Tenants
-from pic.settings.fields import OWN_NAMESPACE, ControllerEntry
+from pic.settings.fields import OWN_NAMESPACE
 from pic.settings.parse import Settings
+from pic.settings.proxy_entries import ControllerEntry
 from pic.targets.registry import build_plan
 
 SIZES = (1_000, 2_500, 5_000, 10_000)

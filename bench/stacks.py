@@ -6,7 +6,7 @@ from bench import commands, table
 from bench.errors import BenchError
 from bench.rounds import Rounds
 from bench.stage import NAMESPACE, Stage, declared, ingress, tenant
-from pic.model.plan import FIELD_MANAGER
+from pic.model.resource_types import FIELD_MANAGER
 from pic.run import stack_config
 from pic.run.stack_config import StackConfig
 

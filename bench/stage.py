@@ -23,7 +23,7 @@ from pic.cluster import listing
 from pic.cluster.listing import ApiTransport
 from pic.engine.declare import scope
 from pic.model.names import BUCKET_LABEL
-from pic.model.plan import KIND
+from pic.model.resource_types import KIND
 from pic.run import stack_config
 from pic.run.run_context import RunContext, read_and_plan
 from pic.run.stack_config import StackConfig

@@ -18,7 +18,7 @@ from pic.model.plan import Plan
 from pic.model.ports import TCP, UDP
 from pic.model.published import BaseDomain, PublicBackend, PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.planning.sources import annotations
 from pic.run import plan_steps
 from pic.run.stack_config import StackConfig

@@ -17,7 +17,7 @@ from dev.controlplane.api import Api
 from dev.pangolin_api import PROFILES, Fault, Moment, Pangolin
 from dev.pangolin_api.server import ORG
 from pic.model import names
-from pic.model.plan import PUBLIC_TYPE
+from pic.model.resource_types import PUBLIC_TYPE
 
 # Each with its weight. A request that hangs costs a run 20 s, and a crash ends it.
 FAULTS = {

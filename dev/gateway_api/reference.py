@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dev.gateway_api.objects import WEB, Object, filtered, gateway, route, rule
 from pic.model.host_kinds import SCHEMA_API
 from pic.model.plan import Plan
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import parse
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot

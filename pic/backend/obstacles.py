@@ -14,7 +14,7 @@ from pic.core.json_values import Raw, as_map, as_str
 from pic.core.remedies import Deploy
 from pic.model import names
 from pic.model.names import BUCKET_TYPE, make_bucket_name
-from pic.model.plan import API_VERSION, KIND, OBJECT, PUBLIC_TYPE, RECORD_TYPE
+from pic.model.resource_types import API_VERSION, KIND, OBJECT, PUBLIC_TYPE, RECORD_TYPE
 
 STACK_TYPE = "pulumi:pulumi:Stack"
 # Pulumi does not display an output whose name begins with two underscores.

@@ -8,7 +8,8 @@ from pic.backend.obstacles import Obstacles
 from pic.core.json_values import Raw, as_list, as_map, as_str
 from pic.model import names
 from pic.model.names import BUCKET_TYPE
-from pic.model.plan import (
+from pic.model.resource_id import NO_ID, ResourceId
+from pic.model.resource_types import (
     CREDENTIAL_IDS,
     KIND,
     OBJECT,
@@ -17,7 +18,6 @@ from pic.model.plan import (
     REPAIRS,
     UNCLAIMED,
 )
-from pic.model.resource_id import NO_ID, ResourceId
 
 STACK_TYPE = obstacles.STACK_TYPE
 _REPLACING = frozenset({"pendingReplacement", "taint"})

@@ -10,7 +10,7 @@ from urllib.parse import urlencode
 from pic.cluster.listing import CORE, StatusError, Transport
 from pic.core.json_values import Raw, as_map, as_maps, as_str, as_str_map
 from pic.model import names
-from pic.model.plan import FIELD_MANAGER
+from pic.model.resource_types import FIELD_MANAGER
 
 # A ConfigMap holds 1 MiB.
 LARGEST = 1_000_000

@@ -17,7 +17,7 @@ from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource
 from pic.model.ports import HostOrPort
 from pic.model.problems import HostProblem, Link, ReadyState, Risk, choose_worst_state
-from pic.planning.ownership.memory import OWN_KINDS, Ownership
+from pic.planning.ownership.owner_kinds import OWN_KINDS, Ownership
 from pic.planning.sources.paths import choose_served_path
 from pic.snapshot import pangolin
 from pic.snapshot.operator_object import OperatorObject

@@ -23,7 +23,7 @@ from pic.engine.declare.plan_messages import PlanView
 from pic.engine.drive import selection
 from pic.engine.prepare import kept_resources
 from pic.engine.prepare.final_plan import FinalPlan
-from pic.model.plan import READS_SECRETS
+from pic.model.resource_types import READS_SECRETS
 from pic.report import hosts_output
 from pic.run import fingerprint, run_context
 from pic.run.run_context import RunContext

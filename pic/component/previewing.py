@@ -7,7 +7,7 @@ from pic.cluster.listing import CORE, StatusError, Transport
 from pic.component.given import Object, select_declared_fields
 from pic.core.json_values import Raw, as_map
 from pic.model.ingress import Ingress, Service, ServiceBackend, ServicePort
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 from pic.planning.sources import credentials
 from pic.run import readers
 from pic.run.readers import DetailReader, Reading

@@ -9,7 +9,8 @@ from pic.model import access, names
 from pic.model.backends import Backend, serialise_route
 from pic.model.ingress import Owner
 from pic.model.notices import Held, Notice, Ref
-from pic.model.plan import Plan, Resource, Spec
+from pic.model.plan import Plan, Resource
+from pic.model.spec import Spec
 
 Json = dict[str, object]
 

@@ -9,224 +9,36 @@ part of the changes, so that an acknowledgement covers exactly that.
 
 import hashlib
 import json
-from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, fields, replace
+from dataclasses import dataclass, field, replace
 from operator import attrgetter
-from typing import TypeGuard
 
 from pic.core import wording
-from pic.model import field_paths, serialise
-from pic.model.backends import Backend
+from pic.model import field_paths
 from pic.model.ingress import Key, Owner
 from pic.model.notices import Held, format_approval_digests, make_digest
 from pic.model.plan import (
-    RECORD_ORDER,
-    Family,
     FieldChange,
     LiveRecord,
     LiveResource,
     Plan,
-    ReadFailure,
-    Record,
     Resource,
-    Snapshot,
-    Spec,
     make_record_id,
 )
+from pic.model.read_failures import ReadFailure
 from pic.model.register import HostEntry
 from pic.model.serialise import Json
+from pic.model.snapshot import Snapshot
 from pic.planning.hosts.effective_access import list_lost_protections
-from pic.planning.ownership import change_reasons, markers, unconfirmed_writes
+from pic.planning.ownership import change_reasons, unconfirmed_writes
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import Memory, OwnerKind
+from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.next_register import list_changed_buckets
-from pic.planning.sources.paths import format_as_written, strip_added_groups
-
-
-@dataclass(frozen=True, slots=True)
-class RecordUpdate:
-    """A DNS record of ours whose live address differs from the planned one."""
-
-    record: Record
-    live: LiveRecord
-
-
-@dataclass(frozen=True, slots=True)
-class RecordChanges:
-    """The changes of DNS records in Pi-hole, each part sorted by host, family and address.
-
-    Attributes:
-        live_count: How many records are live and ours; 0 if Pi-hole was not read.
-        planned_count: How many records the plan has.
-        compared: Whether Pi-hole was read. If not, no change is known.
-    """
-
-    live_count: int = 0
-    planned_count: int = 0
-    created: tuple[Record, ...] = ()
-    updated: tuple[RecordUpdate, ...] = ()
-    removed: tuple[LiveRecord, ...] = ()
-    compared: bool = False
-
-    @property
-    def written(self) -> tuple[Record, ...]:
-        """The planned records that a run creates or changes."""
-        return (*self.created, *(update.record for update in self.updated))
-
-    def __bool__(self) -> bool:
-        """Whether any record would change."""
-        return bool(self.created or self.updated or self.removed)
-
-
-def compute_record_changes(
-    live: Sequence[LiveRecord] | None, planned: Sequence[Record]
-) -> RecordChanges:
-    """Return the DNS records to create, update and remove, so that Pi-hole matches the plan.
-
-    Only the records that this stack manages count as live. A record's `key` is its host and its
-    address family.
-
-    Args:
-        live: All records in Pi-hole; None if Pi-hole was not read.
-        planned: The records that should exist.
-    """
-    if live is None:
-        return RecordChanges(planned_count=len(planned))
-    # Pi-hole keeps its records in a plain list, so the same line may occur twice.
-    unique = set(markers.select_managed_records(live, set(map(make_record_id, planned))))
-    ours = sorted(unique, key=RECORD_ORDER)
-    ordered = sorted(planned, key=RECORD_ORDER)
-    live_keys = {record.key for record in ours}
-    planned_keys = {record.key for record in planned}
-    return RecordChanges(
-        live_count=len(ours),
-        planned_count=len(planned),
-        created=tuple(record for record in ordered if record.key not in live_keys),
-        updated=tuple(_find_record_updates(ordered, ours)),
-        removed=tuple(record for record in ours if record.key not in planned_keys),
-        compared=True,
-    )
-
-
-def _find_record_updates(
-    planned: Sequence[Record], ours: Sequence[LiveRecord]
-) -> Iterator[RecordUpdate]:
-    """Yield an update for each planned DNS record that is live with an outdated address."""
-    by_key: dict[tuple[str, Family], list[LiveRecord]] = {}
-    for live in ours:
-        by_key.setdefault(live.key, []).append(live)
-    for record in planned:
-        # An interrupted update leaves the old address next to the new one, so check all of them.
-        for live in by_key.get(record.key, ()):
-            if live.is_outdated(record.ip):
-                yield RecordUpdate(record, live)
-                break
-
-
-_FIELDS_EXCEPT_BACKENDS = attrgetter(
-    *(spec_field.name for spec_field in fields(Spec) if spec_field.name != "targets")
+from pic.planning.ownership.owner_kinds import OwnerKind
+from pic.planning.record_changes import (
+    RecordChanges,
+    compute_record_changes,
 )
-_BACKEND_FIELDS = attrgetter(*(backend_field.name for backend_field in fields(Backend)))
-
-
-def _format_path_as_written(backend: Backend) -> str:
-    return format_as_written(backend.path and strip_added_groups(backend.path), backend.match)
-
-
-# The values that two backends must share to count as one, the strongest sign first.
-_PAIRING: tuple[Callable[[Backend], object], ...] = (
-    attrgetter("path", "match", "ip", "port"),
-    attrgetter("path", "match"),
-    _format_path_as_written,  # pic writes a Prefix as an expression, and the dashboard does not
-    attrgetter("ip", "port"),
-    lambda _: None,
-)
-
-
-def align_backends(new: Sequence[Backend], old: Sequence[Backend]) -> tuple[Backend, ...]:
-    """Return the old backends in such an order that each has the place of its new form.
-
-    Priorities and addresses decide the order of both lists, so a place says nothing about which
-    backend it is. Lists of different lengths are compared as a whole, and keep their order.
-    """
-    if len(new) != len(old):
-        return tuple(old)
-    found: dict[int, Backend] = {}
-    rest = dict(enumerate(old))
-    for key in _PAIRING:
-        keys = {place: key(backend) for place, backend in enumerate(new) if place not in found}
-        # A backend that fits its own place stays there, so pairing twice changes nothing.
-        for place, wanted in keys.items():
-            if place in rest and key(rest[place]) == wanted:
-                found[place] = rest.pop(place)
-        free: defaultdict[object, list[int]] = defaultdict(list)
-        for place, backend in rest.items():
-            free[key(backend)].append(place)
-        for place, wanted in keys.items():
-            if place not in found and free[wanted]:
-                found[place] = rest.pop(free[wanted].pop(0))
-    return tuple(found[place] for place in range(len(new)))
-
-
-def serialise_for_comparison(spec: Spec) -> Json:
-    """Return a spec as JSON, with an explicit `path: None` in each backend that has no path.
-
-    Only the planned keys are compared. Without that key, a backend that loses its path, and so
-    serves the whole host, would look unchanged.
-    """
-    view = serialise.dump_spec(spec)
-    if "targets" in view:
-        view["targets"] = [
-            {"path": None, **serialise.dump_backend(backend)} for backend in spec.targets
-        ]
-    return view
-
-
-def specs_agree(planned: Spec, live: Spec) -> bool:
-    """Return True if the live spec certainly matches the planned spec.
-
-    This is a fast check for unchanged hosts. After False, the caller compares field by field.
-    """
-    return (
-        _FIELDS_EXCEPT_BACKENDS(planned) == _FIELDS_EXCEPT_BACKENDS(live)
-        and len(planned.targets) == len(live.targets)
-        and all(map(_backend_agrees, planned.targets, live.targets))
-    )
-
-
-def _backend_agrees(planned: Backend, live: Backend) -> bool:
-    """Say whether a live backend has the planned path, and every other value that the plan sets."""
-    # The CRD fills in defaults, such as the priority of a backend of the whole host.
-    for new, old in zip(_BACKEND_FIELDS(planned), _BACKEND_FIELDS(live), strict=True):
-        if new is not None and new != old:
-            return False
-    return planned.path == live.path
-
-
-def find_unequal_fields(
-    new: object, old: object, path: str
-) -> Iterator[tuple[str, tuple[object, object]]]:
-    """Yield the path of each planned field that differs, with its planned and its live value.
-
-    `new` is planned JSON, `old` is live JSON, and `path` says where both are, such as `spec`.
-    """
-    # The keys of the planned map decide. The live map also has the defaults of the CRD.
-    if isinstance(new, Mapping):
-        values = old if isinstance(old, Mapping) else {}
-        for key, value in new.items():
-            yield from find_unequal_fields(value, values.get(key), f"{path}.{key}")
-    elif _is_list_of_mappings(new) and _is_list_of_mappings(old) and len(new) == len(old):
-        for index, value in enumerate(new):
-            yield from find_unequal_fields(value, old[index], f"{path}[{index}]")
-    # The list of backends is atomic in the CRD: whoever applies it owns all of it, its length too.
-    elif new != old:
-        yield path, (new, old)
-
-
-def _is_list_of_mappings(value: object) -> TypeGuard[list[Mapping[str, object]]]:
-    return isinstance(value, list) and all(isinstance(member, Mapping) for member in value)
-
 
 DIGEST_LENGTH = 12
 
@@ -644,20 +456,3 @@ def _find_waiting_resources(new: Sequence[Resource], inventory: Inventory) -> It
         same_host = inventory.get_terminating_objects(resource.host)
         if live := being_deleted.get(resource.key) or next(iter(same_host), None):
             yield Waiting(resource, live)
-
-
-def find_spec_changes(new: Spec, old: Spec) -> Iterator[FieldChange]:
-    """Yield each field that the new spec sets to another value than the old spec."""
-    if specs_agree(new, old):
-        return
-    aligned = replace(old, targets=align_backends(new.targets, old.targets))
-    planned = serialise_for_comparison(new)
-    found = dict(find_unequal_fields(planned, serialise_for_comparison(aligned), field_paths.SPEC))
-    if aligned.targets != old.targets and not any(map(field_paths.is_backend, found)):
-        # A PangolinResource stores the order, so a run that changes only that still writes it.
-        found[field_paths.BACKENDS] = (
-            planned.get("targets"),
-            serialise_for_comparison(old).get("targets"),
-        )
-    for path, (value, before) in found.items():
-        yield FieldChange(path, before, value)

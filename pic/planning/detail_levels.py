@@ -11,12 +11,14 @@ from enum import Enum, auto
 
 from pic.model.access import NO_ACCESS, Access
 from pic.model.notices import Reason, Verdict
-from pic.model.plan import LiveResource, Plan, Resource, Snapshot
+from pic.model.plan import LiveResource, Plan, Resource
 from pic.model.policy import Part
 from pic.model.published import DetailLevel, Question
 from pic.model.resource_id import ResourceId
 from pic.model.serialise import hash_spec
-from pic.planning.ownership.memory import USABLE, Memory
+from pic.model.snapshot import Snapshot
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.owner_kinds import USABLE
 
 
 class ReadMode(Enum):

@@ -11,7 +11,8 @@ from dataclasses import replace
 from pic.core.remedies import Approve
 from pic.model.plan import Plan
 from pic.planning.desired import Desired
-from pic.planning.ownership.memory import FollowUp, PlanRequest
+from pic.planning.ownership.memory import FollowUp
+from pic.planning.ownership.plan_request import PlanRequest
 
 
 def find_follow_ups(

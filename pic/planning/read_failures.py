@@ -3,7 +3,8 @@
 from collections.abc import Sequence
 
 from pic.core.errors import PangolinError
-from pic.model.plan import ReadFailure, Snapshot
+from pic.model.read_failures import ReadFailure
+from pic.model.snapshot import Snapshot
 from pic.settings.parse import TargetName
 
 

@@ -4,7 +4,8 @@ from dataclasses import dataclass, replace
 
 from pic.model.files import FilesRead, Unrendered
 from pic.model.notices import Notice
-from pic.model.plan import OutsideExposure, Snapshot
+from pic.model.plan import OutsideExposure
+from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.decision_log import DecisionLog, FullDecisionLog
 from pic.planning.guard import refusals as guard

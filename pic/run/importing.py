@@ -15,15 +15,17 @@ from pic.core import wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.text import make_visible
 from pic.model.notices import Ref
-from pic.model.plan import Resource, Snapshot, parse_site_list
+from pic.model.plan import Resource
 from pic.model.published import PublicResource, Published
+from pic.model.snapshot import Snapshot
+from pic.model.spec import parse_site_list
 from pic.report.import_report import Entry, Import, Movability
 from pic.run import readers, stack_config
 from pic.run.readers import DetailReader, Reading
 from pic.run.run_context import RunContext, gather_context
-from pic.settings.fields import ControllerEntry
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings, TargetName, parse
+from pic.settings.proxy_entries import ControllerEntry
 from pic.snapshot.assemble import RawSnapshot
 from pic.targets.pangolin_api.importing import (
     dashboard_logins,

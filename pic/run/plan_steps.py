@@ -3,13 +3,15 @@
 from dataclasses import replace
 
 from pic.model.notices import Ref
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan
+from pic.model.snapshot import Snapshot
 from pic.planning import changes as comparing
 from pic.planning.changes import Changes
 from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts import api_host
 from pic.planning.ownership import markers
-from pic.planning.ownership.memory import Memory, assemble_memory
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.memory_builder import assemble_memory
 from pic.planning.sources.unreadable import with_sources_only
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import HTTP_ROUTE, INGRESS, choose_register_namespace

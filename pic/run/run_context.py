@@ -12,11 +12,12 @@ from pic.cluster.listing import Transport
 from pic.core.errors import TargetError
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice
-from pic.model.plan import LiveResource, Plan, Resource, Snapshot
+from pic.model.plan import LiveResource, Plan, Resource
 from pic.model.policy import refuses_everyone
 from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.register import StateMemory
 from pic.model.resource_id import ResourceId
+from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.decision_log import DecisionLog
 from pic.planning.detail_levels import ReadOptions

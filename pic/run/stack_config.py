@@ -12,7 +12,7 @@ from pic.core.errors import SettingsError
 from pic.model.names import make_label_value
 from pic.model.notices import Notice, Ref
 from pic.model.plan import Plan
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings import other_sources
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import PROJECT, StackFile, list_stacks, shorten_stack_name

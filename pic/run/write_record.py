@@ -21,11 +21,13 @@ from pic.core.remedies import Deploy
 from pic.model import access, names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.notices import Notice, Reason
-from pic.model.plan import FIELD_MANAGER, LiveResource, Resource, make_record_id
+from pic.model.plan import LiveResource, Resource, make_record_id
 from pic.model.resource_id import ResourceId
+from pic.model.resource_types import FIELD_MANAGER
 from pic.model.writes import BEGUN, NO_WRITES, Writes, make_unconfirmed_hash, parse_removals
 from pic.planning.ownership import unconfirmed_writes
-from pic.planning.ownership.memory import USABLE, Memory
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.owner_kinds import USABLE
 from pic.report import event_texts
 from pic.run.run_context import RunContext, fetch_published_resources
 from pic.settings.kinds import CONFIG_MAP, choose_register_namespace

@@ -11,9 +11,10 @@ from functools import partial
 
 from pic.core import wording
 from pic.model import names
-from pic.model.plan import VERSION
-from pic.settings.fields import OWN_NAMESPACE, GatewayDestination
+from pic.model.resource_types import VERSION
+from pic.settings.fields import OWN_NAMESPACE
 from pic.settings.parse import Settings
+from pic.settings.proxy_entries import GatewayDestination
 
 NETWORKING = "networking.k8s.io"
 PANGOLIN = "tunnel.pangolin.io"

@@ -2,7 +2,8 @@
 
 from collections.abc import Mapping
 
-from pic.settings.fields import FIELDS, ControllerEntry, GatewayEntry
+from pic.settings.fields import FIELDS
+from pic.settings.proxy_entries import ControllerEntry, GatewayEntry
 from pic.settings.readers import InvalidValueError
 
 _READERS = {field.key: field.reader for field in FIELDS}

@@ -13,11 +13,13 @@ from pic.model import names
 from pic.model.files import FilesRead
 from pic.model.ingress import UNLISTED, Deletion, Ingress
 from pic.model.operators import Schema
-from pic.model.plan import LiveRecord, LiveResource, Snapshot, UnresponsiveTarget
+from pic.model.plan import LiveRecord, LiveResource
 from pic.model.published import Published
+from pic.model.read_failures import UnresponsiveTarget
 from pic.model.register import Register
 from pic.model.secrets import Secret
 from pic.model.servers import Server
+from pic.model.snapshot import Snapshot
 from pic.settings.kinds import (
     CONFIG_MAP,
     HTTP_ROUTE,

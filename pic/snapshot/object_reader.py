@@ -7,7 +7,7 @@ from typing import TypeVar
 from pic.core.json_values import MalformedError, Raw, as_str
 from pic.model import names
 from pic.model.ingress import UNLISTED, Ingress
-from pic.model.plan import Unreadable
+from pic.model.snapshot import Unreadable
 from pic.settings.kinds import HTTP_ROUTE, INGRESS, INGRESS_ROUTE
 from pic.snapshot import misplaced, parse
 from pic.snapshot.loose import get_map, get_name, get_str

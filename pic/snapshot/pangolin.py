@@ -15,14 +15,8 @@ from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.names import SOURCE_KINDS
 from pic.model.operators import Schema
-from pic.model.plan import (
-    FIELD_MANAGER,
-    KUBECTL,
-    VERSION,
-    HttpConfig,
-    Spec,
-    TunnelRef,
-)
+from pic.model.resource_types import FIELD_MANAGER, KUBECTL, VERSION
+from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.settings.parse import ResourceSchema, Settings
 from pic.snapshot.loose import get_bool
 from pic.snapshot.operator_object import OperatorObject, compute_public_host

@@ -14,8 +14,8 @@ from collections.abc import Callable, Iterable, Mapping
 
 from pic.core.json_values import Raw, as_str
 from pic.model import access, names
-from pic.model.plan import FIELD_MANAGER, KUBECTL
 from pic.model.proxies import coarsen_ranges
+from pic.model.resource_types import FIELD_MANAGER, KUBECTL
 from pic.planning.dns import requests
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.foreign import foreign_annotations as foreign

@@ -10,7 +10,6 @@ from typing import TypeVar
 from pic.core.errors import PangolinError
 from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map, as_str
 from pic.model.access import CREDENTIALS
-from pic.model.plan import PANGOLIN_API, UnresponsiveTarget
 from pic.model.published import (
     BaseDomain,
     Members,
@@ -21,6 +20,7 @@ from pic.model.published import (
     Site,
     User,
 )
+from pic.model.read_failures import PANGOLIN_API, UnresponsiveTarget
 from pic.model.resource_id import ResourceId
 from pic.model.rule_kinds import RULE_KINDS
 from pic.snapshot.assemble import RawSnapshot

@@ -17,8 +17,9 @@ from pic.core import wording
 from pic.core.errors import ManifestError, PiholeError, SettingsError
 from pic.core.json_values import MalformedError, Raw, as_str
 from pic.model.operators import Schema
-from pic.model.plan import PANGOLIN_API, PIHOLE, LiveRecord, Maker, UnresponsiveTarget
+from pic.model.plan import LiveRecord, Maker
 from pic.model.published import Published
+from pic.model.read_failures import PANGOLIN_API, PIHOLE, UnresponsiveTarget
 from pic.model.secrets import Secret, Stamp
 from pic.model.servers import Server
 from pic.planning.dns import requests as dns_requests

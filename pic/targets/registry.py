@@ -9,10 +9,15 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from importlib import import_module
 
-from pic.model.plan import OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE, Plan, Snapshot
+from pic.model.plan import Plan
+from pic.model.resource_types import OBJECT_TYPE, PUBLIC_TYPE, RECORD_TYPE
+from pic.model.snapshot import Snapshot
 from pic.planning import plan as planning
 from pic.planning.decision_log import DecisionLog
-from pic.planning.ownership.memory import Memory, Ownership, PlanRequest, assemble_memory
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.memory_builder import assemble_memory
+from pic.planning.ownership.owner_kinds import Ownership
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources.unreadable import with_sources_only
 from pic.settings import targets as named
 from pic.settings.parse import Settings

@@ -17,13 +17,15 @@ from pic.core.errors import TargetError
 from pic.core.json_values import Raw
 from pic.model.access import CREDENTIALS
 from pic.model.operators import Schema
-from pic.model.plan import FieldChange, LiveRecord, Plan, UnresponsiveTarget
+from pic.model.plan import FieldChange, LiveRecord, Plan
 from pic.model.published import Published
+from pic.model.read_failures import UnresponsiveTarget
 from pic.model.register import parse_time
 from pic.model.secrets import Secret
-from pic.planning.changes import Changes, RecordChanges
+from pic.planning.changes import Changes
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
+from pic.planning.record_changes import RecordChanges
 from pic.run import audit_comparison, fingerprint, readers
 from pic.run.readers import DetailReader, Reading
 from pic.run.run_context import RunContext, gather_context, replan_protection_only

@@ -14,8 +14,8 @@ from pic.core.errors import ClusterError, RefusedError
 from pic.core.json_values import MalformedError, as_map, as_str
 from pic.core.logs import Log
 from pic.model import names
-from pic.model.plan import FIELD_MANAGER
 from pic.model.register import has_expired
+from pic.model.resource_types import FIELD_MANAGER
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import CONFIG_MAP, choose_register_namespace
 from pic.settings.stack_file import PROJECT

@@ -13,7 +13,7 @@ from pic.cluster.listing import PANGOLIN, StatusError, Transport
 from pic.core.errors import ClusterError
 from pic.model.operators import Schema
 from pic.model.plan import Resource
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import Settings
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot

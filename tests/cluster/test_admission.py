@@ -15,7 +15,7 @@ from dev.controlplane import ControlPlane
 from dev.controlplane.api import APPLY, Api, RefusedError
 from pic.model.notices import Reason
 from pic.planning.dns import requests as dns_requests
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import PREFIX
 from pic.report.policies.admission import ValidationAction, build_policies

@@ -10,7 +10,9 @@ from dev.controlplane.api import Api
 from pic.cluster import write_backs
 from pic.cluster.listing import NETWORKING, Transport, connect
 from pic.cluster.write_backs import WriteBack
-from pic.model.plan import Plan, Resource, Snapshot, Spec
+from pic.model.plan import Plan, Resource
+from pic.model.snapshot import Snapshot
+from pic.model.spec import Spec
 from pic.settings.kinds import INGRESS
 from pic.settings.parse import Settings
 from pic.snapshot import parse, projection

@@ -17,7 +17,7 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow, build_report, format_counts
 from pic.cluster.wait import Clock
 from pic.model.names import STACK_LABEL
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from tests.support.facts import mentions

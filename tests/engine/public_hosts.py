@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from dev.pangolin_api import Moment, Pangolin
 from dev.toolchain import Toolchain
 from dev.workspace import Workspace, workspace
-from pic.model.plan import PUBLIC_TYPE
+from pic.model.resource_types import PUBLIC_TYPE
 from pic.targets.pangolin_api.client.connection import KEY
 from pic.targets.pangolin_api.client.model import Wanted
 from pic.targets.pangolin_api.provider import inputs

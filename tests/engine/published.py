@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Pangolin
 from dev.toolchain import Toolchain
-from pic.model.plan import PUBLIC_TYPE
+from pic.model.resource_types import PUBLIC_TYPE
 from tests.engine.stage import Stage, open_stage
 
 SITE = "home"

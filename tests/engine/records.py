@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from dev.controlplane import ControlPlane
 from dev.pihole import PiHole
 from dev.toolchain import Toolchain
-from pic.model.plan import RECORD_TYPE
+from pic.model.resource_types import RECORD_TYPE
 from tests.engine.stage import Object, Stage, open_stage
 
 IP, OTHER_IP = "192.168.9.1", "192.168.9.2"

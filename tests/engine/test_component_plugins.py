@@ -8,7 +8,7 @@ from dev.pangolin_api import Pangolin
 from dev.pihole import PiHole
 from dev.workspace import bare_workspace
 from pic.backend import installation, plugins
-from pic.model.plan import PUBLIC_TYPE
+from pic.model.resource_types import PUBLIC_TYPE
 from pic.targets.pangolin_api.client.connection import KEY
 from pic.targets.pangolin_api.provider import inputs
 from tests.support.pangolin_client import wanted

@@ -10,8 +10,8 @@ from dev.controlplane.faults import PLUGIN, Answer, Request, status
 from dev.controlplane.proxy import proxied
 from dev.pangolin_api import Pangolin
 from dev.toolchain import Toolchain
-from pic.model.plan import PUBLIC_TYPE
 from pic.model.register import GoneBy
+from pic.model.resource_types import PUBLIC_TYPE
 from pic.planning.explain.past import REASONS
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.published import public_stage

@@ -8,7 +8,7 @@ import pytest
 from dev.pangolin_api import Pangolin
 from pic.engine.declare import stack_resources
 from pic.engine.declare.hooks import Hooks
-from pic.model.plan import PUBLIC_TYPE
+from pic.model.resource_types import PUBLIC_TYPE
 from pic.targets.pangolin_api.client import naming
 from tests.support import driving, engine, loopback_names
 from tests.support.api import STACK_ID, Api, fill_cluster, ingress

@@ -6,7 +6,7 @@ import pytest
 
 from dev.pihole import PiHole
 from pic.cluster.listing import NETWORKING
-from pic.model.plan import RECORD_TYPE
+from pic.model.resource_types import RECORD_TYPE
 from tests.support.api import CLUSTER, STACK_ID, Answer, Api, fill_cluster, ingress
 from tests.support.engine import ProgramRun
 from tests.support.pihole_cluster import MARKER, remember

@@ -14,7 +14,9 @@ from dev.fuzz import GATEWAYS
 from pic.model import serialise
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.memory import Ownership, PlanRequest, assemble_memory
+from pic.planning.ownership.memory_builder import assemble_memory
+from pic.planning.ownership.owner_kinds import Ownership
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.plan import build, decide_plan
 from pic.planning.sources.unreadable import with_sources_only
 from pic.run.stack_config import OFFLINE_STACK, format_stack_label

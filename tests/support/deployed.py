@@ -7,9 +7,12 @@ from pic.cluster.listing import Transport
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.names import make_labels
-from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec
+from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.snapshot import Snapshot
+from pic.model.spec import HttpConfig, Spec
 from pic.planning import changes as comparing
-from pic.planning.ownership.memory import Ownership, assemble_memory
+from pic.planning.ownership.memory_builder import assemble_memory
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings

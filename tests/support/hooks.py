@@ -8,7 +8,7 @@ from pulumi import ResourceHookArgs
 from pic.cluster.listing import PANGOLIN
 from pic.engine.declare.hooks import Hooks
 from pic.model.names import NAME_LABEL, NAMESPACE_LABEL, UID_LABEL
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.targets.base.hooks import HookContext
 from tests.support import engine
 from tests.support.waiting import DEADLINE

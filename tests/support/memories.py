@@ -3,7 +3,6 @@
 from collections.abc import Iterable
 
 from pic.model.names import make_object_name
-from pic.model.plan import Snapshot
 from pic.model.register import (
     Bucket,
     HostEntry,
@@ -12,8 +11,11 @@ from pic.model.register import (
     RegisterStatus,
     choose_bucket,
 )
+from pic.model.snapshot import Snapshot
 from pic.planning.ownership.limits import Limits
-from pic.planning.ownership.memory import Memory, Ownership, assemble_memory
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.memory_builder import assemble_memory
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import Settings
 
 NOW = "2026-01-02T00:00:00Z"

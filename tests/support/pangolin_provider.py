@@ -4,7 +4,7 @@ from collections.abc import Awaitable, Callable
 from typing import Any
 
 from dev.pangolin_api import Pangolin
-from pic.model.plan import PUBLIC_TYPE
+from pic.model.resource_types import PUBLIC_TYPE
 from pic.targets.pangolin_api.client import client
 from pic.targets.pangolin_api.client.client import ApiServer, Client
 from pic.targets.pangolin_api.client.connection import KEY

@@ -11,7 +11,7 @@ from pic.cluster import listing
 from pic.model.names import STACK_LABEL
 from pic.model.register import Register
 from pic.planning.detail_levels import ReadMode, ReadOptions
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.run import run_context
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig

@@ -14,12 +14,14 @@ from pic.core.errors import PiholeError
 from pic.model.files import FilesRead, SkippedFile
 from pic.model.host_kinds import SCHEMA_API
 from pic.model.operators import Schema
-from pic.model.plan import LiveRecord, Maker, Snapshot, UnresponsiveTarget
+from pic.model.plan import LiveRecord, Maker
+from pic.model.read_failures import UnresponsiveTarget
+from pic.model.snapshot import Snapshot
 from pic.planning.sources import credentials
 from pic.settings.parse import Settings
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.files import manifests, overlay
+from pic.snapshot.files import manifest_parser, overlay
 from tests.support.secrets import path_of, secret
 
 FOLDER = Path(__file__).parents[1] / "scenarios"
@@ -126,7 +128,7 @@ def _objects(scenario: Scenario) -> RawSnapshot:
 
 
 def _bodies(text: str) -> list[Mapping[str, object]]:
-    return [document.body for document in manifests.parse_objects(text, "scenario")]
+    return [document.body for document in manifest_parser.parse_objects(text, "scenario")]
 
 
 def _live_record(values: Mapping[str, object]) -> LiveRecord:

@@ -4,7 +4,7 @@ import json
 from typing import Any
 
 from pic.model.names import BUCKET_TYPE
-from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE
+from pic.model.resource_types import PUBLIC_TYPE, RECORD_TYPE
 from tests.support.deployed import TYPE
 
 Entry = dict[str, Any]

@@ -9,7 +9,7 @@ from pic.cli import common
 from pic.core import logs
 from pic.engine.outcome.events import Outcome, load_urn_target, parse_resource_name
 from pic.model.names import BUCKET_TYPE
-from pic.model.plan import RECORD_TYPE, is_host
+from pic.model.resource_types import RECORD_TYPE, is_host
 from pic.planning.changes import Changes
 
 SECONDS = 1.0

@@ -15,7 +15,8 @@ from pic.core.resolver import Resolver
 from pic.model.names import HTTP_ROUTE, SOURCE_KINDS
 from pic.model.notices import Ending, Reason
 from pic.model.operators import format_api_hint
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan
+from pic.model.snapshot import Snapshot
 from pic.planning.decision_log import FullDecisionLog
 from pic.report.findings import (
     Finding,

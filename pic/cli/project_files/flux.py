@@ -9,7 +9,7 @@ from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
 from pic.core.errors import ManifestError
-from pic.snapshot.files import manifest_files, manifests
+from pic.snapshot.files import manifest_files, manifest_parser
 from pic.snapshot.files.layout import OF_FLUX
 from pic.snapshot.files.manifest_files import FileFilter
 from pic.snapshot.loose import get_api_group, get_str
@@ -72,7 +72,9 @@ def _read_kustomizations(root: Path) -> Iterator[_Kustomization]:
             if not (isinstance(content, bytes) and OF_FLUX.encode() in content):
                 continue
             with suppress(ManifestError):
-                for body in (document.body for document in manifests.parse_objects(content, where)):
+                for body in (
+                    document.body for document in manifest_parser.parse_objects(content, where)
+                ):
                     path = get_str(body, "spec", "path").lstrip("/")
                     if get_api_group(body) == OF_FLUX and path and (root / path).is_dir():
                         file = PurePosixPath(os.path.relpath(where, root))

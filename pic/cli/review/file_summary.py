@@ -11,7 +11,8 @@ from pic.core import wording
 from pic.core.text import make_visible
 from pic.model.files import FilesRead
 from pic.model.names import HTTP_ROUTE
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan
+from pic.model.snapshot import Snapshot
 from pic.planning.sources import selection
 from pic.settings.parse import Settings
 

@@ -11,7 +11,7 @@ from pic.cli.review import file_flags, file_summary
 from pic.core import logs, wording
 from pic.core.errors import RefusedError, SettingsError, TargetError
 from pic.core.text import format_json, make_visible
-from pic.model.plan import ReadFailure, require_read
+from pic.model.read_failures import ReadFailure, require_read
 from pic.model.serialise import Json
 from pic.report.plans import accounts, change_rows, markdown
 from pic.report.plans import review as reviews

@@ -11,7 +11,7 @@ from pic.cluster.listing import Listing, Transport
 from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw
-from pic.model.ingress import Gateway
+from pic.model.gateways import Gateway
 from pic.planning.hosts.gateway.services import GatewayServices
 from pic.settings.kinds import BY_NAME, GATEWAY, GATEWAY_CLASS, SERVICE
 from pic.settings.parse import Settings

@@ -22,8 +22,8 @@ from pic.model.names import (
     normalise_host,
 )
 from pic.model.notices import Ref, SourceAccount
-from pic.model.plan import serialise_read_failures
 from pic.model.ports import Port
+from pic.model.read_failures import serialise_read_failures
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.report.advice import pages
 from pic.report.explain import explanation as report

@@ -16,8 +16,8 @@ from pic.core.errors import SettingsError
 from pic.report import import_report
 from pic.run import importing, stack_config
 from pic.run.importing import ImportRequest
-from pic.settings.fields import ControllerEntry
 from pic.settings.parse import Settings
+from pic.settings.proxy_entries import ControllerEntry
 from pic.settings.stack_file import list_stacks
 
 # The flags that are short for a setting, as in `pic init`.

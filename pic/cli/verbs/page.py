@@ -12,7 +12,7 @@ from pic.cli.verbs import history
 from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.version import installed_version
-from pic.model.plan import require_read
+from pic.model.read_failures import require_read
 from pic.planning.explain import past
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.past import HostHistory

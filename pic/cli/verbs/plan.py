@@ -15,7 +15,8 @@ from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.text import format_json
 from pic.model import serialise
-from pic.model.plan import Plan, require_read, serialise_read_failures
+from pic.model.plan import Plan
+from pic.model.read_failures import require_read, serialise_read_failures
 from pic.planning import read_failures
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.sources.foreign.foreign_annotations import ORIGINS

@@ -9,7 +9,7 @@ from pathlib import Path
 from pic.cli import common
 from pic.cluster import listing
 from pic.core import wording
-from pic.model.plan import require_read
+from pic.model.read_failures import require_read
 from pic.planning import read_failures
 from pic.planning.hosts import api_host
 from pic.run import readers, servers

@@ -13,9 +13,10 @@ from pic.core.errors import RefusedError
 from pic.core.remedies import Deploy
 from pic.core.text import make_visible, render_table
 from pic.model.notices import Ending, Held, Level, Notice, Reason, SourceAccount
-from pic.model.plan import Plan, ReadFailure, are_hosts_unread, serialise_read_failures
+from pic.model.plan import Plan
 from pic.model.policy import AccessLevel
 from pic.model.problems import ReadyState
+from pic.model.read_failures import ReadFailure, are_hosts_unread, serialise_read_failures
 from pic.model.register import RegisterStatus
 from pic.model.serialise import Json, dump_held
 from pic.planning.classification import WITHOUT_LOGIN

@@ -16,7 +16,7 @@ from pic.core.errors import FailureClass, TargetError
 from pic.core.json_values import MalformedError, as_map, as_maps, as_str
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import format_approval_digests
-from pic.model.plan import ReadFailure
+from pic.model.read_failures import ReadFailure
 from pic.model.serialise import Json
 from pic.report.plans.offers import Offer
 

@@ -31,7 +31,7 @@ from pic.engine.prepare import last_run, unread
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.model.names import BUCKET_TYPE
 from pic.model.notices import Level
-from pic.model.plan import RECORD_TYPE
+from pic.model.resource_types import RECORD_TYPE
 from pic.planning.guard import refusals as guard
 from pic.report import event_texts
 from pic.run import fingerprint, write_record

@@ -18,9 +18,11 @@ from pic.core.errors import EngineError
 from pic.core.json_values import Raw, as_map, as_str
 from pic.engine.outcome import differences
 from pic.engine.outcome.events import load_urn_target, parse_resource_name
-from pic.model.plan import WAS_PRIVATE, FieldChange, Spec
+from pic.model.plan import FieldChange
 from pic.model.register import HostEntry
-from pic.planning import changes
+from pic.model.resource_types import WAS_PRIVATE
+from pic.model.spec import Spec
+from pic.planning import spec_comparison
 from pic.planning.explain.past import (
     ADOPTED,
     AFTER_GAP,
@@ -293,7 +295,7 @@ def _find_host_change(
         return None
     spec = _parse_spec(new)
     place = "/".join(new.key)
-    fields = tuple(changes.find_spec_changes(spec, _parse_spec(old))) if old else ()
+    fields = tuple(spec_comparison.find_spec_changes(spec, _parse_spec(old))) if old else ()
     what = What.CHANGED if old else What.EXPOSED
     namespaces = [new.key[0]]
     if old and old.key[0] != new.key[0]:

@@ -22,7 +22,7 @@ from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord, LiveResource, make_record_id
 from pic.planning.ownership.markers import UNPROVEN
-from pic.planning.ownership.memory import OWN_KINDS, OwnerKind
+from pic.planning.ownership.owner_kinds import OWN_KINDS, OwnerKind
 from pic.planning.sources.deletions import describe_deletion
 from pic.run.run_context import RunContext
 from pic.targets.base.interface import Declaration

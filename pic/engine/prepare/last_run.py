@@ -10,7 +10,7 @@ from pic.model.register import (
     format_time,
     parse_time,
 )
-from pic.planning.ownership.memory import OwnerKind
+from pic.planning.ownership.owner_kinds import OwnerKind
 from pic.run import fingerprint
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings

@@ -4,13 +4,14 @@ from collections.abc import Mapping, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
-from pic.model.ingress import Gateway, Ingress
+from pic.model.gateways import Gateway
+from pic.model.ingress import Ingress
 from pic.model.names import INGRESS, normalise_or_keep
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 from pic.planning.sources import selection
-from pic.settings.fields import GatewayEntry
 from pic.settings.kinds import GATEWAY, LISTENER_SET
 from pic.settings.parse import Settings, Tenants
+from pic.settings.proxy_entries import GatewayEntry
 
 if TYPE_CHECKING:
     from pic.planning.hosts.gateway.attachment import Attachment, Parents

@@ -13,8 +13,9 @@ from pic.core.remedies import Deploy
 from pic.model.ingress import Ingress
 from pic.model.names import SOURCE_KINDS
 from pic.model.notices import Notice, Problem, Reason, Ref
-from pic.model.plan import RECORD_ORDER, Family, LiveRecord, Maker, Record, Snapshot, make_record_id
+from pic.model.plan import RECORD_ORDER, Family, LiveRecord, Maker, Record, make_record_id
 from pic.model.register import RegisterStatus
+from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired, RefusedClaim
 from pic.planning.dns import stack_conflicts
 from pic.planning.dns.addresses import Statuses
@@ -30,7 +31,9 @@ from pic.planning.dns.requests import (
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import conflicts, markers
 from pic.planning.ownership.limits import Limits
-from pic.planning.ownership.memory import Memory, Ownership, PlanRequest
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.owner_kinds import Ownership
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import deletions
 from pic.settings.field import TakeOver
 from pic.settings.parse import Settings

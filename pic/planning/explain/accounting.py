@@ -20,12 +20,13 @@ from pic.model.notices import (
     Stop,
     choose_best_ending,
 )
-from pic.model.plan import Plan, Record, Resource, Unreadable, make_record_id
+from pic.model.plan import Plan, Record, Resource, make_record_id
+from pic.model.snapshot import Unreadable
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.desired import Desired, group_refusals_by_source
 from pic.planning.hosts.claims import Claim
 from pic.planning.notice_log import DnsName, ReachedThrough
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import unused
 from pic.planning.sources.selection import Selected
 

@@ -14,12 +14,14 @@ from pic.core.remedies import Deploy
 from pic.model.endpoints import Endpoints
 from pic.model.knowledge import Basis
 from pic.model.notices import Ending, Level, Reason, Stop
-from pic.model.plan import LiveResource, Snapshot
+from pic.model.plan import LiveResource
 from pic.model.policy import Part
 from pic.model.problems import HostProblem, Link, ReadyState, State
 from pic.model.published import Published
+from pic.model.snapshot import Snapshot
 from pic.planning.explain import readings
-from pic.planning.explain.explanation import CREATED, Explanation
+from pic.planning.explain.explanation import Explanation
+from pic.planning.explain.host_index import CREATED
 from pic.planning.explain.services import Services
 from pic.planning.explain.steps import LinkResult, Step, is_shown, make_suspect_step
 from pic.settings.parse import Settings

@@ -12,18 +12,19 @@ from pic.core import wording
 from pic.model import names
 from pic.model.ingress import Ingress, PathType
 from pic.model.notices import Reason
-from pic.model.plan import Snapshot
-from pic.planning.hosts.gateway import claiming
+from pic.model.snapshot import Snapshot
+from pic.planning.hosts.gateway import route_options
 from pic.planning.hosts.gateway.attachment import Parents
 from pic.planning.hosts.public_ports import ports
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import IngressOptions, Switch
-from pic.planning.sources.foreign import backends, foreign_annotations, peers
+from pic.planning.sources.foreign import backends, foreign_annotations, lost_annotations, peers
 from pic.planning.sources.foreign.foreign_annotations import ORIGINS, ForeignAnnotation
 from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic
 from pic.planning.sources.paths import PathSyntax
-from pic.settings.fields import GatewayDestination, GatewayEntry, SourceName
+from pic.settings.fields import SourceName
 from pic.settings.parse import ForeignProtection, Settings
+from pic.settings.proxy_entries import GatewayDestination, GatewayEntry
 
 _ANY_GATEWAY = GatewayEntry("*/*")
 _NO_SOURCE = (
@@ -73,7 +74,7 @@ class Migration:
         """
         is_port = self.kind == names.SERVICE and bool(self.hosts)
         if is_port and found.effect is AnnotationEffect.PROTECTS:
-            return foreign_annotations.FOR_PORTS
+            return lost_annotations.FOR_PORTS
         return found.row.plain_advice
 
 
@@ -266,12 +267,15 @@ class _Mover:
         for listener in (attachment.listener for attachment in attached):
             gateway = listener.gateway.source
             inherited = annotations.read(gateway.annotations, gateway.labels, gateway.namespace)
-            merged_annotations = {**claiming.select_gateway_defaults(gateway), **route.annotations}
+            merged_annotations = {
+                **route_options.select_gateway_defaults(gateway),
+                **route.annotations,
+            }
             source = replace(route, annotations=merged_annotations)
-            options = claiming.merge_route_options(source, inherited, self._settings)
+            options = route_options.merge_route_options(source, inherited, self._settings)
             # With this value in `pic:gateways`, requests bypass the Gateway and its filters.
             if listener.entry.target is GatewayDestination.ROUTES:
-                options = claiming.with_gateway_protections(
+                options = route_options.with_gateway_protections(
                     options, source, [listener], self._settings
                 )
             yield _ParsedSource(source, options)
@@ -289,7 +293,7 @@ class _Mover:
         # Protections also come from backends, from the controller's defaults and from Gateways.
         found = (
             *on_source,
-            *foreign_annotations.find_implied_protections(source, on_source, self._controller),
+            *lost_annotations.find_implied_protections(source, on_source, self._controller),
         )
         found += tuple(
             _make_gateway_protection(key) for key in _list_further_protections(options, found)
@@ -329,7 +333,7 @@ class _Mover:
         """
         source, options = parsed
         # Any protection of the other controller is replaced by pic's own annotations.
-        if not foreign_annotations.find_lost_protections(source, options, found):
+        if not lost_annotations.find_lost_protections(source, options, found):
             return "an annotation of pic decides who may open the hosts"
         # pic exposes nothing new if the source is disabled, or has an unreadable value (`holds`).
         if options.enabled is Switch.OFF or options.holds:

@@ -7,8 +7,8 @@ from pic.model.backends import Backend
 from pic.model.endpoints import Endpoint, Endpoints
 from pic.model.ingress import Service, ServiceBackend, ServicePort, parse_service_addresses
 from pic.model.names import SERVICE
-from pic.model.plan import Snapshot
 from pic.model.problems import Link, State
+from pic.model.snapshot import Snapshot
 from pic.planning.explain.steps import Step, make_suspect_step
 from pic.planning.ownership import markers
 from pic.settings.parse import Settings

@@ -21,9 +21,10 @@ from pic.model.policy import LOGINS, AccessPolicy, Part
 from pic.model.widening import find_widenings
 from pic.planning.desired import Desired, group_refusals_by_source
 from pic.planning.guard.holds import PlanBuilder
-from pic.planning.guard.subjects import HostSubject, HostSubjects
+from pic.planning.guard.subject_indexes import HostSubjects
+from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import access_merge, effective_access
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations, credentials, selection
 
 

@@ -15,7 +15,7 @@ from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.subjects import GuardedChange
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 
 SETTING = Ref("Setting", "", "acknowledge")
 

@@ -18,19 +18,14 @@ from pic.model.plan import LiveResource
 from pic.model.register import GoneBy, HostEntry
 from pic.planning.desired import Desired
 from pic.planning.guard.holds import Hold, PlanBuilder
-from pic.planning.guard.subjects import (
-    REMOVALS,
-    GuardedChange,
-    HostSubject,
-    HostSubjects,
-    collect_subject_ids,
-)
+from pic.planning.guard.subject_indexes import HostSubjects
+from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject, collect_subject_ids
 from pic.planning.guard.verdicts import Verdicts, make_removal
 from pic.planning.hosts import effective_access
 from pic.planning.ownership import hand_made
 from pic.planning.ownership.inventory import make_live_form
-from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import with_protection_by_others
+from pic.planning.ownership.plan_request import PlanRequest
 
 _CLOSED = "is closed to all visitors"
 _CLOSED_LATER = "stays as it is. Lifting the refusal closes it, and does not delete it"

@@ -18,7 +18,7 @@ from pic.model.plan import LiveResource, Resource
 from pic.model.register import AnyEntry, Register
 from pic.planning.guard.subjects import REMOVALS, GuardedChange, Subject
 from pic.planning.hosts import protections
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 
 
 @dataclass(frozen=True, slots=True)

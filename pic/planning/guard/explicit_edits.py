@@ -18,11 +18,12 @@ from pic.planning.desired import Desired
 from pic.planning.guard import access_annotations
 from pic.planning.guard.access_annotations import BLOCK, IMPLIED, OFF, ON, SSO
 from pic.planning.guard.holds import PlanBuilder
-from pic.planning.guard.subjects import HostSubject, HostSubjects
+from pic.planning.guard.subject_indexes import HostSubjects
+from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.protection_requests import is_open
 from pic.planning.ownership import hand_made
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources.keys import IMPLY_SSO, PASSING, VISIBILITY
 
 

@@ -15,8 +15,10 @@ from collections.abc import Iterator, Sequence
 from pic.model.notices import Verdict
 from pic.model.register import AWAITED, INFERRED
 from pic.planning.guard.holds import PlanBuilder
-from pic.planning.guard.subjects import GuardedChange, HostSubjects, RecordSubjects
-from pic.planning.ownership.memory import Memory, PlanRequest
+from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
+from pic.planning.guard.subjects import GuardedChange
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import Settings, Tenants
 
 _NUMBER = re.compile(r"\d+(?:\.\d+)?(?:e-\d+)?")

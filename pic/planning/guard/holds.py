@@ -15,13 +15,8 @@ from pic.model.plan import LiveResource, Record, Resource
 from pic.model.policy import AccessPolicy, Part
 from pic.model.register import HostEntry
 from pic.model.widening import find_widenings, find_widenings_to_approve, restrict_policy
-from pic.planning.guard.subjects import (
-    REMOVALS,
-    GuardedChange,
-    HostSubject,
-    HostSubjects,
-    RecordSubject,
-)
+from pic.planning.guard.subject_indexes import HostSubjects
+from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject, RecordSubject
 from pic.planning.hosts import effective_access, private
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import moves

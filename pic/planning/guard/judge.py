@@ -32,22 +32,16 @@ from pic.planning.guard.deletions import Deletions
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.explicit_edits import ExplicitEdits
 from pic.planning.guard.holds import PlanBuilder
-from pic.planning.guard.subjects import (
-    REMOVALS,
-    GuardedChange,
-    HostSubjects,
-    RecordSubject,
-    RecordSubjects,
-    collect_subject_ids,
-)
+from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
+from pic.planning.guard.subjects import REMOVALS, GuardedChange, RecordSubject, collect_subject_ids
 from pic.planning.guard.temporary_blocks import TemporaryBlocks
 from pic.planning.guard.verdicts import Verdicts
 from pic.planning.hosts import effective_access
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import hand_made
 from pic.planning.ownership.inventory import Inventory, make_live_form
-from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import RegisterBuilder
+from pic.planning.ownership.plan_request import PlanRequest
 
 if TYPE_CHECKING:
     from pic.planning.guard.proxies.sharing import SharedHostGuard

@@ -11,10 +11,11 @@ from pic.planning.changes import compute_changes
 from pic.planning.desired import Desired
 from pic.planning.guard import added_protection
 from pic.planning.guard.holds import Hold, PlanBuilder, make_live_form_hold
-from pic.planning.guard.subjects import HostSubject, HostSubjects
+from pic.planning.guard.subject_indexes import HostSubjects
+from pic.planning.guard.subjects import HostSubject
 from pic.planning.ownership import markers
 from pic.planning.ownership.inventory import make_live_form
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 
 
 def restrict_to_protection(

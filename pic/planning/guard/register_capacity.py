@@ -17,11 +17,11 @@ from pic.model.register import AnyEntry, Bucket, HostEntry, RecordEntry, choose_
 from pic.planning.desired import Desired, RefusedClaim
 from pic.planning.guard.explicit_edits import ExplicitEdits
 from pic.planning.guard.holds import PlanBuilder
-from pic.planning.guard.subjects import HostSubjects
+from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, make_live_form
-from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import RegisterBuilder
+from pic.planning.ownership.plan_request import PlanRequest
 
 # A new entry, and the old one that stays if the new one does not fit.
 EntryChange = tuple[AnyEntry, AnyEntry | None]

@@ -7,7 +7,7 @@ from pic.model.notices import Ref
 from pic.planning.desired import Desired
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subjects import GuardedChange, Subject
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 
 
 def advise_renames(

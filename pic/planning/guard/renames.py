@@ -15,9 +15,10 @@ from datetime import datetime
 from pic.model import reach, servers
 from pic.model.access import Access
 from pic.model.notices import Ref
-from pic.model.plan import LiveResource, Resource, Snapshot
+from pic.model.plan import LiveResource, Resource
 from pic.model.policy import LOGINS, OPEN, AccessLevel
 from pic.model.register import GoneBy, HostEntry, parse_time
+from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
 from pic.planning.guard import removals, server_names
 from pic.planning.guard.second_names import DashboardLogin, SecondNames
@@ -25,8 +26,9 @@ from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies.virtual_hosts import compute_route_mark
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import Memory, PlanRequest
+from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.next_register import with_protection_by_others
+from pic.planning.ownership.plan_request import PlanRequest
 
 
 def with_inherited_entries(

@@ -20,8 +20,9 @@ from pic.planning.desired import Desired
 from pic.planning.hosts import reached
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts, compute_route_mark
 from pic.planning.ownership import hand_made, moves
-from pic.planning.ownership.memory import USABLE, PlanRequest
 from pic.planning.ownership.next_register import make_entry_from_live
+from pic.planning.ownership.owner_kinds import USABLE
+from pic.planning.ownership.plan_request import PlanRequest
 
 
 @dataclass(frozen=True, slots=True)

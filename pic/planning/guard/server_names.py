@@ -11,15 +11,10 @@ from pic.model import servers
 from pic.model.notices import Verdict
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.servers import Server
-from pic.planning.guard.subjects import (
-    GuardedChange,
-    HostSubject,
-    HostSubjects,
-    RecordSubject,
-    RecordSubjects,
-)
+from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
+from pic.planning.guard.subjects import GuardedChange, HostSubject, RecordSubject
 from pic.planning.hosts import protections
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 
 # The old value of such a change. Digests contain this text: keep it.
 _OLD_VALUE = "unpublished"

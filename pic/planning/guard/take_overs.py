@@ -16,11 +16,12 @@ from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.model.policy import Part
 from pic.model.reach import PathRoute
-from pic.planning.guard.subjects import GuardedChange, HostSubjects
+from pic.planning.guard.subject_indexes import HostSubjects
+from pic.planning.guard.subjects import GuardedChange
 from pic.planning.hosts import cluster_addresses, effective_access, reached
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 
 
 def with_reach_changes(

@@ -17,16 +17,12 @@ from pic.model.policy import OPEN, UNSEEN_LOGIN, AccessPolicy, Part
 from pic.planning.desired import Desired, ProtectionRequest
 from pic.planning.guard.added_protection import Protectors
 from pic.planning.guard.holds import Hold, PlanBuilder
-from pic.planning.guard.subjects import (
-    GuardedChange,
-    HostSubject,
-    HostSubjects,
-    collect_subject_ids,
-)
+from pic.planning.guard.subject_indexes import HostSubjects
+from pic.planning.guard.subjects import GuardedChange, HostSubject, collect_subject_ids
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.protection_requests import find_request, is_open
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN

@@ -19,18 +19,16 @@ from pic.planning.changes import compute_changes
 from pic.planning.desired import Desired
 from pic.planning.guard import hold_marks, removals, server_names, widened_hosts
 from pic.planning.guard.removals import Removal
+from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects, is_outside_namespaces
 from pic.planning.guard.subjects import (
     Difference,
     GuardedChange,
     HostSubject,
-    HostSubjects,
-    RecordSubjects,
     Subject,
     collect_subject_ids,
-    is_outside_namespaces,
 )
 from pic.planning.hosts import api_host
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import AutoApprove, Tenants
 from pic.settings.ports import allows
 

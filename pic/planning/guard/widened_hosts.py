@@ -17,7 +17,7 @@ from pic.model.access import ALLOW, CREDENTIALS, DENY, AccessRule
 from pic.model.ingress import UNLISTED, Ingress, Key
 from pic.model.names import GATEWAY, INGRESS
 from pic.model.notices import Notice, Reason, Ref, Verdict
-from pic.model.plan import KIND, Resource
+from pic.model.plan import Resource
 from pic.model.policy import (
     LOGINS,
     MEMBERS,
@@ -26,14 +26,16 @@ from pic.model.policy import (
     AccessPolicy,
     Part,
 )
+from pic.model.resource_types import KIND
 from pic.model.widening import BLOCK, LOGIN, Widening, find_widenings_to_approve, restrict_policy
 from pic.planning.desired import Desired
-from pic.planning.guard.subjects import Difference, GuardedChange, HostSubject, HostSubjects
+from pic.planning.guard.subject_indexes import HostSubjects
+from pic.planning.guard.subjects import Difference, GuardedChange, HostSubject
 from pic.planning.hosts import effective_access, protections
 from pic.planning.hosts.protection_requests import is_open
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations
 from pic.planning.sources.keys import REQUIRE_LOGIN, SECRET_REFS
 from pic.planning.sources.selection import find_controller

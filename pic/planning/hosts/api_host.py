@@ -11,8 +11,10 @@ from pic.core import wording
 from pic.core.errors import PangolinError, TargetError
 from pic.model import servers
 from pic.model.notices import Notice, Problem, Reason, Ref
-from pic.model.plan import PANGOLIN_API, Snapshot
-from pic.planning.ownership.memory import OWN_KINDS, PlanRequest
+from pic.model.read_failures import PANGOLIN_API
+from pic.model.snapshot import Snapshot
+from pic.planning.ownership.owner_kinds import OWN_KINDS
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import Settings
 
 _SETTING = Ref("Setting", "", "pangolinUrl")

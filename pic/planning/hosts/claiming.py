@@ -7,7 +7,7 @@ from pic.planning.hosts.claims import Claim, ClaimReader, Claims
 from pic.planning.hosts.rules import HostRules
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources.selection import select_ingresses
 from pic.settings.parse import Settings
 

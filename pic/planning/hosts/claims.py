@@ -16,8 +16,10 @@ from pic.model.access import NO_ACCESS
 from pic.model.ingress import Ingress, IngressPath, Key, Rule
 from pic.model.notices import Problem, Reason, Stop
 from pic.model.operators import Organization
-from pic.model.plan import LiveResource, Resource, TunnelRef, Unreadable
+from pic.model.plan import LiveResource, Resource
 from pic.model.ports import HostOrPort
+from pic.model.snapshot import Unreadable
+from pic.model.spec import TunnelRef
 from pic.planning.desired import ProtectionRequest, RefusedClaim, RequestedAccess
 from pic.planning.hosts import api_host
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel

@@ -10,9 +10,9 @@ from typing import NamedTuple
 
 from pic.model.backends import Backend
 from pic.model.ingress import Key, Service, ServicePort, parse_service_addresses
-from pic.model.plan import Snapshot
 from pic.model.ports import Port
 from pic.model.published import Published
+from pic.model.snapshot import Snapshot
 
 
 class ServiceAndPort(NamedTuple):

@@ -14,7 +14,7 @@ from pic.planning.hosts.controllers import unprotected_paths
 from pic.planning.hosts.routes import Route
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.sources.foreign import foreign_annotations
+from pic.planning.sources.foreign import lost_annotations
 from pic.settings.parse import ForeignProtection, Settings
 
 if TYPE_CHECKING:
@@ -63,7 +63,7 @@ class ForeignProtectionCheck:
         obstacles = []
         for claim in claims:
             hold = claim.ingress.key in waiting
-            problem = foreign_annotations.make_unprotected_warning(
+            problem = lost_annotations.make_unprotected_warning(
                 claimed.host, claim.options, hold=hold, is_live=is_live
             )
             self.notices.add(claim.ingress, problem)
@@ -87,7 +87,7 @@ class ForeignProtectionCheck:
             return [
                 claim
                 for claim in claimed.claims
-                if foreign_annotations.list_known_protections(claim.options)
+                if lost_annotations.list_known_protections(claim.options)
             ]
         # The guard knows what strangers reach through a proxy, or have reached before a take-over.
         if strictness is not None or merged.is_behind_proxy or left_proxy:
@@ -99,9 +99,7 @@ class ForeignProtectionCheck:
             if leaves_proxy or live.offered or not _is_public(resource, live):
                 return ()
         return [
-            claim
-            for claim in claimed.claims
-            if foreign_annotations.keeps_strangers_out(claim.options)
+            claim for claim in claimed.claims if lost_annotations.keeps_strangers_out(claim.options)
         ]
 
     def _find_claims_to_hold(

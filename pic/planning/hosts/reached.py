@@ -13,11 +13,12 @@ from pic.model import names, reach
 from pic.model.backends import Backend, MatchType, RewriteType
 from pic.model.notices import Ref, make_digest
 from pic.model.pass_through import HOST_HEADER
-from pic.model.plan import Resource, Snapshot
+from pic.model.plan import Resource
 from pic.model.ports import Port
 from pic.model.proxies import MatchKind, PathMatch, Reference
 from pic.model.published import Detail, Published
 from pic.model.reach import PathRoute
+from pic.model.snapshot import Snapshot
 from pic.planning.hosts import cluster_addresses
 from pic.planning.hosts.proxies.routes import EVERY_PATH, KINDS, parse_traefik_annotation
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost

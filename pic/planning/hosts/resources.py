@@ -10,11 +10,11 @@ from dataclasses import fields, replace
 from pic.model import names
 from pic.model.notices import Reason, Stop
 from pic.planning.desired import Desired, RefusedClaim, group_refusals_by_source
+from pic.planning.hosts.backend_resolver import Resolver, Services
 from pic.planning.hosts.claiming import load_optional_planners
 from pic.planning.hosts.claims import ClaimedHost, Claims, MergedHost
 from pic.planning.hosts.merge import Merger
 from pic.planning.hosts.precedence import settle_hosts
-from pic.planning.hosts.routes import Resolver, Services
 from pic.planning.hosts.rules import HostRules, describe_crd
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons
@@ -23,7 +23,7 @@ from pic.planning.ownership.inventory import (
     make_left_behind_notices,
     make_repaired_label_notices,
 )
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import deletions
 
 

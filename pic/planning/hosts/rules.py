@@ -8,8 +8,10 @@ from pic.model.access import Access
 from pic.model.notices import Problem
 from pic.model.operators import Organization
 from pic.model.pass_through import SSO_PROVIDER
-from pic.model.plan import LiveResource, Snapshot, TunnelRef
-from pic.planning.ownership.memory import OwnerKind
+from pic.model.plan import LiveResource
+from pic.model.snapshot import Snapshot
+from pic.model.spec import TunnelRef
+from pic.planning.ownership.owner_kinds import OwnerKind
 from pic.planning.sources.files import Absences
 
 

@@ -17,7 +17,7 @@ from pic.model.register import GoneBy, HostEntry, RecordEntry, Register
 from pic.planning.desired import Cause, Desired, group_refusals_by_source
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.markers import select_managed_records
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations
 
 # The annotations that protect a host.

@@ -10,9 +10,11 @@ from pic.model import names
 from pic.model.access import NO_ACCESS, Access
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Resource, TunnelRef
+from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
-from pic.planning.ownership.memory import OWN_KINDS, USABLE, Memory, OwnerKind
+from pic.model.spec import TunnelRef
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.owner_kinds import OWN_KINDS, USABLE, OwnerKind
 
 _KEY = attrgetter("namespace", "name")
 

@@ -12,9 +12,11 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveRecord, Maker, Record, Snapshot, make_record_id
+from pic.model.plan import LiveRecord, Maker, Record, make_record_id
 from pic.model.register import Register, RegisterStatus, choose_bucket
-from pic.planning.ownership.memory import Memory, Ownership, matches_settings
+from pic.model.snapshot import Snapshot
+from pic.planning.ownership.memory import Memory, matches_settings
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT
 

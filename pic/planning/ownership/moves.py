@@ -8,8 +8,9 @@ ones. An object of an operator needs no record, since its move replaces it whole
 from collections.abc import Sequence
 from dataclasses import replace
 
-from pic.model.plan import LiveResource, Resource, Spec
+from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry, LastMove
+from pic.model.spec import Spec
 from pic.planning.ownership.memory import Memory
 
 

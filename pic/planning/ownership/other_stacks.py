@@ -12,7 +12,6 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Generic, TypeVar
 
-from pic.model.plan import Snapshot
 from pic.model.register import (
     AnyEntry,
     Bucket,
@@ -23,6 +22,7 @@ from pic.model.register import (
     choose_bucket,
     parse_time,
 )
+from pic.model.snapshot import Snapshot
 from pic.settings.parse import Settings
 
 Entry = TypeVar("Entry", HostEntry, RecordEntry)

@@ -16,7 +16,7 @@ from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Maker, Plan
 from pic.planning.desired import Desired
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.field import TakeOver
 from pic.settings.parse import Settings
 

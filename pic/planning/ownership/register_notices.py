@@ -13,7 +13,8 @@ from pic.model.register import (
     RegisterStatus,
 )
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.memory import OwnerKind, PlanRequest
+from pic.planning.ownership.owner_kinds import OwnerKind
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.kinds import choose_register_namespace
 
 

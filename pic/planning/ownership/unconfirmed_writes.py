@@ -13,7 +13,8 @@ from typing import Any
 
 from pic.model.access import CREDENTIALS, NO_ACCESS, Access
 from pic.model.backends import CHECK_OFF
-from pic.model.plan import LiveResource, Resource, Snapshot
+from pic.model.plan import LiveResource, Resource
+from pic.model.snapshot import Snapshot
 from pic.planning.ownership.memory import Memory
 
 BY_OTHERS = "set by others"

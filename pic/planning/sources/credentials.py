@@ -10,8 +10,8 @@ from pic.model.access import Access
 from pic.model.ingress import Ingress
 from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Problem, Reason
-from pic.model.plan import Snapshot
 from pic.model.secrets import KEYS, LABEL, Secret, Stamp
+from pic.model.snapshot import Snapshot
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.keys import PREFIX, SECRET_REFS

@@ -8,8 +8,9 @@ import re
 from collections.abc import Iterator, Mapping
 
 from pic.model.notices import Notice, Reason
-from pic.model.plan import Plan, Resource, Snapshot
+from pic.model.plan import Plan, Resource
 from pic.model.secrets import LABEL, Stamp
+from pic.model.snapshot import Snapshot
 
 # The hash that a generator of kustomize adds to a name. A word of ten letters is no hash.
 _KUSTOMIZE_HASH = re.compile(r"-([bcdfghkmt]{10}|(?=[a-z]*\d)[a-z\d]{10})$")

@@ -19,11 +19,11 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import LEGACY_CLASS, PREFIX, IngressOptions, Switch
 from pic.planning.sources.files import DEFAULT_CLASS, Absences
-from pic.planning.sources.foreign import foreign_annotations
+from pic.planning.sources.foreign import foreign_annotations, lost_annotations
 from pic.planning.sources.look_alikes import is_one_edit
-from pic.settings.fields import ControllerEntry
 from pic.settings.kinds import INGRESS_CLASS
 from pic.settings.parse import ForeignProtection, Settings
+from pic.settings.proxy_entries import ControllerEntry
 
 # The IngressClasses of the cluster; None if they were not read.
 Classes = tuple[IngressClass, ...] | None
@@ -281,20 +281,18 @@ def parse_options(
         )
     if not (ingress.annotations or ingress.misplaced or ingress.foreign_protections):
         return options
-    if ingress.misplaced and not foreign_annotations.is_access_decided(
-        options, ingress.annotations
-    ):
+    if ingress.misplaced and not lost_annotations.is_access_decided(options, ingress.annotations):
         options = annotations.with_misplaced_keys(
             options, ingress.misplaced, f"on the {ingress.kind}"
         )
     foreign = foreign_annotations.read(ingress.annotations)
     ignoring = settings.foreign_protection is ForeignProtection.IGNORE
     lost_protections = (
-        () if ignoring else foreign_annotations.find_lost_protections(ingress, options, foreign)
+        () if ignoring else lost_annotations.find_lost_protections(ingress, options, foreign)
     )
     # The remark skips the lost protections on the source itself, which get a warning later. `on` is
     # set only for a protection on another object.
-    problem = foreign_annotations.make_no_effect_remark(
+    problem = lost_annotations.make_no_effect_remark(
         foreign, [protection.key for protection in lost_protections if not protection.on]
     )
     problems = (

@@ -4,10 +4,12 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pic.core import wording
-from pic.model.ingress import UNLISTED, Gateway
+from pic.model.gateways import Gateway
+from pic.model.ingress import UNLISTED
 from pic.model.names import DNS_PREFIX
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import Plan, Snapshot, Unreadable
+from pic.model.plan import Plan
+from pic.model.snapshot import Snapshot, Unreadable
 from pic.planning.sources.annotations import PREFIX
 from pic.settings.kinds import (
     BY_NAME,

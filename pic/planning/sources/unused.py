@@ -17,7 +17,8 @@ from pic.model.notices import (
     SourceAccount,
     Stop,
 )
-from pic.model.plan import PIHOLE, Snapshot
+from pic.model.read_failures import PIHOLE
+from pic.model.snapshot import Snapshot
 from pic.model.unused import Unused
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import selection

@@ -17,15 +17,8 @@ from pic.model.proxies import FilterKind
 from pic.model.register import HostEntry
 from pic.model.serialise import Json, dump_held, dump_key, dump_notice, dump_spec
 from pic.planning.explain import readings
-from pic.planning.explain.explanation import (
-    CREATED,
-    DEFAULT,
-    Claimant,
-    Explanation,
-    Fact,
-    PathFact,
-    RecordFact,
-)
+from pic.planning.explain.explanation import DEFAULT, Claimant, Explanation, Fact, PathFact
+from pic.planning.explain.host_index import CREATED, RecordFact
 from pic.planning.explain.past import LEFT, REASONS
 from pic.planning.explain.steps import LinkResult, is_down, is_shown
 from pic.planning.sources import paths

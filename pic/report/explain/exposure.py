@@ -13,11 +13,13 @@ from enum import StrEnum
 from pic.core.remedies import get_offered_digest
 from pic.core.text import make_visible
 from pic.model.notices import Ending, Level, Notice, SourceAccount, Verdict
-from pic.model.plan import LiveResource, ReadFailure, Resource, are_hosts_unread
+from pic.model.plan import LiveResource, Resource
 from pic.model.policy import AccessLevel
+from pic.model.read_failures import ReadFailure, are_hosts_unread
 from pic.model.register import parse_time
 from pic.planning.classification import Action
-from pic.planning.explain.explanation import CREATED, UNREAD, Claimant, Explainer, Explanation
+from pic.planning.explain.explanation import Claimant, Explainer, Explanation
+from pic.planning.explain.host_index import CREATED, UNREAD
 from pic.planning.explain.past import HostHistory, What
 from pic.planning.explain.steps import LinkResult
 from pic.report.explain import chain, explanation

@@ -10,8 +10,9 @@ from pic.model.ingress import Owner, parse_service_addresses
 from pic.model.pass_through import OPTIONS
 from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
 from pic.model.policy import AccessLevel
-from pic.planning.changes import Update, align_backends
+from pic.planning.changes import Update
 from pic.planning.sources.paths import format_as_written
+from pic.planning.spec_comparison import align_backends
 from pic.report.layout import groups
 from pic.report.plans import tables
 

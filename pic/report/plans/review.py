@@ -14,21 +14,14 @@ from pic.model import serialise
 from pic.model.files import RENDER_COMMAND, FilesRead, Unrendered, Urgency
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.notices import Level, Notice, Reason, Ref, SourceAccount
-from pic.model.plan import (
-    LiveRecord,
-    LiveResource,
-    OutsideExposure,
-    Plan,
-    Record,
-    are_hosts_unread,
-    make_record_id,
-    serialise_read_failures,
-)
+from pic.model.plan import LiveRecord, LiveResource, OutsideExposure, Plan, Record, make_record_id
 from pic.model.policy import AccessLevel
+from pic.model.read_failures import are_hosts_unread, serialise_read_failures
 from pic.model.serialise import Json, dump_held, dump_key
-from pic.planning.changes import Changes, RecordChanges, Update
+from pic.planning.changes import Changes, Update
 from pic.planning.classification import HostChange, classify_changes
 from pic.planning.guard.refusals import Refusal
+from pic.planning.record_changes import RecordChanges
 from pic.report.layout import groups
 from pic.settings.parse import Settings
 

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Sequence
 
 from pic.model.files import Change
 from pic.model.notices import Level
-from pic.model.plan import ReadFailure
 from pic.model.policy import AccessLevel
+from pic.model.read_failures import ReadFailure
 from pic.report.layout import groups
 from pic.report.layout.blocks import format_sentence
 from pic.report.plans import accounts

@@ -8,7 +8,8 @@ from pic.core import wording
 from pic.core.text import make_visible, render_table
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.notices import Held, Level, Notice, Reason, SourceAccount, format_approval_digests
-from pic.model.plan import OutsideExposure, Plan, ReadFailure, Record, Resource, are_hosts_unread
+from pic.model.plan import OutsideExposure, Plan, Record, Resource
+from pic.model.read_failures import ReadFailure, are_hosts_unread
 from pic.planning.changes import Changes
 from pic.planning.classification import find_newly_public_hosts
 from pic.report.advice import pages

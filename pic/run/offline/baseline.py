@@ -4,8 +4,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from pic.model.notices import Ending, Reason, format_approval_digests
-from pic.model.plan import LiveRecord, Plan, Resource, Snapshot
+from pic.model.plan import LiveRecord, Plan, Resource
 from pic.model.register import Register, RegisterStatus
+from pic.model.snapshot import Snapshot
 from pic.planning.decision_log import FullDecisionLog
 from pic.run import plan_steps
 from pic.run.stack_config import StackConfig

@@ -7,8 +7,9 @@ from pic.core import wording
 from pic.core.remedies import Approve, Remedy
 from pic.model.files import Change, FilesRead, Unrendered
 from pic.model.notices import Notice, Reason
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan
 from pic.model.secrets import Secret
+from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.classification import Action, classify_changes
 from pic.planning.decision_log import FullDecisionLog

@@ -7,7 +7,8 @@ from pic.core.json_values import Raw, as_str
 from pic.model import names
 from pic.model.files import Change, FilesRead, Unrendered
 from pic.model.notices import Ending, Ref
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan
+from pic.model.snapshot import Snapshot
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
 from pic.settings.kinds import NAMESPACE, RESOURCE

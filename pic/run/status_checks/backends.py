@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING
 from pic.model import names
 from pic.model.ingress import parse_service_addresses
 from pic.model.notices import Reason
-from pic.model.plan import Snapshot
 from pic.model.problems import HostProblem, Link, ReadyState
+from pic.model.snapshot import Snapshot
 from pic.run.status_checks.host import HostUnderCheck
 from pic.settings.parse import Settings
 

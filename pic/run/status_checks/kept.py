@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 
 from pic.model.notices import Reason
-from pic.model.plan import TunnelRef
 from pic.model.policy import MEMBERS
 from pic.model.problems import HostProblem, Link, ReadyState
+from pic.model.spec import TunnelRef
 from pic.planning.ownership.edits import has_edited_backends
 from pic.run.status_checks.host import HostUnderCheck
 

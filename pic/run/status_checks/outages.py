@@ -8,8 +8,8 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pic.model.notices import Reason, Ref
-from pic.model.plan import Snapshot
 from pic.model.problems import HostProblem, Link, ReadyState
+from pic.model.snapshot import Snapshot
 from pic.run.status_checks.host import HostUnderCheck
 from pic.settings.kinds import LISTENER_SET
 

@@ -8,8 +8,8 @@ from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.model import field_paths
 from pic.model.notices import Reason
-from pic.model.plan import Snapshot
 from pic.model.problems import HostProblem, Link, ReadyState, make_remark
+from pic.model.snapshot import Snapshot
 from pic.run.run_context import RunContext
 from pic.run.status_checks import age, kept, outages, protection
 from pic.run.status_checks.backends import Backends

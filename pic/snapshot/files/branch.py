@@ -17,7 +17,9 @@ from pic.core.json_values import Raw
 from pic.model.files import Change, FilesRead, Unrendered
 from pic.model.notices import Ref
 from pic.model.operators import Schema
-from pic.model.plan import PIHOLE, OutsideExposure, Snapshot
+from pic.model.plan import OutsideExposure
+from pic.model.read_failures import PIHOLE
+from pic.model.snapshot import Snapshot
 from pic.planning.sources import selection
 from pic.settings.kinds import (
     BY_NAME,

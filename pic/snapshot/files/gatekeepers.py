@@ -10,10 +10,10 @@ from fnmatch import fnmatchcase
 from pic.core.json_values import Raw
 from pic.model.files import FileEntry, FilesRead
 from pic.model.names import SERVICE
-from pic.settings.fields import GatewayDestination
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.other_sources import PROJECT
 from pic.settings.parse import Settings
+from pic.settings.proxy_entries import GatewayDestination
 from pic.snapshot.files import irrelevant, settings_file
 from pic.snapshot.loose import get_map, get_maps, get_str, walk_maps, walk_strings
 

@@ -15,7 +15,13 @@ from pic.core.errors import ManifestError, SettingsError
 from pic.core.json_values import MalformedError, Raw, as_map
 from pic.settings import chart_values, stack_file
 from pic.settings.other_sources import PROJECT
-from pic.snapshot.files import encodings, manifest_files, manifests, producers, yaml_reader
+from pic.snapshot.files import (
+    encodings,
+    manifest_files,
+    manifest_parser,
+    producers,
+    yaml_reader,
+)
 from pic.snapshot.files.manifests import FileOptions
 from pic.snapshot.files.substitution import Substitution
 from pic.snapshot.files.yaml_reader import TextError
@@ -77,7 +83,9 @@ def read_pic_releases(paths: Sequence[str], options: FileOptions) -> list[Raw]:
             continue
         # The review itself reports a broken file.
         with suppress(ManifestError):
-            for body in (document.body for document in manifests.parse_objects(content, where)):
+            for body in (
+                document.body for document in manifest_parser.parse_objects(content, where)
+            ):
                 if body not in found and installs_pic(body):
                     found.append(body)
     return found

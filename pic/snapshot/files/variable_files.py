@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from pic.core.errors import ManifestError, SettingsError
-from pic.snapshot.files import encodings, manifests
+from pic.snapshot.files import encodings, manifest_parser
 from pic.snapshot.files.bounded_reading import MIB, read_file, read_stream
 from pic.snapshot.files.manifest_files import STDIN, STDIN_NAME
 from pic.snapshot.files.substitution import NAME
@@ -68,7 +68,7 @@ def _read_variable_file(named: str) -> list[tuple[str, str]]:
     else:
         found = [
             pair
-            for document in manifests.parse_objects(text, path)
+            for document in manifest_parser.parse_objects(text, path)
             for pair in _extract_variables(document)
         ]
     if plain := [(name, value) for name, value in found if not value.startswith(_ENCRYPTED)]:
@@ -88,7 +88,7 @@ def _parse_assignment(line: str, where: str) -> tuple[str, str]:
     return match[1], quoted[2] if quoted else match[2].partition(" #")[0].rstrip()
 
 
-def _extract_variables(document: manifests.Document) -> Iterator[tuple[str, str]]:
+def _extract_variables(document: manifest_parser.Document) -> Iterator[tuple[str, str]]:
     body = document.body
     if body["kind"] == "ConfigMap":
         yield from _list_scalar_pairs(body, "data")

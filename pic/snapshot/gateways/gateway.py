@@ -11,7 +11,8 @@ from pic.core.json_values import (
     as_str,
     as_str_map,
 )
-from pic.model.ingress import Allowed, From, Gateway, Grant, Listener, ParentRef, Requirement
+from pic.model.gateways import Allowed, From, Gateway, Grant, Listener, Requirement
+from pic.model.ingress import ParentRef
 from pic.settings.kinds import GATEWAY, HTTP_ROUTE, LISTENER_SET, SERVICE
 from pic.snapshot import parse
 from pic.snapshot.loose import get_referent_kind

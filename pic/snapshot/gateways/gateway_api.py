@@ -5,9 +5,10 @@ from dataclasses import replace
 from functools import partial
 
 from pic.core.json_values import Raw
-from pic.model.ingress import Gateway, Ingress, Installation
-from pic.model.plan import Snapshot
+from pic.model.gateways import Gateway, Installation
+from pic.model.ingress import Ingress
 from pic.model.proxies import Filter
+from pic.model.snapshot import Snapshot
 from pic.settings.kinds import GATEWAY, GATEWAY_CLASS, GRANT, HTTP_ROUTE, LISTENER_SET
 from pic.snapshot.gateways import gateway, http_route
 from pic.snapshot.loose import get_map, get_str

@@ -6,7 +6,8 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from pic.core.json_values import MalformedError, Raw, as_str
-from pic.model.ingress import Gateway, Ingress, Requirement
+from pic.model.gateways import Gateway, Requirement
+from pic.model.ingress import Ingress
 from pic.model.proxies import CERTIFICATE, Filter, FilterKind
 from pic.settings import kinds
 from pic.snapshot import parse

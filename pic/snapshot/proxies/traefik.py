@@ -8,8 +8,8 @@ from dataclasses import replace
 
 from pic.core.json_values import MalformedError, Raw, as_int, as_map, as_str
 from pic.model.ingress import Middleware
-from pic.model.plan import Snapshot
 from pic.model.proxies import Filter, FilterKind, IngressRoute, ProxyRule, Reference, coarsen_ranges
+from pic.model.snapshot import Snapshot
 from pic.planning.sources.annotations import LEGACY_CLASS, PREFIX
 from pic.settings.kinds import INGRESS_ROUTE, MIDDLEWARE, SERVICE, TRAEFIK, TRAEFIK_SERVICE
 from pic.snapshot.loose import get_map, get_maps, get_name, get_str

@@ -5,8 +5,9 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
 from pic.model.ingress import Owner
-from pic.model.plan import LiveResource, Plan, Snapshot
-from pic.planning.ownership.memory import Ownership
+from pic.model.plan import LiveResource, Plan
+from pic.model.snapshot import Snapshot
+from pic.planning.ownership.owner_kinds import Ownership
 
 if TYPE_CHECKING:
     from pic.cluster.listing import Transport  # it loads urllib3, which work on files saves

@@ -13,15 +13,17 @@ from typing import TYPE_CHECKING, Any, ClassVar, Protocol
 
 from pic.backend.state import StackState, StateResource
 from pic.core.json_values import MalformedError, Raw
-from pic.model.plan import LiveRecord, LiveResource, Plan, Resource, Snapshot
+from pic.model.plan import LiveRecord, LiveResource, Plan, Resource
 from pic.model.published import HostReading, PublicResource, Published, Question
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
+from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired
 from pic.planning.detail_levels import ReadOptions
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.memory import Memory, PlanRequest
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import Settings, TargetName
 from pic.settings.permissions import Permission
 from pic.settings.stack_file import StackFile

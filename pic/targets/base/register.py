@@ -3,8 +3,10 @@
 from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.model import bucket_data, names
-from pic.model.plan import FIELD_MANAGER, Plan, Snapshot
+from pic.model.plan import Plan
 from pic.model.register import Register, StateMemory
+from pic.model.resource_types import FIELD_MANAGER
+from pic.model.snapshot import Snapshot
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT

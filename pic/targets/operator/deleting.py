@@ -9,7 +9,7 @@ from pic.core import wording
 from pic.core.json_values import Raw
 from pic.model.ingress import Deletion
 from pic.model.notices import Reason
-from pic.model.plan import KIND
+from pic.model.resource_types import KIND
 from pic.planning.sources.deletions import describe_deletion
 from pic.snapshot.pangolin import parse_live_resource
 from pic.targets.base.hooks import InThread

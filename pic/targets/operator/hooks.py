@@ -10,8 +10,8 @@ from pic.core.errors import PicError
 from pic.core.json_values import Raw, as_int, as_map, as_str
 from pic.model.ingress import Owner
 from pic.model.names import INGRESS, KIND_LABEL, NAME_LABEL, UID_LABEL
-from pic.model.plan import FIELD_MANAGER
-from pic.planning.ownership.memory import OWN_KINDS, OwnerKind
+from pic.model.resource_types import FIELD_MANAGER
+from pic.planning.ownership.owner_kinds import OWN_KINDS, OwnerKind
 from pic.snapshot.pangolin import parse_live_resource
 from pic.targets.base.hooks import (
     EngineStep,

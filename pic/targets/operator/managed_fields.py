@@ -12,7 +12,7 @@ from collections.abc import Sequence
 
 from pic.core.json_values import Raw, as_list, as_map
 from pic.model.names import SEED_LABELS
-from pic.model.plan import API_VERSION, FIELD_MANAGER
+from pic.model.resource_types import API_VERSION, FIELD_MANAGER
 
 Entry = Raw
 Fields = Raw

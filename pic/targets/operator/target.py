@@ -7,14 +7,15 @@ from typing import TYPE_CHECKING
 from pic.backend.state import StateResource
 from pic.core import wording
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Plan, Resource, Snapshot
+from pic.model.plan import LiveResource, Plan, Resource
 from pic.model.published import Published
 from pic.model.register import HostEntry
+from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory, make_live_form
-from pic.planning.ownership.memory import PlanRequest
 from pic.planning.ownership.next_register import make_entry_from_live
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.plan import plan_desired_hosts
 from pic.settings.kinds import BY_NAME, RESOURCE, list_watched_namespaces
 from pic.settings.parse import Settings, TargetName, Unpublish

@@ -11,10 +11,10 @@ from pic.model.pass_through import HOST_HEADER
 from pic.model.plan import LiveResource, Plan
 from pic.model.published import Detail
 from pic.planning.desired import Desired
-from pic.planning.guard.subjects import HostSubjects
+from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.ownership import hand_made
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.targets.pangolin_api import forwarding
 
 _UNREAD = "any settings from Pangolin's dashboard that pic has not read"

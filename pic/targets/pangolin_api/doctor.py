@@ -12,13 +12,15 @@ from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.remedies import CreateSite
 from pic.model.notices import Reason
-from pic.model.plan import parse_site_list
 from pic.model.ports import Port
 from pic.model.published import BaseDomain, PublicResource, Published, Site
+from pic.model.spec import parse_site_list
 from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts import api_host
 from pic.planning.ownership.limits import Limits
-from pic.planning.ownership.memory import Memory, Ownership, PlanRequest
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.owner_kinds import Ownership
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.plan import plan_desired_hosts
 from pic.report.findings import (
     USAGE,

@@ -11,12 +11,14 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable
 
 from pic.model.ingress import parse_service_addresses
-from pic.model.plan import LiveResource, Snapshot
+from pic.model.plan import LiveResource
+from pic.model.snapshot import Snapshot
 from pic.planning.hosts import claiming
 from pic.planning.hosts.claims import Claim
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import Memory, PlanRequest
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.targets.pangolin_api.host import get_new_host_name
 from pic.targets.pangolin_api.rules import ApiRules
 

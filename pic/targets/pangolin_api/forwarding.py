@@ -11,9 +11,10 @@ from pic.core.json_values import Raw, as_int, as_str
 from pic.model.access import NO_HEADERS, HeaderNames, format_header_lines, list_header_names
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.pass_through import BOOLEAN, HOST_HEADER, OPTIONS
-from pic.model.plan import Resource, Snapshot
+from pic.model.plan import Resource
 from pic.model.published import Published
 from pic.model.resource_id import ResourceId
+from pic.model.snapshot import Snapshot
 from pic.targets.pangolin_api import sites
 
 PROXY_PROTOCOL = "proxyProtocol"

@@ -3,7 +3,8 @@
 from collections.abc import Sequence
 
 from pic.model.ingress import Owner
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan
+from pic.model.snapshot import Snapshot
 from pic.targets.base.hooks import Owners, TargetHooks, make_event_hook
 
 

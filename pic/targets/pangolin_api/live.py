@@ -13,13 +13,17 @@ from pic.model import names
 from pic.model.access import NO_HEADERS
 from pic.model.ingress import Ingress, Owner
 from pic.model.knowledge import Basis, Knowledge
-from pic.model.plan import LiveResource, Resource, Snapshot, Spec, TunnelRef
+from pic.model.plan import LiveResource, Resource
 from pic.model.policy import Part
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
+from pic.model.snapshot import Snapshot
+from pic.model.spec import Spec, TunnelRef
 from pic.planning.ownership.inventory import make_live_form
-from pic.planning.ownership.memory import OWN_KINDS, Memory, assemble_memory
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.memory_builder import assemble_memory
+from pic.planning.ownership.owner_kinds import OWN_KINDS
 from pic.planning.sources import annotations
 from pic.settings.parse import Settings
 from pic.settings.stack_file import PROJECT

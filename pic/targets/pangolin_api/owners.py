@@ -10,14 +10,15 @@ from functools import cached_property
 
 from pic.model import names
 from pic.model.ingress import Ingress, Owner, ServiceBackend, parse_service_addresses
-from pic.model.plan import Snapshot
 from pic.model.published import PublicResource
 from pic.model.register import HostEntry
+from pic.model.snapshot import Snapshot
 from pic.planning.hosts import claiming
 from pic.planning.hosts.claims import Claim
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import Memory, PlanRequest
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.rules import ApiRules
 

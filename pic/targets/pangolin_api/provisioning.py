@@ -16,8 +16,8 @@ from pic.cluster.newt_secrets import NewtCredentials, NewtSecret
 from pic.core import http, wording
 from pic.core.errors import FailureClass, PangolinError, SettingsError
 from pic.core.remedies import RenameSite, UseSite
-from pic.model.plan import parse_site_list
 from pic.model.published import Site
+from pic.model.spec import parse_site_list
 from pic.settings.parse import Settings
 from pic.targets.pangolin_api.client import client, responses
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts

@@ -15,12 +15,15 @@ from pic.model.access import Access
 from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Notice, Problem, Reason
 from pic.model.operators import Organization
-from pic.model.plan import LiveResource, Resource, Snapshot, TunnelRef, parse_site_list
+from pic.model.plan import LiveResource, Resource
 from pic.model.ports import Port
 from pic.model.published import PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
+from pic.model.snapshot import Snapshot
+from pic.model.spec import TunnelRef, parse_site_list
 from pic.planning.hosts.rules import Applicant, DomainPlacement, HostRules, ResolvedTunnel
-from pic.planning.ownership.memory import Memory, OwnerKind
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.owner_kinds import OwnerKind
 from pic.targets.pangolin_api import members
 from pic.targets.pangolin_api.client import naming
 from pic.targets.pangolin_api.host import get_new_host_name

@@ -7,8 +7,8 @@ from datetime import UTC, datetime
 
 from pic.core import credentials, wording
 from pic.core.errors import PangolinError
-from pic.model.plan import parse_site_list
 from pic.model.published import Site
+from pic.model.spec import parse_site_list
 from pic.report.layout.blocks import format_sentence
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile

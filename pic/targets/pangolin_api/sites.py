@@ -10,9 +10,10 @@ from dataclasses import replace
 
 from pic.model import serialise
 from pic.model.backends import CHECK_UNKNOWN, Backend
-from pic.model.plan import Resource, TunnelRef
+from pic.model.plan import Resource
 from pic.model.published import BY_ID, PublicBackend, Published
 from pic.model.resource_id import ResourceId
+from pic.model.spec import TunnelRef
 
 
 def find_site_name(published: Published, number: int) -> str:

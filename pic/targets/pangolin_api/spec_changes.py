@@ -8,9 +8,14 @@ from typing import Any
 from pic.model import field_paths, serialise
 from pic.model.access import NO_ACCESS, as_json
 from pic.model.backends import Backend
-from pic.model.plan import FieldChange, HttpConfig, Spec
+from pic.model.plan import FieldChange
 from pic.model.serialise import Json
-from pic.planning.changes import align_backends, find_unequal_fields, serialise_for_comparison
+from pic.model.spec import HttpConfig, Spec
+from pic.planning.spec_comparison import (
+    align_backends,
+    find_unequal_fields,
+    serialise_for_comparison,
+)
 
 _ADDRESS = attrgetter("ip", "port")
 _BASE_DOMAIN: dict[str, Any] = dict.fromkeys(("domain_name", "domain_id", "subdomain"))

@@ -9,10 +9,10 @@ from typing import Any
 
 from pic.model import names
 from pic.model.access import NO_ACCESS, Access
-from pic.model.plan import HttpConfig, Spec
 from pic.model.policy import AccessPolicy, Part
 from pic.model.published import Detail, Members, PublicResource, Published
 from pic.model.register import HostEntry
+from pic.model.spec import HttpConfig, Spec
 from pic.targets.pangolin_api import members, sites
 from pic.targets.pangolin_api.client import naming, policies
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from pic.cluster.status import StatusRow
 from pic.core.remedies import Deploy
-from pic.model.plan import LiveResource, Spec
+from pic.model.plan import LiveResource
 from pic.model.problems import (
     HostProblem,
     Link,
@@ -15,6 +15,7 @@ from pic.model.problems import (
     make_unverified,
 )
 from pic.model.published import PublicResource, Published
+from pic.model.spec import Spec
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.paths import choose_served_path
 from pic.targets.base.interface import StatusRequest

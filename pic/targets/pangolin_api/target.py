@@ -16,15 +16,18 @@ from pic.core.json_values import Raw
 from pic.core.remedies import Init
 from pic.model import names
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveResource, Plan, Resource, Snapshot, UnresponsiveTarget
+from pic.model.plan import LiveResource, Plan, Resource
 from pic.model.published import Known, PublicResource, Published
+from pic.model.read_failures import UnresponsiveTarget
 from pic.model.resource_id import ResourceId
+from pic.model.snapshot import Snapshot
 from pic.planning import detail_levels
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import unconfirmed_writes
-from pic.planning.ownership.memory import Memory, PlanRequest, matches_settings
+from pic.planning.ownership.memory import Memory, matches_settings
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.plan import plan_desired_hosts
 from pic.report.findings import Finding
 from pic.settings.kinds import (

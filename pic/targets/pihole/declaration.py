@@ -1,7 +1,9 @@
 """Declares planned DNS records as resources of pic's own Pi-hole provider."""
 
 from pic.model import plan as model
-from pic.model.plan import Plan, Record, Snapshot
+from pic.model import resource_types
+from pic.model.plan import Plan, Record
+from pic.model.snapshot import Snapshot
 from pic.settings.parse import Settings
 from pic.targets.base.interface import Declaration, Declarations, Provider
 from pic.targets.pihole.provider import provider_config
@@ -19,7 +21,7 @@ def build_declarations(plan: Plan, snapshot: Snapshot, settings: Settings) -> De
         if live.ours:
             addresses.setdefault(model.make_record_id(live), set()).add(live.ip)
     return Declarations(
-        model.RECORD_TYPE,
+        resource_types.RECORD_TYPE,
         "",  # Pulumi.yaml names the plugin, so no version is needed.
         # It reads the password from its environment, so no password enters the state.
         Provider(

@@ -1,7 +1,8 @@
 """Defines the messages of the Events of DNS records."""
 
 from pic.model.ingress import parse_managed_hosts
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan
+from pic.model.snapshot import Snapshot
 from pic.targets.base.hooks import Owners, TargetHooks, make_event_hook
 
 

@@ -7,13 +7,16 @@ from typing import TYPE_CHECKING
 from pic.backend.state import StackState
 from pic.core import credentials, wording
 from pic.core.errors import PiholeError
-from pic.model.plan import LiveRecord, Plan, Snapshot, UnresponsiveTarget
+from pic.model.plan import LiveRecord, Plan
+from pic.model.read_failures import UnresponsiveTarget
+from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired
 from pic.planning.dns import records as dns_records
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons, markers
-from pic.planning.ownership.memory import Memory, PlanRequest
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.report.findings import Finding
 from pic.settings.kinds import BY_NAME, HTTP_ROUTE, INGRESS, list_watched_namespaces
 from pic.settings.parse import PiholeApi, Settings, TargetName

@@ -15,7 +15,7 @@ from pic.model import names
 from pic.model.notices import Reason
 from pic.model.plan import Family
 from pic.model.register import choose_bucket
-from pic.planning.ownership.memory import OwnerKind
+from pic.planning.ownership.owner_kinds import OwnerKind
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig
 from pic.settings.kinds import choose_register_namespace

@@ -3,8 +3,8 @@
 from collections.abc import Collection, Iterator
 
 from pic.model.notices import Reason
-from pic.model.plan import parse_site_list
 from pic.model.published import Published
+from pic.model.spec import parse_site_list
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.claims import Claim
 from pic.planning.sources.selection import Selected

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from pic.core import logs
 from pic.core.logs import Log
 from pic.model.notices import Reason
-from pic.model.plan import ReadFailure
+from pic.model.read_failures import ReadFailure
 from pic.run.plan_log import LogLine
 from pic.settings.targets import CAPABILITIES
 

@@ -10,7 +10,7 @@ from pic.backend.components import ComponentRecord
 from pic.core.json_values import MalformedError
 from pic.model.names import BUCKET_TYPE
 from pic.model.notices import Ref
-from pic.model.plan import RECORD_TYPE
+from pic.model.resource_types import RECORD_TYPE
 from tests.support import states
 from tests.support.deployed import TYPE
 from tests.support.wording import says

@@ -12,7 +12,7 @@ from pic.core.errors import EngineError, RefusedError
 from pic.engine.declare import stack_outputs
 from pic.engine.outcome.events import Outcome
 from pic.model.names import BUCKET_TYPE as CONFIG_MAP
-from pic.model.plan import PUBLIC_TYPE
+from pic.model.resource_types import PUBLIC_TYPE
 from tests.support.deployed import TYPE
 from tests.support.fake_cli import CliAnswer, FakeCli, empty_program, error_of, make_engine
 from tests.support.states import (

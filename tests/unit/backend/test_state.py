@@ -7,7 +7,7 @@ import pytest
 from pic.backend import state
 from pic.backend.state import StackState, StateRecord, StateResource
 from pic.core.json_values import MalformedError
-from pic.model.plan import RECORD_TYPE
+from pic.model.resource_types import RECORD_TYPE
 from tests.support.deployed import TYPE, URN, urn
 
 A, B = "a.example.com", "b.example.com"

@@ -9,7 +9,7 @@ import pytest
 from pic.cluster import status
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from tests.support.api import live_object
 from tests.support.wording import says
 

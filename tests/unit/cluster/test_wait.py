@@ -12,7 +12,7 @@ from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow, build_report
 from pic.cluster.wait import Clock
 from pic.core.errors import ClusterError
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import Settings
 from tests.support.api import live_object
 from tests.support.wording import says

@@ -6,7 +6,7 @@ import pytest
 
 from pic.core import lists
 from pic.model.ingress import Ingress
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 from pic.planning.dns import records, requests
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations

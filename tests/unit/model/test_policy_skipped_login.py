@@ -3,7 +3,7 @@
 import pytest
 
 from pic.model.access import Access, parse_rule
-from pic.model.plan import HttpConfig, Spec
+from pic.model.spec import HttpConfig, Spec
 
 
 @pytest.mark.parametrize(

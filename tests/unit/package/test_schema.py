@@ -6,7 +6,8 @@ import json
 import pic
 from pic.backend import components
 from pic.package.schema import GATEWAY, HOST, build_schema
-from pic.settings.fields import FIELDS, GatewayEntry
+from pic.settings.fields import FIELDS
+from pic.settings.proxy_entries import GatewayEntry
 
 SCHEMA = json.loads(json.dumps(build_schema("1.2.3")))
 INPUTS = SCHEMA["resources"][components.TYPE]["inputProperties"]

@@ -6,18 +6,11 @@ from dataclasses import replace
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.names import NAME_LABEL, NAMESPACE_LABEL, STACK_LABEL, UID_LABEL
-from pic.model.plan import (
-    FieldChange,
-    HttpConfig,
-    LiveResource,
-    Plan,
-    Resource,
-    Snapshot,
-    Spec,
-    TunnelRef,
-)
+from pic.model.plan import FieldChange, LiveResource, Plan, Resource
+from pic.model.snapshot import Snapshot
+from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.planning.changes import Changes, Move, Update, Weakening, compute_changes
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.memories import forgetful
 

@@ -5,10 +5,12 @@ from dataclasses import replace
 import pytest
 
 from pic.core.errors import RefusedError
-from pic.model.plan import LiveRecord, Plan, Record, Snapshot
-from pic.planning.changes import Changes, RecordChanges, RecordUpdate, compute_changes
+from pic.model.plan import LiveRecord, Plan, Record
+from pic.model.snapshot import Snapshot
+from pic.planning.changes import Changes, compute_changes
 from pic.planning.guard import refusals as guard
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
+from pic.planning.record_changes import RecordChanges, RecordUpdate
 from pic.settings.parse import Settings
 from tests.support.memories import forgetful
 from tests.support.wording import says

@@ -3,8 +3,10 @@
 from dataclasses import replace
 
 from pic.model.notices import Held, Verdict, combine_digests
-from pic.model.plan import Plan, Resource, Snapshot, Spec
+from pic.model.plan import Plan, Resource
 from pic.model.register import Bucket, Register, choose_bucket
+from pic.model.snapshot import Snapshot
+from pic.model.spec import Spec
 from pic.planning.changes import Changes, compute_changes
 from pic.planning.ownership.memory import NO_REGISTER
 from tests.support.memories import CLUSTER, OURS, STACK_ID, entry, forgetful, register

@@ -3,8 +3,8 @@
 from itertools import product
 
 from pic.model.backends import Backend
-from pic.model.plan import HttpConfig, Spec
-from pic.planning import changes
+from pic.model.spec import HttpConfig, Spec
+from pic.planning import spec_comparison
 
 ROOT = Backend("web", 80, "http")
 WITH_DEFAULT = Backend("web", 80, "http", priority=100)
@@ -18,13 +18,17 @@ SPECS = [
 
 
 def test_specs_that_agree_differ_in_no_field() -> None:
-    agreeing = [(new, old) for new, old in product(SPECS, SPECS) if changes.specs_agree(new, old)]
+    agreeing = [
+        (new, old) for new, old in product(SPECS, SPECS) if spec_comparison.specs_agree(new, old)
+    ]
 
     assert (Spec(targets=(ROOT,)), Spec(targets=(WITH_DEFAULT,))) in agreeing
     assert not any(
         any(
-            changes.find_unequal_fields(
-                changes.serialise_for_comparison(new), changes.serialise_for_comparison(old), ""
+            spec_comparison.find_unequal_fields(
+                spec_comparison.serialise_for_comparison(new),
+                spec_comparison.serialise_for_comparison(old),
+                "",
             )
         )
         for new, old in agreeing

@@ -3,8 +3,10 @@
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, Owner, PathType, Rule, ServiceBackend
 from pic.model.names import make_label_value, make_labels, make_object_name
-from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Snapshot, Spec, TunnelRef
-from pic.planning.ownership.memory import Ownership
+from pic.model.plan import LiveResource, Plan, Resource
+from pic.model.snapshot import Snapshot
+from pic.model.spec import HttpConfig, Spec, TunnelRef
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot.operator_object import OperatorObject
 from pic.targets.registry import build_plan

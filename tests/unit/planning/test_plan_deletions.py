@@ -7,14 +7,16 @@ import pytest
 from pic.model.ingress import Deletion, Ingress, Owner, Rule
 from pic.model.names import STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import HttpConfig, LiveResource, Plan, Record, Resource, Snapshot, Spec
+from pic.model.plan import LiveResource, Plan, Record, Resource
+from pic.model.snapshot import Snapshot
+from pic.model.spec import HttpConfig, Spec
 from pic.planning.changes import Changes, Waiting, Weakening, compute_changes
 from pic.planning.decision_log import DecisionLog
 from pic.planning.dns import records as dns_records
 from pic.planning.dns import requests as dns_requests
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.planning.sources import deletions
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot.operator_object import OperatorObject

@@ -15,7 +15,7 @@ from pic.model import names, serialise
 from pic.model.ingress import PathType
 from pic.model.operators import Schema
 from pic.model.plan import Plan
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.planning.sources import paths
 from pic.settings.parse import Settings
 from pic.snapshot import assemble

@@ -10,10 +10,12 @@ from hypothesis.strategies import DrawFn, SearchStrategy
 
 from pic.model.ingress import Ingress
 from pic.model.names import STACK_ID_LABEL
-from pic.model.plan import LiveResource, Plan, Resource, Snapshot
+from pic.model.plan import LiveResource, Plan, Resource
 from pic.model.register import GoneBy, HostEntry
+from pic.model.snapshot import Snapshot
 from pic.planning.changes import compute_changes
-from pic.planning.ownership.memory import USABLE, assemble_memory
+from pic.planning.ownership.memory_builder import assemble_memory
+from pic.planning.ownership.owner_kinds import USABLE
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.examples import SCALE

@@ -4,8 +4,9 @@ from dataclasses import replace
 
 from pic.model.notices import Reason
 from pic.model.operators import Tunnel
-from pic.model.plan import Plan, TunnelRef
+from pic.model.plan import Plan
 from pic.model.register import HostEntry
+from pic.model.spec import TunnelRef
 from tests.support.memories import entry
 from tests.support.tenants import cluster, ingress, plan
 

@@ -9,8 +9,9 @@ import pytest
 from pic.forge import inert, offer
 from pic.model.notices import Held, Verdict, combine_digests
 from pic.model.plan import LiveRecord, Plan, Record
-from pic.planning.changes import Changes, RecordChanges
+from pic.planning.changes import Changes
 from pic.planning.guard.refusals import Refusal
+from pic.planning.record_changes import RecordChanges
 from pic.report import page
 from pic.report.plans import markdown, summary, text
 from pic.report.plans.review import Review, StackRef, as_json, build

@@ -10,7 +10,6 @@ from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict
 from pic.model.plan import (
     FieldChange,
-    HttpConfig,
     LiveRecord,
     LiveResource,
     OutsideChange,
@@ -18,10 +17,11 @@ from pic.model.plan import (
     Plan,
     Record,
     Resource,
-    Spec,
 )
-from pic.planning.changes import Changes, Move, RecordChanges, RecordUpdate, Update, Weakening
+from pic.model.spec import HttpConfig, Spec
+from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.planning.guard.refusals import Refusal
+from pic.planning.record_changes import RecordChanges, RecordUpdate
 from pic.report import page
 from pic.report.layout import groups
 from pic.report.plans import markdown

@@ -5,7 +5,8 @@ from typing import Any
 
 import pytest
 
-from pic.model.plan import HttpConfig, LiveResource, OutsideChange, OutsideExposure, Plan, Spec
+from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Plan
+from pic.model.spec import HttpConfig, Spec
 from pic.planning.changes import Changes
 from pic.report.plans import change_rows, comment_lists, review
 from pic.report.plans import text as text_report

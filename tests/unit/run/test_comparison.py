@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from pic.model.notices import Reason
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.run import comparison
 from pic.run.comparison import Comparison
 from pic.run.sources import Sources

@@ -8,8 +8,8 @@ import pytest
 
 from pic.cluster.readiness import ReadyState
 from pic.core.errors import TargetError
-from pic.model.plan import Snapshot
 from pic.model.resource_id import ResourceId
+from pic.model.snapshot import Snapshot
 from pic.planning.detail_levels import ReadMode
 from pic.report.explain import explanation
 from pic.run import explanation_inputs, https_probe, published_status

@@ -13,8 +13,8 @@ from pic.core.errors import FailureClass
 from pic.engine.prepare import state_memory
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord
-from pic.planning.changes import RecordChanges
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
+from pic.planning.record_changes import RecordChanges
 from pic.run import run_context
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import PiholeApi

@@ -7,7 +7,7 @@ import pytest
 
 from pic.core.errors import SettingsError
 from pic.model.notices import Reason
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.run import stack_config
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings

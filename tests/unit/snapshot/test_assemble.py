@@ -5,7 +5,7 @@ from dataclasses import replace
 from pic.core.json_values import Raw
 from pic.model.ingress import Deletion, Ingress, Namespace, Service
 from pic.model.names import STACK_LABEL, derive_uid
-from pic.model.plan import Snapshot, Unreadable
+from pic.model.snapshot import Snapshot, Unreadable
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.operator_object import OperatorObject

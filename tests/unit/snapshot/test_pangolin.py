@@ -10,7 +10,7 @@ from pic.core.json_values import Raw
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.operators import Schema
-from pic.model.plan import HttpConfig, Spec, TunnelRef
+from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.snapshot import pangolin
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.wording import says

@@ -10,7 +10,6 @@ import pytest
 
 from pic.core.errors import ManifestError, PangolinError
 from pic.model.host_kinds import SCHEMA_API
-from pic.model.plan import UnresponsiveTarget
 from pic.model.published import (
     BaseDomain,
     Members,
@@ -21,6 +20,7 @@ from pic.model.published import (
     Site,
     User,
 )
+from pic.model.read_failures import UnresponsiveTarget
 from pic.model.resource_id import ResourceId
 from pic.settings.parse import Settings, TargetName
 from pic.snapshot import snapshot_file

@@ -14,7 +14,8 @@ from pic.model.notices import Reason
 from pic.model.operators import Schema
 from pic.model.plan import Plan
 from pic.planning import changes
-from pic.planning.ownership.memory import Ownership, assemble_memory
+from pic.planning.ownership.memory_builder import assemble_memory
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.report.plans import text as text_report
 from pic.settings.parse import Settings, parse
 from pic.snapshot import assemble, snapshot_file

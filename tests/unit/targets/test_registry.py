@@ -4,10 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan
+from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.memory import Ownership, PlanRequest
+from pic.planning.ownership.owner_kinds import Ownership
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.kinds import KINDS
 from pic.settings.parse import Settings, TargetName, Unpublish
 from pic.settings.targets import CAPABILITIES

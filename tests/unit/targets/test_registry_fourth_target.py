@@ -9,7 +9,8 @@ import pytest
 from pic.core.errors import TargetError
 from pic.model.notices import Notice, Problem, Reason, Ref, Verdict
 from pic.model.operators import Organization, Schema
-from pic.model.plan import TunnelRef, UnresponsiveTarget
+from pic.model.read_failures import UnresponsiveTarget
+from pic.model.spec import TunnelRef
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.plan import plan_desired_hosts

@@ -13,7 +13,7 @@ from pic.cluster.listing import CORE, CRD, NETWORKING, PANGOLIN, Transport
 from pic.core.errors import ClusterError
 from pic.model.notices import Verdict
 from pic.model.register import GoneBy
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import Settings
 from pic.watch.evaluation import Evaluator

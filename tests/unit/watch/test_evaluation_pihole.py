@@ -11,7 +11,7 @@ from dev.pihole import PiHole
 from pic.cluster import listing
 from pic.cluster.listing import NETWORKING
 from pic.model.notices import Verdict
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.targets.pihole.client.lock import hold_lock

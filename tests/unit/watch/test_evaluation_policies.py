@@ -2,7 +2,7 @@
 
 from dev.gateway_api.objects import named
 from pic.cluster import listing
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import parse
 from pic.watch.evaluation import Evaluator

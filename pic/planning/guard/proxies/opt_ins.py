@@ -26,7 +26,7 @@ from pic.planning.hosts.proxies.virtual_hosts import (
     make_approval_tokens,
     make_route_token,
 )
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch
 from pic.settings.kinds import select_optional_kinds

@@ -23,12 +23,8 @@ from pic.planning.guard.proxies import bypasses, lost_logins, opt_ins
 from pic.planning.guard.proxies.lost_logins import ProxyLogins
 from pic.planning.guard.proxies.offers import ProxyOffers
 from pic.planning.guard.proxies.unapproved import ExposedItem, Unapproved, select_kept_tokens
-from pic.planning.guard.subjects import (
-    GuardedChange,
-    HostSubject,
-    HostSubjects,
-    collect_subject_ids,
-)
+from pic.planning.guard.subject_indexes import HostSubjects
+from pic.planning.guard.subjects import GuardedChange, HostSubject, collect_subject_ids
 from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies import exposure, strangers
 from pic.planning.hosts.proxies.virtual_hosts import (
@@ -40,7 +36,7 @@ from pic.planning.hosts.proxies.virtual_hosts import (
 )
 from pic.planning.notice_log import NoticeLog, ReachedThrough
 from pic.planning.ownership import hand_made, moves
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import ForeignProtection
 
 

@@ -7,7 +7,7 @@ from pic.core import wording
 from pic.model import names
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Problem, Reason, Ref, Stop
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
 from pic.planning.hosts.controllers.services import ControllerServices
 from pic.planning.hosts.proxies import proxy_service
@@ -19,8 +19,8 @@ from pic.planning.sources import annotations, selection
 from pic.planning.sources.foreign.filters import is_applied
 from pic.planning.sources.foreign.foreign_annotations import HTTPS_REDIRECTS
 from pic.settings.field import Tenants
-from pic.settings.fields import ControllerEntry
 from pic.settings.parse import Settings
+from pic.settings.proxy_entries import ControllerEntry
 
 
 def collect_claims(snapshot: Snapshot, reader: ClaimReader) -> list[Claim]:

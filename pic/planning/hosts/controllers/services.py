@@ -5,12 +5,12 @@ from dataclasses import replace
 from pic.core import wording
 from pic.model.ingress import Service, ServicePort
 from pic.model.notices import Problem, Reason
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
+from pic.planning.hosts.backend_resolver import BackendError, Resolver
 from pic.planning.hosts.proxies.proxy_service import HTTPS_PORTS, ProxyService
-from pic.planning.hosts.routes import BackendError, Resolver
 from pic.planning.sources.files import Absences
-from pic.settings.fields import ControllerEntry
 from pic.settings.parse import Settings
+from pic.settings.proxy_entries import ControllerEntry
 
 
 def with_assumed_services(snapshot: Snapshot, settings: Settings) -> Snapshot:

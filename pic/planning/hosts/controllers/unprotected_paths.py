@@ -3,8 +3,9 @@
 from collections.abc import Sequence
 
 from pic.model.backends import Backend
-from pic.model.plan import LiveResource, Resource, Spec
+from pic.model.plan import LiveResource, Resource
 from pic.model.register import ProxyEntry
+from pic.model.spec import Spec
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.routes import Route
 from pic.planning.ownership import moves

@@ -12,20 +12,12 @@ from typing import NamedTuple, assert_never
 from pic.core import wording
 from pic.model import names
 from pic.model.files import FilesRead
-from pic.model.ingress import (
-    Allowed,
-    From,
-    Gateway,
-    HttpRoute,
-    Ingress,
-    Listener,
-    Namespace,
-    ParentRef,
-)
+from pic.model.gateways import Allowed, From, Gateway, Listener
+from pic.model.ingress import HttpRoute, Ingress, Namespace, ParentRef
 from pic.model.notices import Ref
 from pic.planning.sources.look_alikes import is_one_edit
-from pic.settings.fields import GatewayEntry, StatusCheck
 from pic.settings.kinds import GATEWAY, LISTENER_SET
+from pic.settings.proxy_entries import GatewayEntry, StatusCheck
 
 # An empty hostname stands for any. `*.example.com` is a suffix of any depth, and does not include
 # `example.com`: see `Hostname` in the reference of the Gateway API.

@@ -6,13 +6,14 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.model.access import NO_ACCESS
-from pic.model.ingress import UNLISTED, HttpRoute, PathType, ServiceBackend, is_granted
+from pic.model.gateways import is_granted
+from pic.model.ingress import UNLISTED, HttpRoute, PathType, ServiceBackend
 from pic.model.notices import Problem, Reason
 from pic.model.operators import Schema
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 from pic.planning.sources.annotations import PREFIX, IngressOptions, format_first_names
 from pic.settings import kinds
-from pic.settings.fields import GatewayEntry
+from pic.settings.proxy_entries import GatewayEntry
 
 _MOST_FIELDS = 3
 _PROTECTING_POLICY_KINDS = {

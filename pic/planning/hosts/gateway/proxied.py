@@ -8,14 +8,15 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pic.core import wording
-from pic.model.ingress import Gateway, Listener, ServiceBackend, ServicePort
+from pic.model.gateways import Gateway, Listener
+from pic.model.ingress import ServiceBackend, ServicePort
 from pic.model.notices import Problem, Reason
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 from pic.planning.hosts.gateway.attachment import AttachedListener
 from pic.planning.hosts.gateway.services import GatewayServices
 from pic.planning.hosts.proxies.proxy_service import HTTPS_PORTS, ProxyService, with_proxy_backend
 from pic.planning.sources.selection import Selected
-from pic.settings.fields import GatewayEntry
+from pic.settings.proxy_entries import GatewayEntry
 
 _HTTP_PORTS = frozenset({80, "http", "web"})
 

@@ -6,9 +6,10 @@ The Gateway API names neither, so this follows what the controllers and their ch
 from collections import defaultdict
 from collections.abc import Sequence
 
-from pic.model.ingress import Gateway, Listener, Service, ServicePort
+from pic.model.gateways import Gateway, Listener
+from pic.model.ingress import Service, ServicePort
 from pic.model.names import ASSUMED_SERVICE
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 
 _APP_NAME_LABEL = "app.kubernetes.io/name"
 _APP_INSTANCE_LABEL = "app.kubernetes.io/instance"

@@ -6,7 +6,7 @@ from enum import Enum, auto
 from functools import cache
 
 from pic.model import names
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 from pic.planning.hosts.proxies.index import Proxy, ProxyIndex
 from pic.planning.hosts.proxies.routes import ProxyRoute, parse_traefik_annotation
 from pic.planning.hosts.proxies.software import (

@@ -17,7 +17,7 @@ from pic.planning.hosts.claims import MergedHost
 from pic.planning.hosts.proxies import assignment, filters
 from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, VirtualHosts
 from pic.planning.notice_log import NoticeLog
-from pic.planning.ownership.memory import PlanRequest
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import ForeignProtection
 
 _DENY_ALL = "deny cidr 0.0.0.0/0 and deny cidr ::/0"

@@ -4,8 +4,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from pic.model import names
-from pic.model.plan import Snapshot
 from pic.model.proxies import Filter, FilterKind, ProxyRule, Reference
+from pic.model.snapshot import Snapshot
 from pic.planning.hosts.proxies.index import Proxy
 from pic.planning.hosts.proxies.middlewares import (
     Middlewares,

@@ -8,13 +8,14 @@ from pic.core import wording
 from pic.model import names
 from pic.model.ingress import Owner, ParentRef, parse_service_addresses
 from pic.model.notices import Ref
-from pic.model.plan import LiveResource, Resource, Snapshot
+from pic.model.plan import LiveResource, Resource
+from pic.model.snapshot import Snapshot
 from pic.planning.hosts.controllers.services import ControllerServices
 from pic.planning.hosts.gateway.attachment import find_gateway_entry
 from pic.planning.hosts.gateway.proxied import GatewayBackends, parse_service_setting
 from pic.planning.hosts.proxies.software import Classes, Software
-from pic.settings.fields import GatewayDestination, GatewayEntry
 from pic.settings.parse import Settings
+from pic.settings.proxy_entries import GatewayDestination, GatewayEntry
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,7 +2,7 @@
 
 from pic.model import names
 from pic.model.notices import Ref
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 from pic.planning.hosts.proxies import assignment
 from pic.planning.hosts.proxies.filters import Filters
 from pic.planning.hosts.proxies.index import Proxy

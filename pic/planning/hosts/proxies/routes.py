@@ -16,7 +16,6 @@ from pic.model.ingress import (
     ServiceBackend,
 )
 from pic.model.notices import Ref
-from pic.model.plan import Snapshot, Unreadable
 from pic.model.proxies import (
     Filter,
     FilterKind,
@@ -26,6 +25,7 @@ from pic.model.proxies import (
     ProxyRule,
     Reference,
 )
+from pic.model.snapshot import Snapshot, Unreadable
 from pic.planning.hosts.gateway.attachment import AttachedListener, Parents
 from pic.planning.hosts.proxies import traefik_rules
 from pic.planning.hosts.proxies.software import (
@@ -38,7 +38,7 @@ from pic.planning.hosts.proxies.software import (
 )
 from pic.planning.sources import selection
 from pic.planning.sources.foreign import filters as keys
-from pic.settings.fields import GatewayEntry, StatusCheck
+from pic.settings.proxy_entries import GatewayEntry, StatusCheck
 
 KINDS = (names.INGRESS, names.HTTP_ROUTE, INGRESS_ROUTE)
 EVERY_HOST = ""

@@ -3,7 +3,7 @@
 from dataclasses import dataclass, field
 
 from pic.model.names import HTTP_ROUTE, INGRESS
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 from pic.planning.sources.foreign import foreign_annotations, peers
 from pic.planning.sources.foreign.table import Controller
 from pic.settings.kinds import GATEWAY_CLASS, INGRESS_CLASS

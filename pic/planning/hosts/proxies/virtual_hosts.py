@@ -8,10 +8,11 @@ from functools import cache, cached_property
 
 from pic.model.names import INGRESS
 from pic.model.notices import Reason, Ref, Stop, make_digest
-from pic.model.plan import LiveResource, Resource, Snapshot
+from pic.model.plan import LiveResource, Resource
 from pic.model.policy import AccessPolicy
 from pic.model.problems import HostProblem, Link, ReadyState
 from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch, ProxyRule
+from pic.model.snapshot import Snapshot
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.assignment import RouteAssignment, ServedBy, is_own_route
 from pic.planning.hosts.proxies.filters import Filters, find_annotated_address_lists, is_trusted

@@ -14,20 +14,23 @@ from pic.model.access import NO_ACCESS
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
 from pic.model.notices import MOST_HOSTS, Problem, Reason
-from pic.model.plan import HttpConfig, Resource, Snapshot
+from pic.model.plan import Resource
 from pic.model.ports import HostOrPort
+from pic.model.snapshot import Snapshot
+from pic.model.spec import HttpConfig
 from pic.planning.desired import RefusedClaim
+from pic.planning.hosts.backend_resolver import BackendError
 from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader, MergedHost
 from pic.planning.hosts.merge import Merger
 from pic.planning.hosts.precedence import settle_hosts
 from pic.planning.hosts.public_ports import port_lists
-from pic.planning.hosts.routes import BackendError, Route, Routes
+from pic.planning.hosts.routes import Route, Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.notice_log import MOST_PORTS
 from pic.planning.ownership.memory import Memory
 from pic.planning.sources import annotations, paths, selection
 from pic.planning.sources.annotations import PREFIX, IngressOptions, Switch, format_first_names
-from pic.planning.sources.foreign import foreign_annotations
+from pic.planning.sources.foreign import foreign_annotations, lost_annotations
 from pic.settings.parse import ForeignProtection, Settings
 from pic.settings.ports import allows
 
@@ -277,7 +280,7 @@ def parse_service_options(service: Ingress, settings: Settings) -> IngressOption
         foreign = foreign_annotations.read(service.annotations)
         options = replace(
             options,
-            foreign_protection=foreign_annotations.find_lost_protections(service, options, foreign),
+            foreign_protection=lost_annotations.find_lost_protections(service, options, foreign),
         )
     if not unsupported:
         return options

@@ -6,7 +6,7 @@ from dataclasses import replace
 from pic.model.ingress import Ingress, ServiceBackend
 from pic.model.names import SERVICE
 from pic.model.notices import Misplaced, Ref
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 from pic.planning.sources.foreign import foreign_annotations
 
 _KeysByService = Mapping[tuple[str, str], Collection[str]]

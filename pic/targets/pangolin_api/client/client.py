@@ -29,7 +29,7 @@ from pic.model.ports import UDP, Port
 from pic.model.published import PublicResource
 from pic.model.resource_id import ResourceId
 from pic.model.servers import parse_host
-from pic.targets.pangolin_api.client import naming, reading, steps, targets
+from pic.targets.pangolin_api.client import naming, reading, steps, targets, validation
 from pic.targets.pangolin_api.client.connection import (
     PangolinTimeouts,
     open_connection,
@@ -371,7 +371,7 @@ def _validate_and_normalise(wanted: Wanted) -> Wanted:
     Raises:
         PangolinError: Pangolin would accept the resource, but serve something else.
     """
-    problems = steps.list_problems(wanted)
+    problems = validation.list_problems(wanted)
     if problems:
         raise make_invalid_error(f"host {wanted.host}: {'; '.join(problems)}")
     return steps.without_http_fields(wanted) if wanted.port else wanted

@@ -10,8 +10,10 @@ from pic.model import names
 from pic.model.backends import Backend
 from pic.model.ingress import Key
 from pic.model.pass_through import HOST_HEADER
-from pic.model.plan import LiveResource, Snapshot, Spec
+from pic.model.plan import LiveResource
 from pic.model.published import PublicResource, Published, Site
+from pic.model.snapshot import Snapshot
+from pic.model.spec import Spec
 from pic.planning.hosts import cluster_addresses
 from pic.planning.hosts.cluster_addresses import ServiceAndPort
 from pic.planning.hosts.proxies.index import Proxy

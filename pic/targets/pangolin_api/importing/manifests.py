@@ -8,7 +8,7 @@ from pic.core import lists
 from pic.core.json_values import Raw
 from pic.model import names
 from pic.model.notices import Ref
-from pic.model.plan import KUBECTL
+from pic.model.resource_types import KUBECTL
 from pic.report.import_report import MANAGER
 from pic.settings.kinds import BY_NAME, NAMESPACE
 from pic.snapshot.assemble import RawSnapshot

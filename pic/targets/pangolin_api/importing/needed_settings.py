@@ -9,8 +9,8 @@ from pic.model.plan import Resource
 from pic.model.ports import Port
 from pic.model.published import Published
 from pic.planning.hosts import cluster_addresses
-from pic.settings.fields import ControllerEntry, GatewayEntry
 from pic.settings.parse import Settings, Tenants
+from pic.settings.proxy_entries import ControllerEntry, GatewayEntry
 from pic.targets.pangolin_api.importing.proposals import ProposedMove, join_names
 
 

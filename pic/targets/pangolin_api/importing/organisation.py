@@ -6,10 +6,11 @@ from typing import TypeVar
 
 from pic.model.access import Access
 from pic.model.pass_through import OPTIONS, OptionValues
-from pic.model.plan import LiveResource, Snapshot
+from pic.model.plan import LiveResource
 from pic.model.published import DetailLevel, PublicResource, Published, Question
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
+from pic.model.snapshot import Snapshot
 from pic.settings.parse import Settings
 from pic.targets.pangolin_api import live, reading, rules
 from pic.targets.pangolin_api.client import private

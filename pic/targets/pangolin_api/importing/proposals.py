@@ -27,9 +27,9 @@ from pic.planning.hosts.proxies.proxy_service import without_reserved_annotation
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import PREFIX
 from pic.settings import addresses
-from pic.settings.fields import ControllerEntry, GatewayDestination, GatewayEntry
 from pic.settings.kinds import NAMESPACE
 from pic.settings.parse import Settings
+from pic.settings.proxy_entries import ControllerEntry, GatewayDestination, GatewayEntry
 from pic.targets.pangolin_api.importing import target_annotations
 from pic.targets.pangolin_api.importing.destinations import Destination
 from pic.targets.pangolin_api.importing.external_services import ExternalServices

@@ -12,8 +12,8 @@ from pic.model import names
 from pic.model.backends import Backend
 from pic.model.ingress import Key
 from pic.model.notices import Ref
-from pic.model.plan import Snapshot
 from pic.model.published import Published
+from pic.model.snapshot import Snapshot
 from pic.planning.hosts import cluster_addresses
 from pic.planning.hosts.proxies.index import ProxyIndex
 from pic.planning.hosts.proxies.routes import ProxyRoutes

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Mapping
 
 from pic.core.json_values import Raw, as_int, as_map, as_str
 from pic.model.access import CREDENTIALS
-from pic.model.plan import CREDENTIAL_IDS
+from pic.model.resource_types import CREDENTIAL_IDS
 from pic.model.secrets import Stamp
 
 STAMPS = "locks"

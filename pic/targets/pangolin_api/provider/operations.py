@@ -13,9 +13,9 @@ from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw, as_str
 from pic.model.access import CREDENTIALS
-from pic.model.plan import UNCLAIMED, WAS_PRIVATE
 from pic.model.policy import Part
 from pic.model.resource_id import ResourceId
+from pic.model.resource_types import UNCLAIMED, WAS_PRIVATE
 from pic.model.secrets import Stamp
 from pic.model.widening import find_widenings
 from pic.targets.base.partial import Partial, PartialError

@@ -15,7 +15,7 @@ from pulumi.provider.experimental import provider as sdk
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import as_str
-from pic.model.plan import READS_SECRETS
+from pic.model.resource_types import READS_SECRETS
 from pic.targets.base import INTERRUPTED, NOT_CONFIGURED, values
 from pic.targets.base.values import unwrap_values, wrap_values
 from pic.targets.pangolin_api.client import readback

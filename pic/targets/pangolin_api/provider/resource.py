@@ -9,10 +9,10 @@ from collections.abc import Iterator, Mapping
 
 from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map, as_str
 from pic.model import names
-from pic.model.plan import CREDENTIAL_IDS, PUBLIC_TYPE, REPAIRS, UNCLAIMED, WAS_PRIVATE
 from pic.model.ports import Port
 from pic.model.resource_id import ResourceId
-from pic.targets.pangolin_api.client import lag, naming, steps
+from pic.model.resource_types import CREDENTIAL_IDS, PUBLIC_TYPE, REPAIRS, UNCLAIMED, WAS_PRIVATE
+from pic.targets.pangolin_api.client import lag, naming, validation
 from pic.targets.pangolin_api.client.errors import make_invalid_error
 from pic.targets.pangolin_api.client.model import Live
 from pic.targets.pangolin_api.provider import access_inputs, backend_inputs, credentials, inputs
@@ -158,7 +158,7 @@ def _check_backends(value: object) -> Iterator[str]:
         yield from _check_backend_fields(row)
     # A health check of the wrong type is reported above, and would make `decode` raise.
     without_health_checks = [{**row, HEALTH: None} for row in rows]
-    yield from steps.list_problems(inputs.decode({BACKENDS: without_health_checks}))
+    yield from validation.list_problems(inputs.decode({BACKENDS: without_health_checks}))
 
 
 def _check_backend_fields(row: Raw) -> Iterator[str]:

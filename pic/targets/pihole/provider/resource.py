@@ -4,7 +4,8 @@ import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
 
 from pic.model import names
-from pic.model.plan import RECORD_TYPE, REPAIRS, Family, LiveRecord
+from pic.model.plan import Family, LiveRecord
+from pic.model.resource_types import RECORD_TYPE, REPAIRS
 from pic.targets.pihole.client.protocol import make_invalid_error
 
 _TEXT = {"type": "string"}

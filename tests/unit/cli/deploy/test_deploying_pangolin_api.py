@@ -12,8 +12,8 @@ from pic.cli.setup import bind
 from pic.cluster.review_access import REVIEWS_PATH
 from pic.core.errors import FailedError, PangolinError
 from pic.engine.outcome.events import DeployResult, Outcome
-from pic.model.plan import PUBLIC_TYPE
 from pic.model.register import Register
+from pic.model.resource_types import PUBLIC_TYPE
 from pic.run import https_probe
 from pic.run.https_probe import ProbeOutcome, ProbeResult
 from pic.settings.stack_file import StackFile

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from pic.engine.outcome.events import Outcome
-from pic.model.plan import PUBLIC_TYPE
+from pic.model.resource_types import PUBLIC_TYPE
 from pic.settings.parse import TargetName
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, REMEMBERING, ingress

@@ -10,7 +10,7 @@ from pic.core import logs
 from pic.core.errors import PiholeError, TargetError
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.model.notices import Held, Verdict
-from pic.model.plan import ReadFailure, UnresponsiveTarget
+from pic.model.read_failures import ReadFailure, UnresponsiveTarget
 from pic.settings.targets import TargetName
 from tests.support.deploying import Capture
 from tests.support.fakes import unchanged_situation

@@ -11,7 +11,7 @@ from pic.cli.deploy.progress import Progress
 from pic.core import envelope, logs
 from pic.engine.outcome.events import Outcome
 from pic.model.names import BUCKET_TYPE
-from pic.model.plan import PUBLIC_TYPE, RECORD_TYPE
+from pic.model.resource_types import PUBLIC_TYPE, RECORD_TYPE
 from tests.support.deployed import URN, A, B, urn
 from tests.support.events import message_event
 from tests.support.fakes import Terminal

@@ -10,7 +10,7 @@ from pic.core.errors import ClusterError
 from pic.engine.declare import finalizers
 from pic.engine.declare.hooks import Hooks
 from pic.model.names import STACK_LABEL
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.snapshot.pangolin import parse_live_resource
 from pic.targets.base.hooks import HookContext
 from tests.support import engine

@@ -12,7 +12,7 @@ from pic.cluster.listing import StatusError
 from pic.core.errors import ClusterError
 from pic.engine.declare.hooks import Hooks
 from pic.model.names import NAME_LABEL, NAMESPACE_LABEL, STACK_LABEL, UID_LABEL
-from pic.planning.ownership.memory import OwnerKind, Ownership
+from pic.planning.ownership.owner_kinds import OwnerKind, Ownership
 from pic.targets.base.hooks import HookContext
 from pic.targets.operator.declaration import TOKEN
 from tests.support import engine

@@ -6,7 +6,7 @@ import pytest
 
 from pic.engine.declare.hooks import Hooks
 from pic.model.ingress import Owner
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.targets.base.hooks import HookContext
 from tests.support import engine
 from tests.support.hooks import STACK, OneObjectTransport, hook_args

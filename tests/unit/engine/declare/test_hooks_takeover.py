@@ -8,7 +8,7 @@ import pytest
 from pic.cluster.listing import StatusError
 from pic.engine.declare.hooks import Hooks
 from pic.model.names import STACK_LABEL
-from pic.planning.ownership.memory import OwnerKind
+from pic.planning.ownership.owner_kinds import OwnerKind
 from tests.support.hooks import (
     OBJECT_PATH,
     PREDECESSOR_FIELDS,

@@ -6,7 +6,7 @@ import pytest
 from pic.engine.declare import fast_registration, public_registration, stack_resources
 from pic.engine.declare.batches import STACK, ResourcePlace
 from pic.engine.declare.hooks import Hooks
-from pic.model.plan import RECORD_TYPE
+from pic.model.resource_types import RECORD_TYPE
 from pic.targets.base.interface import Declaration, Declarations, Provider
 from tests.support import engine
 from tests.support.engine import NO_FAULTS, Faults

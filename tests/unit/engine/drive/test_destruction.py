@@ -10,8 +10,9 @@ from pic.backend.state import StackState, StateRecord
 from pic.core.errors import PiholeError, RefusedError, SettingsError, TargetError
 from pic.engine.drive import driver
 from pic.engine.outcome.events import Outcome
-from pic.model.plan import RECORD_TYPE, UnresponsiveTarget
+from pic.model.read_failures import UnresponsiveTarget
 from pic.model.register import RecordEntry, choose_bucket
+from pic.model.resource_types import RECORD_TYPE
 from pic.run.run_context import RunContext
 from pic.settings.parse import TargetName
 from tests.support import engine as mocks

@@ -13,10 +13,13 @@ from pic.engine.outcome.events import DeployResult, Failure, Outcome
 from pic.engine.prepare import repair
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Verdict
-from pic.model.plan import RECORD_TYPE, LiveRecord, Plan, Record, Snapshot, UnresponsiveTarget
+from pic.model.plan import LiveRecord, Plan, Record
+from pic.model.read_failures import UnresponsiveTarget
+from pic.model.resource_types import RECORD_TYPE
+from pic.model.snapshot import Snapshot
 from pic.planning import changes as comparing
 from pic.planning.dns.requests import MANAGED_HOSTS
-from pic.planning.ownership.memory import assemble_memory
+from pic.planning.ownership.memory_builder import assemble_memory
 from pic.run import fingerprint
 from pic.run.run_context import RunContext
 from pic.run.stack_config import StackConfig

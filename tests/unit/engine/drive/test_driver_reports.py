@@ -9,7 +9,8 @@ from pic.engine.drive import driver
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.model.ingress import Owner
 from pic.model.plan import LiveRecord, Record
-from pic.planning.changes import Changes, Move, RecordChanges, RecordUpdate, Update
+from pic.planning.changes import Changes, Move, Update
+from pic.planning.record_changes import RecordChanges, RecordUpdate
 from pic.targets.base.hooks import HookContext
 from tests.support import driving, engine
 from tests.support.deployed import OURS, A, B, C, make_live, make_situation, make_state, urn, wanted

@@ -10,7 +10,7 @@ from pic.backend import state
 from pic.cluster.listing import StatusError
 from pic.core.errors import ClusterError, PangolinError, RefusedError
 from pic.engine.drive import migration
-from pic.model.plan import UnresponsiveTarget
+from pic.model.read_failures import UnresponsiveTarget
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings, TargetName
 from tests.support.canned import Canned

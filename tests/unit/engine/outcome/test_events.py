@@ -7,7 +7,7 @@ import pytest
 from pic.core import envelope
 from pic.core.errors import FailureClass, PicError, PiholeError, SettingsError
 from pic.engine.outcome.events import Failure, Outcome, describe_counts
-from pic.model.plan import RECORD_TYPE
+from pic.model.resource_types import RECORD_TYPE
 from tests.support.deployed import URN, urn
 from tests.support.events import event_line, failure_event, message_event, step_event, taken_events
 from tests.support.wording import says

@@ -8,8 +8,10 @@ from pic.backend.state import StackState
 from pic.engine.prepare import repair
 from pic.model.ingress import Owner
 from pic.model.names import STACK_LABEL
-from pic.model.plan import LiveResource, Plan, Resource, Snapshot, Spec
+from pic.model.plan import LiveResource, Plan, Resource
 from pic.model.register import Bucket, Register
+from pic.model.snapshot import Snapshot
+from pic.model.spec import Spec
 from pic.planning.changes import Changes, Move
 from tests.support.deployed import A, B, C, make_live, make_state, urn, wanted
 from tests.support.memories import entry, register

@@ -2,8 +2,10 @@
 
 from pic.backend.state import StackState, StateRecord
 from pic.engine.prepare import repair
-from pic.model.plan import LiveRecord, Plan, Record, Snapshot
-from pic.planning.changes import Changes, RecordChanges
+from pic.model.plan import LiveRecord, Plan, Record
+from pic.model.snapshot import Snapshot
+from pic.planning.changes import Changes
+from pic.planning.record_changes import RecordChanges
 from pic.settings.parse import Settings
 
 IP, OTHER = "10.0.0.1", "10.0.0.2"

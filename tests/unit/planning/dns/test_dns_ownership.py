@@ -7,10 +7,12 @@ import pytest
 from pic.core.errors import PiholeError
 from pic.model.ingress import Ingress, Rule
 from pic.model.notices import Reason
-from pic.model.plan import LiveRecord, Snapshot, UnresponsiveTarget
+from pic.model.plan import LiveRecord
+from pic.model.read_failures import UnresponsiveTarget
 from pic.model.register import RecordEntry, Register, RegisterStatus, StateMemory
+from pic.model.snapshot import Snapshot
 from pic.planning.dns.requests import MANAGED_HOSTS, REGISTER, TARGET_IP
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.run import plan_steps
 from pic.run.stack_config import StackConfig
 from pic.settings.parse import PiholeApi, Settings, TargetName

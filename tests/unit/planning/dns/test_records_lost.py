@@ -9,7 +9,7 @@ from pic.model.plan import Record
 from pic.model.register import RecordEntry
 from pic.planning.decision_log import DecisionLog
 from pic.planning.dns.records import report_lost_records
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.targets.pihole.client import hosts_lines
 from tests.support.memories import register
 from tests.support.tenants import PIHOLE, cluster, plan, settled

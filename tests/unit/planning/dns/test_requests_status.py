@@ -3,7 +3,7 @@
 import pytest
 
 from pic.model.ingress import Ingress, Rule
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 from pic.planning.dns.requests import REGISTER, TARGET_IP, collect_requests
 from pic.planning.notice_log import NoticeLog
 from pic.settings.parse import parse

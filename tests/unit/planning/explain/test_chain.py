@@ -6,7 +6,7 @@ import pytest
 
 from pic.model.endpoints import NOT_LISTED
 from pic.model.notices import Ending, Stop
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explanation
 from pic.settings.parse import Settings

@@ -6,13 +6,14 @@ import pytest
 
 from pic.model.ingress import Ingress
 from pic.model.notices import Ending
-from pic.model.plan import LiveRecord, Snapshot, Unreadable
+from pic.model.plan import LiveRecord
 from pic.model.register import RecordEntry
+from pic.model.snapshot import Snapshot, Unreadable
 from pic.planning import changes as comparing
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.dns.requests import REGISTER, TARGET_IP
 from pic.planning.explain.explanation import Explainer, Explanation
-from pic.planning.ownership.memory import assemble_memory
+from pic.planning.ownership.memory_builder import assemble_memory
 from pic.planning.sources.annotations import LEGACY_CLASS, PREFIX
 from pic.report.explain import explanation as report
 from pic.settings.parse import Settings

@@ -11,8 +11,8 @@ import pytest
 from pic.model.ingress import Deletion
 from pic.model.names import SEED_LABELS, STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref, Verdict
-from pic.model.plan import TunnelRef
 from pic.model.register import GoneBy, HostEntry
+from pic.model.spec import TunnelRef
 from pic.planning.guard.access_annotations import summarise
 from pic.settings.parse import Tenants
 from tests.support.memories import NOW, OURS, entry, register

@@ -4,10 +4,11 @@ from dataclasses import replace
 from datetime import timedelta
 
 from pic.model.notices import Notice, Reason, Ref, Verdict, combine_digests
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan
 from pic.model.register import GoneBy
+from pic.model.snapshot import Snapshot
 from pic.planning.changes import compute_changes
-from pic.planning.ownership.memory import assemble_memory
+from pic.planning.ownership.memory_builder import assemble_memory
 from pic.settings.parse import Settings
 from tests.support.memories import OURS, entry
 from tests.support.tenants import RECENTLY, STACK, cluster, ingress, live, places, plan, settled

@@ -6,8 +6,10 @@ import pytest
 
 from pic.model.backends import Backend
 from pic.model.notices import Held, Verdict
-from pic.model.plan import Plan, Snapshot, Spec, Unreadable
+from pic.model.plan import Plan
 from pic.model.register import GoneBy
+from pic.model.snapshot import Snapshot, Unreadable
+from pic.model.spec import Spec
 from pic.settings.parse import Settings
 from tests.support.memories import entry, register
 from tests.support.tenants import cluster, held, ingress, live, places, plan, settled

@@ -6,9 +6,11 @@ import pytest
 
 from pic.core.errors import RefusedError
 from pic.model.notices import Held, Verdict
-from pic.model.plan import LiveRecord, LiveResource, Resource, Spec
-from pic.planning.changes import Changes, Move, RecordChanges, Weakening
+from pic.model.plan import LiveRecord, LiveResource, Resource
+from pic.model.spec import Spec
+from pic.planning.changes import Changes, Move, Weakening
 from pic.planning.guard import refusals as guard
+from pic.planning.record_changes import RecordChanges
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.wording import says

@@ -9,7 +9,7 @@ from pic.model.plan import LiveRecord
 from pic.model.register import GoneBy, RecordEntry
 from pic.planning.changes import compute_changes
 from pic.planning.guard.refusals import list_refusals
-from pic.planning.ownership.memory import assemble_memory
+from pic.planning.ownership.memory_builder import assemble_memory
 from pic.settings.parse import TargetName
 from tests.support.memories import OURS, entry, register
 from tests.support.tenants import RECENTLY, SINCE, STACK, cluster, ingress, live, plan, settled

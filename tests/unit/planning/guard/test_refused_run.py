@@ -7,7 +7,7 @@ import pytest
 from pic.planning.changes import compute_changes
 from pic.planning.dns.requests import REGISTER
 from pic.planning.guard.refusals import may_add_protection
-from pic.planning.ownership.memory import assemble_memory
+from pic.planning.ownership.memory_builder import assemble_memory
 from pic.settings.parse import TargetName
 from pic.targets.registry import build_plan
 from tests.support.memories import OURS

@@ -12,12 +12,15 @@ from pic.core.errors import RefusedError
 from pic.model import bucket_data, names
 from pic.model.access import Access, AccessRule
 from pic.model.ingress import Owner
-from pic.model.plan import HttpConfig, Plan, Record, Resource, Snapshot, Spec
+from pic.model.plan import Plan, Record, Resource
 from pic.model.register import choose_bucket
+from pic.model.snapshot import Snapshot
+from pic.model.spec import HttpConfig, Spec
 from pic.planning import plan as planning
 from pic.planning.desired import Desired
 from pic.planning.guard import register_capacity
-from pic.planning.ownership.memory import PlanRequest, assemble_memory
+from pic.planning.ownership.memory_builder import assemble_memory
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import Settings
 from pic.snapshot import register as stored_form
 from pic.snapshot.operator_object import OperatorObject

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pic.model.notices import Reason
-from pic.model.plan import Unreadable
+from pic.model.snapshot import Unreadable
 from tests.support.memories import entry
 from tests.support.tenants import cluster, deployed, ingress, live, plan
 

@@ -11,7 +11,7 @@ from pic.model.notices import Reason
 from pic.model.register import GoneBy, Register, StateMemory
 from pic.planning.hosts import api_host
 from pic.run import run_context
-from pic.settings.fields import GatewayEntry
+from pic.settings.proxy_entries import GatewayEntry
 from pic.targets.pangolin_api.client.client import ApiServer, connect
 from pic.targets.pangolin_api.provider import inputs
 from pic.targets.pangolin_api.target import PangolinApi

@@ -4,13 +4,14 @@ from pic.model.ingress import Ingress, Rule
 from pic.model.names import NAME_LABEL, STACK_LABEL
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.operators import Tunnel
-from pic.model.plan import Snapshot, Spec, TunnelRef, Unreadable
+from pic.model.snapshot import Snapshot, Unreadable
+from pic.model.spec import Spec, TunnelRef
 from pic.planning.decision_log import DecisionLog
 from pic.planning.hosts.claims import Claim, ClaimedHost, ClaimReader
 from pic.planning.hosts.precedence import settle_hosts
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.selection import Selected
 from pic.settings.parse import Settings

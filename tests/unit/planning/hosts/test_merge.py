@@ -1,8 +1,8 @@
 """Tests what a held resource declares."""
 
 from pic.model.backends import Backend
-from pic.model.plan import HttpConfig, Spec, TunnelRef
 from pic.model.reasons import ReasonOutcome
+from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.planning.hosts.merge import REASONS_TO_DELETE, REASONS_TO_HOLD
 from pic.snapshot.operator_object import OperatorObject
 

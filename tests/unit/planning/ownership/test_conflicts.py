@@ -8,10 +8,11 @@ import pytest
 from pic.model.access import Access
 from pic.model.ingress import Deletion
 from pic.model.notices import Reason, Verdict
-from pic.model.plan import LiveRecord, Maker, Snapshot
+from pic.model.plan import LiveRecord, Maker
 from pic.model.register import Register, format_time, parse_time
+from pic.model.snapshot import Snapshot
 from pic.planning.dns.requests import REGISTER, TARGET_IP
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import Settings, Tenants
 from pic.snapshot.operator_object import OperatorObject
 from pic.targets.registry import build_plan

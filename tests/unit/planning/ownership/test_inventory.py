@@ -14,7 +14,7 @@ from pic.model.names import (
 )
 from pic.model.plan import LiveResource
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import OwnerKind, Ownership
+from pic.planning.ownership.owner_kinds import OwnerKind, Ownership
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.memories import forgetful
 from tests.support.wording import says

@@ -5,9 +5,10 @@ from dataclasses import replace
 import pytest
 
 from pic.model.host_kinds import SCHEMA_API
-from pic.model.plan import LiveRecord, Plan, Record, Snapshot
+from pic.model.plan import LiveRecord, Plan, Record
 from pic.model.published import Known
 from pic.model.register import GoneBy, RecordEntry, Register, RegisterStatus, StateMemory
+from pic.model.snapshot import Snapshot
 from pic.planning.guard import refusals as guard
 from pic.planning.ownership import next_register
 from pic.run import plan_steps, stack_config

@@ -8,7 +8,7 @@ import pytest
 from pic.model.access import Access
 from pic.model.ingress import Owner
 from pic.model.names import STACK_LABEL, make_labels, make_object_name
-from pic.model.plan import LiveResource, Snapshot
+from pic.model.plan import LiveResource
 from pic.model.register import (
     Bucket,
     GoneBy,
@@ -18,7 +18,10 @@ from pic.model.register import (
     RegisterStatus,
     StateMemory,
 )
-from pic.planning.ownership.memory import Memory, OwnerKind, Ownership, assemble_memory
+from pic.model.snapshot import Snapshot
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.memory_builder import assemble_memory
+from pic.planning.ownership.owner_kinds import OwnerKind, Ownership
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, entry, register, remembering

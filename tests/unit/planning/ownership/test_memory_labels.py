@@ -17,7 +17,7 @@ from pic.model.names import (
     make_object_name,
 )
 from pic.model.plan import LiveResource
-from pic.planning.ownership.memory import OwnerKind, Ownership
+from pic.planning.ownership.owner_kinds import OwnerKind, Ownership
 from pic.snapshot.operator_object import OperatorObject
 
 SEED = {UID_LABEL: "uid-1", NAME_LABEL: "web", NAMESPACE_LABEL: "prod"}

@@ -7,7 +7,7 @@ import pytest
 
 from pic.model.ingress import Owner
 from pic.model.names import STACK_LABEL
-from pic.model.plan import HttpConfig, LiveResource, Record, Resource, Snapshot, Spec, TunnelRef
+from pic.model.plan import LiveResource, Record, Resource
 from pic.model.register import (
     Bucket,
     GoneBy,
@@ -18,10 +18,14 @@ from pic.model.register import (
     StateMemory,
     choose_bucket,
 )
+from pic.model.snapshot import Snapshot
+from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.planning.ownership import next_register
 from pic.planning.ownership.inventory import Inventory
-from pic.planning.ownership.memory import Memory, Ownership, assemble_memory
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.memory_builder import assemble_memory
 from pic.planning.ownership.next_register import RegisterBuilder
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, entry, register, remembering

@@ -6,9 +6,9 @@ from dataclasses import replace
 import pytest
 
 from pic.model.notices import Level, Notice, Reason, Ref
-from pic.model.plan import Snapshot
 from pic.model.register import Register, StateMemory, choose_bucket
-from pic.planning.ownership.memory import Ownership
+from pic.model.snapshot import Snapshot
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import Settings
 from tests.support.memories import OURS, entry, register
 from tests.support.tenants import cluster, ingress, live, plan, settled

@@ -9,10 +9,11 @@ from pic.model.backends import Backend
 from pic.model.endpoints import NOT_LISTED
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Ending, Stop
-from pic.model.plan import HttpConfig, Snapshot, Spec
 from pic.model.policy import OPEN, AccessPolicy
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
+from pic.model.snapshot import Snapshot
+from pic.model.spec import HttpConfig, Spec
 from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explanation
 from pic.report.explain import explanation, exposure

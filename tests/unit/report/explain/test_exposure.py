@@ -7,9 +7,10 @@ import pytest
 
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import LiveRecord, LiveResource, Snapshot, Unreadable
+from pic.model.plan import LiveRecord, LiveResource
 from pic.model.problems import Link, State
 from pic.model.register import HostEntry, RecordEntry
+from pic.model.snapshot import Snapshot, Unreadable
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.dns.requests import REGISTER
 from pic.planning.explain.past import Deployment, Happening, HostHistory, What

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pic.model.ingress import Ingress, IngressPath, PathType, Rule
-from pic.model.plan import Snapshot
+from pic.model.snapshot import Snapshot
 from pic.planning.explain import moving
 from pic.planning.explain.moving import Moves
 from pic.report.explain import move_report

@@ -5,7 +5,8 @@ from dataclasses import replace
 from pic.model.ingress import Ingress, Owner
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan, Record
-from pic.planning.changes import Changes, RecordChanges, Weakening
+from pic.planning.changes import Changes, Weakening
+from pic.planning.record_changes import RecordChanges
 from pic.report import event_texts
 from pic.report.event_texts import WARNINGS_A_RUN
 from pic.report.plans import markdown, review

@@ -4,7 +4,8 @@ import pytest
 
 from pic.model.notices import Ending, HostOutcome, Ref, SourceAccount
 from pic.model.plan import Plan, Record
-from pic.planning.changes import Changes, RecordChanges
+from pic.planning.changes import Changes
+from pic.planning.record_changes import RecordChanges
 from pic.report.plans import accounts
 
 RECORD = Record("web.lan", "192.0.2.1", ())

@@ -7,9 +7,11 @@ import pytest
 from pic.core.errors import TargetError
 from pic.model.files import Change, Unrendered
 from pic.model.notices import Ending, Held, HostOutcome, Notice, Reason, Ref, SourceAccount, Verdict
-from pic.model.plan import OutsideChange, OutsideExposure, Plan, ReadFailure, Record
-from pic.planning.changes import Changes, Move, RecordChanges, Update
+from pic.model.plan import OutsideChange, OutsideExposure, Plan, Record
+from pic.model.read_failures import ReadFailure
+from pic.planning.changes import Changes, Move, Update
 from pic.planning.guard.refusals import Refusal
+from pic.planning.record_changes import RecordChanges
 from pic.report.plans import change_rows, text
 from pic.report.plans.review import StackRef, build
 from tests.support.deployed import make_live, wanted

@@ -8,9 +8,10 @@ from pic.model.access import Access as Parts
 from pic.model.access import parse_rule
 from pic.model.backends import Backend
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import HttpConfig, LiveResource, Plan, Resource, Spec
+from pic.model.plan import LiveResource, Plan, Resource
 from pic.model.policy import AccessLevel
 from pic.model.serialise import Json
+from pic.model.spec import HttpConfig, Spec
 from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.planning.guard.refusals import Refusal
 from pic.report.plans import markdown as markdown_report

@@ -7,9 +7,10 @@ import pytest
 from pic.model.access import Access
 from pic.model.backends import Backend
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import FieldChange, HttpConfig, Plan, Resource, Spec, TunnelRef
+from pic.model.plan import FieldChange, Plan, Resource
 from pic.model.policy import AccessPolicy
 from pic.model.resource_id import ResourceId
+from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.planning.changes import Changes, Update, Weakening
 from pic.report import hosts_output
 from pic.report.plans import ingress_words, markdown, review, summary, tables, text

@@ -8,17 +8,9 @@ from pic.model.backends import Backend
 from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import (
-    UNKNOWN_ACCESS,
-    FieldChange,
-    LiveResource,
-    Plan,
-    Record,
-    Resource,
-    Spec,
-    TunnelRef,
-)
+from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Plan, Record, Resource
 from pic.model.policy import AccessPolicy
+from pic.model.spec import Spec, TunnelRef
 from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.report.layout.sections import Section
 from pic.report.plans import comment_lists, ingress_words, summary, tables

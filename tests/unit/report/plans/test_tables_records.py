@@ -6,7 +6,8 @@ from dataclasses import replace
 
 from pic.model.ingress import Owner
 from pic.model.plan import LiveRecord, Plan, Record
-from pic.planning.changes import Changes, RecordChanges, RecordUpdate
+from pic.planning.changes import Changes
+from pic.planning.record_changes import RecordChanges, RecordUpdate
 from pic.report import page
 from pic.report.plans import markdown, review, summary, tables
 from pic.report.plans import text as text_report

@@ -5,16 +5,8 @@ from dataclasses import replace
 from pic.model.backends import Backend
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
-from pic.model.plan import (
-    FieldChange,
-    HttpConfig,
-    LiveResource,
-    Plan,
-    Record,
-    Resource,
-    Spec,
-    TunnelRef,
-)
+from pic.model.plan import FieldChange, LiveResource, Plan, Record, Resource
+from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.planning.guard.refusals import Refusal
 from pic.report import page

@@ -10,7 +10,8 @@ from pic.core.errors import ManifestError, PiholeError, SettingsError
 from pic.model.files import FilesRead
 from pic.model.ingress import Ingress
 from pic.model.operators import Schema
-from pic.model.plan import Snapshot, UnresponsiveTarget
+from pic.model.read_failures import UnresponsiveTarget
+from pic.model.snapshot import Snapshot
 from pic.settings.parse import ResourceSchema, Settings
 from pic.snapshot import assemble, pangolin
 from pic.snapshot.assemble import RawSnapshot

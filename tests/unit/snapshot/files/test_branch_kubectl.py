@@ -16,7 +16,7 @@ from pic.model.operators import Schema
 from pic.settings.parse import Settings
 from pic.snapshot import assemble
 from pic.snapshot.assemble import RawSnapshot
-from pic.snapshot.files import manifests
+from pic.snapshot.files import manifest_parser, manifests
 from pic.snapshot.files.branch import Branch, read_offline_snapshot, read_proposal
 from pic.snapshot.files.manifests import FileOptions
 from tests.support.manifests import ingress_manifest, write_manifests
@@ -31,7 +31,7 @@ spec: {rules: [{host: evil.example.com}]}
 DEFAULT = Settings()
 
 
-def read(*paths: Path | str) -> tuple[manifests.Document, ...]:
+def read(*paths: Path | str) -> tuple[manifest_parser.Document, ...]:
     return manifests.read(list(map(str, paths)), io.BytesIO()).documents
 
 

@@ -9,7 +9,8 @@ import pytest
 from pic.core.errors import ManifestError
 from pic.model.files import FilesRead
 from pic.snapshot.files import manifests
-from pic.snapshot.files.manifests import Document, FileOptions
+from pic.snapshot.files.manifest_parser import Document
+from pic.snapshot.files.manifests import FileOptions
 from tests.support.wording import says
 
 NOTHING = io.StringIO()

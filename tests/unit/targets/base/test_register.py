@@ -3,8 +3,9 @@
 from dataclasses import replace
 from importlib.metadata import version
 
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan
 from pic.model.register import Bucket, choose_bucket
+from pic.model.snapshot import Snapshot
 from pic.settings.parse import Settings
 from pic.snapshot import register as stored_form
 from pic.targets.base import kubernetes, register

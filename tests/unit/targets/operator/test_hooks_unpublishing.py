@@ -10,7 +10,7 @@ from pic.cluster.listing import StatusError
 from pic.core.json_values import Raw
 from pic.engine.declare.hooks import Hooks
 from pic.model.names import STACK_LABEL
-from pic.planning.ownership.memory import Ownership
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.targets.base.hooks import HookContext
 from pic.targets.operator import hooks as operator_hooks
 from tests.support import engine

@@ -4,7 +4,8 @@ import pytest
 
 from pic.model.notices import Problem, Reason
 from pic.model.operators import Organization, Schema, Tunnel
-from pic.model.plan import Snapshot, Spec, TunnelRef
+from pic.model.snapshot import Snapshot
+from pic.model.spec import Spec, TunnelRef
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject

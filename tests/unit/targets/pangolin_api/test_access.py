@@ -14,9 +14,9 @@ import pytest
 from dev.pangolin_api import Version, Visitor
 from pic.model.notices import Reason, Verdict
 from pic.model.pass_through import OPTIONS
-from pic.model.plan import Snapshot
 from pic.model.published import Published
 from pic.model.register import Register
+from pic.model.snapshot import Snapshot
 from pic.planning.sources import annotations
 from pic.planning.sources.keys import SECRET_REFS
 from pic.run.readers import Reading

@@ -7,9 +7,10 @@ import pytest
 from pic.model import serialise
 from pic.model.backends import Backend, HealthCheck
 from pic.model.ingress import Ingress, Rule
-from pic.model.plan import Snapshot, Spec, TunnelRef
 from pic.model.published import PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
+from pic.model.snapshot import Snapshot
+from pic.model.spec import Spec, TunnelRef
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.live import Markers

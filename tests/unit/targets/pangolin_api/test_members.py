@@ -3,8 +3,8 @@
 import pytest
 
 from pic.model.access import Access
-from pic.model.plan import Snapshot
 from pic.model.published import Members, Published, Role, User
+from pic.model.snapshot import Snapshot
 from pic.targets.pangolin_api import members
 from pic.targets.pangolin_api.rules import ApiRules
 from tests.support.wording import says

@@ -12,7 +12,7 @@ from pic.model.published import DetailLevel
 from pic.model.register import Register
 from pic.planning.sources.annotations import PREFIX
 from pic.run import published_status, run_context
-from pic.settings.fields import GatewayEntry
+from pic.settings.proxy_entries import GatewayEntry
 from pic.targets.pangolin_api.client import naming, private, private_writing
 from pic.targets.pangolin_api.client.model import CredentialValue
 from pic.targets.pangolin_api.provider import inputs

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from dev.gateway_api.objects import HOST, Object, filtered, gateway, route
-from pic.settings.fields import GatewayEntry
+from pic.settings.proxy_entries import GatewayEntry
 from tests.support.api import GATEWAY_API
 from tests.support.publishing import Publisher, publishing
 

@@ -16,10 +16,10 @@ from pic.engine.drive import driver, inline
 from pic.engine.outcome.events import Outcome
 from pic.engine.prepare import kept_resources, last_run, repair, state_memory
 from pic.model.notices import Reason
-from pic.model.plan import PUBLIC_TYPE
 from pic.model.published import Published
 from pic.model.register import HostEntry, Register
 from pic.model.resource_id import ResourceId
+from pic.model.resource_types import PUBLIC_TYPE
 from pic.run import fingerprint
 from pic.run.run_context import RunContext, read_host_settings
 from pic.snapshot.operator_object import OperatorObject

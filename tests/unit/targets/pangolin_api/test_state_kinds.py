@@ -12,7 +12,7 @@ from pic.engine import drift
 from pic.engine.declare import revocations, scope
 from pic.engine.outcome.events import Outcome
 from pic.engine.prepare import kept_resources, repair, unread
-from pic.model.plan import PUBLIC_TYPE
+from pic.model.resource_types import PUBLIC_TYPE
 from pic.pangolin_api import plugin
 from pic.planning.changes import Update
 from pic.run.run_context import read_host_settings

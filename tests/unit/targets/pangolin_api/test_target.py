@@ -9,11 +9,13 @@ import pytest
 
 from pic.core.errors import FailureClass, PangolinError
 from pic.model.backends import Backend
-from pic.model.plan import HttpConfig, Plan, Resource, Snapshot, Spec, TunnelRef
+from pic.model.plan import Plan, Resource
 from pic.model.published import DetailLevel, PublicResource, Published, Question
 from pic.model.register import Register
 from pic.model.resource_id import ResourceId
-from pic.planning.ownership.memory import Ownership
+from pic.model.snapshot import Snapshot
+from pic.model.spec import HttpConfig, Spec, TunnelRef
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.run import plan_steps
 from pic.run.readers import DetailReader, Reading
 from pic.run.run_context import gather_context

@@ -2,10 +2,12 @@
 
 import pytest
 
-from pic.model.plan import LiveRecord, Snapshot
+from pic.model.plan import LiveRecord
 from pic.model.register import RecordEntry, Register, RegisterStatus, StateMemory
+from pic.model.snapshot import Snapshot
 from pic.planning.ownership.markers import has_unclear_maker
-from pic.planning.ownership.memory import Ownership, assemble_memory
+from pic.planning.ownership.memory_builder import assemble_memory
+from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import Settings
 from pic.targets.pihole.live import decide_legacy_by_hosts, decide_legacy_by_memory
 

@@ -7,7 +7,7 @@ import pytest
 
 from pic.cluster import listing
 from pic.core.errors import TargetError
-from pic.model.plan import UnresponsiveTarget
+from pic.model.read_failures import UnresponsiveTarget
 from pic.run import stack_config
 from pic.settings.parse import Settings
 from pic.watch.evaluation import TargetReading

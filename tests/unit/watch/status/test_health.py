@@ -7,7 +7,9 @@ import pytest
 
 from pic.core.errors import TargetError
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict
-from pic.model.plan import Family, Plan, ReadFailure, Record, Resource, Spec
+from pic.model.plan import Family, Plan, Record, Resource
+from pic.model.read_failures import ReadFailure
+from pic.model.spec import Spec
 from pic.watch.status.health import Health
 from pic.watch.status.metrics import Histogram, MetricValues
 from pic.watch.status.probes import MaxAges

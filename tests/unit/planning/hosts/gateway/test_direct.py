@@ -14,8 +14,9 @@ from dev.gateway_api.objects import (
     rule,
 )
 from pic.model.host_kinds import SCHEMA_API
-from pic.model.plan import Snapshot, TunnelRef
 from pic.model.published import Published
+from pic.model.snapshot import Snapshot
+from pic.model.spec import TunnelRef
 from pic.planning.hosts.gateway import direct
 from pic.snapshot.gateways import http_route
 from tests.support.routes import (

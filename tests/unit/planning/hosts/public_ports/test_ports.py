@@ -9,7 +9,8 @@ import pytest
 
 from dev.gateway_api.objects import Object, named
 from pic.model.notices import Reason, Verdict
-from pic.model.plan import Plan, Snapshot
+from pic.model.plan import Plan
+from pic.model.snapshot import Snapshot
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.dns import requests
 from pic.planning.sources.keys import PREFIX

@@ -2,11 +2,10 @@
 
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
-from pic.planning.sources.foreign.foreign_annotations import (
-    MOST_KEYS,
+from pic.planning.sources.foreign.foreign_annotations import MOST_KEYS, read
+from pic.planning.sources.foreign.lost_annotations import (
     make_no_effect_remark,
     make_unprotected_warning,
-    read,
     select_unreplaced_protections,
 )
 from tests.support.wording import says

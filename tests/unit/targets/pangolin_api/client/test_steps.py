@@ -12,7 +12,8 @@ from pic.model.backends import Backend
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import openapi
 from pic.targets.pangolin_api.client.model import Live, LiveBackend, PangolinRule, Wanted
-from pic.targets.pangolin_api.client.steps import WriteStep, list_problems, plan_update
+from pic.targets.pangolin_api.client.steps import WriteStep, plan_update
+from pic.targets.pangolin_api.client.validation import list_problems
 from tests.support.pangolin_api import HOST
 from tests.support.pangolin_client import OTHER, TARGET, fails, wanted
 from tests.support.pass_through import passing

@@ -10,7 +10,7 @@ import pytest
 from dev.pangolin_api import Fault, Pangolin
 from pic.core.json_values import Raw
 from pic.model.backends import Backend, HealthCheck
-from pic.model.plan import PUBLIC_TYPE
+from pic.model.resource_types import PUBLIC_TYPE
 from pic.targets.pangolin_api.client.client import ApiServer, Client
 from pic.targets.pangolin_api.client.model import PangolinRule, Wanted
 from pic.targets.pangolin_api.provider import inputs

@@ -1,0 +1,156 @@
+"""Combines the options of an HTTPRoute with the defaults and protections of its Gateway."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from pic.model.access import ALLOW, AccessRule
+from pic.model.ingress import Ingress
+from pic.model.notices import Misplaced, Problem, Reason
+from pic.model.policy import AccessPolicy, has_only_denials, make_declared_policy, refuses_everyone
+from pic.model.proxies import FilterKind
+from pic.planning.hosts import access_merge
+from pic.planning.hosts.claims import Claim
+from pic.planning.hosts.gateway.attachment import (
+    AttachedListener,
+)
+from pic.planning.sources import annotations
+from pic.planning.sources.annotations import PREFIX, IngressOptions
+from pic.planning.sources.foreign import foreign_annotations, lost_annotations
+from pic.planning.sources.selection import (
+    parse_options,
+)
+from pic.settings.parse import ForeignProtection, Settings
+
+
+def select_gateway_defaults(gateway: Ingress) -> dict[str, str | None]:
+    """Return the annotations that routes inherit from a Gateway: pic's own, even if misspelt."""
+    return {
+        key: value
+        for key, value in gateway.annotations.items()
+        if key.startswith(PREFIX)
+        or key in annotations.NAMES
+        or annotations.LOOK_ALIKES.resolve_typo(key)
+    }
+
+
+def merge_route_options(
+    route: Ingress, inherited: IngressOptions, settings: Settings
+) -> IngressOptions:
+    """Return the options of a route, combined with the options of its Gateway.
+
+    A route can override a default, but it cannot let anyone in whom its Gateway keeps out. If the
+    rules of one side only deny, they go first, and the other side's follow. If the first side also
+    has a login of its own, the merge turns each `allow` of the other into `pass`.
+
+    Args:
+        route: The route, with the Gateway's defaults among its annotations.
+        inherited: The options of the Gateway alone.
+        settings: The settings of the stack.
+    """
+    own = parse_options(route, settings, inherited.access)
+    # There is nothing to inherit.
+    if inherited is annotations.NO_OPTIONS:
+        return own
+    asks_to_refuse = any(
+        refuses_everyone(options.access.rules or ()) for options in (own, inherited)
+    )
+    own = replace(own, access=replace(own.access, rules=_merge_inherited_rules(own, inherited)))
+    # Take the stricter side of each protection. What is unreadable on either side stays so.
+    stricter = replace(
+        own,
+        sso=access_merge.has_sso((own, inherited)),
+        block_access=own.block_access or inherited.block_access,
+        require_login=own.require_login or inherited.require_login,
+        # `merge_access` takes claims, so each set of options is wrapped in a claim without a host.
+        access=access_merge.merge_access(
+            [Claim("", route, options) for options in (own, inherited)]
+        ),
+        unusable=own.unusable or inherited.unusable,
+        credential_unreadable=own.credential_unreadable or inherited.credential_unreadable,
+        protection_unreadable=own.protection_unreadable or inherited.protection_unreadable,
+    )
+    problems = (*own.problems, *inherited.problems)
+    if refuses_everyone(stricter.access.rules or ()) and not asks_to_refuse:
+        # Each host of the route reports this.
+        return replace(stricter, has_rule_conflict=True, problems=problems)
+    message = (
+        "the route's annotations would let in more visitors than those of its Gateway, so a visitor"
+        " gets in only if both allow it"
+    )
+    conflict = [Problem(Reason.ANNOTATION_CONFLICT, message)] if stricter != own else []
+    return replace(stricter, problems=(*problems, *conflict))
+
+
+def _merge_inherited_rules(
+    route: IngressOptions, gateway: IngressOptions
+) -> tuple[AccessRule, ...] | None:
+    """Return the rules of a route, joined with its Gateway's if one of the lists only denies.
+
+    A route that only adds denials inherits its Gateway's list behind them. But no `allow` of that
+    list may skip a login that the route has asked for by itself.
+    """
+    own = route.access.rules
+    inherited = gateway.access.rules
+    if not inherited:
+        return own
+    if has_only_denials(inherited):
+        return tuple(dict.fromkeys((*inherited, *(own or ()))))
+    route_login = _make_login_policy(route)
+    gateway_login = _make_login_policy(gateway)
+    has_own_login = route_login.has_login and route_login != gateway_login
+    skips_login = has_own_login and any(rule.action == ALLOW for rule in inherited)
+    if own and has_only_denials(own) and not skips_login:
+        return tuple(dict.fromkeys((*own, *inherited)))
+    return own
+
+
+def _make_login_policy(options: IngressOptions) -> AccessPolicy:
+    """Return the login that some annotations ask for, as a policy without rules or a block."""
+    login = make_declared_policy(
+        replace(options.access, rules=None), sso=options.sso, blocked=False
+    )
+    return replace(login, unseen_login=options.require_login and not login.has_login)
+
+
+def with_gateway_protections(
+    options: IngressOptions,
+    route: Ingress,
+    listeners: Iterable[AttachedListener],
+    settings: Settings,
+) -> IngressOptions:
+    """Return a route's options, with the protections that Pangolin's requests would bypass.
+
+    With `target: routes`, requests skip the Gateway, and so its logins and address lists. Those are
+    added to `foreign_protection`. Nothing is added if the settings ignore such protections, or if
+    pic's own annotations already decide who gets in.
+    """
+    ignoring = settings.foreign_protection is ForeignProtection.IGNORE
+    if ignoring or lost_annotations.is_access_decided(options, route.annotations):
+        return options
+    # A `Misplaced` names one protection for a warning, and `on` is the object that has it.
+    filters = list(route.filters)
+    bypassed = set[Misplaced]()
+    for listener in listeners:
+        for parent in (listener.gateway.source, listener.parent):
+            # `section` is the listener to which a filter applies, or empty for all listeners.
+            filters += (
+                proxy_filter
+                for proxy_filter in parent.filters
+                if proxy_filter.section in ("", listener.spec.name)
+            )
+            annotated = lost_annotations.select_unreplaced_protections(
+                foreign_annotations.read(parent.annotations), options, {}
+            )
+            bypassed |= {
+                replace(protection, on=parent.about)
+                for protection in annotated
+                if not protection.key.startswith(PREFIX)
+            }
+    bypassed |= {
+        Misplaced(proxy_filter.name)
+        for proxy_filter in filters
+        if proxy_filter.kind is not FilterKind.HARMLESS
+    }
+    return replace(
+        options, foreign_protection=(*options.foreign_protection, *sorted(bypassed, key=str))
+    )
