@@ -15,9 +15,9 @@ from pic.cluster.connection import StatusError, Transport
 from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw, as_str
-from pic.model.access import CREDENTIALS
+from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.secrets import KEYS, LABEL, Secret, Stamp
 from pic.model.names import is_label_name, is_object_name
-from pic.model.secrets import KEYS, LABEL, Secret, Stamp
 from pic.snapshot.loose import get_map
 
 # Pangolin's limits for a password and for a user name.

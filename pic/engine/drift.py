@@ -11,9 +11,9 @@ from pic.backend.state import StackState
 from pic.engine.outcome.events import find_target_name, load_urn_target
 from pic.engine.prepare import repair
 from pic.model import field_paths
+from pic.model.access_control.policy import AccessLevel, is_bypassed
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.plan import Family, FieldChange, LiveRecord, LiveResource, Resource
-from pic.model.policy import AccessLevel, is_bypassed
 from pic.model.published import Published
 from pic.model.resource_id import ResourceId
 from pic.planning.ownership.inventory import Inventory

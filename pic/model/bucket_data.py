@@ -13,7 +13,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from pic.core.json_values import MalformedError, Raw, as_map, as_str
-from pic.model import access, names, unmanaged
+from pic.model import names
+from pic.model.access_control import access, unmanaged
 from pic.model.ports import Port
 from pic.model.register import AnyEntry, Bucket, HostEntry, ProxyEntry, RecordEntry
 

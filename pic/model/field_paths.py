@@ -8,7 +8,7 @@ in pic's JSON output, so they must not change.
 import re
 from typing import NamedTuple
 
-from pic.model.access import NAMES
+from pic.model.access_control.access import NAMES
 
 SPEC = "spec"
 BACKENDS = "spec.targets"

@@ -11,7 +11,7 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from pic.model import names
-from pic.model.access import Access, Rewrite
+from pic.model.access_control.access import Access, Rewrite
 from pic.model.notices import Misplaced, Reason, Ref
 from pic.model.pass_through import HOST_HEADER, OptionValues
 from pic.model.ports import HostOrPort

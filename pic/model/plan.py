@@ -15,13 +15,13 @@ from operator import attrgetter
 from typing import ClassVar, Protocol
 
 from pic.model import field_paths
-from pic.model.access import NO_HEADERS, Access, HeaderNames
+from pic.model.access_control.access import NO_HEADERS, Access, HeaderNames
+from pic.model.access_control.policy import OPEN, AccessPolicy, Part
 from pic.model.backends import Backend
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.ingress import Deletion, Key, Owner
 from pic.model.knowledge import Knowledge
 from pic.model.notices import Held, Notice, Ref, SourceAccount
-from pic.model.policy import OPEN, AccessPolicy, Part
 from pic.model.ports import HostOrPort
 from pic.model.read_failures import ReadFailure
 from pic.model.register import ProxyEntry, Register

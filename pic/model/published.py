@@ -11,9 +11,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import IntEnum
 
-from pic.model.access import NO_ACCESS, NO_HEADERS, Access, AccessRule, HeaderNames
+from pic.model.access_control.access import NO_ACCESS, NO_HEADERS, Access, AccessRule, HeaderNames
+from pic.model.access_control.policy import AccessPolicy, Part
 from pic.model.backends import Backend
-from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import HostOrPort
 from pic.model.resource_id import ResourceId
 

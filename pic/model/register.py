@@ -15,9 +15,9 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import NamedTuple
 
-from pic.model.access import NO_ACCESS, Access, AccessRule
+from pic.model.access_control.access import NO_ACCESS, Access, AccessRule
+from pic.model.access_control.policy import OPEN, AccessPolicy, make_declared_policy
 from pic.model.names import GATEWAY
-from pic.model.policy import OPEN, AccessPolicy, make_declared_policy
 from pic.model.ports import HostOrPort
 from pic.model.published import Known
 

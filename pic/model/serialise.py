@@ -5,7 +5,8 @@ import json
 import re
 from collections.abc import Mapping, Sequence
 
-from pic.model import access, names
+from pic.model import names
+from pic.model.access_control import access
 from pic.model.backends import Backend, serialise_route
 from pic.model.ingress import Owner
 from pic.model.notices import Held, Notice, Ref

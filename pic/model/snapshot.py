@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from pic.model.access_control.secrets import Secret
 from pic.model.files import FilesRead
 from pic.model.gateways import Gateway, Grant
 from pic.model.ingress import Ingress, IngressClass, Key, Middleware, Namespace, Service
@@ -19,7 +20,6 @@ from pic.model.read_failures import (
     UnresponsiveTarget,
 )
 from pic.model.register import Register, StateMemory
-from pic.model.secrets import Secret
 from pic.model.servers import Server
 from pic.model.unused import Unused
 from pic.model.writes import Writes

@@ -3,9 +3,9 @@
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access_control.access import NO_ACCESS, Access
+from pic.model.access_control.policy import AccessPolicy, make_declared_policy
 from pic.model.backends import Backend
-from pic.model.policy import AccessPolicy, make_declared_policy
 from pic.model.register import HostEntry
 
 

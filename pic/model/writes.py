@@ -12,8 +12,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
 from pic.core.json_values import MalformedError, as_map
-from pic.model import access
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access_control import access
+from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.resource_id import ResourceId
 
 # Release 0.2.0 had no record of writes. It listed a host whose update had begun among the failed

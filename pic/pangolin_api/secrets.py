@@ -7,7 +7,7 @@ from threading import Lock
 from pic.cluster import connection, secrets
 from pic.core.errors import FailureClass, PangolinError, PicError
 from pic.engine.drive import private_kubeconfig
-from pic.model.secrets import Stamp
+from pic.model.access_control.secrets import Stamp
 from pic.settings.parse import Settings
 
 

@@ -8,9 +8,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum
 
+from pic.model.access_control.policy import AccessLevel
 from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource
-from pic.model.policy import AccessLevel
 from pic.planning.changes import Changes, Update
 
 WITHOUT_LOGIN = (AccessLevel.PUBLIC, AccessLevel.RULES_ONLY)

@@ -4,10 +4,10 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import NamedTuple
 
+from pic.model.access_control.policy import AccessPolicy
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Problem, Ref, Stop
 from pic.model.plan import Record, Resource
-from pic.model.policy import AccessPolicy
 
 
 class RefusedClaim(NamedTuple):

@@ -9,10 +9,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import Enum, auto
 
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access_control.access import NO_ACCESS, Access
+from pic.model.access_control.policy import Part
 from pic.model.notices import Reason, Verdict
 from pic.model.plan import LiveResource, Plan, Resource
-from pic.model.policy import Part
 from pic.model.published import DetailLevel, Question
 from pic.model.resource_id import ResourceId
 from pic.model.serialise import hash_spec

@@ -7,8 +7,8 @@ read the host again, and plan from that. So both arrive at the same plan.
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
-from pic.model import unmanaged
-from pic.model.policy import Part
+from pic.model.access_control import unmanaged
+from pic.model.access_control.policy import Part
 from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.resource_id import ResourceId
 from pic.run.run_context import RunContext, read_in_detail, with_readings

@@ -11,9 +11,9 @@ from dataclasses import replace
 from pic.core.json_values import Raw, as_list, as_map
 from pic.core.version import installed_version
 from pic.model import serialise
+from pic.model.access_control.policy import OPEN
 from pic.model.host_kinds import HostKind
 from pic.model.plan import LiveResource, Plan, Resource
-from pic.model.policy import OPEN
 from pic.report import event_texts
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings

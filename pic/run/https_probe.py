@@ -17,7 +17,7 @@ from urllib.parse import urlsplit
 from pic.cluster import status
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core import http
-from pic.model.policy import AccessLevel
+from pic.model.access_control.policy import AccessLevel
 from pic.model.problems import HostProblem, Link, ReadyState, Risk
 
 MOST_HOSTS = 100

@@ -7,10 +7,10 @@ from typing import NoReturn, Protocol
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.core.errors import ClusterError
+from pic.model.access_control.secrets import Secret
 from pic.model.plan import Plan
 from pic.model.published import HostReading
 from pic.model.resource_id import ResourceId
-from pic.model.secrets import Secret
 from pic.model.snapshot import Snapshot
 from pic.planning.detail_levels import ReadOptions
 from pic.planning.sources import credentials

@@ -10,10 +10,10 @@ from dataclasses import dataclass, field, replace
 from pic.backend.state import StackState
 from pic.cluster.listing import Transport
 from pic.core.errors import TargetError
+from pic.model.access_control.policy import refuses_everyone
 from pic.model.ingress import Ingress
 from pic.model.notices import Notice
 from pic.model.plan import LiveResource, Plan, Resource
-from pic.model.policy import refuses_everyone
 from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.register import StateMemory
 from pic.model.resource_id import ResourceId

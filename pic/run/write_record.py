@@ -18,8 +18,9 @@ from pic.core import logs, wording
 from pic.core.errors import ClusterError, TargetError
 from pic.core.json_values import Raw
 from pic.core.remedies import Deploy
-from pic.model import access, names
-from pic.model.access import NO_ACCESS, Access
+from pic.model import names
+from pic.model.access_control import access
+from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.notices import Notice, Reason
 from pic.model.plan import LiveResource, Resource, make_record_id
 from pic.model.resource_id import ResourceId

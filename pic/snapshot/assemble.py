@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, TypeVar
 
 from pic.core.json_values import Raw, as_str
 from pic.model import names
+from pic.model.access_control.secrets import Secret
 from pic.model.files import FilesRead
 from pic.model.ingress import UNLISTED, Deletion, Ingress
 from pic.model.operators import Schema
@@ -17,7 +18,6 @@ from pic.model.plan import LiveRecord, LiveResource
 from pic.model.published import Published
 from pic.model.read_failures import UnresponsiveTarget
 from pic.model.register import Register
-from pic.model.secrets import Secret
 from pic.model.servers import Server
 from pic.model.snapshot import Snapshot
 from pic.settings.kinds import (

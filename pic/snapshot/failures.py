@@ -11,8 +11,9 @@ from dataclasses import replace
 from itertools import islice
 
 from pic.core.json_values import MalformedError, Raw, as_int, as_map, as_str_map
-from pic.model import access, names
-from pic.model.access import NO_ACCESS
+from pic.model import names
+from pic.model.access_control import access
+from pic.model.access_control.access import NO_ACCESS
 from pic.model.bucket_data import encode_value
 from pic.model.resource_id import ResourceId
 from pic.model.writes import NO_WRITES, Writes, parse_removals

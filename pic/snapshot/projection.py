@@ -13,7 +13,8 @@ import re
 from collections.abc import Callable, Iterable, Mapping
 
 from pic.core.json_values import Raw, as_str
-from pic.model import access, names
+from pic.model import names
+from pic.model.access_control import access
 from pic.model.proxies import coarsen_ranges
 from pic.model.resource_types import FIELD_MANAGER, KUBECTL
 from pic.planning.dns import requests

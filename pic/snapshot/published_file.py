@@ -9,7 +9,8 @@ from typing import TypeVar
 
 from pic.core.errors import PangolinError
 from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map, as_str
-from pic.model.access import CREDENTIALS
+from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.rule_kinds import RULE_KINDS
 from pic.model.published import (
     BaseDomain,
     Members,
@@ -22,7 +23,6 @@ from pic.model.published import (
 )
 from pic.model.read_failures import PANGOLIN_API, UnresponsiveTarget
 from pic.model.resource_id import ResourceId
-from pic.model.rule_kinds import RULE_KINDS
 from pic.snapshot.assemble import RawSnapshot
 from pic.snapshot.loose import get_bool
 from pic.snapshot.strict import parse_list, parse_map

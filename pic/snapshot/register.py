@@ -11,7 +11,8 @@ from functools import cached_property
 from typing import Any, TypeVar
 
 from pic.core.json_values import MalformedError, Raw, as_int, as_map, as_str
-from pic.model import access, bucket_data, names, unmanaged
+from pic.model import bucket_data, names
+from pic.model.access_control import access, unmanaged
 from pic.model.bucket_data import HEAD, make_usual_name
 from pic.model.plan import Family
 from pic.model.published import Known

@@ -15,13 +15,13 @@ from pic.cluster.listing import Transport
 from pic.cluster.write_backs import WriteBack
 from pic.core.errors import TargetError
 from pic.core.json_values import Raw
-from pic.model.access import CREDENTIALS
+from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.secrets import Secret
 from pic.model.operators import Schema
 from pic.model.plan import FieldChange, LiveRecord, Plan
 from pic.model.published import Published
 from pic.model.read_failures import UnresponsiveTarget
 from pic.model.register import parse_time
-from pic.model.secrets import Secret
 from pic.planning.changes import Changes
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard

@@ -20,8 +20,8 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from pic.model.access_control.secrets import LABEL
 from pic.model.names import BUCKET_LABEL
-from pic.model.secrets import LABEL
 from tests.engine import release_sequels
 from tests.engine.deployments import (
     DNS,

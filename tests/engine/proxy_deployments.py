@@ -10,7 +10,7 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from pic.model.secrets import LABEL
+from pic.model.access_control.secrets import LABEL
 from tests.engine.deployments import DNS, RELEASES, World, running
 from tests.engine.full_deployments import DOOR, PREFIX, keep
 from tests.engine.records import IP

@@ -8,7 +8,7 @@ import pytest
 
 from dev.controlplane.api import APPLY
 from dev.pangolin_api.relay import BASE
-from pic.model.secrets import LABEL
+from pic.model.access_control.secrets import LABEL
 from pic.planning.ownership.unconfirmed_writes import BY_OTHERS
 from tests.engine.component_project import open_project
 from tests.engine.stage import open_stage

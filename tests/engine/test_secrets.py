@@ -18,7 +18,7 @@ from dev.controlplane.api import APPLY
 from dev.pangolin_api import Fault, Pangolin
 from dev.pihole import PiHole
 from dev.toolchain import Toolchain
-from pic.model.secrets import LABEL
+from pic.model.access_control.secrets import LABEL
 from tests.engine.policies import denied
 from tests.engine.processes import read_command_lines
 from tests.engine.published import public_stage

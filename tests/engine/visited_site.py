@@ -18,7 +18,7 @@ from dev.controlplane.crds import GATEWAY_API
 from dev.pangolin_api.messages import Request
 from dev.pangolin_api.real import URL, Real, data_of, listing
 from dev.toolchain import Toolchain
-from pic.model.secrets import LABEL
+from pic.model.access_control.secrets import LABEL
 from pic.planning.sources.annotations import PREFIX
 from tests.engine.stage import PicRun, Stage, open_stage
 from tests.engine.visiting import LOGIN, PROXY, Proxy, backend

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Any, Self
 
 from dev.pangolin_api import Pangolin
-from pic.model.policy import AccessPolicy
+from pic.model.access_control.policy import AccessPolicy
 from pic.model.published import Members, PublicResource
 from pic.targets.pangolin_api.client import policies
 from pic.targets.pangolin_api.client.reading import Reader

@@ -3,8 +3,8 @@
 from itertools import product
 
 from dev.pangolin_api.visitors import Gate, Visitor
-from pic.model.access import parse_rule
-from pic.model.policy import AccessPolicy, Part
+from pic.model.access_control.access import parse_rule
+from pic.model.access_control.policy import AccessPolicy, Part
 
 WORDS = {"allow": "ACCEPT", "deny": "DROP", "pass": "PASS"}
 # What Pangolin calls each method, and what the visitor who knows a value of it sends.

@@ -2,7 +2,7 @@
 
 import base64
 
-from pic.model.secrets import LABEL
+from pic.model.access_control.secrets import LABEL
 from tests.support.api import Answer
 
 

@@ -14,7 +14,7 @@ from pic.cluster.status import StatusReport
 from pic.core import wording
 from pic.core.clock import Clock
 from pic.core.errors import FailedError
-from pic.model.policy import AccessLevel
+from pic.model.access_control.policy import AccessLevel
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard

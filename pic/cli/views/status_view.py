@@ -12,9 +12,9 @@ from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.core.remedies import Deploy
 from pic.core.text import make_visible, render_table
+from pic.model.access_control.policy import AccessLevel
 from pic.model.notices import Ending, Held, Level, Notice, Reason, SourceAccount
 from pic.model.plan import Plan
-from pic.model.policy import AccessLevel
 from pic.model.problems import ReadyState
 from pic.model.read_failures import ReadFailure, are_hosts_unread, serialise_read_failures
 from pic.model.register import RegisterStatus

@@ -6,9 +6,9 @@
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pic.model.policy import MEMBERS, Part
+from pic.model.access_control.policy import MEMBERS, Part
+from pic.model.access_control.widening import find_widenings
 from pic.model.spec import Spec
-from pic.model.widening import find_widenings
 from pic.run import plan_steps
 from pic.run.run_context import RunContext
 

@@ -12,7 +12,7 @@ from pic.cluster import listing
 from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.core.json_values import Raw, as_map, as_str
-from pic.model.access import NO_ACCESS
+from pic.model.access_control.access import NO_ACCESS
 from pic.model.register import Register, RegisterStatus, choose_bucket
 from pic.model.writes import NO_WRITES
 from pic.run.run_context import RunContext

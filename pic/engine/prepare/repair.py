@@ -15,7 +15,7 @@ from pic.core import wording
 from pic.core.json_values import Raw, as_map
 from pic.engine.outcome.events import Outcome
 from pic.model import serialise
-from pic.model.access import CREDENTIALS
+from pic.model.access_control.access import CREDENTIALS
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveRecord, LiveResource, Plan, Record, Resource, make_record_id
 from pic.model.published import Published

@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING
 
 from pic.core import wording
 from pic.core.remedies import Deploy
+from pic.model.access_control.policy import Part
 from pic.model.endpoints import Endpoints
 from pic.model.knowledge import Basis
 from pic.model.notices import Ending, Level, Reason, Stop
 from pic.model.plan import LiveResource
-from pic.model.policy import Part
 from pic.model.problems import HostProblem, Link, ReadyState, State
 from pic.model.published import Published
 from pic.model.snapshot import Snapshot

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from pic.core import lists, wording
 from pic.core.remedies import Approve
+from pic.model.access_control.secrets import Stamp
 from pic.model.backends import Backend
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.ingress import Ingress, Key
@@ -19,7 +20,6 @@ from pic.model.notices import Ending, Held, HostOutcome, Notice, Ref, SourceAcco
 from pic.model.plan import LiveResource, Plan, Resource
 from pic.model.ports import HostOrPort
 from pic.model.register import HostEntry
-from pic.model.secrets import Stamp
 from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.classification import Action

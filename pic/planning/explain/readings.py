@@ -3,9 +3,9 @@
 from collections.abc import Iterable
 
 from pic.core.text import format_duration
+from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.knowledge import Knowledge
 from pic.model.plan import LiveResource
-from pic.model.policy import MEMBERS, Part
 from pic.model.register import parse_time
 
 _JUST_NOW = 60  # seconds, because reading takes time

@@ -6,7 +6,7 @@ spelling of the same value is no edit.
 
 from collections.abc import Iterable
 
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.ingress import Ingress
 from pic.model.notices import make_digest
 from pic.model.register import AccessAnnotations

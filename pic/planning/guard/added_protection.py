@@ -14,11 +14,11 @@ from fnmatch import fnmatchcase
 from functools import cached_property
 
 from pic.model import names
+from pic.model.access_control.policy import LOGINS, AccessPolicy, Part
+from pic.model.access_control.widening import find_widenings
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
-from pic.model.policy import LOGINS, AccessPolicy, Part
-from pic.model.widening import find_widenings
 from pic.planning.desired import Desired, group_refusals_by_source
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects

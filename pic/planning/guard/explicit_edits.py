@@ -9,11 +9,16 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from pic.model import names
-from pic.model.access import ALLOW
+from pic.model.access_control.access import ALLOW
+from pic.model.access_control.policy import MEMBERS, OPEN, SECRETS, AccessPolicy, Part
+from pic.model.access_control.widening import (
+    LOGIN,
+    Widening,
+    find_widenings,
+    find_widenings_to_approve,
+)
 from pic.model.ingress import Ingress
-from pic.model.policy import MEMBERS, OPEN, SECRETS, AccessPolicy, Part
 from pic.model.register import AccessAnnotations
-from pic.model.widening import LOGIN, Widening, find_widenings, find_widenings_to_approve
 from pic.planning.desired import Desired
 from pic.planning.guard import access_annotations
 from pic.planning.guard.access_annotations import BLOCK, IMPLIED, OFF, ON, SSO

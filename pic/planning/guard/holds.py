@@ -9,12 +9,16 @@ live resource, by not publishing it. Pulumi deletes every host that is not decla
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access_control.access import NO_ACCESS, Access
+from pic.model.access_control.policy import AccessPolicy, Part
+from pic.model.access_control.widening import (
+    find_widenings,
+    find_widenings_to_approve,
+    restrict_policy,
+)
 from pic.model.notices import Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Record, Resource
-from pic.model.policy import AccessPolicy, Part
 from pic.model.register import HostEntry
-from pic.model.widening import find_widenings, find_widenings_to_approve, restrict_policy
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import REMOVALS, GuardedChange, HostSubject, RecordSubject
 from pic.planning.hosts import effective_access, private

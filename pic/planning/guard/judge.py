@@ -12,10 +12,10 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from pic.model import unmanaged
+from pic.model.access_control import unmanaged
+from pic.model.access_control.policy import OPEN
 from pic.model.notices import NO_STOP, Held, Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Plan, Resource, make_record_id
-from pic.model.policy import OPEN
 from pic.model.register import GoneBy, Register, format_time, parse_time
 from pic.planning.desired import Desired
 from pic.planning.guard import (

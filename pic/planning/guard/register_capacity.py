@@ -8,11 +8,12 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from pic.model import bucket_data, unmanaged
-from pic.model.access import NO_ACCESS, as_json
+from pic.model import bucket_data
+from pic.model.access_control import unmanaged
+from pic.model.access_control.access import NO_ACCESS, as_json
+from pic.model.access_control.policy import OPEN
 from pic.model.notices import Problem, Reason
 from pic.model.plan import Record, Resource, make_record_id
-from pic.model.policy import OPEN
 from pic.model.register import AnyEntry, Bucket, HostEntry, RecordEntry, choose_bucket
 from pic.planning.desired import Desired, RefusedClaim
 from pic.planning.guard.explicit_edits import ExplicitEdits

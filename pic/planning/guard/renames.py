@@ -13,10 +13,10 @@ from dataclasses import replace
 from datetime import datetime
 
 from pic.model import reach, servers
-from pic.model.access import Access
+from pic.model.access_control.access import Access
+from pic.model.access_control.policy import LOGINS, OPEN, AccessLevel
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
-from pic.model.policy import LOGINS, OPEN, AccessLevel
 from pic.model.register import GoneBy, HostEntry, parse_time
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired

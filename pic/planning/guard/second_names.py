@@ -12,10 +12,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property
 
+from pic.model.access_control.policy import OPEN, AccessPolicy
 from pic.model.names import GATEWAY
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
-from pic.model.policy import OPEN, AccessPolicy
 from pic.planning.desired import Desired
 from pic.planning.hosts import reached
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts, compute_route_mark

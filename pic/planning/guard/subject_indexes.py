@@ -5,11 +5,11 @@ from collections.abc import Collection, Iterator, Mapping
 from functools import cached_property
 
 from pic.model import names
-from pic.model.access import CREDENTIALS
+from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.policy import AccessPolicy
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Ignored
 from pic.model.plan import LiveRecord, LiveResource, Record, Resource, make_record_id
-from pic.model.policy import AccessPolicy
 from pic.model.register import GoneBy, HostEntry, RecordEntry
 from pic.planning.desired import Desired
 from pic.planning.guard.subjects import (

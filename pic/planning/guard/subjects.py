@@ -11,14 +11,14 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from operator import attrgetter
 
+from pic.model.access_control.policy import AccessPolicy, Part
+from pic.model.access_control.secrets import Stamp
+from pic.model.access_control.widening import restrict_policy
 from pic.model.notices import Ref, Verdict
 from pic.model.plan import LiveRecord, LiveResource, Record, Resource
-from pic.model.policy import AccessPolicy, Part
 from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.resource_types import KIND
-from pic.model.secrets import Stamp
-from pic.model.widening import restrict_policy
 from pic.planning.hosts import effective_access, protections
 from pic.planning.ownership import moves
 from pic.planning.ownership.next_register import format_tunnel

@@ -12,9 +12,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from pic.core import wording
+from pic.model.access_control.policy import Part
 from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, Resource
-from pic.model.policy import Part
 from pic.model.reach import PathRoute
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import GuardedChange

@@ -10,10 +10,10 @@ and needs no approval to end.
 from collections.abc import Sequence
 from dataclasses import replace
 
+from pic.model.access_control.policy import OPEN, UNSEEN_LOGIN, AccessPolicy, Part
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Notice, Reason
 from pic.model.plan import Resource
-from pic.model.policy import OPEN, UNSEEN_LOGIN, AccessPolicy, Part
 from pic.planning.desired import Desired, ProtectionRequest
 from pic.planning.guard.added_protection import Protectors
 from pic.planning.guard.holds import Hold, PlanBuilder

@@ -11,10 +11,10 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
 from pic.core import wording
+from pic.model.access_control.policy import OPEN, Part
+from pic.model.access_control.widening import find_widenings
 from pic.model.notices import Verdict
 from pic.model.plan import LiveRecord, Plan, Record
-from pic.model.policy import OPEN, Part
-from pic.model.widening import find_widenings
 from pic.planning.changes import compute_changes
 from pic.planning.desired import Desired
 from pic.planning.guard import hold_marks, removals, server_names, widened_hosts

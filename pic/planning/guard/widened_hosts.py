@@ -13,12 +13,8 @@ from dataclasses import dataclass, replace
 
 from pic.core import wording
 from pic.core.remedies import Deploy
-from pic.model.access import ALLOW, CREDENTIALS, DENY, AccessRule
-from pic.model.ingress import UNLISTED, Ingress, Key
-from pic.model.names import GATEWAY, INGRESS
-from pic.model.notices import Notice, Reason, Ref, Verdict
-from pic.model.plan import Resource
-from pic.model.policy import (
+from pic.model.access_control.access import ALLOW, CREDENTIALS, DENY, AccessRule
+from pic.model.access_control.policy import (
     LOGINS,
     MEMBERS,
     SECRETS,
@@ -26,8 +22,18 @@ from pic.model.policy import (
     AccessPolicy,
     Part,
 )
+from pic.model.access_control.widening import (
+    BLOCK,
+    LOGIN,
+    Widening,
+    find_widenings_to_approve,
+    restrict_policy,
+)
+from pic.model.ingress import UNLISTED, Ingress, Key
+from pic.model.names import GATEWAY, INGRESS
+from pic.model.notices import Notice, Reason, Ref, Verdict
+from pic.model.plan import Resource
 from pic.model.resource_types import KIND
-from pic.model.widening import BLOCK, LOGIN, Widening, find_widenings_to_approve, restrict_policy
 from pic.planning.desired import Desired
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import Difference, GuardedChange, HostSubject

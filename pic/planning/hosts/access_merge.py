@@ -11,10 +11,15 @@ from dataclasses import replace
 from itertools import takewhile
 from typing import Any, TypeVar
 
-from pic.model.access import CREDENTIALS, DENY, NO_ACCESS, Access, AccessRule
+from pic.model.access_control.access import CREDENTIALS, DENY, NO_ACCESS, Access, AccessRule
+from pic.model.access_control.policy import (
+    AccessPolicy,
+    has_only_denials,
+    make_declared_policy,
+    refuses_everyone,
+)
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.pass_through import OPTIONS, Option, OptionValues, Value
-from pic.model.policy import AccessPolicy, has_only_denials, make_declared_policy, refuses_everyone
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources.annotations import IngressOptions

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from pic.core.remedies import Remedy
 from pic.model import names
-from pic.model.access import NO_ACCESS
+from pic.model.access_control.access import NO_ACCESS
 from pic.model.ingress import Ingress, IngressPath, Key, Rule
 from pic.model.notices import Problem, Reason, Stop
 from pic.model.operators import Organization

@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from pic.model.access import DENY, AccessRule
+from pic.model.access_control.access import DENY, AccessRule
+from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part
+from pic.model.access_control.widening import BLOCK, LOGIN, find_widenings_to_approve
 from pic.model.plan import LiveResource, Resource
-from pic.model.policy import MEMBERS, OPEN, AccessPolicy, Part
 from pic.model.register import HostEntry
-from pic.model.widening import BLOCK, LOGIN, find_widenings_to_approve
 
 # The names of these losses in the JSON of a review, and so in the digest of a whole run.
 _JSON_NAMES = {LOGIN: "sso", BLOCK: "blockAccess"}

@@ -5,9 +5,9 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from pic.model import serialise
+from pic.model.access_control.policy import AccessLevel
 from pic.model.notices import Problem
 from pic.model.plan import LiveResource, Resource
-from pic.model.policy import AccessLevel
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.claims import Claim, MergedHost
 from pic.planning.hosts.controllers import unprotected_paths

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from pic.model.access import CREDENTIALS, Access
+from pic.model.access_control.access import CREDENTIALS, Access
 from pic.model.backends import Backend
 from pic.model.notices import Problem, Reason
 from pic.model.pass_through import HOST_HEADER

@@ -7,9 +7,14 @@ A new host that would be public in spite of such a request is refused. The guard
 from collections.abc import Iterable
 from dataclasses import replace
 
+from pic.model.access_control.policy import (
+    UNSEEN_LOGIN,
+    AccessLevel,
+    AccessPolicy,
+    lets_everyone_in,
+)
 from pic.model.ingress import Ingress
 from pic.model.notices import Problem, Reason
-from pic.model.policy import UNSEEN_LOGIN, AccessLevel, AccessPolicy, lets_everyone_in
 from pic.planning.desired import ProtectionRequest
 from pic.planning.hosts import access_merge, unclear_protection
 from pic.planning.hosts.claims import MergedHost

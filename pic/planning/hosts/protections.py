@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from pic.model.policy import AccessLevel, AccessPolicy, drop_origin_rules
-from pic.model.secrets import Stamp
-from pic.model.widening import BLOCK, LOGIN
+from pic.model.access_control.policy import AccessLevel, AccessPolicy, drop_origin_rules
+from pic.model.access_control.secrets import Stamp
+from pic.model.access_control.widening import BLOCK, LOGIN
 
 _LEVEL_LABELS = {
     AccessLevel.PUBLIC: "",

@@ -4,7 +4,7 @@ from abc import ABC, abstractmethod
 from dataclasses import dataclass, replace
 from typing import ClassVar
 
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.notices import Problem
 from pic.model.operators import Organization
 from pic.model.pass_through import SSO_PROVIDER

@@ -3,9 +3,9 @@
 The guard judges a host that the other stack has given up: `Memory.find_entry` returns that entry.
 """
 
+from pic.model.access_control.widening import BLOCK, LOGIN, find_widenings
 from pic.model.notices import Problem, Reason
 from pic.model.register import HostEntry
-from pic.model.widening import BLOCK, LOGIN, find_widenings
 from pic.planning.hosts.claims import ClaimedHost
 from pic.planning.hosts.protections import describe_policy
 from pic.planning.notice_log import NoticeLog

@@ -5,12 +5,12 @@ from dataclasses import replace
 from typing import Any
 
 from pic.core import wording
-from pic.model.access import ALLOW, DENY, AccessRule
+from pic.model.access_control.access import ALLOW, DENY, AccessRule
+from pic.model.access_control.policy import AccessLevel, is_evadable, select_reachable_rules
 from pic.model.notices import Notice, Problem, Reason, Ref, Verdict
 from pic.model.operators import Schema
 from pic.model.pass_through import Option
 from pic.model.plan import Plan, Resource
-from pic.model.policy import AccessLevel, is_evadable, select_reachable_rules
 from pic.planning.desired import Desired
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel

@@ -9,10 +9,10 @@ from itertools import product
 from typing import Any
 
 from pic.model import serialise
-from pic.model.access import Access
+from pic.model.access_control.access import Access
+from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.backends import HealthCheck
 from pic.model.plan import LiveResource
-from pic.model.policy import MEMBERS, Part
 from pic.model.register import HostEntry
 
 # Each distinct health check multiplies the declarations to try by five.

@@ -8,11 +8,11 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from typing import Any
 
-from pic.model import unmanaged
-from pic.model.access import Access, HeaderNames, list_header_names
+from pic.model.access_control import unmanaged
+from pic.model.access_control.access import Access, HeaderNames, list_header_names
+from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part
 from pic.model.pass_through import HOST_HEADER
 from pic.model.plan import LiveResource
-from pic.model.policy import MEMBERS, OPEN, AccessPolicy, Part
 from pic.model.register import HostEntry
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.next_register import make_entry_from_live

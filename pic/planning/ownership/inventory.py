@@ -7,7 +7,7 @@ from operator import attrgetter
 
 from pic.core import wording
 from pic.model import names
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Resource

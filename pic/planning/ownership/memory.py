@@ -12,10 +12,11 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 
 from pic.model import names
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access_control.access import NO_ACCESS, Access
+from pic.model.access_control.policy import OPEN
+from pic.model.access_control.widening import find_widenings
 from pic.model.ingress import Key
 from pic.model.plan import LiveResource
-from pic.model.policy import OPEN
 from pic.model.published import Known
 from pic.model.register import (
     AWAITED,
@@ -29,7 +30,6 @@ from pic.model.register import (
     has_expired,
     parse_time,
 )
-from pic.model.widening import find_widenings
 from pic.model.writes import NO_WRITES, Writes, parse_access_to_clear
 from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.other_stacks import (

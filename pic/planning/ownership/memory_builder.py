@@ -5,7 +5,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from pic.model import names
-from pic.model.access import Access
+from pic.model.access_control.access import Access
+from pic.model.access_control.widening import find_widenings_to_approve, restrict_policy
 from pic.model.plan import LiveResource
 from pic.model.register import (
     AWAITED,
@@ -18,7 +19,6 @@ from pic.model.register import (
     parse_time,
 )
 from pic.model.snapshot import Snapshot
-from pic.model.widening import find_widenings_to_approve, restrict_policy
 from pic.model.writes import NO_WRITES
 from pic.planning.ownership.limits import Limits
 from pic.planning.ownership.memory import (

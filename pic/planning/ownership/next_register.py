@@ -11,11 +11,12 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace
 from operator import attrgetter
 
-from pic.model import serialise, unmanaged
-from pic.model.access import NO_ACCESS
+from pic.model import serialise
+from pic.model.access_control import unmanaged
+from pic.model.access_control.access import NO_ACCESS
+from pic.model.access_control.policy import OPEN, AccessPolicy, make_declared_policy
 from pic.model.names import GATEWAY
 from pic.model.plan import LiveResource, Plan, Record, Resource, make_record_id
-from pic.model.policy import OPEN, AccessPolicy, make_declared_policy
 from pic.model.register import (
     BUCKETS,
     ORGANISATION,

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from pic.model.access import CREDENTIALS, NO_ACCESS, Access
+from pic.model.access_control.access import CREDENTIALS, NO_ACCESS, Access
 from pic.model.backends import CHECK_OFF
 from pic.model.plan import LiveResource, Resource
 from pic.model.snapshot import Snapshot

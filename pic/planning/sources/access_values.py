@@ -10,10 +10,10 @@ from functools import lru_cache
 import yaml
 
 from pic.core import lists
-from pic.model.access import ALLOW, DENY, PASS, AccessRule
+from pic.model.access_control.access import ALLOW, DENY, PASS, AccessRule
+from pic.model.access_control.rule_kinds import RULE_KINDS
 from pic.model.backends import RewriteType
 from pic.model.pass_through import HOST_PATTERN, Value, ValueType
-from pic.model.rule_kinds import RULE_KINDS
 
 # Pangolin gives the role of administrators this name, which cannot be changed.
 ADMIN = "Admin"

@@ -14,12 +14,12 @@ from typing import TypeVar
 from pic.core import lists
 from pic.core.text import describe_unfilled
 from pic.model import names
-from pic.model.access import NO_ACCESS, Access, Rewrite
+from pic.model.access_control.access import NO_ACCESS, Access, Rewrite
+from pic.model.access_control.policy import AccessLevel, make_declared_policy
 from pic.model.backends import ALLOWED_SCHEMES, SCHEME_ALIASES, HealthCheck, RewriteType
 from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced, Problem, Reason
 from pic.model.pass_through import BOOLEAN, OPTIONS, Option, OptionValues, Value
-from pic.model.policy import AccessLevel, make_declared_policy
 from pic.planning.sources import access_values
 from pic.planning.sources.foreign import peers
 from pic.planning.sources.keys import (

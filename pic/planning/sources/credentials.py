@@ -6,11 +6,11 @@ By that version, pic notices a new value without storing it.
 from collections.abc import Iterator, Mapping
 
 from pic.core import wording
-from pic.model.access import Access
+from pic.model.access_control.access import Access
+from pic.model.access_control.secrets import KEYS, LABEL, Secret, Stamp
 from pic.model.ingress import Ingress
 from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Problem, Reason
-from pic.model.secrets import KEYS, LABEL, Secret, Stamp
 from pic.model.snapshot import Snapshot
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations, selection

@@ -18,7 +18,7 @@ from enum import Enum, auto
 from functools import lru_cache
 from urllib.parse import unquote
 
-from pic.model.access import Rewrite
+from pic.model.access_control.access import Rewrite
 from pic.model.backends import Backend, MatchType, RewriteType
 from pic.model.ingress import IngressPath, PathType
 

@@ -7,9 +7,9 @@ Secret, and a review must not hide what may be exposed.
 import re
 from collections.abc import Iterator, Mapping
 
+from pic.model.access_control.secrets import LABEL, Stamp
 from pic.model.notices import Notice, Reason
 from pic.model.plan import Plan, Resource
-from pic.model.secrets import LABEL, Stamp
 from pic.model.snapshot import Snapshot
 
 # The hash that a generator of kustomize adds to a name. A word of ten letters is no hash.

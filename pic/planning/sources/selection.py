@@ -11,7 +11,7 @@ from functools import cache, partial
 
 from pic.core import wording
 from pic.model import names
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.files import FilesRead
 from pic.model.ingress import Ingress, IngressClass, IngressPath, Key, ServiceBackend
 from pic.model.notices import Ignored, Problem, Reason, Stop

@@ -7,10 +7,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING
 
-from pic.model.access import ALLOW, CREDENTIALS, DENY, AccessRule
-from pic.model.knowledge import Basis, Knowledge
-from pic.model.plan import LiveResource
-from pic.model.policy import (
+from pic.model.access_control.access import ALLOW, CREDENTIALS, DENY, AccessRule
+from pic.model.access_control.policy import (
     MEMBERS,
     OPEN,
     PART_LABELS,
@@ -19,6 +17,8 @@ from pic.model.policy import (
     is_exhaustive,
     select_reachable_rules,
 )
+from pic.model.knowledge import Basis, Knowledge
+from pic.model.plan import LiveResource
 from pic.model.proxies import FilterKind
 from pic.model.serialise import Json
 from pic.planning.explain import readings

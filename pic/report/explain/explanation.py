@@ -6,12 +6,12 @@ from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.core.text import make_visible
 from pic.model import serialise
+from pic.model.access_control.policy import UNKNOWN
 from pic.model.backends import Backend
 from pic.model.knowledge import Basis
 from pic.model.names import DNS_REGISTER, SERVICE
 from pic.model.notices import Ending, Notice, Reason, SourceAccount
 from pic.model.plan import LiveResource, Resource
-from pic.model.policy import UNKNOWN
 from pic.model.problems import HostProblem, Link, State
 from pic.model.proxies import FilterKind
 from pic.model.register import HostEntry

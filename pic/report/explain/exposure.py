@@ -12,9 +12,9 @@ from enum import StrEnum
 
 from pic.core.remedies import get_offered_digest
 from pic.core.text import make_visible
+from pic.model.access_control.policy import AccessLevel
 from pic.model.notices import Ending, Level, Notice, SourceAccount, Verdict
 from pic.model.plan import LiveResource, Resource
-from pic.model.policy import AccessLevel
 from pic.model.read_failures import ReadFailure, are_hosts_unread
 from pic.model.register import parse_time
 from pic.planning.classification import Action

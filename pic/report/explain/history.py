@@ -7,8 +7,8 @@ from dataclasses import replace
 from itertools import groupby
 
 from pic.core.text import make_visible, render_table
+from pic.model.access_control.policy import AccessLevel
 from pic.model.plan import FieldChange
-from pic.model.policy import AccessLevel
 from pic.model.register import GoneBy
 from pic.model.serialise import Json
 from pic.planning.explain.past import Deployment, Happening, HostHistory, What

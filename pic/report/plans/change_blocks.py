@@ -3,8 +3,8 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from pic.model.access_control.policy import AccessLevel
 from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource
-from pic.model.policy import AccessLevel
 from pic.planning.changes import Changes, Update
 from pic.planning.classification import Action, HostChange, classify_changes, opens_outside_host
 from pic.report.layout import blocks

@@ -4,12 +4,12 @@ from collections.abc import Iterator, Sequence
 
 from pic.core.text import make_visible
 from pic.model import field_paths
-from pic.model.access import CREDENTIALS
+from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.policy import AccessLevel
 from pic.model.backends import UNKNOWN_PORT, Backend, MatchType
 from pic.model.ingress import Owner, parse_service_addresses
 from pic.model.pass_through import OPTIONS
 from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
-from pic.model.policy import AccessLevel
 from pic.planning.changes import Update
 from pic.planning.sources.paths import format_as_written
 from pic.planning.spec_comparison import align_backends

@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING
 
 from pic.core import wording
 from pic.model import serialise
+from pic.model.access_control.policy import AccessLevel
 from pic.model.files import RENDER_COMMAND, FilesRead, Unrendered, Urgency
 from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.notices import Level, Notice, Reason, Ref, SourceAccount
 from pic.model.plan import LiveRecord, LiveResource, OutsideExposure, Plan, Record, make_record_id
-from pic.model.policy import AccessLevel
 from pic.model.read_failures import are_hosts_unread, serialise_read_failures
 from pic.model.serialise import Json, dump_held, dump_key
 from pic.planning.changes import Changes, Update

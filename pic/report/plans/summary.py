@@ -6,9 +6,9 @@ Text, Markdown and HTML take these lines from here, so that they agree.
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from pic.model.access_control.policy import AccessLevel
 from pic.model.files import Change
 from pic.model.notices import Level
-from pic.model.policy import AccessLevel
 from pic.model.read_failures import ReadFailure
 from pic.report.layout import groups
 from pic.report.layout.blocks import format_sentence

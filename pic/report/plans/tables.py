@@ -8,7 +8,8 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.model import field_paths
-from pic.model.access import CREDENTIALS
+from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.secrets import Stamp
 from pic.model.backends import Backend
 from pic.model.notices import Notice
 from pic.model.plan import (
@@ -21,7 +22,6 @@ from pic.model.plan import (
     make_record_id,
 )
 from pic.model.register import HostEntry
-from pic.model.secrets import Stamp
 from pic.planning.changes import Update
 from pic.planning.ownership import unconfirmed_writes
 from pic.report.layout import groups

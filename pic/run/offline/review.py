@@ -5,10 +5,10 @@ from dataclasses import dataclass, replace
 
 from pic.core import wording
 from pic.core.remedies import Approve, Remedy
+from pic.model.access_control.secrets import Secret
 from pic.model.files import Change, FilesRead, Unrendered
 from pic.model.notices import Notice, Reason
 from pic.model.plan import Plan
-from pic.model.secrets import Secret
 from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.classification import Action, classify_changes

@@ -4,8 +4,8 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from pic.cluster.status import StatusRow
+from pic.model.access_control.policy import Part
 from pic.model.knowledge import Basis, Knowledge
-from pic.model.policy import Part
 from pic.model.register import parse_time
 from pic.run.status_checks.host import HostUnderCheck
 

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
+from pic.model.access_control.policy import MEMBERS
 from pic.model.notices import Reason
-from pic.model.policy import MEMBERS
 from pic.model.problems import HostProblem, Link, ReadyState
 from pic.model.spec import TunnelRef
 from pic.planning.ownership.edits import has_edited_backends

@@ -9,9 +9,9 @@ from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 from pathlib import PurePosixPath
 
+from pic.model.access_control.secrets import LABEL
 from pic.model.files import EntryRole, FileEntry, FilesRead
 from pic.model.names import ASKING_KINDS, GATEWAY
-from pic.model.secrets import LABEL
 from pic.snapshot.files import embedded, producers
 from pic.snapshot.files.gatekeepers import Gatekeepers
 from pic.snapshot.files.manifest_files import KUSTOMIZATIONS

@@ -16,6 +16,7 @@ from typing import BinaryIO, TextIO
 from pic.core.errors import ManifestError
 from pic.core.json_values import Raw
 from pic.core.json_values import as_str as as_text
+from pic.model.access_control.secrets import LABEL
 from pic.model.files import (
     FILE,
     EntryRole,
@@ -28,7 +29,6 @@ from pic.model.files import (
 )
 from pic.model.names import is_label_name
 from pic.model.notices import Ref
-from pic.model.secrets import LABEL
 from pic.model.unused import Unused
 from pic.planning.sources.annotations import LEGACY_CLASS
 from pic.settings.fields import SourceName

@@ -10,8 +10,9 @@ from collections.abc import Collection, Iterator, Sequence
 
 from pic.core.json_values import Raw, as_int, as_list, as_map, as_str
 from pic.core.text import describe_unfilled
-from pic.model import access, names
-from pic.model.access import Rewrite
+from pic.model import names
+from pic.model.access_control import access
+from pic.model.access_control.access import Rewrite
 from pic.model.backends import RewriteType
 from pic.model.ingress import (
     Acceptance,

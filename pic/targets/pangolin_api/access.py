@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypeVar
 
-from pic.model.access import CREDENTIALS, Access, AccessRule, format_header_lines
+from pic.model.access_control.access import CREDENTIALS, Access, AccessRule, format_header_lines
 from pic.model.published import Detail, Members
 from pic.targets.pangolin_api import members as naming
 from pic.targets.pangolin_api.client import model

@@ -6,7 +6,7 @@ block. Other hosts with something to lose are closed, and their hold names the l
 
 from dataclasses import replace
 
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.pass_through import HOST_HEADER
 from pic.model.plan import LiveResource, Plan
 from pic.model.published import Detail

@@ -10,7 +10,7 @@ from pic.core import wording
 from pic.core.errors import ClusterError, FailureClass, PangolinError
 from pic.core.http import Timeouts
 from pic.core.json_values import Raw
-from pic.model.access import CREDENTIALS as CREDENTIAL_LABELS
+from pic.model.access_control.access import CREDENTIALS as CREDENTIAL_LABELS
 from pic.model.ports import Port
 from pic.model.published import PublicResource
 from pic.report.findings import USAGE, Finding, make_failure, make_pass, make_skip, make_warning

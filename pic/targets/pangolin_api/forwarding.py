@@ -8,7 +8,12 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
 from pic.core.json_values import Raw, as_int, as_str
-from pic.model.access import NO_HEADERS, HeaderNames, format_header_lines, list_header_names
+from pic.model.access_control.access import (
+    NO_HEADERS,
+    HeaderNames,
+    format_header_lines,
+    list_header_names,
+)
 from pic.model.backends import CHECK_OFF, Backend
 from pic.model.pass_through import BOOLEAN, HOST_HEADER, OPTIONS
 from pic.model.plan import Resource

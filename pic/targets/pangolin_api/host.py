@@ -4,11 +4,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
 from pic.model import field_paths
+from pic.model.access_control.policy import SWITCHES, AccessPolicy, Part
 from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Ref
 from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
-from pic.model.policy import SWITCHES, AccessPolicy, Part
 from pic.model.resource_types import KIND
 from pic.targets.pangolin_api import spec_changes
 

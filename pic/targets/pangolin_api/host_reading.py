@@ -7,8 +7,8 @@ from functools import partial
 from typing import Any, TypeVar, cast
 
 from pic.core.json_values import as_str
-from pic.model.access import Access
-from pic.model.policy import MEMBERS, AccessPolicy, Part
+from pic.model.access_control.access import Access
+from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
 from pic.model.published import Detail, DetailLevel, HostReading, Members, Published, Question
 from pic.model.resource_id import ResourceId
 from pic.targets.base.interface import HostReader

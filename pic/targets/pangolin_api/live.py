@@ -10,11 +10,11 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from pic.model import names
-from pic.model.access import NO_HEADERS
+from pic.model.access_control.access import NO_HEADERS
+from pic.model.access_control.policy import Part
 from pic.model.ingress import Ingress, Owner
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource, Resource
-from pic.model.policy import Part
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId

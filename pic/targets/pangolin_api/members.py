@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.notices import Problem, Reason
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.published import Detail, Members, Published

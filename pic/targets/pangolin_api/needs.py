@@ -8,11 +8,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from pic.core.json_values import Raw, as_str
-from pic.model.access import CREDENTIALS, NAMES
+from pic.model.access_control.access import CREDENTIALS, NAMES
+from pic.model.access_control.rule_kinds import NEWER_KINDS
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.plan import Plan
 from pic.model.published import Published
-from pic.model.rule_kinds import NEWER_KINDS
 from pic.model.snapshot import Snapshot
 from pic.planning.ownership.memory import Memory, matches_settings
 from pic.planning.sources import access_values

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
+from pic.model.access_control.rule_kinds import NEWER_KINDS
 from pic.model.published import (
     Members,
     PublicResource,
@@ -13,7 +14,6 @@ from pic.model.published import (
     Role,
     User,
 )
-from pic.model.rule_kinds import NEWER_KINDS
 from pic.settings.parse import Settings
 from pic.targets.base.interface import ReadTimeouts
 from pic.targets.pangolin_api.client import client, identity_providers, private

@@ -11,7 +11,7 @@ from functools import cached_property
 
 from pic.core import wording
 from pic.core.remedies import CreateSite
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Notice, Problem, Reason
 from pic.model.operators import Organization

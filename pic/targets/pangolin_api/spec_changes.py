@@ -6,7 +6,7 @@ from operator import attrgetter
 from typing import Any
 
 from pic.model import field_paths, serialise
-from pic.model.access import NO_ACCESS, as_json
+from pic.model.access_control.access import NO_ACCESS, as_json
 from pic.model.backends import Backend
 from pic.model.plan import FieldChange
 from pic.model.serialise import Json

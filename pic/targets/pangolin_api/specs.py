@@ -8,8 +8,8 @@ from dataclasses import replace
 from typing import Any
 
 from pic.model import names
-from pic.model.access import NO_ACCESS, Access
-from pic.model.policy import AccessPolicy, Part
+from pic.model.access_control.access import NO_ACCESS, Access
+from pic.model.access_control.policy import AccessPolicy, Part
 from pic.model.published import Detail, Members, PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.spec import HttpConfig, Spec

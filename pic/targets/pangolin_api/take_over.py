@@ -13,13 +13,13 @@ from dataclasses import replace
 
 from pic.core.text import join_with_and
 from pic.model import names
+from pic.model.access_control.policy import MEMBERS, OPEN, PART_LABELS
+from pic.model.access_control.unmanaged import describe_protections
 from pic.model.notices import Notice, Reason, Ref, Stop
 from pic.model.plan import LiveResource, Plan, Resource
-from pic.model.policy import MEMBERS, OPEN, PART_LABELS
 from pic.model.published import PublicResource, Published
 from pic.model.register import HostEntry
 from pic.model.snapshot import Snapshot
-from pic.model.unmanaged import describe_protections
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest

@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
+from pic.model.access_control.policy import AccessPolicy, Part
 from pic.model.ingress import Owner
 from pic.model.knowledge import Basis
 from pic.model.plan import LiveResource
-from pic.model.policy import AccessPolicy, Part
 from pic.model.problems import ReadyState, Risk
 from pic.model.register import parse_time
 from pic.planning.ownership.inventory import Inventory

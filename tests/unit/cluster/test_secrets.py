@@ -10,7 +10,7 @@ import pytest
 
 from pic.cluster import listing, secrets
 from pic.cluster.secrets import Login, SecretError
-from pic.model.secrets import Secret, Stamp
+from pic.model.access_control.secrets import Secret, Stamp
 from pic.settings.parse import Settings
 from tests.support.api import SHORT_TIMEOUTS, Answer, serving
 from tests.support.facts import mentions

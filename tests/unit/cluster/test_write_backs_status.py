@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from pic.cluster.write_backs import IngressAddress, find_stale_addresses
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.ingress import Ingress, Owner, Rule
 from pic.model.plan import Plan, Resource
 from pic.model.snapshot import Snapshot

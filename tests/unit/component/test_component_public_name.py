@@ -7,7 +7,7 @@ import pulumi
 import pytest
 
 import pic
-from pic.model.policy import AccessLevel
+from pic.model.access_control.policy import AccessLevel
 from pic.report import hosts_output
 from tests.support.deployed import A, wanted
 

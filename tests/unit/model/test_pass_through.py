@@ -4,8 +4,8 @@ from dataclasses import fields
 
 import pytest
 
-from pic.model import access
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access_control import access
+from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.pass_through import HOST_NAME, OPTIONS, ValueType
 from pic.planning.sources import keys
 from pic.targets.pangolin_api.client import model

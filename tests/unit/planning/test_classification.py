@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
+from pic.model.access_control.policy import AccessLevel
 from pic.model.notices import Held, Verdict
 from pic.model.plan import OutsideChange, OutsideExposure
-from pic.model.policy import AccessLevel
 from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.planning.classification import (
     Action,

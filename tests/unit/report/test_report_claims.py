@@ -4,7 +4,7 @@ import pytest
 
 from pic.cli.views.status_view import Shown
 from pic.cluster.status import StatusReport
-from pic.model.access import Access, parse_rule
+from pic.model.access_control.access import Access, parse_rule
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import Plan, Resource
 from pic.model.spec import HttpConfig, Spec

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.bucket_data import MOST_BYTES, count_bytes
 from pic.model.writes import NO_WRITES, Writes, make_unconfirmed_hash, parse_access_to_clear
 from pic.snapshot import failures

@@ -10,8 +10,8 @@ it is all that the registers of releases up to 0.4 know.
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
+from pic.model.access_control.policy import AccessPolicy
 from pic.model.notices import Verdict, make_digest
-from pic.model.policy import AccessPolicy
 from pic.model.register import ProxyEntry
 from pic.planning.guard.proxies.missed_filters import FilterHistory, may_replace_login
 from pic.planning.guard.proxies.route_marks import HOST_MARK, RouteMarks

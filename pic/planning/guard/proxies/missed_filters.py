@@ -10,7 +10,7 @@ The register keeps each filter with the marks of its routes (see `route_marks`).
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
-from pic.model.policy import AccessPolicy
+from pic.model.access_control.policy import AccessPolicy
 from pic.model.proxies import FilterKind
 from pic.model.register import PassedFilter, ProxyEntry
 from pic.planning.guard.proxies.route_marks import RouteMarks

@@ -10,12 +10,12 @@ from functools import cache
 
 from pic.core import wording
 from pic.model import reach
+from pic.model.access_control.policy import AccessLevel, AccessPolicy, make_declared_policy
+from pic.model.access_control.widening import find_widenings
 from pic.model.ingress import UNLISTED
 from pic.model.notices import Reason, Ref
-from pic.model.policy import AccessLevel, AccessPolicy, make_declared_policy
 from pic.model.proxies import MatchKind
 from pic.model.reach import PathRoute
-from pic.model.widening import find_widenings
 from pic.planning.guard.proxies.unapproved import ExposedItem
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.index import Proxy

@@ -12,9 +12,9 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from pic.model.access_control.policy import OPEN, AccessPolicy, Part
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import LiveResource, Resource
-from pic.model.policy import OPEN, AccessPolicy, Part
 from pic.model.register import HostEntry, ProxyEntry
 from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests

@@ -10,8 +10,8 @@ from collections.abc import Collection, Iterable, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
 
+from pic.model.access_control.policy import OPEN
 from pic.model.notices import Verdict
-from pic.model.policy import OPEN
 from pic.planning.guard.subjects import GuardedChange, HostSubject
 from pic.planning.hosts.proxies import exposure
 from pic.planning.hosts.proxies.virtual_hosts import LASTING, RouteFilter, VirtualHost

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from pic.core import wording
 from pic.model import names
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.gateways import is_granted
 from pic.model.ingress import HttpRoute, Ingress, Key, Owner, Rule
 from pic.model.notices import Ignored, Notice, Problem, Reason, Stop

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pic.core import wording
-from pic.model.access import NO_ACCESS
+from pic.model.access_control.access import NO_ACCESS
 from pic.model.gateways import is_granted
 from pic.model.ingress import UNLISTED, HttpRoute, PathType, ServiceBackend
 from pic.model.notices import Problem, Reason

@@ -3,10 +3,15 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
-from pic.model.access import ALLOW, AccessRule
+from pic.model.access_control.access import ALLOW, AccessRule
+from pic.model.access_control.policy import (
+    AccessPolicy,
+    has_only_denials,
+    make_declared_policy,
+    refuses_everyone,
+)
 from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced, Problem, Reason
-from pic.model.policy import AccessPolicy, has_only_denials, make_declared_policy, refuses_everyone
 from pic.model.proxies import FilterKind
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import Claim

@@ -8,9 +8,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pic.core import wording
+from pic.model.access_control.policy import AccessPolicy
 from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.model.plan import LiveResource, Resource
-from pic.model.policy import AccessPolicy
 from pic.model.proxies import CERTIFICATE, ELSEWHERE, FilterKind
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.claims import MergedHost

@@ -3,8 +3,8 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
-from pic.model.access import DENY, AccessRule
-from pic.model.policy import AccessLevel, AccessPolicy
+from pic.model.access_control.access import DENY, AccessRule
+from pic.model.access_control.policy import AccessLevel, AccessPolicy
 from pic.model.proxies import MatchKind, PathMatch
 
 _LEVELS_OPEN_TO_STRANGERS = (AccessLevel.PUBLIC, AccessLevel.LOGIN_OR_RULE)

@@ -6,10 +6,10 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cache, cached_property
 
+from pic.model.access_control.policy import AccessPolicy
 from pic.model.names import INGRESS
 from pic.model.notices import Reason, Ref, Stop, make_digest
 from pic.model.plan import LiveResource, Resource
-from pic.model.policy import AccessPolicy
 from pic.model.problems import HostProblem, Link, ReadyState
 from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch, ProxyRule
 from pic.model.snapshot import Snapshot

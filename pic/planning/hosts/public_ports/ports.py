@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.model import names
-from pic.model.access import NO_ACCESS
+from pic.model.access_control.access import NO_ACCESS
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress, IngressPath, PathType, ServiceBackend
 from pic.model.notices import MOST_HOSTS, Problem, Reason

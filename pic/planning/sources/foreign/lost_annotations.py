@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pic.core import wording
-from pic.model.access import DENY
+from pic.model.access_control.access import DENY
 from pic.model.ingress import Ingress
 from pic.model.names import SERVICE
 from pic.model.notices import Misplaced, Problem, Reason

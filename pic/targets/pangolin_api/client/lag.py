@@ -8,8 +8,8 @@ import math
 from dataclasses import dataclass
 
 from pic.core.json_values import Raw, as_int
-from pic.model import policy
-from pic.model.widening import find_widenings
+from pic.model.access_control import policy
+from pic.model.access_control.widening import find_widenings
 from pic.targets.pangolin_api.client.model import Wanted
 
 # Seconds, each with one to spare. Pangolin caches a resource and its rules for 5, and whether a

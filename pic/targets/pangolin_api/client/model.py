@@ -6,10 +6,10 @@ from typing import Any
 
 from pic.core.errors import PangolinError
 from pic.core.json_values import Raw, as_int, as_str
-from pic.model.access import ALLOW, DENY, PASS, Access, AccessRule
+from pic.model.access_control.access import ALLOW, DENY, PASS, Access, AccessRule
+from pic.model.access_control.policy import AccessPolicy, make_declared_policy
 from pic.model.backends import Backend
 from pic.model.pass_through import NO_VALUES, OptionValues
-from pic.model.policy import AccessPolicy, make_declared_policy
 from pic.model.ports import HostOrPort
 from pic.model.resource_id import ResourceId
 

@@ -14,8 +14,8 @@ from typing import Any, TypeVar
 
 from pic.core.errors import PangolinError
 from pic.core.json_values import MalformedError, Raw, as_list, as_map
-from pic.model.access import Access, Asked
-from pic.model.policy import MEMBERS, AccessPolicy, Part
+from pic.model.access_control.access import Access, Asked
+from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
 from pic.model.published import Members, PublicResource
 from pic.targets.pangolin_api import access
 from pic.targets.pangolin_api.client import parse, private, reading, responses

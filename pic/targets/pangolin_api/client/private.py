@@ -5,7 +5,7 @@ name says which of them is meant, such as `wiki.example.com (blocked)`.
 """
 
 from pic.core.json_values import Raw, as_int, as_list, as_str
-from pic.model.access import Asked
+from pic.model.access_control.access import Asked
 from pic.model.published import ListedSite, PublicBackend, PublicResource
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import parse

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from pic.core import wording
-from pic.model.access import CREDENTIALS, Asked
+from pic.model.access_control.access import CREDENTIALS, Asked
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
     ENABLED,

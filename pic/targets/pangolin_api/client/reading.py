@@ -17,7 +17,7 @@ from urllib.parse import quote
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map
-from pic.model.access import Asked
+from pic.model.access_control.access import Asked
 from pic.model.ports import Port
 from pic.model.published import BaseDomain, PublicResource, Role, Site, User
 from pic.targets.pangolin_api.client import openapi, parse, responses

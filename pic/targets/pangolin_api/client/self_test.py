@@ -15,7 +15,7 @@ from typing import Any
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
-from pic.model import access
+from pic.model.access_control import access
 from pic.model.backends import Backend
 from pic.model.pass_through import OPTIONS, Option, OptionValues
 from pic.model.ports import TCP, UDP, Port

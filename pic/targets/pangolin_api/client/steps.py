@@ -16,7 +16,7 @@ from dataclasses import dataclass, replace
 from typing import TypeVar
 
 from pic.core.json_values import Raw
-from pic.model.access import build_header_rows
+from pic.model.access_control.access import build_header_rows
 from pic.model.backends import Backend
 from pic.model.pass_through import SSO_PROVIDER
 from pic.targets.pangolin_api.client import credentials, naming, parse, rules, targets

@@ -16,7 +16,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
-from pic.model.policy import is_bypassed
+from pic.model.access_control.policy import is_bypassed
 from pic.model.published import PublicResource
 from pic.targets.pangolin_api.client import (
     credentials,

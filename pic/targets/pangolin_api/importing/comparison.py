@@ -12,13 +12,13 @@ from typing import NamedTuple
 
 from pic.core.text import join_with_and
 from pic.model import reach
+from pic.model.access_control.policy import AccessPolicy
+from pic.model.access_control.widening import find_widenings
 from pic.model.backends import Backend
 from pic.model.notices import Level
 from pic.model.plan import LiveResource, Plan, Resource
-from pic.model.policy import AccessPolicy
 from pic.model.published import Published
 from pic.model.snapshot import Snapshot
-from pic.model.widening import find_widenings
 from pic.planning.hosts import reached
 from pic.report.import_report import Entry, Movability
 from pic.targets.pangolin_api import forwarding, sites, take_over

@@ -8,9 +8,9 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from pic.core.text import join_with_and
-from pic.model.access import CREDENTIALS
+from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.policy import AccessPolicy
 from pic.model.notices import Ref
-from pic.model.policy import AccessPolicy
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 from pic.snapshot.loose import get_map
 from pic.targets.pangolin_api.importing.manifests import Objects

@@ -1,15 +1,15 @@
 """Reports a resource's access and flaws, and checks whether pic may take it over. No I/O."""
 
 from pic.core import wording
-from pic.model.access import PASS
-from pic.model.plan import LiveResource
-from pic.model.policy import (
+from pic.model.access_control.access import PASS
+from pic.model.access_control.policy import (
     AccessLevel,
     AccessPolicy,
     Part,
     lets_everyone_in,
     select_reachable_rules,
 )
+from pic.model.plan import LiveResource
 from pic.model.published import PublicResource
 from pic.report.explain.access_summary import AccessMethods
 from pic.report.import_report import Entry, Flaw, Movability

@@ -4,7 +4,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from typing import TypeVar
 
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.pass_through import OPTIONS, OptionValues
 from pic.model.plan import LiveResource
 from pic.model.published import DetailLevel, PublicResource, Published, Question

@@ -15,11 +15,11 @@ from typing import NamedTuple
 from pic.core import lists, wording
 from pic.core.json_values import Raw
 from pic.model import names
+from pic.model.access_control.policy import lets_everyone_in
 from pic.model.backends import Backend
 from pic.model.ingress import Ingress, ParentRef, Service
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource
-from pic.model.policy import lets_everyone_in
 from pic.model.published import BY_ID
 from pic.planning.hosts import reached
 from pic.planning.hosts.gateway.attachment import find_gateway_entry

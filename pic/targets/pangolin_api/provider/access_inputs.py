@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, TypedDict
 
 from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map, as_str
-from pic.model import access
+from pic.model.access_control import access
 from pic.model.pass_through import OPTIONS, OptionValues
 from pic.targets.pangolin_api.client.model import WHITELIST, Live, PangolinRule, Wanted
 

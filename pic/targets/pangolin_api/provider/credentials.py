@@ -11,9 +11,9 @@ credential, and the next update writes it again.
 from collections.abc import Iterator, Mapping
 
 from pic.core.json_values import Raw, as_int, as_map, as_str
-from pic.model.access import CREDENTIALS
+from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.secrets import Stamp
 from pic.model.resource_types import CREDENTIAL_IDS
-from pic.model.secrets import Stamp
 
 STAMPS = "locks"
 # The id that Pangolin has given each credential, by the name of the credential.

@@ -12,12 +12,12 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw, as_str
-from pic.model.access import CREDENTIALS
-from pic.model.policy import Part
+from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.policy import Part
+from pic.model.access_control.secrets import Stamp
+from pic.model.access_control.widening import find_widenings
 from pic.model.resource_id import ResourceId
 from pic.model.resource_types import UNCLAIMED, WAS_PRIVATE
-from pic.model.secrets import Stamp
-from pic.model.widening import find_widenings
 from pic.targets.base.partial import Partial, PartialError
 from pic.targets.base.values import wrap_values
 from pic.targets.pangolin_api.client import lag, naming, private, private_writing

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from pic.model.secrets import LABEL
+from pic.model.access_control.secrets import LABEL
 from tests.support.command_line import complains
 from tests.support.fakes import run_pic
 from tests.support.reviews import Capture, Object, ingress, plan, thing, told, write

@@ -8,7 +8,7 @@ import pytest
 
 from pic.engine.outcome import history as past
 from pic.model import names
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.names import BUCKET_TYPE as CONFIG_MAP
 from pic.model.plan import FieldChange
 from pic.model.register import GoneBy, HostEntry

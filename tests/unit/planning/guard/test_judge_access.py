@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.access import Access, parse_rule
+from pic.model.access_control.access import Access, parse_rule
 from pic.model.ingress import Ingress
 from pic.model.notices import Verdict
 from pic.model.operators import Schema

@@ -10,7 +10,7 @@ import pytest
 
 from pic.core.errors import RefusedError
 from pic.model import bucket_data, names
-from pic.model.access import Access, AccessRule
+from pic.model.access_control.access import Access, AccessRule
 from pic.model.ingress import Owner
 from pic.model.plan import Plan, Record, Resource
 from pic.model.register import choose_bucket

@@ -3,8 +3,8 @@
 import pytest
 
 from dev.pangolin_api import V1_22
-from pic.model.access import Access, parse_rule
-from pic.model.policy import AccessPolicy
+from pic.model.access_control.access import Access, parse_rule
+from pic.model.access_control.policy import AccessPolicy
 from pic.model.register import HostEntry
 from pic.planning.hosts import effective_access
 from tests.support.api import ingress

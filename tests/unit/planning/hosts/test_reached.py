@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.access import Rewrite
+from pic.model.access_control.access import Rewrite
 from pic.model.backends import Backend
 from pic.model.ingress import PathType, Service, ServicePort
 from pic.model.plan import Resource

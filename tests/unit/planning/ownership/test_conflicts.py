@@ -5,7 +5,7 @@ from datetime import timedelta
 
 import pytest
 
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.ingress import Deletion
 from pic.model.notices import Reason, Verdict
 from pic.model.plan import LiveRecord, Maker

@@ -5,7 +5,7 @@ from datetime import timedelta
 
 import pytest
 
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.ingress import Owner
 from pic.model.names import STACK_LABEL, make_labels, make_object_name
 from pic.model.plan import LiveResource

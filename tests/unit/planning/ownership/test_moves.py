@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.access import NO_ACCESS
+from pic.model.access_control.access import NO_ACCESS
 from pic.model.notices import Reason
 from pic.model.register import LastMove
 from pic.model.writes import Writes

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.model.access import Access, Rewrite
+from pic.model.access_control.access import Access, Rewrite
 from pic.model.backends import HealthCheck
 from pic.model.notices import Problem, Reason
 from pic.model.pass_through import OPTIONS

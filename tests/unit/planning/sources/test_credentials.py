@@ -5,9 +5,9 @@ from dataclasses import replace
 import pytest
 
 from dev.gateway_api.objects import HOST, gateway, route
-from pic.model.access import Access
+from pic.model.access_control.access import Access
+from pic.model.access_control.secrets import Secret
 from pic.model.host_kinds import SCHEMA_API
-from pic.model.secrets import Secret
 from pic.planning.sources import annotations, credentials
 from pic.planning.sources.keys import PREFIX
 from pic.run import plan_steps

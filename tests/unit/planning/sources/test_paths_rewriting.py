@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from pic.model.access import Rewrite
+from pic.model.access_control.access import Rewrite
 from pic.model.backends import Backend
 from pic.model.ingress import PathType
 from pic.planning.sources import paths

@@ -4,12 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.access import Access, parse_rule
+from pic.model.access_control.access import Access, parse_rule
+from pic.model.access_control.policy import OPEN, AccessPolicy
 from pic.model.backends import Backend
 from pic.model.endpoints import NOT_LISTED
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Ending, Stop
-from pic.model.policy import OPEN, AccessPolicy
 from pic.model.register import HostEntry
 from pic.model.resource_id import ResourceId
 from pic.model.snapshot import Snapshot

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.backends import Backend, HealthCheck
 from pic.model.ingress import Owner, PathType
 from pic.model.knowledge import Basis, Knowledge

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.access import Access
+from pic.model.access_control.access import Access
+from pic.model.access_control.policy import AccessPolicy
 from pic.model.backends import Backend
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import FieldChange, Plan, Resource
-from pic.model.policy import AccessPolicy
 from pic.model.resource_id import ResourceId
 from pic.model.spec import HttpConfig, Spec, TunnelRef
 from pic.planning.changes import Changes, Update, Weakening

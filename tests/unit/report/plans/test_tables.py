@@ -3,13 +3,13 @@
 from collections.abc import Iterable
 from dataclasses import replace
 
-from pic.model.access import Access
+from pic.model.access_control.access import Access
+from pic.model.access_control.policy import AccessPolicy
 from pic.model.backends import Backend
 from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Plan, Record, Resource
-from pic.model.policy import AccessPolicy
 from pic.model.spec import Spec, TunnelRef
 from pic.planning.changes import Changes, Move, Update, Weakening
 from pic.report.layout.sections import Section

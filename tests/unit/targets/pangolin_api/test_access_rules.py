@@ -8,10 +8,10 @@ import pytest
 from dev.pangolin_api import rule_values
 from dev.pangolin_api.messages import Refusal
 from dev.pangolin_api.profiles import V1_19, V1_22
-from pic.model import access
+from pic.model.access_control import access
+from pic.model.access_control.policy import AccessPolicy
+from pic.model.access_control.widening import find_widenings
 from pic.model.notices import Reason
-from pic.model.policy import AccessPolicy
-from pic.model.widening import find_widenings
 from pic.planning.sources import access_values
 from pic.targets.pangolin_api.client.model import PangolinRule
 from tests.support.api import ingress

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from dev.pangolin_api import Visitor
-from pic.model.access import Access, parse_rule
+from pic.model.access_control.access import Access, parse_rule
 from pic.model.notices import Reason
 from tests.support.api import ingress
 from tests.support.publishing import HOST, Publisher, publishing

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.published import Members, Published, Role, User
 from pic.model.snapshot import Snapshot
 from pic.targets.pangolin_api import members

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from dev.pangolin_api.messages import Answer, Request
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.notices import Reason
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.published import Published

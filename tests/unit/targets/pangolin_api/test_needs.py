@@ -4,7 +4,7 @@ import pytest
 
 from pic.core.json_values import Raw
 from pic.model import bucket_data, names
-from pic.model.access import NO_ACCESS, Access
+from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.register import Bucket, HostEntry, choose_bucket
 from pic.model.writes import Writes
 from pic.planning.sources.annotations import LONGEST_LIST, PREFIX

@@ -7,7 +7,8 @@ from pathlib import Path
 import pytest
 
 from pic.core.json_values import Raw
-from pic.model import access, serialise
+from pic.model import serialise
+from pic.model.access_control import access
 from pic.model.notices import Reason
 from pic.model.pass_through import OPTIONS, SSO_PROVIDER, Option
 from pic.model.resource_id import ResourceId

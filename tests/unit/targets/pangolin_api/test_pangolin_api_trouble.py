@@ -10,7 +10,7 @@ from grpc.aio import AioRpcError
 from dev.pangolin_api import V1_22, Fault, Pangolin, Visitor, each_row
 from pic.cluster.status import StatusRow
 from pic.core.errors import PangolinError
-from pic.model.access import Access, parse_rule
+from pic.model.access_control.access import Access, parse_rule
 from pic.model.notices import Reason
 from pic.run import published_status
 from pic.run.run_context import RunContext

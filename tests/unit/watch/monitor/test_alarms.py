@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 
+from pic.model.access_control.policy import Part
 from pic.model.ingress import Owner
-from pic.model.policy import Part
 from pic.model.problems import Risk
 from pic.watch.monitor.alarms import BEGUN, ENDED, Alarms
 from pic.watch.monitor.findings import UNKNOWN, Findings, ProtectionFault

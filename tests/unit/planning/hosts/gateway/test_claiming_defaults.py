@@ -8,7 +8,7 @@ from dev.gateway_api.objects import (
     gateway,
     route,
 )
-from pic.model.access import Access, parse_rule
+from pic.model.access_control.access import Access, parse_rule
 from tests.support.routes import (
     World,
     annotated,

@@ -11,7 +11,7 @@ from dev.gateway_api.objects import (
     named,
     route,
 )
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from tests.support.pass_through import passing
 from tests.support.routes import (
     EXPOSED,

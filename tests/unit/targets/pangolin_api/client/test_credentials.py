@@ -10,7 +10,7 @@ import pytest
 
 from dev.pangolin_api import Fault, Pangolin
 from pic.core.errors import FailureClass, PangolinError
-from pic.model.access import CREDENTIALS
+from pic.model.access_control.access import CREDENTIALS
 from pic.model.resource_id import ResourceId
 from pic.targets.pangolin_api.client import lag, naming, steps
 from pic.targets.pangolin_api.client.client import Client

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from dev.pangolin_api import V1_22, Pangolin
-from pic.model.access import Access, AccessRule
-from pic.model.policy import OPEN, AccessPolicy, Part
+from pic.model.access_control.access import Access, AccessRule
+from pic.model.access_control.policy import OPEN, AccessPolicy, Part
 from pic.model.published import Members
 from pic.targets.pangolin_api.client import policies, private, private_writing
 from pic.targets.pangolin_api.client.errors import GoneError

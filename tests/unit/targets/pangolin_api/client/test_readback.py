@@ -7,7 +7,7 @@ import pytest
 
 from dev.pangolin_api import V1_22, Fault, Pangolin, Visitor, each_row
 from pic.core.errors import FailureClass
-from pic.model import access
+from pic.model.access_control import access
 from pic.model.backends import Backend, HealthCheck
 from pic.targets.pangolin_api.client.client import Client
 from pic.targets.pangolin_api.client.model import PangolinRule, Wanted

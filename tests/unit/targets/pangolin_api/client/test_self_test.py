@@ -11,7 +11,7 @@ import pytest
 
 from dev.pangolin_api import NEWEST, V1_19, V1_22, V1_24, Fault, Pangolin, Version, each_row
 from pic.model import bucket_data, names
-from pic.model.access import Access
+from pic.model.access_control.access import Access
 from pic.model.pass_through import OPTIONS
 from pic.model.register import Bucket, HostEntry, choose_bucket
 from pic.report.findings import USAGE, CheckStatus, Finding

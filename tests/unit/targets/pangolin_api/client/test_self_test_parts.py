@@ -3,7 +3,7 @@
 import pytest
 
 from dev.pangolin_api import Pangolin
-from pic.model.policy import OPTIONAL, SWITCHES, Part
+from pic.model.access_control.policy import OPTIONAL, SWITCHES, Part
 from pic.targets.pangolin_api.client import self_test
 from tests.support.pangolin_client import STACK_ID, client_of
 

@@ -9,8 +9,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from pic.core.json_values import Raw, as_int, as_list, as_str
-from pic.model.access import CREDENTIALS, AccessRule, parse_rule
-from pic.model.policy import OPEN, PART_LABELS, SECRETS, AccessPolicy, Part
+from pic.model.access_control.access import CREDENTIALS, AccessRule, parse_rule
+from pic.model.access_control.policy import OPEN, PART_LABELS, SECRETS, AccessPolicy, Part
 
 # A longer list of rules counts as unknown, and a longer whitelist is cut, so that nobody can fill
 # the register from the dashboard.

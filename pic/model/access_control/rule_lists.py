@@ -10,7 +10,7 @@ opening: an acknowledgement is cheaper than an open host.
 from collections.abc import Iterator, Sequence
 from itertools import combinations, takewhile
 
-from pic.model.access import ALLOW, DENY, OPENNESS, PASS, AccessRule
+from pic.model.access_control.access import ALLOW, DENY, OPENNESS, PASS, AccessRule
 
 Rules = tuple[AccessRule, ...]
 

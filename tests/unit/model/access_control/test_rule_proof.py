@@ -8,11 +8,11 @@ from random import Random
 import pytest
 
 from dev.pangolin_api.visitors import Visitor
-from pic.model.access import OPENNESS
-from pic.model.policy import AccessPolicy, Part
-from pic.model.rule_lists import find_openings
-from pic.model.rule_proof import admits_no_more
-from pic.model.widening import find_widenings, find_widenings_to_approve
+from pic.model.access_control.access import OPENNESS
+from pic.model.access_control.policy import AccessPolicy, Part
+from pic.model.access_control.rule_lists import find_openings
+from pic.model.access_control.rule_proof import admits_no_more
+from pic.model.access_control.widening import find_widenings, find_widenings_to_approve
 from tests.support.policies import gate, rules
 from tests.support.wording import says
 

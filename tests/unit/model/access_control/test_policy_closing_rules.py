@@ -2,8 +2,8 @@
 
 import pytest
 
-from pic.model.policy import AccessPolicy
-from pic.model.widening import find_widenings
+from pic.model.access_control.policy import AccessPolicy
+from pic.model.access_control.widening import find_widenings
 from tests.support.policies import rules
 
 OFFICE, PATHS = "allow cidr 203.0.113.0/24", "deny path /*"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.model.rule_lists import find_openings
+from pic.model.access_control.rule_lists import find_openings
 from tests.support.policies import rules
 
 A, B = "ip 10.0.0.1", "ip 10.0.0.2"

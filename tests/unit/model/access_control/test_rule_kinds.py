@@ -8,10 +8,10 @@ import pytest
 
 from dev.pangolin_api import Visitor
 from dev.pangolin_api.profiles import V1_19, V1_27
+from pic.model.access_control.policy import AccessLevel, AccessPolicy, lets_everyone_in
+from pic.model.access_control.rule_kinds import NEWER_KINDS, RULE_KINDS
+from pic.model.access_control.widening import find_widenings
 from pic.model.notices import Reason
-from pic.model.policy import AccessLevel, AccessPolicy, lets_everyone_in
-from pic.model.rule_kinds import NEWER_KINDS, RULE_KINDS
-from pic.model.widening import find_widenings
 from pic.planning.hosts.proxies import strangers
 from pic.planning.sources import access_values
 from pic.targets.pangolin_api.access import build_pangolin_rules

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pic.model.access import Access, parse_rule
+from pic.model.access_control.access import Access, parse_rule
 from pic.model.spec import HttpConfig, Spec
 
 

@@ -12,10 +12,10 @@ from ipaddress import ip_network
 from typing import Any, Protocol
 
 from pic.core.json_values import Raw, as_list, as_map, as_str
+from pic.model.access_control.rule_kinds import RULE_KINDS, RuleKind, Trait
+from pic.model.access_control.rule_values import COUNTRIES, is_every_path
 from pic.model.backends import RewriteType
 from pic.model.pass_through import NO_VALUES, OPTIONS, Option, OptionValues
-from pic.model.rule_kinds import RULE_KINDS, RuleKind, Trait
-from pic.model.rule_values import COUNTRIES, is_every_path
 
 ALLOW = "allow"
 DENY = "deny"

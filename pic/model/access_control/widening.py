@@ -9,9 +9,16 @@ No other code decides whether a change opens a host. No I/O.
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field, replace
 
-from pic.model import rule_lists, rule_proof
-from pic.model.access import CREDENTIALS
-from pic.model.policy import LOGINS, SECRETS, AccessLevel, AccessPolicy, Part, drop_origin_rules
+from pic.model.access_control import rule_lists, rule_proof
+from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.policy import (
+    LOGINS,
+    SECRETS,
+    AccessLevel,
+    AccessPolicy,
+    Part,
+    drop_origin_rules,
+)
 
 # Values of `Widening.token`. Digests are made of such tokens, so no token may ever change.
 LOGIN = "login"

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from enum import Enum, auto
 
-from pic.model import rule_values
+from pic.model.access_control import rule_values
 
 
 class Trait(Enum):

@@ -6,9 +6,9 @@ from itertools import permutations, product
 
 import pytest
 
-from pic.model.access import OPENNESS
-from pic.model.policy import OPEN, AccessLevel, AccessPolicy, Part
-from pic.model.widening import find_widenings, restrict_policy
+from pic.model.access_control.access import OPENNESS
+from pic.model.access_control.policy import OPEN, AccessLevel, AccessPolicy, Part
+from pic.model.access_control.widening import find_widenings, restrict_policy
 from tests.support.policies import CREDENTIALS, REQUESTS, admitted, rules
 
 STAMP = "apps/door 1 1"

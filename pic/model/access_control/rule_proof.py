@@ -10,9 +10,9 @@ from fnmatch import fnmatchcase
 from functools import lru_cache
 from itertools import product
 
-from pic.model.access import ALLOW, OPENNESS, PASS, AccessRule
-from pic.model.policy import DENY_EVERY_ADDRESS
-from pic.model.rule_lists import Rules
+from pic.model.access_control.access import ALLOW, OPENNESS, PASS, AccessRule
+from pic.model.access_control.policy import DENY_EVERY_ADDRESS
+from pic.model.access_control.rule_lists import Rules
 
 
 @dataclass(frozen=True, slots=True)

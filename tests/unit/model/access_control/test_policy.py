@@ -4,9 +4,9 @@ from dataclasses import FrozenInstanceError, replace
 
 import pytest
 
-from pic.model import policy
-from pic.model.access import Access
-from pic.model.policy import OPEN, AccessPolicy, Part, make_declared_policy
+from pic.model.access_control import policy
+from pic.model.access_control.access import Access
+from pic.model.access_control.policy import OPEN, AccessPolicy, Part, make_declared_policy
 from tests.support.policies import rules
 
 STAMP = "apps/door 1 1"

@@ -1,7 +1,7 @@
 """Defines who gets into a host, whoever has set that, and the `AccessLevel` for it. No I/O.
 
 Pangolin decides in this order: whether the host is served, the client certificate, the block, the
-rules, and then any one login method. `pic.model.widening` compares two policies.
+rules, and then any one login method. `pic.model.access_control.widening` compares two policies.
 
 pic manages the parts that it declares, and leaves the others as they are in Pangolin.
 """
@@ -13,7 +13,7 @@ from functools import lru_cache
 from ipaddress import ip_network
 from typing import Any
 
-from pic.model.access import ALLOW, CREDENTIALS, DENY, PASS, Access, AccessRule
+from pic.model.access_control.access import ALLOW, CREDENTIALS, DENY, PASS, Access, AccessRule
 
 # In place of an `AccessLevel`, where something that pic could not read may let anyone in.
 UNKNOWN = "unknown"

@@ -4,8 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from pic.model.policy import OPEN, AccessPolicy, Part
-from pic.model.widening import find_widenings, find_widenings_to_approve, restrict_policy
+from pic.model.access_control.policy import OPEN, AccessPolicy, Part
+from pic.model.access_control.widening import (
+    find_widenings,
+    find_widenings_to_approve,
+    restrict_policy,
+)
 from tests.support.policies import rules
 
 STAMP = "apps/door 1 1"
