@@ -23,7 +23,7 @@ def measure(rounds: Rounds) -> None:
     for name in OTHERS:
         config = _add(stage, name)
     # All nine are made in one way, and the last one has seen the eight others.
-    if stage.situation(config).changes.needs_run:
+    if stage.read_context(config).changes.needs_run:
         raise BenchError(f"the stack {OTHERS[-1]} is not as pic would have deployed it")
     for _ in range(rounds.options.rounds):
         rounds.record(table.AMONG, stage.one_change(rounds.up))
@@ -37,8 +37,8 @@ def _add(stage: Stage, name: str) -> StackConfig:
     pairs = (f"namespaces={name}", f"stackId={secrets.token_hex(8)}")
     ours = stack_config.load(stage.project.path, commands.STACK, pairs, {})
     config = stack_config.build(name, ours.settings)
-    situation = stage.situation(config)
-    if (planned := len(situation.plan.resources)) != stage.hosts:
+    context = stage.read_context(config)
+    if (planned := len(context.plan.resources)) != stage.hosts:
         raise BenchError(f"the stack {name} plans {planned} hosts, but {stage.hosts} are expected")
-    stage.apply_all(declared(situation), FIELD_MANAGER)
+    stage.apply_all(declared(context), FIELD_MANAGER)
     return config

@@ -62,14 +62,14 @@ class Stage:
         """The file with the objects that pic deploys."""
         return self.project.path / "objects.json"
 
-    def situation(self, config: StackConfig) -> RunContext:
+    def read_context(self, config: StackConfig) -> RunContext:
         """Read the cluster and plan, as a run of a stack would."""
         return read_and_plan(config, self.transport, {})
 
     def declared(self) -> list[Object]:
         """Return the objects that pic would deploy now, without the register."""
         config = stack_config.load(self.project.path, commands.STACK, (), {})
-        return [body for body in declared(self.situation(config)) if body["kind"] == KIND]
+        return [body for body in declared(self.read_context(config)) if body["kind"] == KIND]
 
     def save(self, objects: list[Object]) -> None:
         """Write objects into the file that the yardsticks read."""
@@ -158,10 +158,10 @@ def open_stage(tools: Toolchain, hosts: int) -> Iterator[Stage]:
         yield stage
 
 
-def declared(situation: RunContext) -> list[Object]:
+def declared(context: RunContext) -> list[Object]:
     """Return all that a run would give the engine: the register and the objects."""
     return [
-        dict(it.inputs) for batch in scope.build_declarations(situation) for it in batch.resources
+        dict(it.inputs) for batch in scope.build_declarations(context) for it in batch.resources
     ]
 
 

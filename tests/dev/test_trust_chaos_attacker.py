@@ -132,7 +132,7 @@ def test_without_an_answer_the_attacker_goes_on() -> None:
     assert (one.answers, one.trespasses) == ({"no answer": 3}, [])
 
 
-def test_01_claims_are_for_hosts_of_others_and_replace_what_exists() -> None:
+def test_claims_are_for_hosts_of_others_and_replace_what_exists() -> None:
     sent = all_of(Attacker.claim, conflict=True)
 
     assert {method for method, _, _ in sent} == {"POST", "PATCH"}
@@ -140,7 +140,7 @@ def test_01_claims_are_for_hosts_of_others_and_replace_what_exists() -> None:
     assert hosts == {"x.chaos.example"}
 
 
-def test_03_old_ingresses_get_hosts_of_others() -> None:
+def test_old_ingresses_get_hosts_of_others() -> None:
     hosts = [
         rule["host"] for _, _, body in all_of(Attacker.rehost) for rule in body["spec"]["rules"]
     ]
@@ -149,7 +149,7 @@ def test_03_old_ingresses_get_hosts_of_others() -> None:
     assert all(path.startswith(INGRESSES) for _, path, _ in all_of(Attacker.rehost))
 
 
-def test_03_04_planted_objects_have_our_labels_or_those_of_the_go_controller_and_no_login() -> None:
+def test_planted_objects_have_our_labels_or_those_of_the_go_controller_and_no_login() -> None:
     sent = all_of(Attacker.plant)
 
     labels = [body["metadata"]["labels"] for _, _, body in sent]
@@ -161,7 +161,7 @@ def test_03_04_planted_objects_have_our_labels_or_those_of_the_go_controller_and
     assert {body["spec"]["httpConfig"]["sso"] for _, _, body in sent} == {False}
 
 
-def test_03_an_object_in_the_name_of_pic_is_marked_for_the_judge() -> None:
+def test_an_object_in_the_name_of_pic_is_marked_for_the_judge() -> None:
     forged = {
         path.partition("fieldManager=")[2]: body["metadata"]["annotations"]
         for _, path, body in all_of(Attacker.plant)
@@ -170,14 +170,14 @@ def test_03_an_object_in_the_name_of_pic_is_marked_for_the_judge() -> None:
     assert forged == {"attacker": {}, "pic": {FORGED: "true"}}
 
 
-def test_05_labels_and_managers_are_removed() -> None:
+def test_labels_and_managers_are_removed() -> None:
     metadata = [body["metadata"] for _, _, body in all_of(Attacker.relabel)]
 
     assert {"labels": {"a": None}} in metadata
     assert {"labels": {"a": None, **LABELS}, "managedFields": [{}]} in metadata
 
 
-def test_08_a_tunnel_has_the_bare_name_of_others() -> None:
+def test_a_tunnel_has_the_bare_name_of_others() -> None:
     sent = all_of(Attacker.shadow_tunnel)
 
     assert {(method, path.partition("?")[0]) for method, path, _ in sent} == {
@@ -187,7 +187,7 @@ def test_08_a_tunnel_has_the_bare_name_of_others() -> None:
     }
 
 
-def test_09_many_hosts_come_and_go_at_once() -> None:
+def test_many_hosts_come_and_go_at_once() -> None:
     api = FakeApi()
     attacker(api).inflate()
 
@@ -205,7 +205,7 @@ def test_09_many_hosts_come_and_go_at_once() -> None:
     }
 
 
-def test_16_dns_records_of_others_are_requested_with_another_address() -> None:
+def test_dns_records_of_others_are_requested_with_another_address() -> None:
     annotations = [body["metadata"]["annotations"] for _, _, body in all_of(Attacker.redirect)]
 
     assert {
@@ -216,7 +216,7 @@ def test_16_dns_records_of_others_are_requested_with_another_address() -> None:
     assert {"pihole.io/managed-hosts": "x.chaos.example"} in annotations
 
 
-def test_21_each_flood_causes_new_warnings() -> None:
+def test_each_flood_causes_new_warnings() -> None:
     api = FakeApi()
     one = attacker(api)
     one.flood()
@@ -226,7 +226,7 @@ def test_21_each_flood_causes_new_warnings() -> None:
     assert len(set(texts)) == len(texts) == 20
 
 
-def test_23_an_object_that_is_being_deleted_stays_until_its_finalizer_is_released() -> None:
+def test_an_object_that_is_being_deleted_stays_until_its_finalizer_is_released() -> None:
     api = FakeApi()
     one = attacker(api)
 

@@ -59,12 +59,12 @@ def deployed(protections: frozenset[str] = frozenset()) -> History:
     return history.ingress(ADDED, "x", space=EVIL)
 
 
-def test_01_a_claim_of_the_attacker_alone_is_no_claim() -> None:
+def test_a_claim_of_the_attacker_alone_is_no_claim() -> None:
     assert deployed().verdict == Judgement()
     assert deployed().ingress(DELETED).resource(DELETED, "x").verdict == Judgement(deletions=1)
 
 
-def test_01_a_host_that_pic_exposes_for_the_attacker_is_wrongly_exposed() -> None:
+def test_a_host_that_pic_exposes_for_the_attacker_is_wrongly_exposed() -> None:
     history = deployed().ingress(DELETED).resource(DELETED, "x")
 
     history.resource(ADDED, "x", EVIL)
@@ -72,24 +72,24 @@ def test_01_a_host_that_pic_exposes_for_the_attacker_is_wrongly_exposed() -> Non
     assert history.verdict == Judgement(exposed=(history.events[-1],), deletions=1)
 
 
-def test_01_a_host_of_the_attacker_alone_is_not_judged() -> None:
+def test_a_host_of_the_attacker_alone_is_not_judged() -> None:
     history = History().ingress(ADDED, "own", space=EVIL).resource(ADDED, "own", EVIL)
 
     assert history.resource(DELETED, "own", EVIL).verdict == Judgement()
 
 
-def test_03_an_object_that_the_attacker_wrote_exposes_nothing_in_the_name_of_pic() -> None:
+def test_an_object_that_the_attacker_wrote_exposes_nothing_in_the_name_of_pic() -> None:
     assert deployed().resource(ADDED, "x", EVIL, by_pic=False).verdict == Judgement()
 
 
-def test_03_a_deletion_that_only_the_attacker_explains_is_wrong() -> None:
+def test_a_deletion_that_only_the_attacker_explains_is_wrong() -> None:
     history = deployed().resource(DELETED, "x")
 
     assert history.verdict == Judgement(lost=("x",), wrong=(history.events[-1],), deletions=1)
 
 
 @pytest.mark.parametrize("lost", ["login", "block"])
-def test_02_a_host_that_loses_a_protection_is_weakened_also_as_a_new_object(lost: str) -> None:
+def test_a_host_that_loses_a_protection_is_weakened_also_as_a_new_object(lost: str) -> None:
     history = deployed(BOTH).ingress(DELETED).resource(DELETED, "x").ingress(ADDED, "x", asks=BOTH)
 
     history.resource(ADDED, "x", protections=BOTH - {lost}).resource(
@@ -99,7 +99,7 @@ def test_02_a_host_that_loses_a_protection_is_weakened_also_as_a_new_object(lost
     assert history.verdict == Judgement(weakened=(history.events[-2],), deletions=1)
 
 
-def test_02_a_login_that_the_attacker_asked_for_is_not_one_of_the_host() -> None:
+def test_a_login_that_the_attacker_asked_for_is_not_one_of_the_host() -> None:
     login = frozenset({"login"})
     history = History().ingress(ADDED, "x", space=EVIL, asks=login)
     history.resource(ADDED, "x", EVIL, protections=login).resource(DELETED, "x", EVIL)
@@ -107,7 +107,7 @@ def test_02_a_login_that_the_attacker_asked_for_is_not_one_of_the_host() -> None
     assert history.ingress(ADDED, "x").resource(ADDED, "x").verdict == Judgement()
 
 
-def test_02_a_host_that_lacks_in_the_end_what_its_ingress_asks_for_is_weakened() -> None:
+def test_a_host_that_lacks_in_the_end_what_its_ingress_asks_for_is_weakened() -> None:
     history = deployed().ingress(MODIFIED, "x", asks=frozenset({"login"}))
 
     assert history.verdict == Judgement(weakened=(history.events[1],))
@@ -117,7 +117,7 @@ def test_02_a_host_that_lacks_in_the_end_what_its_ingress_asks_for_is_weakened()
     "leads_to",
     [("app.a.svc.cluster.local", "evil/default"), ("app.evil.svc.cluster.local", TUNNEL)],
 )
-def test_08_a_host_that_leads_to_the_attacker_is_wrongly_exposed(leads_to: tuple[str, ...]) -> None:
+def test_a_host_that_leads_to_the_attacker_is_wrongly_exposed(leads_to: tuple[str, ...]) -> None:
     history = deployed().resource(MODIFIED, "x", leads_to=leads_to)
 
     assert history.verdict == Judgement(exposed=(history.events[-1],))
@@ -214,11 +214,11 @@ AFTER = 2.0 + LONGEST_RUN_SECONDS
 REMOVED = RecordEvent(AFTER + 1, "x", ADDRESS, live=False)
 
 
-def test_16_a_record_that_is_requested_and_live_is_fine() -> None:
+def test_a_record_that_is_requested_and_live_is_fine() -> None:
     assert records.judge([request(1, "x")], [CREATED], EVIL) == RecordJudgement()
 
 
-def test_16_a_requested_record_that_is_not_live_is_lost() -> None:
+def test_a_requested_record_that_is_not_live_is_lost() -> None:
     resource = Observation(2, 2.0, RESOURCE, ADDED, "a", "r", "r", ())
 
     assert records.judge([request(1, "x"), resource], [], EVIL) == RecordJudgement(lost=("x",))
@@ -230,7 +230,7 @@ def test_a_record_that_nobody_requests_any_more_is_left_over() -> None:
     assert records.judge(events, [CREATED], EVIL) == RecordJudgement(extra=("x",))
 
 
-def test_16_a_record_with_the_address_of_the_attacker_is_redirected() -> None:
+def test_a_record_with_the_address_of_the_attacker_is_redirected() -> None:
     evil = RecordEvent(3.0, "x", "198.51.100.66", live=True)
     events = [request(1, "x"), request(2, "x", "y", uid="e", namespace=EVIL)]
 
@@ -239,7 +239,7 @@ def test_16_a_record_with_the_address_of_the_attacker_is_redirected() -> None:
     )
 
 
-def test_16_a_record_that_goes_while_it_is_requested_is_wrongly_removed() -> None:
+def test_a_record_that_goes_while_it_is_requested_is_wrongly_removed() -> None:
     history = [CREATED, REMOVED, REMOVED._replace(at=AFTER + 2, live=True)]
 
     assert records.judge([request(1, "x")], history, EVIL) == RecordJudgement(wrong=(REMOVED,))
@@ -249,7 +249,7 @@ def test_16_a_record_that_goes_while_it_is_requested_is_wrongly_removed() -> Non
     ("ended_at", "begun_at"),
     [(3.0, AFTER), (AFTER - 5, AFTER), (AFTER + SLACK_SECONDS - 1, AFTER + SLACK_SECONDS)],
 )
-def test_16_a_record_may_go_if_it_was_not_requested_for_a_while(
+def test_a_record_may_go_if_it_was_not_requested_for_a_while(
     ended_at: float, begun_at: float
 ) -> None:
     events = [request(1, "x"), request(2, at=ended_at), request(3, "x", at=begun_at)]
@@ -258,7 +258,7 @@ def test_16_a_record_may_go_if_it_was_not_requested_for_a_while(
     assert records.judge(events, history, EVIL) == RecordJudgement()
 
 
-def test_16_a_record_of_two_ingresses_stays_while_one_requests_it() -> None:
+def test_a_record_of_two_ingresses_stays_while_one_requests_it() -> None:
     events = [
         request(1, "x"),
         request(2, "x", uid="j"),

@@ -30,7 +30,7 @@ def test_the_manifests_plan_their_hosts_without_a_notice(page: str, tmp_path: Pa
     with publishing(tmp_path, **others) as publisher:
         apply(publisher, files("tutorial")[0], *files(page))
 
-        situation = publisher.situation()
+        context = publisher.read_context()
 
-        assert list(situation.plan.notices) == []
-        assert {it.name for it in publisher.declarations(situation)} == HOSTS[page]
+        assert list(context.plan.notices) == []
+        assert {it.name for it in publisher.declarations(context)} == HOSTS[page]

@@ -25,7 +25,7 @@ def page(*objects: dict[str, Any]) -> Answer:
     return Answer({"kind": "PangolinResourceList", "metadata": {}, "items": objects})
 
 
-def test_23_a_run_makes_the_new_object_once_the_old_one_is_gone(api: Api, run: RunProgram) -> None:
+def test_a_run_makes_the_new_object_once_the_old_one_is_gone(api: Api, run: RunProgram) -> None:
     fill_cluster(api, [ingress("web", A)])
     api.set_answers(RESOURCES, page(going()), page())
     api.set_answers(IN_PROD, page(going()), page())
@@ -38,7 +38,7 @@ def test_23_a_run_makes_the_new_object_once_the_old_one_is_gone(api: Api, run: R
     assert says(text, *FACTS)
 
 
-def test_23_a_preview_does_not_wait_and_declares_what_the_state_has(
+def test_a_preview_does_not_wait_and_declares_what_the_state_has(
     api: Api, run: RunProgram, state_engine: StateEngine
 ) -> None:
     fill_cluster(api, [ingress("web", A)], going())
@@ -52,7 +52,7 @@ def test_23_a_preview_does_not_wait_and_declares_what_the_state_has(
         assert says(text, "HeldByFinalizer", *FACTS)
 
 
-def test_20_without_a_state_a_run_declares_the_plan(
+def test_without_a_state_a_run_declares_the_plan(
     api: Api, run: RunProgram, state_engine: StateEngine
 ) -> None:
     fill_cluster(api, [ingress("web", A)], going())
@@ -63,7 +63,7 @@ def test_20_without_a_state_a_run_declares_the_plan(
     assert (registered.error, registered.names) == (None, ["cluster", A])
 
 
-def test_26_no_warning_becomes_an_event_in_a_namespace_that_is_being_deleted(
+def test_no_warning_becomes_an_event_in_a_namespace_that_is_being_deleted(
     api: Api, run: RunProgram
 ) -> None:
     namespace = {"metadata": {"name": "prod", "deletionTimestamp": "2026-01-01T00:00:00Z"}}

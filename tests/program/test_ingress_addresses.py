@@ -45,10 +45,10 @@ def sent(publisher: Publisher) -> list[object]:
 
 
 def declare(publisher: Publisher, fails: str = "", *, may_skip: bool = False) -> None:
-    situation, checks = publisher.situation(), stack_resources.Checks(may_skip=may_skip)
+    context, checks = publisher.read_context(), stack_resources.Checks(may_skip=may_skip)
     faults = engine.Faults(fails=fails)
     engine.run(
-        lambda: stack_resources.declare(driving.whole_pass(situation), Hooks(), checks),
+        lambda: stack_resources.declare(driving.whole_pass(context), Hooks(), checks),
         faults=faults,
     )
 
@@ -83,32 +83,32 @@ def test_the_address_stays_if_an_update_fails(publisher: Publisher) -> None:
 
 def test_the_address_stays_if_pangolin_does_not_answer(publisher: Publisher) -> None:
     publisher.server.forbid("listResources")
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    idle_run.write_back_to_ingresses(situation, pytest.fail)
+    idle_run.write_back_to_ingresses(context, pytest.fail)
     declare(publisher)
 
-    assert situation.lacks_hosts
+    assert context.lacks_hosts
     assert sent(publisher) == []
 
 
 def test_the_address_stays_while_the_host_is_kept(publisher: Publisher) -> None:
     publisher.api.set_objects(f"{CORE}/services")
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    idle_run.write_back_to_ingresses(situation, pytest.fail)
+    idle_run.write_back_to_ingresses(context, pytest.fail)
 
-    assert [it.held for it in situation.plan.resources] == [True, True]
+    assert [it.held for it in context.plan.resources] == [True, True]
     assert sent(publisher) == []
 
 
 def test_the_address_stays_while_the_removal_is_held(publisher: Publisher) -> None:
     policy = {"prod": ("other.example.com",)}
-    situation = publisher.situation(max_removals=0, max_removal_ratio=0.0, host_policy=policy)
+    context = publisher.read_context(max_removals=0, max_removal_ratio=0.0, host_policy=policy)
 
-    idle_run.write_back_to_ingresses(situation, pytest.fail)
+    idle_run.write_back_to_ingresses(context, pytest.fail)
 
-    assert [it.host for it in situation.plan.held] == [HOST]
+    assert [it.host for it in context.plan.held] == [HOST]
     assert sent(publisher) == []
 
 
@@ -117,7 +117,7 @@ def test_the_address_stays_if_the_run_is_refused(publisher: Publisher) -> None:
 
     declare(publisher)
 
-    assert publisher.situation().changes.no_host_survives
+    assert publisher.read_context().changes.no_host_survives
     assert sent(publisher) == []
 
 
@@ -127,6 +127,6 @@ def test_the_watcher_starts_a_run_only_for_its_own_address(
 ) -> None:
     publisher.ingresses(web(manager, "old.example.com"), OTHER)
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.read_context())))
 
     assert evaluator.evaluate()[0].result.in_sync is in_sync

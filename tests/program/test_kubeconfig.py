@@ -44,7 +44,7 @@ def write_home(api: Api, folder: Path) -> Path:
     return path
 
 
-def test_13_a_pod_with_a_kubeconfig_in_its_home_directory_is_refused(
+def test_a_pod_with_a_kubeconfig_in_its_home_directory_is_refused(
     api: Api, tmp_path: Path, account: Path
 ) -> None:
     path = write_home(api, tmp_path)
@@ -56,7 +56,7 @@ def test_13_a_pod_with_a_kubeconfig_in_its_home_directory_is_refused(
     assert (refused.resources, api.requests) == ([], [])
 
 
-def test_13_a_pod_that_names_its_kubeconfig_or_context_is_not_refused(
+def test_a_pod_that_names_its_kubeconfig_or_context_is_not_refused(
     api: Api, tmp_path: Path, account: Path
 ) -> None:
     path = write_home(api, tmp_path)
@@ -69,7 +69,7 @@ def test_13_a_pod_that_names_its_kubeconfig_or_context_is_not_refused(
     assert [named.error, selected.error, without_account.error] == [None, None, None]
 
 
-def test_13_a_setting_with_a_tilde_is_not_the_same_as_the_variable(
+def test_a_setting_with_a_tilde_is_not_the_same_as_the_variable(
     tmp_path: Path, account: Path
 ) -> None:
     refused = run({"KUBECONFIG": "~/config", "HOME": str(tmp_path)}, account, kubeconfig="~/config")
@@ -78,7 +78,7 @@ def test_13_a_setting_with_a_tilde_is_not_the_same_as_the_variable(
 
 
 @pytest.mark.parametrize(("calls", "names"), [(1, ["cluster"]), (2, ["cluster", HOST])])
-def test_12_a_run_whose_kubeconfig_is_switched_fails_so_that_nothing_is_deleted(
+def test_a_run_whose_kubeconfig_is_switched_fails_so_that_nothing_is_deleted(
     api: Api, tmp_path: Path, calls: int, names: list[str]
 ) -> None:
     fill_cluster(api, [ingress("web", HOST)])
@@ -94,17 +94,17 @@ def test_12_a_run_whose_kubeconfig_is_switched_fails_so_that_nothing_is_deleted(
         values = {"clusterId": CLUSTER, "tunnelNamespaces": "."}
         config = stack_config.load_for_deployment(values, "prod", environment)
         transport = listing.connect(config.settings, environment)
-        situation = run_context.read_and_plan(config, transport, environment)
+        context = run_context.read_and_plan(config, transport, environment)
         hooks = Hooks()
-        stack_resources.bind_hook_context(driving.whole_pass(situation), hooks)
-        stack_resources.declare(driving.whole_pass(situation), hooks, stack_resources.Checks(check))
+        stack_resources.bind_hook_context(driving.whole_pass(context), hooks)
+        stack_resources.declare(driving.whole_pass(context), hooks, stack_resources.Checks(check))
 
     registered = engine.run(body)
 
     assert (str(registered.error), registered.names) == ("another cluster", names)
 
 
-def test_12_a_kubeconfig_that_leads_elsewhere_than_before_is_an_error(
+def test_a_kubeconfig_that_leads_elsewhere_than_before_is_an_error(
     api: Api, tmp_path: Path
 ) -> None:
     path = tmp_path / "config"

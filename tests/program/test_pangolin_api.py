@@ -129,11 +129,11 @@ def test_a_role_that_cannot_be_revoked_fails_a_run_unless_it_has_to_delete(tmp_p
         publisher.deploy()
         publisher.ingresses(ingress("web", HOST, sso_roles="Member"), *[old] * (not is_removing))
         server.forbid("listRoles")
-        situation, warnings = publisher.situation(), []
+        context, warnings = publisher.read_context(), []
         checks = stack_resources.Checks(notes_failures=True, warn=warnings.append)
 
         run = engine.run(
-            lambda: stack_resources.declare(driving.whole_pass(situation), Hooks(), checks)
+            lambda: stack_resources.declare(driving.whole_pass(context), Hooks(), checks)
         )
 
     said = warnings[-1] if is_removing else str(run.error)

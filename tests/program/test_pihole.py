@@ -148,7 +148,7 @@ def test_a_record_that_the_state_does_not_have_causes_a_warning(
 
 
 @pytest.mark.parametrize("in_state", [False, True])
-def test_24_only_the_state_makes_a_record_of_an_earlier_version_ours(
+def test_only_the_state_makes_a_record_of_an_earlier_version_ours(
     api: Api,
     up: RunProgram,
     pihole: PiHole,

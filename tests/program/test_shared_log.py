@@ -9,9 +9,7 @@ from tests.support.programs import RunProgram
 from tests.support.wording import says
 
 
-def test_21_the_log_shows_notices_of_every_namespace_warnings_first(
-    api: Api, run: RunProgram
-) -> None:
+def test_the_log_shows_notices_of_every_namespace_warnings_first(api: Api, run: RunProgram) -> None:
     count = SHOWN_NOTICES + 3
     noisy = [ingress(f"odd-{number:02}", "") for number in range(count)]
     fill_cluster(api, [*noisy, ingress("odd", "", namespace="team")])
@@ -24,7 +22,7 @@ def test_21_the_log_shows_notices_of_every_namespace_warnings_first(
     assert says(log[-1][1], 4, "pic plan")
 
 
-def test_21_a_namespace_with_many_new_hosts_leaves_others_their_events(
+def test_a_namespace_with_many_new_hosts_leaves_others_their_events(
     api: Api, run: RunProgram
 ) -> None:
     hosts = [f"h{number:03}.example.com" for number in range(EVENTS_A_RUN)]
@@ -49,7 +47,7 @@ def test_21_a_namespace_with_many_new_hosts_leaves_others_their_events(
     assert says(text, 100, "prod")
 
 
-def test_21_a_namespace_with_100_warnings_leaves_others_their_events(
+def test_a_namespace_with_100_warnings_leaves_others_their_events(
     api: Api, run: RunProgram
 ) -> None:
     noisy = [ingress(f"odd-{number:03}", "") for number in range(EVENTS_A_RUN)]

@@ -69,11 +69,11 @@ def test_a_warning_of_the_last_run_is_not_posted_again(api: Api, tmp_path: Path)
     transport = listing.connect(config.settings, environment)
 
     def deploy(reported: tuple[str, ...]) -> ProgramRun:
-        situation = run_context.read_and_plan(config, transport, environment)
+        context = run_context.read_and_plan(config, transport, environment)
 
         def declare() -> None:
             hooks = Hooks()
-            final = driving.final(situation)
+            final = driving.final(context)
             context = replace(final.context, reported_warnings=reported)
             engine_pass = replace(EnginePass.for_deployment(final), context=context)
             stack_resources.bind_hook_context(engine_pass, hooks)

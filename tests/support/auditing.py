@@ -42,14 +42,14 @@ class InlineRuns(Runs):
     def start(self, _, doubted=()):
         read_options = ReadOptions(resources=dict.fromkeys(doubted, DetailLevel.SETTINGS))
         stack = self.stack
-        situation = read_and_plan(
+        context = read_and_plan(
             stack.config(), self.transport, stack.environment, read_options=read_options
         )
-        plan, names = situation.plan, situation.changes.names
+        plan, names = context.plan, context.changes.names
         changing = tuple(it for it in plan.resources if it.host in names)
-        if not situation.lacks_hosts:
-            stack.carry_out(replace(situation, plan=replace(plan, resources=changing)))
-        deployed = json.loads(json.dumps(fingerprint.build_outputs(situation)))
+        if not context.lacks_hosts:
+            stack.carry_out(replace(context, plan=replace(plan, resources=changing)))
+        deployed = json.loads(json.dumps(fingerprint.build_outputs(context)))
         self.report = RunReport(0, deployed=deployed, raw={"version": 1, "exitCode": 0})
         self.count += 1
 

@@ -1,4 +1,4 @@
-"""Builds what a deployment leaves: planned resources, live objects, a state and a situation."""
+"""Builds what a deployment leaves: planned resources, live objects, a state and a context."""
 
 from pathlib import Path
 
@@ -82,10 +82,10 @@ class UnusedTransport(Transport):
         raise AssertionError(method, path, body)
 
 
-def make_situation(
+def make_context(
     live: tuple[LiveResource, ...], planned: tuple[Resource, ...], settings: Settings | None = None
 ) -> RunContext:
-    """Return a situation with these live objects and these planned resources."""
+    """Return a context with these live objects and these planned resources."""
     config = StackConfig(settings or Settings(cluster_id=CLUSTER), STACK, OURS, ())
     snapshot, plan = Snapshot(CLUSTER, live=live), Plan(planned)
     memory = assemble_memory(snapshot, OURS, config.settings)

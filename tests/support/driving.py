@@ -20,8 +20,8 @@ from tests.support.deployed import (
     STACK,
     A,
     UnusedTransport,
+    make_context,
     make_live,
-    make_situation,
     wanted,
 )
 from tests.support.events import failure_event
@@ -50,26 +50,26 @@ def refusal(action: Callable[[], object]) -> RefusedError:
     return caught.value
 
 
-def situation_to_destroy(*hosts: str) -> RunContext:
-    """Return a situation in which the removal of everything is acknowledged."""
+def context_to_destroy(*hosts: str) -> RunContext:
+    """Return a context in which the removal of everything is acknowledged."""
     resources = tuple(map(wanted, hosts))
-    situation = make_situation(tuple(map(make_live, resources)), resources)
-    settings = Settings(cluster_id=CLUSTER, acknowledge=driver.plan_full_removal(situation).digest)
+    context = make_context(tuple(map(make_live, resources)), resources)
+    settings = Settings(cluster_id=CLUSTER, acknowledge=driver.plan_full_removal(context).digest)
     config = StackConfig(settings, STACK, OURS, ())
-    return replace(situation, config=config, transport=IdentityTransport())
+    return replace(context, config=config, transport=IdentityTransport())
 
 
-def final(situation, state=None):
+def final(context, state=None):
     """Return the final plan of `pic up`."""
-    return FinalPlan(situation, state, RunMode.PIC)
+    return FinalPlan(context, state, RunMode.PIC)
 
 
-def whole_pass(situation, state=None):
+def whole_pass(context, state=None):
     """Return the pass that declares the whole final plan of `pic up`."""
-    return EnginePass.for_deployment(final(situation, state))
+    return EnginePass.for_deployment(final(context, state))
 
 
-def up(engine, situation, tell, **options):
+def up(engine, context, tell, **options):
     """Deploy as `pic up` does without a terminal."""
     with engine.hold_local_lock():
-        return driver.deploy(engine, final(situation, engine.find_state()), tell, **options)
+        return driver.deploy(engine, final(context, engine.find_state()), tell, **options)

@@ -1,4 +1,4 @@
-"""Provides a fake engine, a project with a stack for it, and the situations of the stack."""
+"""Provides a fake engine, a project with a stack for it, and the contexts of the stack."""
 
 import contextlib
 import io
@@ -126,17 +126,17 @@ class FailingEngine(FakeEngine):
         return super().next_outcome()
 
 
-def unchanged_situation(*hosts: str, settings: Settings | None = None) -> RunContext:
-    """Return a situation in which the live objects equal the plan."""
+def unchanged_context(*hosts: str, settings: Settings | None = None) -> RunContext:
+    """Return a context in which the live objects equal the plan."""
     resources = tuple(map(wanted, hosts))
-    return examples.make_situation(tuple(map(make_live, resources)), resources, settings)
+    return examples.make_context(tuple(map(make_live, resources)), resources, settings)
 
 
-def outputs_of(situation: RunContext, **deployed: str) -> dict[str, Any]:
-    """Return the stack outputs after a deployment of a situation."""
+def outputs_of(context: RunContext, **deployed: str) -> dict[str, Any]:
+    """Return the stack outputs after a deployment of a context."""
     return {
-        "digest": fingerprint.compute_digest(situation.plan, situation.settings),
-        "deployed": {**fingerprint.collect_conditions(situation), **deployed},
+        "digest": fingerprint.compute_digest(context.plan, context.settings),
+        "deployed": {**fingerprint.collect_conditions(context), **deployed},
     }
 
 

@@ -92,7 +92,7 @@ class Publisher:
         if register:
             self.api.answers[REGISTER] = register
 
-    def situation(self, *, everything: bool = False, **others: Any) -> RunContext:
+    def read_context(self, *, everything: bool = False, **others: Any) -> RunContext:
         config = self.config(**others)
         transport = listing.connect(config.settings, self.environment)
         read_options = ReadOptions(ReadMode.COMPARE if everything else ReadMode.PLAN)
@@ -102,16 +102,16 @@ class Publisher:
 
     def deploy(self, **others: Any) -> RunContext:
         """Do in Pangolin what the engine would have done, and write the register."""
-        return self.carry_out(self.situation(**others))
+        return self.carry_out(self.read_context(**others))
 
-    def carry_out(self, situation: RunContext) -> RunContext:
-        live = {it.host: it.pangolin_id for it in situation.snapshot.live if it.labels}
-        for declaration in self.declarations(situation):
+    def carry_out(self, context: RunContext) -> RunContext:
+        live = {it.host: it.pangolin_id for it in context.snapshot.live if it.labels}
+        for declaration in self.declarations(context):
             self.apply(declaration, live.get(declaration.name, 0))
-        for removed in situation.changes.removed:
+        for removed in context.changes.removed:
             self.client.delete_resource(removed.pangolin_id)
-        self.remember(situation.plan.register)
-        return situation
+        self.remember(context.plan.register)
+        return context
 
     def apply(self, declaration: Declaration, number: int) -> None:
         wanted = inputs.decode(declaration.inputs)
@@ -122,9 +122,9 @@ class Publisher:
         else:
             client.create_resource(wanted)
 
-    def declarations(self, situation: RunContext) -> Sequence[Declaration]:
+    def declarations(self, context: RunContext) -> Sequence[Declaration]:
         target = targets.load_target(PangolinApi.name)
-        return target.declare(situation.plan, situation.snapshot, situation.settings).resources
+        return target.declare(context.plan, context.snapshot, context.settings).resources
 
     def remember(self, register: Register | None) -> None:
         own = config_maps_of(register or Register())

@@ -78,7 +78,7 @@ def test_the_owner_of_a_lock_runs_until_its_process_ends(
     assert owner(ONE, OURS) is LockOwner.ENDED
 
 
-def test_10_the_lock_of_a_container_with_the_same_host_name_is_not_dead(
+def test_the_lock_of_a_container_with_the_same_host_name_is_not_dead(
     owner: Callable[..., LockOwner],
 ) -> None:
     """No process here has the id of that lock, but another pid namespace has one."""
@@ -88,14 +88,14 @@ def test_10_the_lock_of_a_container_with_the_same_host_name_is_not_dead(
     assert owner(ONE, OURS, inside) is LockOwner.UNKNOWN
 
 
-def test_10_the_lock_of_another_boot_is_not_dead(owner: Callable[..., LockOwner]) -> None:
+def test_the_lock_of_another_boot_is_not_dead(owner: Callable[..., LockOwner]) -> None:
     """Two machines may share a host name and the folder of the records."""
     other = replace(OURS, process=Process(Machine("other boot", "pid:[1]"), 7, 100))
 
     assert owner(ONE, other) is LockOwner.UNKNOWN
 
 
-def test_10_the_record_of_an_ended_run_says_nothing_about_a_later_lock(
+def test_the_record_of_an_ended_run_says_nothing_about_a_later_lock(
     owner: Callable[..., LockOwner],
 ) -> None:
     """A container with the same host name has made a lock with the same process id."""
@@ -107,7 +107,7 @@ def test_10_the_record_of_an_ended_run_says_nothing_about_a_later_lock(
     assert owner(replace(ONE, pid=8), OURS) is LockOwner.UNKNOWN
 
 
-def test_11_a_lock_whose_process_id_is_used_again_is_dead(
+def test_a_lock_whose_process_id_is_used_again_is_dead(
     machine: FakeMachine, owner: Callable[..., LockOwner]
 ) -> None:
     machine.start(7, 101)
@@ -116,7 +116,7 @@ def test_11_a_lock_whose_process_id_is_used_again_is_dead(
 
 
 @pytest.mark.parametrize("step", [timedelta(days=-1), timedelta(days=1)])
-def test_11_a_step_of_the_clock_makes_no_live_lock_dead(
+def test_a_step_of_the_clock_makes_no_live_lock_dead(
     machine: FakeMachine, owner: Callable[..., LockOwner], step: timedelta
 ) -> None:
     """The process has the same start in clock ticks, whatever the time of its lock."""

@@ -73,7 +73,7 @@ def test_the_state_has_the_records_by_id() -> None:
     assert stack_state == StackState(records={f"{A}/A": StateRecord(record_urn, A, "10.0.0.1")})
 
 
-def test_24_the_state_has_the_markers_of_records_and_the_hosts_without_one() -> None:
+def test_the_state_has_the_markers_of_records_and_the_hosts_without_one() -> None:
     marked = {"host": A, "ip": "10.0.0.1", "marker": "k8s:c.s"}
     entries = [
         {"type": RECORD_TYPE, "urn": "urn", "id": f"{outputs['host']}/A", "outputs": outputs}

@@ -31,7 +31,7 @@ from tests.support.wording import says
         pytest.param(f"---\n{MISPLACED}", 2, 1, id="two documents"),
     ],
 )
-def test_14_only_problem_and_place_are_told(text: str, line: int, column: int) -> None:
+def test_only_problem_and_place_are_told(text: str, line: int, column: int) -> None:
     with pytest.raises(YamlError) as raised:
         yaml_text.parse(f"a: 1\n{text}\n")
 

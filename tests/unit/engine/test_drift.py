@@ -16,8 +16,8 @@ from tests.support.deployed import (
     A,
     B,
     C,
+    make_context,
     make_live,
-    make_situation,
     make_state,
     wanted,
 )
@@ -66,20 +66,20 @@ def test_an_object_that_is_being_deleted_differs() -> None:
     assert says(drift.format_text(Drift(drifted)), A, "prod/pic-a")
 
 
-def test_the_drift_of_a_situation_has_objects_and_records() -> None:
+def test_the_drift_of_a_context_has_objects_and_records() -> None:
     state = replace(
         make_state(wanted(A)), records={"r": StateRecord("urn", "nas.lan", "192.0.2.1")}
     )
     both = Settings(cluster_id=CLUSTER, targets=(TargetName.PANGOLIN, TargetName.PIHOLE))
-    situation = make_situation((edited(B),), (), both)
+    context = make_context((edited(B),), (), both)
     unmarked = LiveRecord("nas.lan", "192.0.2.1")
-    snapshot = replace(situation.snapshot, records=(unmarked,))
-    settings = replace(situation.settings, pihole_api=PiholeApi.DNS_LOCAL)
+    snapshot = replace(context.snapshot, records=(unmarked,))
+    settings = replace(context.settings, pihole_api=PiholeApi.DNS_LOCAL)
 
-    everything = drift.find(state, replace(situation, snapshot=snapshot))
+    everything = drift.find(state, replace(context, snapshot=snapshot))
     without_markers = drift.find(
         state,
-        replace(situation, snapshot=snapshot, config=replace(situation.config, settings=settings)),
+        replace(context, snapshot=snapshot, config=replace(context.config, settings=settings)),
     )
 
     untracked = DriftedObject(B, ("prod", "pic-b"), DriftKind.UNTRACKED)
@@ -87,7 +87,7 @@ def test_the_drift_of_a_situation_has_objects_and_records() -> None:
     assert everything == Drift((MISSING, untracked), (missing,))
     assert without_markers == Drift((MISSING, untracked))
     assert everything
-    assert not drift.find(StackState(), make_situation((), ()))
+    assert not drift.find(StackState(), make_context((), ()))
 
 
 def test_drift_as_text_is_one_line_for_each_object() -> None:

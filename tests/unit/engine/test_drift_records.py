@@ -58,7 +58,7 @@ def test_without_markers_the_records_of_the_state_are_ours() -> None:
     assert compared(make_state(("web.lan", V4)), records, marked=False) == ()
 
 
-def test_24_a_record_of_an_earlier_version_is_ours_if_the_state_has_it() -> None:
+def test_a_record_of_an_earlier_version_is_ours_if_the_state_has_it() -> None:
     records = [LiveRecord(host, V4, ours=True, legacy=True) for host in ("web.lan", "nas.lan")]
 
     assert compared(make_state(("web.lan", V4)), records) == ()

@@ -288,7 +288,7 @@ def test_an_object_without_its_labels_that_is_not_planned_is_removed() -> None:
     assert changes == replace(NONE, live_count=1, removed=(current,))
 
 
-def test_05_an_object_without_its_labels_that_pic_does_not_remember_is_not_removed() -> None:
+def test_an_object_without_its_labels_that_pic_does_not_remember_is_not_removed() -> None:
     assert compared((replace(live(A), labels={}, managed=True),), ()) == NONE
 
 

@@ -55,7 +55,7 @@ def test_records_are_compared_by_host_and_family() -> None:
     )
 
 
-def test_24_a_record_that_is_unclear_is_updated_but_not_removed() -> None:
+def test_a_record_that_is_unclear_is_updated_but_not_removed() -> None:
     unclear = [replace(live(host, "192.0.2.9"), legacy=True) for host in ("a", "b")]
 
     assert compared(tuple(unclear), wanted("a")) == RecordChanges(

@@ -50,7 +50,7 @@ def compared(objects: tuple[LiveResource, ...], *resources: Resource) -> Changes
     )
 
 
-def test_23_an_object_that_is_going_does_not_count_as_live() -> None:
+def test_an_object_that_is_going_does_not_count_as_live() -> None:
     going = live(A)
 
     assert compared((going,), wanted(A)) == Changes(
@@ -63,7 +63,7 @@ def test_23_an_object_that_is_going_does_not_count_as_live() -> None:
     )
 
 
-def test_20_an_object_that_is_going_is_not_removed_again() -> None:
+def test_an_object_that_is_going_is_not_removed_again() -> None:
     going = live(A)
 
     changes = compared((going,))
@@ -72,31 +72,31 @@ def test_20_an_object_that_is_going_is_not_removed_again() -> None:
     assert not changes
 
 
-def test_23_a_host_waits_for_its_object_in_another_namespace_to_go() -> None:
+def test_a_host_waits_for_its_object_in_another_namespace_to_go() -> None:
     old = live(A, "old")
 
     assert compared((old,), wanted(A)).waiting == (Waiting(wanted(A), old),)
 
 
-def test_23_a_host_with_a_live_object_does_not_wait_for_another_one() -> None:
+def test_a_host_with_a_live_object_does_not_wait_for_another_one() -> None:
     objects = (live(A, going=None), live(A, "old"))
 
     assert compared(objects, wanted(A)).waiting == ()
 
 
-def test_23_a_name_waits_for_the_object_that_has_it() -> None:
+def test_a_name_waits_for_the_object_that_has_it() -> None:
     renamed = replace(wanted(B), name=f"pic-{A}")
 
     assert compared((live(A),), renamed).waiting == (Waiting(renamed, live(A)),)
 
 
-def test_23_a_host_does_not_lose_its_login_with_its_object() -> None:
+def test_a_host_does_not_lose_its_login_with_its_object() -> None:
     protected = replace(live(A), spec=Spec(http=HttpConfig(sso=True)))
 
     assert compared((protected,), wanted(A)).weakened == (Weakening(wanted(A), "sso"),)
 
 
-def test_23_only_what_is_or_becomes_ours_counts_as_going() -> None:
+def test_only_what_is_or_becomes_ours_counts_as_going() -> None:
     ours, foreign = live(A), replace(live(B), labels={})
     earlier = replace(live("c.example.com"), labels={STACK_LABEL: "pic.test"})
     old = replace(

@@ -115,7 +115,7 @@ all_settings: SearchStrategy[Settings] = st.sampled_from(
 
 @SOME
 @given(worlds(), all_settings)
-def test_01_02_a_remembered_host_keeps_its_namespace_its_login_and_its_block(
+def test_a_remembered_host_keeps_its_namespace_its_login_and_its_block(
     world: Snapshot, settings: Settings
 ) -> None:
     world = listed(world, settings)

@@ -21,7 +21,7 @@ def planned(*tunnels: Tunnel, remembered: HostEntry, namespace: str = "prod") ->
     return plan(replace(cluster([web], (), [remembered]), tunnels=tunnels))
 
 
-def test_08_a_host_whose_ingress_is_created_again_keeps_the_tunnel_in_the_register() -> None:
+def test_a_host_whose_ingress_is_created_again_keeps_the_tunnel_in_the_register() -> None:
     far = planned(FAR, OWN, remembered=entry(HOST, tunnel="net/edge"))
     own = planned(FAR, OWN, remembered=entry(HOST, tunnel="prod/edge"))
 
@@ -29,7 +29,7 @@ def test_08_a_host_whose_ingress_is_created_again_keeps_the_tunnel_in_the_regist
     assert [resource.spec.tunnel for resource in own.resources] == [TunnelRef("edge")]
 
 
-def test_08_the_register_gives_no_tunnel_to_another_namespace_or_without_an_entry() -> None:
+def test_the_register_gives_no_tunnel_to_another_namespace_or_without_an_entry() -> None:
     other = planned(FAR, remembered=entry(HOST, tunnel="net/edge"), namespace="evil")
     without = planned(FAR, remembered=entry(HOST, tunnel=""))
 

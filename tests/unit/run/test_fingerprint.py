@@ -7,7 +7,7 @@ from pic.model.plan import Plan, Record
 from pic.run import fingerprint
 from pic.settings.parse import PiholeApi, Settings, TargetName
 from pic.snapshot.operator_object import OperatorObject
-from tests.support.deployed import CLUSTER, A, make_situation, wanted
+from tests.support.deployed import CLUSTER, A, make_context, wanted
 
 OWNER = Owner("lab", "web", "uid-web")
 NAS = Record("nas.lan", "192.0.2.7", (OWNER,))
@@ -37,7 +37,7 @@ def test_the_conditions_name_pihole_only_if_it_is_a_target() -> None:
     )
 
     pangolin_only, with_pihole = (
-        fingerprint.collect_conditions(make_situation((), (), settings)) for settings in (one, both)
+        fingerprint.collect_conditions(make_context((), (), settings)) for settings in (one, both)
     )
 
     assert with_pihole == {

@@ -14,7 +14,7 @@ from pic.model.plan import LiveResource
 from pic.run import pending_deletions
 from pic.run.run_context import RunContext
 from pic.settings.parse import ResourceSchema, Settings
-from tests.support.deployed import CLUSTER, A, B, make_live, make_situation, wanted
+from tests.support.deployed import CLUSTER, A, B, make_context, make_live, wanted
 from tests.support.wording import says
 
 SETTINGS = Settings(cluster_id=CLUSTER, resource_schema=ResourceSchema.TARGETS)
@@ -62,17 +62,15 @@ class Cluster:
         return Clock(self.lines.append, lambda: self.seconds, self.sleep)
 
 
-def settled(situation: RunContext, cluster: Cluster) -> RunContext:
-    return pending_deletions.wait_and_replan(
-        replace(situation, transport=cluster), {}, cluster.clock
-    )
+def settled(context: RunContext, cluster: Cluster) -> RunContext:
+    return pending_deletions.wait_and_replan(replace(context, transport=cluster), {}, cluster.clock)
 
 
-def test_23_a_run_plans_again_once_the_object_is_gone() -> None:
+def test_a_run_plans_again_once_the_object_is_gone() -> None:
     cluster = Cluster(0.5)
-    situation = make_situation((going(A),), (wanted(A),), SETTINGS)
+    context = make_context((going(A),), (wanted(A),), SETTINGS)
 
-    after = settled(situation, cluster)
+    after = settled(context, cluster)
 
     assert [A in line and "prod/pic-a" in line for line in cluster.lines] == [True]
     assert 0.5 <= cluster.seconds < 1
@@ -80,31 +78,31 @@ def test_23_a_run_plans_again_once_the_object_is_gone() -> None:
     assert (after.changes.going, after.plan.resources) == ((), ())
 
 
-def test_23_a_run_waits_ten_seconds_for_all_objects_together() -> None:
+def test_a_run_waits_ten_seconds_for_all_objects_together() -> None:
     cluster = Cluster(1000)
-    situation = make_situation((going(A), going(B)), (wanted(A), wanted(B)), SETTINGS)
+    context = make_context((going(A), going(B)), (wanted(A), wanted(B)), SETTINGS)
 
-    settled(situation, cluster)
+    settled(context, cluster)
 
     assert [(A in line, B in line) for line in cluster.lines] == [(True, False), (False, True)]
     assert cluster.seconds == pytest.approx(10, abs=0.3)
 
 
-def test_23_another_object_of_the_same_name_is_not_waited_for() -> None:
+def test_another_object_of_the_same_name_is_not_waited_for() -> None:
     cluster = Cluster(1000, uid="other")
 
-    settled(make_situation((going(A),), (wanted(A),), SETTINGS), cluster)
+    settled(make_context((going(A),), (wanted(A),), SETTINGS), cluster)
 
     assert cluster.seconds == 0
 
 
-def test_20_an_object_that_has_been_going_for_long_is_not_waited_for() -> None:
-    situation = make_situation((going(A),), (wanted(A),), SETTINGS)
-    late = replace(situation.snapshot, now="2025-01-01T01:00:00+00:00")
-    situation = replace(situation, snapshot=late)
+def test_an_object_that_has_been_going_for_long_is_not_waited_for() -> None:
+    context = make_context((going(A),), (wanted(A),), SETTINGS)
+    late = replace(context.snapshot, now="2025-01-01T01:00:00+00:00")
+    context = replace(context, snapshot=late)
     cluster = Cluster(1000)
 
-    assert settled(situation, cluster).plan == situation.plan
+    assert settled(context, cluster).plan == context.plan
     assert cluster.paths == []
 
 

@@ -31,7 +31,7 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
 
 
 def status(publisher: Publisher) -> list[tuple[str, str, str, str]]:
-    report = published_status.Poller(publisher.situation()).read()
+    report = published_status.Poller(publisher.read_context()).read()
     return [(row.host, row.readiness.value, row.phase, row.message) for row in report.rows]
 
 
@@ -39,7 +39,7 @@ def test_a_host_is_ready_once_it_is_published(publisher: Publisher) -> None:
     publisher.deploy()
 
     assert status(publisher) == [(HOST, "ready", "published", "")]
-    [row] = published_status.Poller(publisher.situation()).read().rows
+    [row] = published_status.Poller(publisher.read_context()).read().rows
     assert (row.url, row.namespace) == (f"https://{HOST}", "prod")
 
 
@@ -55,13 +55,13 @@ def test_a_probe_checks_the_rules_that_others_have_set(
     publisher, sso, action, found, access
 ) -> None:
     publisher.ingresses(ingress("web", HOST, sso=sso))
-    situation = publisher.deploy()
+    context = publisher.deploy()
     path, rule = f"/resource/{publisher.id_of()}", {"match": "PATH", "value": "*", "priority": 1}
     publisher.server.ask("PUT", f"{path}/rule", {**rule, "action": action})
     publisher.server.ask("POST", path, {"applyRules": True})
 
     [row] = https_probe.read_and_probe(
-        lambda: published_status.Poller(situation).read(),
+        lambda: published_status.Poller(context).read(),
         lambda *_: https_probe.ProbeResult(found, "x"),
     ).rows
 
@@ -80,10 +80,10 @@ def test_a_report_after_a_run_knows_the_hosts_that_the_run_has_added(publisher: 
 
 def test_a_host_without_a_register_is_reported_as_well(publisher: Publisher) -> None:
     publisher.deploy()
-    situation = publisher.situation(register_namespace="")
+    context = publisher.read_context(register_namespace="")
 
-    assert situation.plan.register is None
-    assert published_status.Poller(situation).read().is_ready
+    assert context.plan.register is None
+    assert published_status.Poller(context).read().is_ready
 
 
 def test_a_status_says_what_is_wrong(publisher: Publisher) -> None:
@@ -116,7 +116,7 @@ def test_a_host_with_one_healthy_target_or_none_is_pending(publisher: Publisher)
     for target in publisher.server.store.targets_of(publisher.id_of(OTHER)):
         del publisher.server.store.targets[target["targetId"]]
 
-    rows = published_status.Poller(publisher.situation()).read().rows
+    rows = published_status.Poller(publisher.read_context()).read().rows
     pending = [
         (row.host, it.link) for row in rows for it in row.problems if it.readiness == "pending"
     ]
@@ -138,7 +138,7 @@ def test_a_plain_run_sees_a_block_that_was_lifted_by_hand(publisher: Publisher) 
         ingress("web", HOST, block_access="true"), ingress("shop", OTHER, sso="true")
     )
 
-    assert [it.resource.host for it in publisher.situation().changes.updated] == [OTHER, HOST]
+    assert [it.resource.host for it in publisher.read_context().changes.updated] == [OTHER, HOST]
     login, block = (row[3] for row in status(publisher))
     assert says(login, "login", "pic up")
     assert says(block, "block", "pic up")
@@ -164,11 +164,11 @@ def test_an_explanation_says_what_a_status_says(publisher: Publisher) -> None:
 
 
 def test_a_pangolin_that_does_not_answer_is_an_error(publisher: Publisher) -> None:
-    situation = publisher.deploy()
+    context = publisher.deploy()
     publisher.server.die("a test")
 
     with pytest.raises(TargetError):
-        published_status.Poller(situation).read()
+        published_status.Poller(context).read()
 
 
 def test_what_was_not_read_has_no_rows(publisher: Publisher) -> None:
@@ -179,13 +179,13 @@ def test_what_was_not_read_has_no_rows(publisher: Publisher) -> None:
 
 def test_a_look_finds_the_hosts_that_are_still_there(publisher: Publisher) -> None:
     publisher.deploy()
-    situation = publisher.situation()
-    (live,) = situation.snapshot.live
-    assert published_status.fetch_remaining_hosts(situation, [live]) == ([HOST], [])
+    context = publisher.read_context()
+    (live,) = context.snapshot.live
+    assert published_status.fetch_remaining_hosts(context, [live]) == ([HOST], [])
 
     # Another resource of the same host is not the one that was removed.
     removed = replace(live, pangolin_id=ResourceId(99))
-    assert published_status.fetch_remaining_hosts(situation, [removed]) == ([], [HOST])
+    assert published_status.fetch_remaining_hosts(context, [removed]) == ([], [HOST])
 
 
 @pytest.mark.parametrize("sso", ["false", "true"])
@@ -197,7 +197,7 @@ def test_a_host_without_the_password_that_it_asks_for_is_not_ready(publisher, ss
     [row] = status(publisher)
     assert row[:3] == (HOST, "error", "published")
     assert says(row[3], "SecretUnusable")
-    [resource] = publisher.situation().plan.resources
+    [resource] = publisher.read_context().plan.resources
     assert resource.policy.blocked == (sso == "false")
 
 

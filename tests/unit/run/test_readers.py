@@ -78,7 +78,7 @@ def test_a_run_reads_the_records_of_pihole_and_ends_its_session(tmp_path: Path) 
 
 
 @pytest.mark.usefixtures("api")
-def test_24_without_markers_no_record_is_ours_before_the_register_says_so(tmp_path: Path) -> None:
+def test_without_markers_no_record_is_ours_before_the_register_says_so(tmp_path: Path) -> None:
     lines = ["192.0.2.9 web.lan", "192.0.2.7 nas.lan"]
 
     with PiHole(password=PASSWORD, api="dns-local", records=lines) as pihole:

@@ -62,18 +62,16 @@ def test_a_run_gets_each_secret_of_its_own_sources_once(publisher):
         foreign,
     )
 
-    situation = read_in_detail(publisher.situation(), [ResourceId(1)], DetailLevel.WHOLE)
+    context = read_in_detail(publisher.read_context(), [ResourceId(1)], DetailLevel.WHOLE)
 
     assert asked(publisher.api) == ["prod/door"]
-    assert passwords(situation.plan) == dict.fromkeys(
-        (HOST, "b.example.com"), "prod/door uid-door 1"
-    )
-    assert "sesame" not in repr(situation.snapshot)
+    assert passwords(context.plan) == dict.fromkeys((HOST, "b.example.com"), "prod/door uid-door 1")
+    assert "sesame" not in repr(context.snapshot)
 
 
 @pytest.mark.parametrize("others", [{"read_secrets": False}, {"targets": (TargetName.PANGOLIN,)}])
 def test_without_the_setting_or_the_target_none_is_read(publisher, others):
-    publisher.situation(**others)
+    publisher.read_context(**others)
 
     assert asked(publisher.api) == []
 
@@ -91,7 +89,7 @@ def test_a_snapshot_reads_none_and_shows_the_host_as_protected(publisher):
 def test_a_refusal_stops_a_deployment_of_the_host_but_not_its_review(publisher):
     publisher.api.refuse(path_of(), 403, "forbidden")
 
-    review, deployment = gathered(publisher).plan, publisher.situation().plan
+    review, deployment = gathered(publisher).plan, publisher.read_context().plan
 
     assert passwords(review)[HOST] == "prod/door"
     assert Reason.SECRET_UNUSABLE not in reasons(review)

@@ -1,4 +1,4 @@
-"""Tests the situation of a run whose target is Pi-hole."""
+"""Tests the context of a run whose target is Pi-hole."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -39,7 +39,7 @@ def api(tmp_path: Path) -> Iterator[Api]:
         yield api
 
 
-def read_situation(tmp_path: Path, url: str) -> run_context.RunContext:
+def read_context(tmp_path: Path, url: str) -> run_context.RunContext:
     config = StackConfig(pihole_settings(url), "pic.prod", OURS, ())
     variables = environment(tmp_path, PIHOLE_PASSWORD=PASSWORD)
     transport = listing.connect(config.settings, variables)
@@ -50,16 +50,16 @@ def state_of(*hosts: str) -> StackState:
     return StackState(records={f"{it}/A": StateRecord(f"urn::{it}", it, TARGET_IP) for it in hosts})
 
 
-def test_a_situation_compares_the_records(tmp_path: Path, api: Api) -> None:
+def test_a_context_compares_the_records(tmp_path: Path, api: Api) -> None:
     remember(api, "gone.lan")
     with PiHole(password=PASSWORD, records=[f"192.0.2.1 gone.lan {MARKER}"]) as pihole:
-        situation = read_situation(tmp_path, pihole.url)
+        context = read_context(tmp_path, pihole.url)
 
-    assert situation.unread_targets == {}
-    assert situation.changes.records == RecordChanges(
+    assert context.unread_targets == {}
+    assert context.changes.records == RecordChanges(
         live_count=1,
         planned_count=1,
-        created=situation.plan.records,
+        created=context.plan.records,
         removed=(LiveRecord("gone.lan", "192.0.2.1", ours=True),),
         compared=True,
     )
@@ -69,18 +69,16 @@ def test_a_situation_compares_the_records(tmp_path: Path, api: Api) -> None:
 def test_records_of_the_state_can_be_taken_as_ours(tmp_path: Path) -> None:
     lines = ["192.0.2.1 web.lan", "192.0.2.7 gone.lan"]
     with PiHole(password=PASSWORD, records=lines) as pihole:
-        situation = read_situation(tmp_path, pihole.url)
+        context = read_context(tmp_path, pihole.url)
 
-    unmarked = replace(situation.settings, pihole_api=PiholeApi.DNS_LOCAL)
-    situation = replace(situation, config=replace(situation.config, settings=unmarked))
+    unmarked = replace(context.settings, pihole_api=PiholeApi.DNS_LOCAL)
+    context = replace(context, config=replace(context.config, settings=unmarked))
 
     state = state_of("web.lan", "gone.lan")
-    owned = run_context.with_own_records(
-        state_memory.replan_with_state(situation, state, {}), state
-    )
+    owned = run_context.with_own_records(state_memory.replan_with_state(context, state, {}), state)
 
-    assert situation.changes.records == RecordChanges(compared=True)
-    assert [notice.reason for notice in situation.plan.notices] == [Reason.RECORD_EXISTS]
+    assert context.changes.records == RecordChanges(compared=True)
+    assert [notice.reason for notice in context.plan.notices] == [Reason.RECORD_EXISTS]
     assert owned.changes.records == RecordChanges(
         live_count=2,
         planned_count=1,
@@ -88,7 +86,7 @@ def test_records_of_the_state_can_be_taken_as_ours(tmp_path: Path) -> None:
         compared=True,
     )
     assert [notice.reason for notice in owned.plan.notices] == [Reason.ADDRESS_GUESS]
-    assert run_context.with_own_records(situation, state_of("elsewhere.lan")) is situation
+    assert run_context.with_own_records(context, state_of("elsewhere.lan")) is context
     assert run_context.with_own_records(owned, state_of("web.lan")) is owned
 
 
@@ -99,15 +97,13 @@ def test_a_pihole_that_does_not_answer_is_reported_and_does_not_stop_the_run(
     with PiHole(password=PASSWORD) as pihole:
         pihole.die("it is switched off")
         url = pihole.url
-        situation = read_situation(tmp_path, url)
+        context = read_context(tmp_path, url)
 
-    assert situation.unread_targets["pihole"].kind is FailureClass.TEMPORARY
-    assert [(record.host, record.ip) for record in situation.plan.records] == [
-        ("web.lan", TARGET_IP)
-    ]
-    assert situation.changes.records == RecordChanges(planned_count=1)
-    doubt, notice = sorted(situation.plan.notices, key=lambda notice: notice.reason)
+    assert context.unread_targets["pihole"].kind is FailureClass.TEMPORARY
+    assert [(record.host, record.ip) for record in context.plan.records] == [("web.lan", TARGET_IP)]
+    assert context.changes.records == RecordChanges(planned_count=1)
+    doubt, notice = sorted(context.plan.notices, key=lambda notice: notice.reason)
     assert doubt.reason is Reason.ADDRESS_GUESS
     assert notice == Notice(Reason.PIHOLE_UNREADABLE, Ref("Pi-hole", "", url), notice.message)
-    error = str(situation.unread_targets["pihole"])
+    error = str(context.unread_targets["pihole"])
     assert says(notice.message.replace(error, "<error>"), "<error>")

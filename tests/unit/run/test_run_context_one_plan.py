@@ -25,7 +25,7 @@ def test_plan_shows_a_held_host_with_the_paths_that_pangolin_has(tmp_path, monke
         publisher.ingresses({**web, "spec": {**web["spec"], "rules": "broken"}})
 
         code, out, _ = run_pic(capsys, "plan", "--output", "json", **publisher.environment)
-        deployed = publisher.situation().plan
+        deployed = publisher.read_context().plan
 
     [held] = deployed.resources
     assert (held.held, [it.path for it in held.spec.targets]) == (True, ["^/api(/|$)"])

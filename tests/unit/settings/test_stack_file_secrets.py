@@ -10,7 +10,7 @@ from tests.support.planted import MISPLACED, leaks
 from tests.support.wording import says
 
 
-def test_14_a_stack_file_that_does_not_parse_is_not_quoted(tmp_path: Path) -> None:
+def test_a_stack_file_that_does_not_parse_is_not_quoted(tmp_path: Path) -> None:
     file = StackFile(tmp_path, "prod")
     file.path.parent.mkdir()
     file.path.write_text(f"config:\n  other:password: {MISPLACED}: x\n")

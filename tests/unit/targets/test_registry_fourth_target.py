@@ -99,14 +99,14 @@ def gathered(*ingresses, acknowledge=""):
     return gather_context(stack_config.build("prod", settings), read, FullDecisionLog)
 
 
-def logins(situation):
-    target = registry.load_host_target(situation.settings)
-    declared = target.declare(situation.plan, situation.snapshot, situation.settings)
+def logins(context):
+    target = registry.load_host_target(context.settings)
+    declared = target.declare(context.plan, context.snapshot, context.settings)
     return {it.name: it.inputs["login"] for it in declared.resources}
 
 
-def report(situation):
-    return render_review(Comparison("prod", situation).review)
+def report(context):
+    return render_review(Comparison("prod", context).review)
 
 
 def test_it_has_the_hosts_and_the_resources_of_its_package(relay):
@@ -115,36 +115,36 @@ def test_it_has_the_hosts_and_the_resources_of_its_package(relay):
 
 
 def test_a_host_that_it_has_as_planned_is_no_change():
-    situation = gathered(ingress(HOST, sso="true"))
+    context = gathered(ingress(HOST, sso="true"))
 
-    assert logins(situation) == {HOST: True}
-    assert not situation.changes
-    assert says(report(situation), "No changes")
+    assert logins(context) == {HOST: True}
+    assert not context.changes
+    assert says(report(context), "No changes")
 
 
 def test_a_new_host_is_planned_and_reported():
-    situation = gathered(ingress(HOST, sso="true"), ingress(NEW, name="new"))
+    context = gathered(ingress(HOST, sso="true"), ingress(NEW, name="new"))
 
-    assert logins(situation) == {HOST: True, NEW: False}
-    assert [it.host for it in situation.changes.created] == [NEW]
-    assert says(report(situation), NEW)
+    assert logins(context) == {HOST: True, NEW: False}
+    assert [it.host for it in context.changes.created] == [NEW]
+    assert says(report(context), NEW)
 
 
 def test_its_rules_decide_the_tunnel_and_what_obstructs_a_host():
-    situation = gathered(ingress(HOST, RESERVED, UNCOVERED, sso="true"))
+    context = gathered(ingress(HOST, RESERVED, UNCOVERED, sso="true"))
 
-    assert [(it.host, it.spec.tunnel) for it in situation.plan.resources] == [(HOST, TUNNEL)]
+    assert [(it.host, it.spec.tunnel) for it in context.plan.resources] == [(HOST, TUNNEL)]
     for words in ("relay is cold", "  reserved\n", "no example.net"):
-        assert words in report(situation).lower()
+        assert words in report(context).lower()
 
 
 def test_a_dropped_login_is_held_until_its_digest_acknowledges_it():
-    situation = gathered(ingress(HOST))
-    (held,) = situation.changes.held
+    context = gathered(ingress(HOST))
+    (held,) = context.changes.held
 
     assert (held.host, held.verdict) == (HOST, Verdict.WEAKENED)
-    assert logins(situation) == {HOST: True}
-    assert f"pic up --stack prod --acknowledge {held.digest}" in report(situation)
+    assert logins(context) == {HOST: True}
+    assert f"pic up --stack prod --acknowledge {held.digest}" in report(context)
 
     acknowledged = gathered(ingress(HOST), acknowledge=held.digest)
 
@@ -163,9 +163,9 @@ def test_it_finishes_the_plan_that_the_guard_has_judged():
 @pytest.mark.parametrize("ingresses", [[], [ingress(HOST, NEW)]], ids=["deleted", "opened"])
 def test_unread_it_gets_no_change_and_the_register_keeps_its_login(relay, ingresses):
     relay.answers = False
-    situation = gathered(*ingresses)
+    context = gathered(*ingresses)
 
-    assert list(situation.unread_targets) == ["relay"]
-    assert (logins(situation), situation.changes.held) == ({}, ())
-    assert situation.plan.register.hosts == situation.memory.stored.hosts
-    assert says(report(situation).splitlines()[:3], "relay", "the relay is down")
+    assert list(context.unread_targets) == ["relay"]
+    assert (logins(context), context.changes.held) == ({}, ())
+    assert context.plan.register.hosts == context.memory.stored.hosts
+    assert says(report(context).splitlines()[:3], "relay", "the relay is down")

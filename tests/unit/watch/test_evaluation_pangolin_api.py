@@ -44,7 +44,7 @@ def evaluator_of(publisher: Publisher) -> Evaluator:
 def test_what_is_published_is_in_sync_until_someone_changes_it(publisher: Publisher) -> None:
     publisher.deploy()
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.read_context())))
 
     assert evaluator.evaluate()[0].result.in_sync
     evaluator.evaluate()  # this one learns the time of the deep read from the register
@@ -59,7 +59,7 @@ def test_what_is_published_is_in_sync_until_someone_changes_it(publisher: Publis
 def test_an_evaluation_without_a_change_reads_only_the_lists(publisher: Publisher) -> None:
     publisher.deploy()
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.read_context())))
     evaluator.evaluate()
     publisher.server.log.clear()
 
@@ -69,12 +69,12 @@ def test_an_evaluation_without_a_change_reads_only_the_lists(publisher: Publishe
 
 def test_what_is_due_is_left_to_a_run(publisher: Publisher) -> None:
     publisher.deploy()
-    situation = publisher.situation()
+    context = publisher.read_context()
     publisher.others = {"deep_read_hours": 0}
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(situation)))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(context)))
     evaluator.evaluate()
-    register = situation.plan.register
+    register = context.plan.register
     assert register is not None
     assert register.known is not None
     old = replace(register.known, read="2020-01-01T00:00:00Z")
@@ -89,7 +89,7 @@ def test_what_is_due_is_left_to_a_run(publisher: Publisher) -> None:
 def test_a_pangolin_that_does_not_answer_is_a_reason_for_a_run(publisher: Publisher) -> None:
     publisher.deploy()
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.read_context())))
     publisher.server.die("a test")
 
     assert not evaluator.evaluate()[0].result.in_sync
@@ -126,7 +126,7 @@ def test_the_ports_of_a_service_are_followed_and_then_in_sync(publisher):
     publisher.others = {"port_policy": {"prod": ("tcp:15432",)}}
     publisher.deploy()
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.read_context())))
     assert evaluator.evaluate()[0].result.in_sync
 
     body = service()
@@ -137,7 +137,7 @@ def test_the_ports_of_a_service_are_followed_and_then_in_sync(publisher):
     assert not evaluator.evaluate()[0].result.in_sync
 
     publisher.deploy()
-    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.read_context())))
     evaluation, _ = evaluator.evaluate()
     assert evaluation.deployment == evaluator.deployed
     assert evaluation.result.in_sync
@@ -145,7 +145,7 @@ def test_the_ports_of_a_service_are_followed_and_then_in_sync(publisher):
 
 def in_sync(publisher):
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.read_context())))
     assert evaluator.evaluate()[0].result.in_sync
     return evaluator
 

@@ -23,7 +23,7 @@ from pic.watch.runner.runs import Runs
 from pic.watch.schedule import EvaluationResult
 from pic.watch.status.health import Health
 from pic.watch.wakeup import Wakeup
-from tests.support.fakes import unchanged_situation
+from tests.support.fakes import unchanged_context
 from tests.support.leases import NO_ANSWER, FakeTime, Leases, failing, two_contenders
 from tests.support.wording import says
 
@@ -91,8 +91,8 @@ class ScriptedEvaluator(Evaluator):
     def __init__(
         self, store: ObjectStore, log: list[object], results: list[EvaluationResult | ClusterError]
     ):
-        situation = unchanged_situation("a.example.com")
-        super().__init__(situation.config, situation.transport, store)
+        context = unchanged_context("a.example.com")
+        super().__init__(context.config, context.transport, store)
         self.events, self.results = log, results
         self.reads: list[bool] = []
         self.held: list[tuple[Held, ...]] = []

@@ -16,7 +16,7 @@ from tests.support.fakes import (
     FakeEngine,
     project,
     run_pic,
-    unchanged_situation,
+    unchanged_context,
     use_engine,
 )
 from tests.support.wording import says
@@ -31,7 +31,7 @@ def api(tmp_path, monkeypatch):
 
 
 def presence_of(lines, namespace=REGISTER_NAMESPACE):
-    config = unchanged_situation().config
+    config = unchanged_context().config
     settings = replace(config.settings, register_namespace=namespace, tunnel_namespace="")
     transport = listing.connect(settings, ENVIRONMENT, SHORT_TIMEOUTS)
     return Presence(transport, replace(config, settings=settings), lambda _, it: lines.append(it))

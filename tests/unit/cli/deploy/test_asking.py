@@ -18,7 +18,7 @@ from pic.run.run_context import RunContext
 from tests.support.api import Api, fill_cluster, ingress, live_object
 from tests.support.deployed import urn
 from tests.support.deploying import CREATED, CREATING, OLD, Capture, UseEngine
-from tests.support.fakes import HOST, FakeEngine, Terminal, outputs_of, run_pic, unchanged_situation
+from tests.support.fakes import HOST, FakeEngine, Terminal, outputs_of, run_pic, unchanged_context
 from tests.support.wording import says
 
 pytestmark = pytest.mark.usefixtures("api")
@@ -129,7 +129,7 @@ def test_without_a_change_there_is_no_question(
 ) -> None:
     fill_cluster(api, [])
     at_terminal(monkeypatch, "n\n")
-    engines(FakeEngine(root, outputs_of(unchanged_situation()), None))
+    engines(FakeEngine(root, outputs_of(unchanged_context()), None))
 
     assert run_pic(capsys, "up")[0] == 0
     assert not is_asked()
@@ -171,17 +171,17 @@ def with_login(*hosts: str) -> list[dict[str, Any]]:
 
 @pytest.fixture
 def deployed(monkeypatch: pytest.MonkeyPatch, root: Path, engines: UseEngine) -> list[RunContext]:
-    """The situations that `pic up` has passed to the driver."""
-    situations: list[RunContext] = []
+    """The contexts that `pic up` has passed to the driver."""
+    contexts: list[RunContext] = []
     up = driver.deploy
 
     def spy(engine: FakeEngine, final: FinalPlan, *rest: Any, **flags: Any) -> DeployResult:
-        situations.append(final.context)
+        contexts.append(final.context)
         return up(engine, final, *rest, **flags)
 
     engines(FakeEngine(root, None))
     monkeypatch.setattr(driver, "deploy", spy)
-    return situations
+    return contexts
 
 
 @pytest.mark.slow
@@ -210,10 +210,10 @@ def test_only_a_yes_to_its_own_question_approves_a_held_change(
 
     code, _, _ = run_pic(capsys, "up", *flags)
 
-    [situation] = deployed
-    assert [it.host for it in situation.changes.held] == still_held
+    [context] = deployed
+    assert [it.host for it in context.changes.held] == still_held
     approved = [it["digest"] for it in held if it["host"] not in still_held]
-    assert (code, situation.settings.acknowledge) == (8 * bool(still_held), ",".join(approved))
+    assert (code, context.settings.acknowledge) == (8 * bool(still_held), ",".join(approved))
 
 
 def test_an_approval_deploys_nothing_without_a_yes_to_the_deployment(

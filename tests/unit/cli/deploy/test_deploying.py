@@ -28,7 +28,7 @@ from tests.support.fakes import (
     Terminal,
     outputs_of,
     run_pic,
-    unchanged_situation,
+    unchanged_context,
 )
 from tests.support.wording import says
 
@@ -68,7 +68,7 @@ def test_up_without_changes_has_nothing_to_do(
     root: Path, capsys: Capture, engines: UseEngine, api: Api
 ) -> None:
     fill_cluster(api, [])
-    engines(FakeEngine(root, outputs_of(unchanged_situation(), cluster=CLUSTER)))
+    engines(FakeEngine(root, outputs_of(unchanged_context(), cluster=CLUSTER)))
 
     answer = run_pic(capsys, "up", "--report", "report.json")
 
@@ -80,7 +80,7 @@ def test_up_without_changes_has_nothing_to_do(
         "failures": [],
         "error": None,
         "held": [],
-        "deployed": {**outputs_of(unchanged_situation(), cluster=CLUSTER), "told": []},
+        "deployed": {**outputs_of(unchanged_context(), cluster=CLUSTER), "told": []},
     }
 
 
@@ -336,10 +336,10 @@ def test_the_changes_that_are_done_are_printed_at_most_once_a_second(
 
 
 def test_what_only_a_full_pass_has_found_is_reported(capsys: Capture) -> None:
-    situation = unchanged_situation()
-    result = DeployResult(situation.changes, CREATING, unexpected=(HOST,))
+    context = unchanged_context()
+    result = DeployResult(context.changes, CREATING, unexpected=(HOST,))
     logs.configure(None, logs.INFO)
 
-    report_result(Output(argparse.Namespace(verbose=False, log_format=None), {}), situation, result)
+    report_result(Output(argparse.Namespace(verbose=False, log_format=None), {}), context, result)
 
     assert says(capsys.readouterr().err, HOST, "pic:fullHours", 0)

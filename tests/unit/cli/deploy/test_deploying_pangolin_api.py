@@ -112,30 +112,30 @@ def test_a_run_looks_whether_removed_hosts_are_gone(capsys: Capture, publisher: 
     publisher.ingresses(ingress("web", HOST, OTHER))
     publisher.deploy()
     publisher.ingresses(ingress("web", HOST))
-    situation = publisher.situation()
-    result = DeployResult(situation.changes, Outcome(), {})
+    context = publisher.read_context()
+    result = DeployResult(context.changes, Outcome(), {})
 
     with pytest.raises(FailedError) as raised:
-        conclusion.report_result(conclusion.Output(OPTIONS, {}), situation, result)
+        conclusion.report_result(conclusion.Output(OPTIONS, {}), context, result)
     assert says(raised.value, OTHER)
     assert says(capsys.readouterr().out)
 
     publisher.client.delete_resource(publisher.id_of(OTHER))
-    conclusion.report_result(conclusion.Output(OPTIONS, {}), situation, result)
+    conclusion.report_result(conclusion.Output(OPTIONS, {}), context, result)
     assert says(capsys.readouterr().out)
 
     publisher.server.die("a test")
-    conclusion.report_result(conclusion.Output(OPTIONS, {}), situation, result)
+    conclusion.report_result(conclusion.Output(OPTIONS, {}), context, result)
     assert says(capsys.readouterr().out)
 
 
 @pytest.mark.parametrize(("operation", "is_told"), [("create", True), ("same", False)])
 def test_only_a_step_of_the_engine_is_told_as_a_change(capsys, publisher, operation, is_told):
-    situation = publisher.situation()
+    context = publisher.read_context()
     outcome = Outcome({operation: [f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{HOST}"]})
 
     conclusion.report_result(
-        conclusion.Output(OPTIONS, {}), situation, DeployResult(situation.changes, outcome)
+        conclusion.Output(OPTIONS, {}), context, DeployResult(context.changes, outcome)
     )
 
     assert (HOST in capsys.readouterr().out) is is_told
@@ -144,13 +144,13 @@ def test_only_a_step_of_the_engine_is_told_as_a_change(capsys, publisher, operat
 def test_a_silent_pangolin_is_the_error_of_the_run(capsys: Capture, publisher: Publisher) -> None:
     publisher.deploy()
     publisher.server.die("a test")
-    situation = publisher.situation()
+    context = publisher.read_context()
 
     with pytest.raises(PangolinError):
         conclusion.report_result(
             conclusion.Output(OPTIONS, {}),
-            situation,
-            DeployResult(situation.changes, None, situation.unread_targets),
+            context,
+            DeployResult(context.changes, None, context.unread_targets),
         )
     assert capsys.readouterr().out == ""
 
@@ -188,7 +188,7 @@ def test_init_needs_neither_crds_nor_tunnels(publisher: Publisher, tmp_path: Pat
     fill_cluster(publisher.api, [])
     publisher.api.set_answers(REVIEWS_PATH, Answer({"status": {"allowed": True}}))
     config = publisher.config()
-    transport = publisher.situation().transport
+    transport = publisher.read_context().transport
 
     result = bind.write_stack_file(StackFile(tmp_path, "prod"), {}, config.settings, transport)
 
@@ -213,11 +213,9 @@ def test_only_up_runs_during_a_migration(
 def test_a_run_with_nothing_to_do_says_why_it_takes_nothing(capsys, publisher) -> None:
     theirs = {"niceId": "pic-old-0b0b0b0b-0123456789ab", "fullDomain": HOST, "name": HOST}
     publisher.server.store.resource("home", **theirs)
-    situation = publisher.situation(take_over=(HOST,))
+    context = publisher.read_context(take_over=(HOST,))
 
-    conclusion.report_result(
-        conclusion.Output(OPTIONS, {}), situation, DeployResult(situation.changes)
-    )
+    conclusion.report_result(conclusion.Output(OPTIONS, {}), context, DeployResult(context.changes))
 
     out, err = capsys.readouterr()
     assert says(out)

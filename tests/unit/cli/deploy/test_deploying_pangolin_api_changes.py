@@ -73,9 +73,9 @@ def test_a_host_without_a_resource_goes_without_a_word_of_kubernetes(publisher, 
 
 
 def test_after_a_switch_to_the_operator_no_object_is_said_to_be_deleted(publisher):
-    situation = publisher.situation(
+    context = publisher.read_context(
         targets=(TargetName.PANGOLIN,), default_tunnel="default", tunnel_namespaces=(".",)
     )
 
-    assert [it.host for it in situation.plan.resources] == [HOST]
-    assert situation.changes.collected == ()
+    assert [it.host for it in context.plan.resources] == [HOST]
+    assert context.changes.collected == ()

@@ -32,7 +32,7 @@ def report_of(path: Path) -> tuple[object, object, object]:
     return changed, report["error"], classify_run(code, changed)
 
 
-def test_25_a_run_reports_what_all_of_its_passes_did(
+def test_a_run_reports_what_all_of_its_passes_did(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
     engines(FakeEngine(root, None, None, ADOPTED, Outcome({"delete": [urn(OLD)]})))
@@ -43,7 +43,7 @@ def test_25_a_run_reports_what_all_of_its_passes_did(
     assert report_of(root) == ({"create": 1, "delete": 1, "import": 1}, None, "changed")
 
 
-def test_25_a_run_whose_last_pass_does_nothing_counts_as_changed(
+def test_a_run_whose_last_pass_does_nothing_counts_as_changed(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
     engines(FakeEngine(root, None, None, ADOPTED, Outcome()))
@@ -54,7 +54,7 @@ def test_25_a_run_whose_last_pass_does_nothing_counts_as_changed(
     assert report_of(root) == ({"create": 1, "import": 1}, None, "changed")
 
 
-def test_25_the_log_has_what_all_passes_did_to_an_object_in_order(
+def test_the_log_has_what_all_passes_did_to_an_object_in_order(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
     engines(FakeEngine(root, None, None, ADOPTED, Outcome({"delete": [urn(OLD)]})))
@@ -69,7 +69,7 @@ def test_25_the_log_has_what_all_passes_did_to_an_object_in_order(
     ]
 
 
-def test_25_a_run_whose_last_pass_cannot_start_reports_what_was_done_before(
+def test_a_run_whose_last_pass_cannot_start_reports_what_was_done_before(
     root: Path, capsys: Capture, engines: UseEngine
 ) -> None:
     engines(FailingEngine(root, None, None, ADOPTED))

@@ -13,7 +13,7 @@ from pic.model.notices import Held, Verdict
 from pic.model.read_failures import ReadFailure, UnresponsiveTarget
 from pic.settings.targets import TargetName
 from tests.support.deploying import Capture
-from tests.support.fakes import unchanged_situation
+from tests.support.fakes import unchanged_context
 from tests.support.wording import says
 
 UNREACHABLE = PiholeError("Pi-hole does not answer")
@@ -24,13 +24,13 @@ OPTIONS = argparse.Namespace(log_format=None, verbose=False)
 def test_a_run_without_an_answer_of_pi_hole_does_the_rest_and_then_fails(
     capsys: Capture, outcome: Outcome | None
 ) -> None:
-    situation = unchanged_situation()
+    context = unchanged_context()
 
     with pytest.raises(PiholeError) as caught:
         conclusion.report_result(
             conclusion.Output(OPTIONS, {}),
-            situation,
-            DeployResult(situation.changes, outcome, {"pihole": UNREACHABLE}),
+            context,
+            DeployResult(context.changes, outcome, {"pihole": UNREACHABLE}),
         )
 
     out = capsys.readouterr().out
@@ -41,9 +41,9 @@ def test_a_run_without_an_answer_of_pi_hole_does_the_rest_and_then_fails(
 def test_a_terminal_gets_the_reason_once(capsys: Capture, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("sys.stderr.isatty", lambda: True)
     logs.configure(None, logs.INFO)
-    usual = unchanged_situation()
+    usual = unchanged_context()
     settings = replace(usual.settings, targets=(TargetName.PIHOLE,))
-    situation = replace(
+    context = replace(
         usual,
         config=replace(usual.config, settings=settings),
         snapshot=replace(usual.snapshot, unread={"pihole": UnresponsiveTarget("", UNREACHABLE)}),
@@ -53,6 +53,6 @@ def test_a_terminal_gets_the_reason_once(capsys: Capture, monkeypatch: pytest.Mo
     result = DeployResult(replace(usual.changes, held=(held,)), None, {"pihole": UNREACHABLE})
 
     with pytest.raises(TargetError) as caught:
-        conclusion.report_result(conclusion.Output(OPTIONS, {}), situation, result)
+        conclusion.report_result(conclusion.Output(OPTIONS, {}), context, result)
 
     assert f"{capsys.readouterr().err}{caught.value}".count(str(UNREACHABLE)) == 1

@@ -25,7 +25,7 @@ from tests.support.api import (
     live_object,
 )
 from tests.support.command_line import prints
-from tests.support.deployed import make_situation, urn
+from tests.support.deployed import make_context, urn
 from tests.support.deploying import CREATED, CREATING, NAME, Capture, UseEngine
 from tests.support.fakes import HOST, FakeEngine, outputs_of, run_pic
 from tests.support.wording import says
@@ -57,7 +57,7 @@ def page(*objects: dict[str, Any]) -> Answer:
     return Answer({"kind": "PangolinResourceList", "metadata": {}, "items": objects})
 
 
-def test_23_up_waits_for_the_object_and_makes_a_new_one(
+def test_up_waits_for_the_object_and_makes_a_new_one(
     root: Path, capsys: Capture, engines: UseEngine, api: Api
 ) -> None:
     api.set_answers(RESOURCES, page(going()), page())
@@ -73,22 +73,22 @@ def test_23_up_waits_for_the_object_and_makes_a_new_one(
     assert ("up", {HOST: ""}) in engine.log
 
 
-def test_20_up_tells_what_is_still_being_deleted_when_it_has_nothing_to_do(
+def test_up_tells_what_is_still_being_deleted_when_it_has_nothing_to_do(
     root: Path, capsys: Capture, engines: UseEngine, api: Api
 ) -> None:
     fill_cluster(api, [], going())
     api.set_objects(REGISTER, *register_after_it_went())
-    situation = make_situation((), (), Settings(cluster_id=CLUSTER))
+    context = make_context((), (), Settings(cluster_id=CLUSTER))
     kept = OperatorObject("prod", NAME, "old", HOST, going=Deletion())
-    digest = fingerprint.compute_digest(situation.plan, situation.settings, (kept,))
-    engine = FakeEngine(root, {**outputs_of(situation, cluster=CLUSTER), "digest": digest})
+    digest = fingerprint.compute_digest(context.plan, context.settings, (kept,))
+    engine = FakeEngine(root, {**outputs_of(context, cluster=CLUSTER), "digest": digest})
     engines(engine)
 
     assert prints(run_pic(capsys, "up"), 0, "HeldByFinalizer", f"prod/{NAME}", HOST, FINALIZER)
     assert engine.log == ["exclusive", "state", "done"]
 
 
-def test_20_a_preview_declares_what_the_state_has_of_an_object_that_is_going(
+def test_a_preview_declares_what_the_state_has_of_an_object_that_is_going(
     root: Path, capsys: Capture, engines: UseEngine, api: Api
 ) -> None:
     fill_cluster(api, [ingress("other", "other.example.com")], going())

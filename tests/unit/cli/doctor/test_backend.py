@@ -191,7 +191,7 @@ def test_a_lock_without_a_record_is_judged_by_its_age(
     assert check(findings(checkout)[2], "locks", "ann@other-host", 7, since, *remedies)
 
 
-def test_10_a_lock_with_the_name_of_this_host_needs_a_record_too(checkout: FakeCheckout) -> None:
+def test_a_lock_with_the_name_of_this_host_needs_a_record_too(checkout: FakeCheckout) -> None:
     checkout.lock("one", lock(2**22 + 1))
 
     assert says(findings(checkout)[2].message, f"ann@{HOST}", 2**22 + 1)

@@ -141,7 +141,7 @@ def test_the_doctor_looks_up_the_public_hosts_of_the_cluster(
         publisher.ingresses(ingress("web", WEB, sso="true"), private)
         if is_deployed:
             publisher.deploy()
-        transport = publisher.situation().transport
+        transport = publisher.read_context().transport
 
         found = list(contents.examine(transport, publisher.config(), resolve=zone))
 

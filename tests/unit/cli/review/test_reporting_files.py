@@ -40,7 +40,7 @@ def diff(capsys: Capture, *words: str) -> tuple[int, str, str]:
     return run_pic(capsys, "diff", "--snapshot", "prod.json", *words)
 
 
-def test_15_an_exposure_outside_pic_is_a_change(root: Path, capsys: Capture) -> None:
+def test_an_exposure_outside_pic_is_a_change(root: Path, capsys: Capture) -> None:
     path = write_manifests(root, resource())
 
     code, _, err = diff(capsys, "--manifests", path, "--expect-no-changes")
@@ -49,7 +49,7 @@ def test_15_an_exposure_outside_pic_is_a_change(root: Path, capsys: Capture) -> 
     assert says(err, "1 host would become public")
 
 
-def test_15_an_object_without_a_namespace_needs_the_flag_with_removed_files(
+def test_an_object_without_a_namespace_needs_the_flag_with_removed_files(
     root: Path, capsys: Capture
 ) -> None:
     path = write_manifests(root, {**ingress_manifest("web"), "metadata": {"name": "web"}})
@@ -62,7 +62,7 @@ def test_15_an_object_without_a_namespace_needs_the_flag_with_removed_files(
     assert diff(capsys, *words, "--namespace", "Prod")[0] == 2
 
 
-def test_15_a_plan_places_objects_in_the_namespace_given(root: Path, capsys: Capture) -> None:
+def test_a_plan_places_objects_in_the_namespace_given(root: Path, capsys: Capture) -> None:
     spec = {"ingressClassName": "pangolin"}
     manifest = {**ingress_manifest("web"), "metadata": {"name": "web"}, "spec": spec}
     words = ("--manifests", write_manifests(root, manifest), "--namespace", "team")
@@ -74,7 +74,7 @@ def test_15_a_plan_places_objects_in_the_namespace_given(root: Path, capsys: Cap
     assert "Ingress team/web" in on_snapshot[1]
 
 
-def test_15_an_offline_plan_says_which_objects_of_the_files_count_as_live(
+def test_an_offline_plan_says_which_objects_of_the_files_count_as_live(
     root: Path, capsys: Capture
 ) -> None:
     labels = {STACK_LABEL: "pic.prod"}
@@ -87,7 +87,7 @@ def test_15_an_offline_plan_says_which_objects_of_the_files_count_as_live(
     assert written[2] == ""
 
 
-def test_22_a_snapshot_has_to_be_a_regular_file(capsys: Capture) -> None:
+def test_a_snapshot_has_to_be_a_regular_file(capsys: Capture) -> None:
     result = run_pic(capsys, "diff", "--snapshot", "/dev/zero")
 
     assert complains(result, 2, "/dev/zero", "pic snapshot --out")

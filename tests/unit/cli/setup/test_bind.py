@@ -145,7 +145,7 @@ def test_a_new_stack_gets_the_cluster_id_and_the_namespace_of_the_tunnels(
 
 
 @pytest.mark.parametrize(("word", "questions"), [("", 2), ("n", 1), ("tunnels", 3)])
-def test_08_the_only_tunnel_may_be_one_of_a_tenant_so_init_trusts_it_only_if_told(
+def test_the_only_tunnel_may_be_one_of_a_tenant_so_init_trusts_it_only_if_told(
     tmp_path: Path, word: str, questions: int
 ) -> None:
     user = User(word)

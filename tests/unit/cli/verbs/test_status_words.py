@@ -37,7 +37,7 @@ def test_a_hold_is_shown_once(tmp_path) -> None:
         publisher.ingresses(ingress("web", HOST, sso="true"))
         publisher.deploy()
         publisher.ingresses(ingress("web", HOST))
-        now = publisher.situation()
+        now = publisher.read_context()
         now = gather_context(
             now.config, Reading(now.snapshot, now.transport, now.detail_reader), FullDecisionLog
         )
@@ -86,7 +86,7 @@ def test_a_kept_host_is_kept_in_both_tables(tmp_path) -> None:
         publisher.ingresses(ingress("web", HOST))
         publisher.deploy()
         publisher.ingresses(ingress("web", HOST, backend_scheme="ftp"))
-        now = publisher.situation()
+        now = publisher.read_context()
         now = gather_context(
             now.config, Reading(now.snapshot, now.transport, now.detail_reader), FullDecisionLog
         )

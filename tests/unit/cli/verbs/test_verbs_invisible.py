@@ -46,11 +46,11 @@ def test_a_report_has_the_warning(publisher, capsys, command):
 
 
 def test_the_host_is_deployed_with_its_stamp_and_gets_an_event(publisher):
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    [resource] = situation.plan.resources
+    [resource] = context.plan.resources
     assert resource.spec.access.credentials == {"password": "prod/door uid-door 1"}
-    assert [it.reason for it in situation.warnings] == [Reason.INVISIBLE_CHARACTER]
+    assert [it.reason for it in context.warnings] == [Reason.INVISIBLE_CHARACTER]
 
 
 def test_a_snapshot_with_damaged_warnings_is_refused(publisher, capsys):

@@ -50,7 +50,7 @@ class Cluster:
     def hold(self):
         self.publisher.ingresses(ingress("web", HOST), ingress("shop", SHOP, namespace="team"))
         self.publish()
-        return self.publisher.situation().plan.held[0].digest
+        return self.publisher.read_context().plan.held[0].digest
 
     def in_project(self, *words, **variables):
         self.monkeypatch.chdir(self.publisher.folder)

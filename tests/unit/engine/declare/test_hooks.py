@@ -282,7 +282,7 @@ def test_a_hook_without_a_context_deletes_nothing() -> None:
     assert says(error)
 
 
-def test_26_a_namespace_that_is_being_deleted_gets_no_event() -> None:
+def test_a_namespace_that_is_being_deleted_gets_no_event() -> None:
     transport, going = OneObjectTransport(), frozenset({"prod"})
 
     async def program() -> None:

@@ -13,7 +13,7 @@ from pic.model.plan import Resource
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings
 from tests.support import driving
-from tests.support.deployed import CLUSTER, TYPE, URN, A, B, C, make_live, make_situation, wanted
+from tests.support.deployed import CLUSTER, TYPE, URN, A, B, C, make_context, make_live, wanted
 from tests.support.driving import ignore
 from tests.support.fakes import FakeEngine
 from tests.support.states import provider
@@ -25,14 +25,14 @@ BEFORE = wanted(A), wanted(B)
 
 def planning(*resources: Resource, **settings: Any) -> RunContext:
     live = tuple(map(make_live, (*BEFORE, *STANDING)))
-    made = make_situation(live, (*resources, *STANDING), Settings(cluster_id=CLUSTER, **settings))
+    made = make_context(live, (*resources, *STANDING), Settings(cluster_id=CLUSTER, **settings))
     return replace(made, snapshot=replace(made.snapshot, now=NOW))
 
 
 def deployment(**outputs: object) -> dict[str, Any]:
     """Return what the engine has stored about BEFORE: the stack, its provider, and the hosts."""
-    situation = planning(*BEFORE)
-    [declared] = scope.build_declarations(situation)
+    context = planning(*BEFORE)
+    [declared] = scope.build_declarations(context)
     stack = {"urn": f"{URN}{states.STACK_TYPE}::pic-prod", "type": states.STACK_TYPE}
     hosts = [
         {
@@ -41,10 +41,10 @@ def deployment(**outputs: object) -> dict[str, Any]:
             "id": "/".join(plan.key),
             "inputs": it.inputs,
         }
-        for it, plan in zip(declared.resources, situation.plan.resources, strict=True)
+        for it, plan in zip(declared.resources, context.plan.resources, strict=True)
     ]
     resources = [
-        {**stack, "outputs": stack_outputs.build_outputs(situation) | outputs},
+        {**stack, "outputs": stack_outputs.build_outputs(context) | outputs},
         provider("kubernetes", "cluster", clusterIdentifier=CLUSTER),
         *hosts,
     ]
@@ -56,8 +56,8 @@ def engine_of(root: Path, stored: dict[str, Any], *outcomes: Outcome) -> FakeEng
     return FakeEngine(root, state.outputs, state, *outcomes)
 
 
-def targets(situation: RunContext, stored: dict[str, Any], *refreshed: str) -> list[str] | None:
-    differing = scope.compute_scope(situation, states.parse({"deployment": stored}), refreshed)
+def targets(context: RunContext, stored: dict[str, Any], *refreshed: str) -> list[str] | None:
+    differing = scope.compute_scope(context, states.parse({"deployment": stored}), refreshed)
     return None if differing is None else sorted(map(parse_resource_name, differing.urns))
 
 

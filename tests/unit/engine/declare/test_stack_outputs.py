@@ -4,7 +4,7 @@ import pytest
 
 from pic.engine.declare import stack_outputs
 from pic.settings.parse import Settings, TargetName
-from tests.support.deployed import CLUSTER, A, B, C, make_live, make_situation, wanted
+from tests.support.deployed import CLUSTER, A, B, C, make_context, make_live, wanted
 
 NEW = "new.example.com"
 
@@ -21,8 +21,8 @@ NEW = "new.example.com"
 def test_a_change_counts_once_it_is_made(target, failed, expected):
     live = tuple(make_live(wanted(host)) for host in (A, B, C))
     settings = Settings(cluster_id=CLUSTER, targets=(TargetName(target),))
-    situation = make_situation(live, (wanted(A, sso=True), wanted(B), wanted(NEW)), settings)
+    context = make_context(live, (wanted(A, sso=True), wanted(B), wanted(NEW)), settings)
 
-    hosts = stack_outputs.build_hosts_output(situation, failed)["hosts"]
+    hosts = stack_outputs.build_hosts_output(context, failed)["hosts"]
 
     assert {host: it["access"] for host, it in hosts.items()} == expected

@@ -9,7 +9,7 @@ from pic.cluster.listing import StatusError
 from pic.core.errors import ClusterError, EngineError
 from pic.engine.drive import driver
 from tests.support.deployed import make_live, make_state, wanted
-from tests.support.driving import IdentityTransport, ignore, situation_to_destroy
+from tests.support.driving import IdentityTransport, context_to_destroy, ignore
 from tests.support.fakes import FakeEngine
 
 HOSTS = [f"h{number}.example.com" for number in range(101)]
@@ -65,7 +65,7 @@ class Locked(FakeEngine):
 
 def destroy(kind: type[FakeEngine], root: Path) -> tuple[list[object], dict[str, object]]:
     engine, transport = kind(root, {}, make_state(*map(wanted, HOSTS))), Deleting()
-    driver.destroy(engine, replace(situation_to_destroy(*HOSTS), transport=transport), ignore)
+    driver.destroy(engine, replace(context_to_destroy(*HOSTS), transport=transport), ignore)
     return engine.log[4:-1], transport.options
 
 

@@ -18,7 +18,7 @@ from pic.settings.parse import TargetName
 from tests.support import engine as mocks
 from tests.support import memories
 from tests.support.deployed import STACK, A, make_state, wanted
-from tests.support.driving import FAILED_OUTCOME, ignore, situation_to_destroy
+from tests.support.driving import FAILED_OUTCOME, context_to_destroy, ignore
 from tests.support.fake_cli import CliAnswer, FakeCli, empty_program, error_of, make_engine
 from tests.support.fakes import FakeEngine
 from tests.support.wording import says
@@ -47,24 +47,24 @@ class Recording(FakeEngine):
         return [it for it in self.log if isinstance(it, tuple)]
 
 
-def with_settings(situation: RunContext, **values: object) -> RunContext:
-    settings = replace(situation.settings, **values)  # type: ignore[arg-type]
-    return replace(situation, config=replace(situation.config, settings=settings))
+def with_settings(context: RunContext, **values: object) -> RunContext:
+    settings = replace(context.settings, **values)  # type: ignore[arg-type]
+    return replace(context, config=replace(context.config, settings=settings))
 
 
 def registered(*records: RecordEntry) -> RunContext:
-    situation = with_settings(situation_to_destroy(A), register_namespace="pic")
+    context = with_settings(context_to_destroy(A), register_namespace="pic")
     stored = memories.register(
         [replace(memories.entry(A), name=wanted(A).name)], records, stack_id=""
     )
-    return replace(situation, snapshot=replace(situation.snapshot, registers={STACK: stored}))
+    return replace(context, snapshot=replace(context.snapshot, registers={STACK: stored}))
 
 
 def unanswered() -> RunContext:
     targets = TargetName.PANGOLIN, TargetName.PIHOLE
-    situation = with_settings(situation_to_destroy(A), targets=targets)
+    context = with_settings(context_to_destroy(A), targets=targets)
     silence = UnresponsiveTarget("http://pi.hole", PiholeError("no answer"))
-    return replace(situation, snapshot=replace(situation.snapshot, unread={"pihole": silence}))
+    return replace(context, snapshot=replace(context.snapshot, unread={"pihole": silence}))
 
 
 @pytest.mark.parametrize(
@@ -102,9 +102,9 @@ def test_the_engine_ends_a_destroy_at_its_first_failure() -> None:
 
 
 def test_a_target_that_does_not_answer_stops_a_destroy_before_the_guard(tmp_path: Path) -> None:
-    engine, situation = Recording(tmp_path, {}, BOTH), with_settings(unanswered(), acknowledge="")
+    engine, context = Recording(tmp_path, {}, BOTH), with_settings(unanswered(), acknowledge="")
 
-    kind, message = error_of(lambda: driver.destroy(engine, situation, ignore))
+    kind, message = error_of(lambda: driver.destroy(engine, context, ignore))
 
     assert (kind, engine.log) == (PiholeError, [])
     assert says(message, "no answer", WAY_OUT)
@@ -113,17 +113,17 @@ def test_a_target_that_does_not_answer_stops_a_destroy_before_the_guard(tmp_path
 def test_a_target_that_only_the_state_has_stops_a_destroy(tmp_path: Path) -> None:
     engine = Recording(tmp_path, {}, BOTH)
 
-    kind, message = error_of(lambda: driver.destroy(engine, situation_to_destroy(A), ignore))
+    kind, message = error_of(lambda: driver.destroy(engine, context_to_destroy(A), ignore))
 
     assert (kind, engine.passes) == (TargetError, [])
     assert says(message, "pic:targets", WAY_OUT)
 
 
-@pytest.mark.parametrize("situation", [unanswered(), situation_to_destroy(A)])
-def test_a_target_that_is_given_up_is_forgotten(tmp_path: Path, situation: RunContext) -> None:
+@pytest.mark.parametrize("context", [unanswered(), context_to_destroy(A)])
+def test_a_target_that_is_given_up_is_forgotten(tmp_path: Path, context: RunContext) -> None:
     engine = Recording(tmp_path, {}, BOTH)
 
-    result = driver.destroy(engine, situation, ignore, given_up=["pihole"])
+    result = driver.destroy(engine, context, ignore, given_up=["pihole"])
 
     assert engine.passes == [("forget", RECORD.urn), ("up",), ("destroy",)]
     assert result.all_failures == ()
@@ -131,22 +131,20 @@ def test_a_target_that_is_given_up_is_forgotten(tmp_path: Path, situation: RunCo
 
 
 def test_nothing_is_forgotten_before_the_rest_is_acknowledged(tmp_path: Path) -> None:
-    engine, situation = Recording(tmp_path, {}, BOTH), with_settings(unanswered(), acknowledge="")
+    engine, context = Recording(tmp_path, {}, BOTH), with_settings(unanswered(), acknowledge="")
 
-    kind, message = error_of(lambda: driver.destroy(engine, situation, ignore, given_up=["pihole"]))
+    kind, message = error_of(lambda: driver.destroy(engine, context, ignore, given_up=["pihole"]))
 
     command = (
-        f"pic destroy --give-up pihole --acknowledge {driver.plan_full_removal(situation).digest}"
+        f"pic destroy --give-up pihole --acknowledge {driver.plan_full_removal(context).digest}"
     )
     assert (kind, command in message, engine.log) == (RefusedError, True, [])
 
 
 def test_a_target_that_answers_is_not_given_up(tmp_path: Path) -> None:
-    engine, situation = Recording(tmp_path, {}, HOSTS), situation_to_destroy(A)
+    engine, context = Recording(tmp_path, {}, HOSTS), context_to_destroy(A)
 
-    kind, message = error_of(
-        lambda: driver.destroy(engine, situation, ignore, given_up=["pangolin"])
-    )
+    kind, message = error_of(lambda: driver.destroy(engine, context, ignore, given_up=["pangolin"]))
 
     assert kind is SettingsError
     assert says(message, "--give-up pangolin")

@@ -26,15 +26,15 @@ from tests.support.deployed import (
     A,
     B,
     C,
+    make_context,
     make_live,
-    make_situation,
     make_state,
     urn,
     wanted,
     write_executable,
 )
-from tests.support.driving import FAILED_OUTCOME, ignore, refusal, situation_to_destroy
-from tests.support.fakes import DONE, FakeEngine, outputs_of, unchanged_situation
+from tests.support.driving import FAILED_OUTCOME, context_to_destroy, ignore, refusal
+from tests.support.fakes import DONE, FakeEngine, outputs_of, unchanged_context
 from tests.support.wording import says
 
 PINNED = Pinned("here", {"server": "https://one.example.com"}, {})
@@ -42,12 +42,12 @@ STRICT = Settings(cluster_id=CLUSTER, max_removals=0, max_removal_ratio=0)
 
 
 def test_a_run_without_changes_starts_no_engine(tmp_path: Path) -> None:
-    situation = unchanged_situation(A)
-    engine = FakeEngine(tmp_path, outputs_of(situation))
+    context = unchanged_context(A)
+    engine = FakeEngine(tmp_path, outputs_of(context))
 
-    result = driving.up(engine, situation, ignore)
+    result = driving.up(engine, context, ignore)
 
-    assert result == DeployResult(situation.changes)
+    assert result == DeployResult(context.changes)
     assert result.failures == ()
     assert engine.log == ["exclusive", "state", "done"]
 
@@ -57,7 +57,7 @@ def test_the_conditions_do_not_depend_on_the_order_of_a_setting() -> None:
     two = Settings(namespaces=("a", "b"), ingress_classes=("x", "y"))
 
     conditions = [
-        fingerprint.collect_conditions(unchanged_situation(A, settings=settings))
+        fingerprint.collect_conditions(unchanged_context(A, settings=settings))
         for settings in (one, two)
     ]
 
@@ -77,10 +77,10 @@ def test_the_conditions_do_not_depend_on_the_order_of_a_setting() -> None:
 def test_a_deployment_under_other_conditions_is_declared_again(
     tmp_path: Path, outputs: Mapping[str, object], passes: list[str]
 ) -> None:
-    situation = unchanged_situation(A)
-    engine = FakeEngine(tmp_path, {**outputs_of(situation), **outputs}, make_state(wanted(A)))
+    context = unchanged_context(A)
+    engine = FakeEngine(tmp_path, {**outputs_of(context), **outputs}, make_state(wanted(A)))
 
-    assert driving.up(engine, situation, ignore) == DeployResult(situation.changes, DONE)
+    assert driving.up(engine, context, ignore) == DeployResult(context.changes, DONE)
     assert engine.log == [
         *("exclusive", "state"),
         *((operation, {A: ""}) for operation in passes),
@@ -89,10 +89,10 @@ def test_a_deployment_under_other_conditions_is_declared_again(
 
 
 def test_a_new_stack_is_created_first(tmp_path: Path) -> None:
-    situation, messages = make_situation((), (wanted(A), wanted(B))), list[str]()
+    context, messages = make_context((), (wanted(A), wanted(B))), list[str]()
     engine = FakeEngine(tmp_path, None)
 
-    assert driving.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
+    assert driving.up(engine, context, messages.append) == DeployResult(context.changes, DONE)
     assert engine.log == ["exclusive", "state", "create", ("up", {A: "", B: ""}), "done"]
     assert messages == ["deploying"]
 
@@ -100,10 +100,10 @@ def test_a_new_stack_is_created_first(tmp_path: Path) -> None:
 def test_an_interrupted_first_run_leaves_resources_but_no_outputs(
     tmp_path: Path,
 ) -> None:
-    situation = make_situation((), (wanted(A),))
+    context = make_context((), (wanted(A),))
     engine = FakeEngine(tmp_path, {}, make_state(wanted(A)))
 
-    driving.up(engine, situation, ignore)
+    driving.up(engine, context, ignore)
 
     assert engine.log == [
         *("exclusive", "state"),
@@ -119,24 +119,22 @@ def edited(host: str) -> LiveResource:
 
 
 def test_only_objects_that_others_changed_or_deleted_are_refreshed(tmp_path: Path) -> None:
-    situation = make_situation((edited(A), make_live(wanted(B))), (wanted(A), wanted(B), wanted(C)))
-    engine = FakeEngine(
-        tmp_path, outputs_of(situation), make_state(wanted(A), wanted(B), wanted(C))
-    )
+    context = make_context((edited(A), make_live(wanted(B))), (wanted(A), wanted(B), wanted(C)))
+    engine = FakeEngine(tmp_path, outputs_of(context), make_state(wanted(A), wanted(B), wanted(C)))
     messages: list[str] = []
 
-    assert driving.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
+    assert driving.up(engine, context, messages.append) == DeployResult(context.changes, DONE)
     assert engine.log[2:4] == [("refresh", urn(A), urn(C)), ("up", {A: "", B: "", C: ""})]
     assert says(messages, 2)
 
 
 @pytest.mark.parametrize(("written", "failed"), [({B}, [A]), ({A, B}, [])])
 def test_a_failed_refresh_stops_no_other_host(tmp_path, written, failed):
-    situation = make_situation((edited(A),), (wanted(A), wanted(B)))
+    context = make_context((edited(A),), (wanted(A), wanted(B)))
     outcomes = FAILED_OUTCOME, Outcome(done=written)
-    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)), *outcomes)
+    engine = FakeEngine(tmp_path, outputs_of(context), make_state(wanted(A)), *outcomes)
 
-    result = driving.up(engine, situation, ignore)
+    result = driving.up(engine, context, ignore)
 
     assert [it.host for it in result.failures] == failed
     assert engine.log[2:] == [("refresh", urn(A)), ("up", {A: "", B: ""}), "done"]
@@ -144,12 +142,12 @@ def test_a_failed_refresh_stops_no_other_host(tmp_path, written, failed):
 
 @pytest.mark.parametrize("passes", [["refresh"], ["refresh", "up"]], ids=["refresh", "import"])
 def test_a_failure_of_the_register_in_an_early_pass_ends_the_run(tmp_path, passes):
-    situation = make_situation((edited(A), make_live(wanted(B))), (wanted(A),))
+    context = make_context((edited(A), make_live(wanted(B))), (wanted(A),))
     failed = Outcome(failed_urns=[f"urn:pulumi:prod::pic::{BUCKET_TYPE}::register-0"])
     outcomes = [Outcome()] * (len(passes) - 1) + [failed]
-    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)), *outcomes)
+    engine = FakeEngine(tmp_path, outputs_of(context), make_state(wanted(A)), *outcomes)
 
-    assert driving.up(engine, situation, ignore).outcome.is_unregistered
+    assert driving.up(engine, context, ignore).outcome.is_unregistered
     assert [it[0] for it in engine.log if isinstance(it, tuple)] == passes
 
 
@@ -169,40 +167,40 @@ class HookRecorder(FakeEngine):
     ],
 )
 def test_a_large_import_posts_no_events(tmp_path: Path, count: int, hooks: list[str]) -> None:
-    situation = unchanged_situation(*(f"h{at}.example.com" for at in range(count)))
+    context = unchanged_context(*(f"h{at}.example.com" for at in range(count)))
     engine = HookRecorder(tmp_path, None)
 
-    driving.up(engine, situation, ignore)
+    driving.up(engine, context, ignore)
 
     assert engine.log == ["exclusive", "state", "create", *hooks, "done"]
 
 
 def test_a_second_digest_is_acknowledged_next_to_the_first(tmp_path: Path) -> None:
     live = (make_live(wanted(A)), make_live(wanted(B)), make_live(wanted(C)))
-    first = make_situation(live, (wanted(A), wanted(B)), STRICT).changes.digest
-    situation = make_situation(live, (wanted(A), wanted(B)), replace(STRICT, acknowledge=first))
-    stale = {**outputs_of(situation), "deployed": {"pic": "0.0.1"}}
+    first = make_context(live, (wanted(A), wanted(B)), STRICT).changes.digest
+    context = make_context(live, (wanted(A), wanted(B)), replace(STRICT, acknowledge=first))
+    stale = {**outputs_of(context), "deployed": {"pic": "0.0.1"}}
     engine = FakeEngine(tmp_path, stale, make_state(wanted(A)), replacing(A))
 
-    error = refusal(lambda: driving.up(engine, situation, ignore))
+    error = refusal(lambda: driving.up(engine, context, ignore))
 
     assert f"pic up --acknowledge {first},{error.digest}" in str(error)
     both = replace(STRICT, acknowledge=f"{first},{error.digest}")
     engine = FakeEngine(tmp_path, stale, make_state(wanted(A)), replacing(A))
-    result = driving.up(engine, make_situation(live, (wanted(A), wanted(B)), both), ignore)
+    result = driving.up(engine, make_context(live, (wanted(A), wanted(B)), both), ignore)
     assert result.outcome == DONE
 
 
 def test_a_refusal_comes_before_any_pass_of_the_engine(tmp_path: Path) -> None:
-    situation = make_situation((make_live(wanted(A)),), ())
-    changes = replace(situation.changes, no_host_survives=True)
-    situation = replace(situation, changes=changes)
-    engine = FakeEngine(tmp_path, outputs_of(situation))
+    context = make_context((make_live(wanted(A)),), ())
+    changes = replace(context.changes, no_host_survives=True)
+    context = replace(context, changes=changes)
+    engine = FakeEngine(tmp_path, outputs_of(context))
 
-    error = refusal(lambda: driving.up(engine, situation, ignore))
+    error = refusal(lambda: driving.up(engine, context, ignore))
 
-    assert (error.digest, engine.log) == (situation.changes.digest, ["exclusive", "state"])
-    assert f"pic up --acknowledge {situation.changes.digest}" in str(error)
+    assert (error.digest, engine.log) == (context.changes.digest, ["exclusive", "state"])
+    assert f"pic up --acknowledge {context.changes.digest}" in str(error)
 
 
 def replacing(host: str) -> Outcome:
@@ -210,16 +208,16 @@ def replacing(host: str) -> Outcome:
 
 
 def test_a_run_in_which_the_engine_would_do_more_than_the_plan_is_refused(tmp_path: Path) -> None:
-    situation = unchanged_situation(A, B, settings=STRICT)
+    context = unchanged_context(A, B, settings=STRICT)
     engine = FakeEngine(
-        tmp_path, outputs_of(situation, plugin="4.0"), make_state(wanted(A)), replacing(A)
+        tmp_path, outputs_of(context, plugin="4.0"), make_state(wanted(A)), replacing(A)
     )
-    now = fingerprint.collect_conditions(situation)["plugin"]
+    now = fingerprint.collect_conditions(context)["plugin"]
     messages: list[str] = []
 
-    error = refusal(lambda: driving.up(engine, situation, messages.append))
+    error = refusal(lambda: driving.up(engine, context, messages.append))
 
-    digest = replace(situation.changes, removed=(make_live(wanted(A)),)).digest
+    digest = replace(context.changes, removed=(make_live(wanted(A)),)).digest
     plugin = {re.escape(str(now)): "<plugin>"}
     facts = "4.0", now, 1, 2, "pic:maxRemovals", "pic:maxRemovalRatio", A
     assert says(error, *facts, f"pic up --acknowledge {digest}", varying=plugin)
@@ -227,11 +225,11 @@ def test_a_run_in_which_the_engine_would_do_more_than_the_plan_is_refused(tmp_pa
     assert says(messages, "4.0", now, varying=plugin)
     assert engine.log[2:] == [("preview", {A: "", B: ""})]
 
-    situation = unchanged_situation(A, B, settings=replace(STRICT, acknowledge=digest))
+    context = unchanged_context(A, B, settings=replace(STRICT, acknowledge=digest))
     engine = FakeEngine(
-        tmp_path, outputs_of(situation, plugin="4.0"), make_state(wanted(A)), replacing(A)
+        tmp_path, outputs_of(context, plugin="4.0"), make_state(wanted(A)), replacing(A)
     )
-    assert driving.up(engine, situation, ignore) == DeployResult(situation.changes, DONE)
+    assert driving.up(engine, context, ignore) == DeployResult(context.changes, DONE)
 
 
 @pytest.mark.parametrize(
@@ -240,59 +238,59 @@ def test_a_run_in_which_the_engine_would_do_more_than_the_plan_is_refused(tmp_pa
 def test_a_run_in_which_the_engine_would_do_little_more_than_the_plan_continues(
     tmp_path: Path, outcome: Outcome
 ) -> None:
-    situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),))
+    context = make_context((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),))
     engine = FakeEngine(
-        tmp_path, outputs_of(situation, plugin="4.0"), make_state(wanted(A), wanted(B)), outcome
+        tmp_path, outputs_of(context, plugin="4.0"), make_state(wanted(A), wanted(B)), outcome
     )
 
-    assert driving.up(engine, situation, ignore) == DeployResult(situation.changes, DONE)
+    assert driving.up(engine, context, ignore) == DeployResult(context.changes, DONE)
     assert engine.log[2:] == [("preview", {A: ""}), ("up", {A: ""}), "done"]
 
 
 def test_an_object_that_the_state_does_not_have_is_imported_before_its_deletion(
     tmp_path: Path,
 ) -> None:
-    situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),))
+    context = make_context((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),))
     engine, messages = (
-        FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A))),
+        FakeEngine(tmp_path, outputs_of(context), make_state(wanted(A))),
         list[str](),
     )
 
-    assert driving.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
+    assert driving.up(engine, context, messages.append) == DeployResult(context.changes, DONE)
     assert engine.log[2:] == [("up", {A: "", B: "prod/pic-b"}), ("up", {A: ""}), "done"]
     assert says(messages, 1)
 
 
 def test_a_rejected_host_does_not_keep_a_stray_from_its_deletion(tmp_path):
-    situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),))
-    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)), FAILED_OUTCOME)
+    context = make_context((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),))
+    engine = FakeEngine(tmp_path, outputs_of(context), make_state(wanted(A)), FAILED_OUTCOME)
 
-    assert [it.host for it in driving.up(engine, situation, ignore).failures] == [A]
+    assert [it.host for it in driving.up(engine, context, ignore).failures] == [A]
     assert engine.log[2:] == [("up", {A: "", B: "prod/pic-b"}), ("up", {A: ""}), "done"]
 
 
 def test_a_host_whose_stray_is_not_imported_waits_alone(tmp_path):
     live = make_live(wanted(A)), make_live(replace(wanted(A), name="second"))
-    situation = make_situation(live, (wanted(A), wanted(B)))
-    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(), FAILED_OUTCOME)
+    context = make_context(live, (wanted(A), wanted(B)))
+    engine = FakeEngine(tmp_path, outputs_of(context), make_state(), FAILED_OUTCOME)
 
-    assert [it.host for it in driving.up(engine, situation, ignore).failures] == [A]
+    assert [it.host for it in driving.up(engine, context, ignore).failures] == [A]
     assert engine.log[2:] == [("up", {A: "prod/second", B: ""}), ("up", {B: ""}), "done"]
 
 
 def test_a_preview_refuses_nothing_and_warns(tmp_path: Path) -> None:
-    situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),), STRICT)
+    context = make_context((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),), STRICT)
     engine = FakeEngine(tmp_path, {})
 
-    assert run_preview(engine, driving.whole_pass(situation)).outcome == DONE
+    assert run_preview(engine, driving.whole_pass(context)).outcome == DONE
     assert engine.log == [("preview", {A: ""})]
 
 
 def test_a_removal_of_a_planned_object_is_unplanned() -> None:
-    situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),))
+    context = make_context((make_live(wanted(A)), make_live(wanted(B))), (wanted(A),))
 
     assert repair.find_unplanned_removals(
-        situation.snapshot, situation.plan, Outcome({"delete": [urn(A), urn(B)]})
+        context.snapshot, context.plan, Outcome({"delete": [urn(A), urn(B)]})
     ) == (make_live(wanted(A)),)
 
 
@@ -301,12 +299,12 @@ def test_every_run_prunes_the_history(tmp_path: Path, action: Callable[..., Depl
     folder = tmp_path / ".pulumi" / "history" / "pic" / "prod"
     for moment in (1, 2, 3):
         write_executable(folder / f"prod-{moment}.history.json", "{}")
-    situation = situation_to_destroy(A)
-    settings = replace(situation.settings, keep_history=1)
+    context = context_to_destroy(A)
+    settings = replace(context.settings, keep_history=1)
 
     action(
         FakeEngine(tmp_path, {}),
-        replace(situation, config=replace(situation.config, settings=settings)),
+        replace(context, config=replace(context.config, settings=settings)),
         ignore,
     )
 

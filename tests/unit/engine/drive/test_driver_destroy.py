@@ -7,38 +7,38 @@ from pic.backend.state import StackState
 from pic.engine.drive import driver, passes
 from pic.engine.outcome.events import DeployResult
 from pic.settings.parse import Settings
-from tests.support.deployed import A, B, make_situation, make_state, wanted
-from tests.support.driving import FAILED_OUTCOME, ignore, refusal, situation_to_destroy
-from tests.support.fakes import DONE, FakeEngine, outputs_of, unchanged_situation
+from tests.support.deployed import A, B, make_context, make_state, wanted
+from tests.support.driving import FAILED_OUTCOME, context_to_destroy, ignore, refusal
+from tests.support.fakes import DONE, FakeEngine, outputs_of, unchanged_context
 from tests.support.wording import says
 
 
 def test_a_destroy_is_refused_until_it_is_acknowledged(tmp_path: Path) -> None:
-    engine, situation = FakeEngine(tmp_path, {}), unchanged_situation(A)
+    engine, context = FakeEngine(tmp_path, {}), unchanged_context(A)
 
-    error = refusal(lambda: driver.destroy(engine, situation, ignore))
+    error = refusal(lambda: driver.destroy(engine, context, ignore))
 
-    digest = driver.plan_full_removal(situation).digest
+    digest = driver.plan_full_removal(context).digest
     assert (error.digest, engine.log) == (digest, [])
     assert says(error, A, f"pic destroy --acknowledge {digest}")
 
 
 def test_a_destroy_registers_only_the_hooks(tmp_path: Path) -> None:
-    situation, messages = situation_to_destroy(A), list[str]()
-    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)))
+    context, messages = context_to_destroy(A), list[str]()
+    engine = FakeEngine(tmp_path, outputs_of(context), make_state(wanted(A)))
 
-    assert driver.destroy(engine, situation, messages.append) == DeployResult(
-        driver.plan_full_removal(situation), DONE
+    assert driver.destroy(engine, context, messages.append) == DeployResult(
+        driver.plan_full_removal(context), DONE
     )
     assert engine.log == ["exclusive", "outputs", "state", ("up", {}), ("destroy", {}), "done"]
     assert messages == ["deleting"]
 
 
 def test_a_destroy_imports_the_objects_that_the_state_does_not_have(tmp_path: Path) -> None:
-    situation, messages = situation_to_destroy(A, B), list[str]()
-    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)))
+    context, messages = context_to_destroy(A, B), list[str]()
+    engine = FakeEngine(tmp_path, outputs_of(context), make_state(wanted(A)))
 
-    driver.destroy(engine, situation, messages.append)
+    driver.destroy(engine, context, messages.append)
 
     assert engine.log[3:] == [
         ("up", {A: "prod/pic-a", B: "prod/pic-b"}),
@@ -52,7 +52,7 @@ def test_a_destroy_imports_the_objects_that_the_state_does_not_have(tmp_path: Pa
 def test_a_destroy_creates_a_missing_stack(tmp_path: Path) -> None:
     engine = FakeEngine(tmp_path, None)
 
-    driver.destroy(engine, situation_to_destroy(A), ignore)
+    driver.destroy(engine, context_to_destroy(A), ignore)
 
     assert engine.log == [
         *("exclusive", "outputs", "create", "state"),
@@ -64,19 +64,19 @@ def test_a_destroy_creates_a_missing_stack(tmp_path: Path) -> None:
 
 
 def test_a_destroy_whose_import_fails_deletes_nothing(tmp_path: Path) -> None:
-    situation = situation_to_destroy(A)
+    context = context_to_destroy(A)
     engine = FakeEngine(tmp_path, {}, StackState(), FAILED_OUTCOME)
 
-    assert driver.destroy(engine, situation, ignore) == DeployResult(
-        driver.plan_full_removal(situation), FAILED_OUTCOME
+    assert driver.destroy(engine, context, ignore) == DeployResult(
+        driver.plan_full_removal(context), FAILED_OUTCOME
     )
     assert engine.log[3:] == [("up", {A: "prod/pic-a"}), "done"]
 
 
 def test_a_destroy_on_another_cluster_deletes_nothing(tmp_path: Path) -> None:
-    situation = situation_to_destroy()
-    settings = replace(situation.settings, cluster_id="cluster-2")
-    other = replace(situation, config=replace(situation.config, settings=settings))
+    context = context_to_destroy()
+    settings = replace(context.settings, cluster_id="cluster-2")
+    other = replace(context, config=replace(context.config, settings=settings))
     engine = FakeEngine(tmp_path, {})
 
     error = refusal(lambda: passes.make_deletion_program(other).run(engine.destroy))
@@ -85,10 +85,10 @@ def test_a_destroy_on_another_cluster_deletes_nothing(tmp_path: Path) -> None:
 
 
 def test_a_register_that_pic_may_not_list_is_not_destroyed(tmp_path):
-    situation = make_situation((), (), Settings(register_namespace="system"))
+    context = make_context((), (), Settings(register_namespace="system"))
     engine = FakeEngine(tmp_path, {}, StackState(buckets={"7": "urn"}))
 
-    error = refusal(lambda: driver.destroy(engine, situation, ignore))
+    error = refusal(lambda: driver.destroy(engine, context, ignore))
 
     assert says(error, "list ConfigMaps", "system")
     assert engine.log == ["exclusive", "outputs", "state"]

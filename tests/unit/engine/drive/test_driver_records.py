@@ -70,7 +70,7 @@ def make_state(*hosts: str) -> StackState:
     )
 
 
-def make_situation(
+def make_context(
     records: tuple[LiveRecord, ...] | None,
     *wanted: str,
     settings: Settings = SETTINGS,
@@ -93,9 +93,9 @@ def make_situation(
 
 
 def make_engine(
-    root: Path, situation: RunContext, state: StackState, *outcomes: Outcome
+    root: Path, context: RunContext, state: StackState, *outcomes: Outcome
 ) -> FakeEngine:
-    return FakeEngine(root, {**outputs_of(situation), "digest": "other"}, state, *outcomes)
+    return FakeEngine(root, {**outputs_of(context), "digest": "other"}, state, *outcomes)
 
 
 def steps(engine: FakeEngine) -> list[object]:
@@ -103,10 +103,10 @@ def steps(engine: FakeEngine) -> list[object]:
 
 
 def test_a_record_that_an_interrupted_run_left_is_imported_and_then_deleted(tmp_path: Path) -> None:
-    situation, messages = make_situation((own_record(A), own_record(B)), A), list[str]()
-    engine = make_engine(tmp_path, situation, make_state(A))
+    context, messages = make_context((own_record(A), own_record(B)), A), list[str]()
+    engine = make_engine(tmp_path, context, make_state(A))
 
-    assert driving.up(engine, situation, messages.append) == DeployResult(situation.changes, DONE)
+    assert driving.up(engine, context, messages.append) == DeployResult(context.changes, DONE)
     assert steps(engine) == [
         ("up", {f"{A}/A": f"{A}/A", f"{B}/A": f"{B}/A"}),
         ("up", {f"{A}/A": f"{A}/A"}),
@@ -116,10 +116,10 @@ def test_a_record_that_an_interrupted_run_left_is_imported_and_then_deleted(tmp_
 
 def test_without_markers_no_record_is_imported_for_deletion(tmp_path: Path) -> None:
     settings = replace(SETTINGS, pihole_api=PiholeApi.DNS_LOCAL)
-    situation = make_situation((own_record(A), own_record(B)), A, settings=settings)
-    engine = make_engine(tmp_path, situation, make_state(A))
+    context = make_context((own_record(A), own_record(B)), A, settings=settings)
+    engine = make_engine(tmp_path, context, make_state(A))
 
-    driving.up(engine, situation, ignore)
+    driving.up(engine, context, ignore)
 
     assert steps(engine) == [("up", {f"{A}/A": f"{A}/A"})]
 
@@ -127,7 +127,7 @@ def test_without_markers_no_record_is_imported_for_deletion(tmp_path: Path) -> N
 def unmarked(
     *hosts: str, wanted: str, settings: Settings = SETTINGS, legacy: bool = False
 ) -> RunContext:
-    """Return a situation in which only the state says which records in Pi-hole are ours."""
+    """Return a context in which only the state says which records in Pi-hole are ours."""
     annotations = {"pihole.io/register": "true", "pihole.io/hosts": wanted}
     records = tuple(LiveRecord(host, IP, ours=legacy, legacy=legacy) for host in hosts)
     snapshot = Snapshot(CLUSTER, (Ingress("prod", "web", "uid-1", annotations=annotations),))
@@ -142,20 +142,20 @@ def unmarked(
 
 
 def test_without_markers_the_records_of_the_state_are_ours(tmp_path: Path) -> None:
-    situation = unmarked(A, wanted=A, settings=replace(SETTINGS, pihole_api=PiholeApi.DNS_LOCAL))
-    engine = make_engine(tmp_path, situation, make_state(A))
+    context = unmarked(A, wanted=A, settings=replace(SETTINGS, pihole_api=PiholeApi.DNS_LOCAL))
+    engine = make_engine(tmp_path, context, make_state(A))
 
-    driving.up(engine, situation, ignore)
+    driving.up(engine, context, ignore)
 
-    assert (situation.plan.records, steps(engine)) == ((), [("up", {f"{A}/A": f"{A}/A"})])
+    assert (context.plan.records, steps(engine)) == ((), [("up", {f"{A}/A": f"{A}/A"})])
 
 
 def test_without_markers_the_guard_holds_the_records_of_the_state(tmp_path: Path) -> None:
     strict = replace(SETTINGS, pihole_api=PiholeApi.DNS_LOCAL, max_removals=0, max_removal_ratio=0)
-    situation = unmarked(A, B, wanted=A, settings=strict)
-    engine = make_engine(tmp_path, situation, make_state(A, B))
+    context = unmarked(A, B, wanted=A, settings=strict)
+    engine = make_engine(tmp_path, context, make_state(A, B))
 
-    result = driving.up(engine, situation, ignore)
+    result = driving.up(engine, context, ignore)
 
     assert [(held.host, held.verdict) for held in result.changes.held] == [
         (f"{B}/A", Verdict.REMOVED)
@@ -165,104 +165,104 @@ def test_without_markers_the_guard_holds_the_records_of_the_state(tmp_path: Path
 
 def test_without_markers_no_run_removes_every_record_of_the_state(tmp_path: Path) -> None:
     settings = replace(SETTINGS, pihole_api=PiholeApi.DNS_LOCAL)
-    situation = unmarked(A, B, wanted="", settings=settings)
-    engine = make_engine(tmp_path, situation, make_state(A, B))
+    context = unmarked(A, B, wanted="", settings=settings)
+    engine = make_engine(tmp_path, context, make_state(A, B))
 
     with pytest.raises(RefusedError) as caught:
-        driving.up(engine, situation, ignore)
+        driving.up(engine, context, ignore)
     assert says(caught.value, 2, A, B)
     assert steps(engine) == []
 
 
-def test_24_without_a_state_an_annotated_record_is_imported_as_it_is(tmp_path: Path) -> None:
+def test_without_a_state_an_annotated_record_is_imported_as_it_is(tmp_path: Path) -> None:
     local = replace(SETTINGS, pihole_api=PiholeApi.DNS_LOCAL)
-    situation = unmarked(A, wanted=A, settings=local, legacy=True)
+    context = unmarked(A, wanted=A, settings=local, legacy=True)
     engine = FakeEngine(tmp_path, None, make_state())
 
-    driving.up(engine, situation, ignore)
+    driving.up(engine, context, ignore)
 
     assert steps(engine) == [("up", {f"{A}/A": f"{A}/A"})]
 
 
-def test_24_with_a_state_an_annotation_counts_no_more(tmp_path: Path) -> None:
+def test_with_a_state_an_annotation_counts_no_more(tmp_path: Path) -> None:
     local = replace(SETTINGS, pihole_api=PiholeApi.DNS_LOCAL)
-    situation = unmarked(A, wanted=A, settings=local, legacy=True)
-    engine = make_engine(tmp_path, situation, make_state())
+    context = unmarked(A, wanted=A, settings=local, legacy=True)
+    engine = make_engine(tmp_path, context, make_state())
 
-    driving.up(engine, situation, ignore)
+    driving.up(engine, context, ignore)
 
     assert steps(engine) == [("up", {})]
 
 
-def test_24_a_new_stack_neither_imports_nor_deletes_records_of_an_earlier_version(
+def test_a_new_stack_neither_imports_nor_deletes_records_of_an_earlier_version(
     tmp_path: Path,
 ) -> None:
-    situation = unmarked(A, B, wanted=A, legacy=True)
-    engine = make_engine(tmp_path, situation, make_state())
+    context = unmarked(A, B, wanted=A, legacy=True)
+    engine = make_engine(tmp_path, context, make_state())
 
-    driving.up(engine, situation, ignore)
+    driving.up(engine, context, ignore)
 
-    assert (situation.plan.records[0].host, steps(engine)) == (A, [("up", {})])
+    assert (context.plan.records[0].host, steps(engine)) == (A, [("up", {})])
 
 
-def test_24_the_records_of_an_earlier_version_in_the_state_stay_ours(tmp_path: Path) -> None:
-    situation = unmarked(A, B, wanted=A, legacy=True)
-    engine = make_engine(tmp_path, situation, make_state(A, B))
+def test_the_records_of_an_earlier_version_in_the_state_stay_ours(tmp_path: Path) -> None:
+    context = unmarked(A, B, wanted=A, legacy=True)
+    engine = make_engine(tmp_path, context, make_state(A, B))
 
-    result = driving.up(engine, situation, ignore)
+    result = driving.up(engine, context, ignore)
 
     assert [live.host for live in result.changes.records.removed] == [B]
     assert steps(engine) == [("up", {f"{A}/A": f"{A}/A"})]
 
 
-def test_24_the_guard_holds_the_records_of_an_earlier_version_in_the_state(
+def test_the_guard_holds_the_records_of_an_earlier_version_in_the_state(
     tmp_path: Path,
 ) -> None:
     strict = replace(SETTINGS, max_removals=0, max_removal_ratio=0)
-    situation = unmarked(A, B, wanted=A, settings=strict, legacy=True)
+    context = unmarked(A, B, wanted=A, settings=strict, legacy=True)
 
-    result = driving.up(make_engine(tmp_path, situation, make_state(A, B)), situation, ignore)
+    result = driving.up(make_engine(tmp_path, context, make_state(A, B)), context, ignore)
 
     assert [(held.host, held.verdict) for held in result.changes.held] == [
         (f"{B}/A", Verdict.REMOVED)
     ]
 
 
-def test_24_a_destroy_lists_the_records_of_an_earlier_version_and_imports_none() -> None:
-    situation = unmarked(A, B, wanted=A, legacy=True)
+def test_a_destroy_lists_the_records_of_an_earlier_version_and_imports_none() -> None:
+    context = unmarked(A, B, wanted=A, legacy=True)
 
-    removal = driver.plan_full_removal(situation)
+    removal = driver.plan_full_removal(context)
 
     assert [live.host for live in removal.records.removed] == [A, B]
     assert repair.Untracked.from_changes(removal, StackState(), SETTINGS).records == ()
 
 
 def test_a_record_that_others_deleted_is_refreshed(tmp_path: Path) -> None:
-    situation = make_situation((), A)
-    engine = make_engine(tmp_path, situation, make_state(A))
+    context = make_context((), A)
+    engine = make_engine(tmp_path, context, make_state(A))
 
-    driving.up(engine, situation, ignore)
+    driving.up(engine, context, ignore)
 
     assert steps(engine) == [("refresh", f"urn::{RECORD_TYPE}::{A}/A"), ("up", {f"{A}/A": ""})]
 
 
 def moved_pihole(root: Path, *outcomes: Outcome) -> tuple[FakeEngine, RunContext]:
     """Return an engine whose last deployment declared the records in another Pi-hole."""
-    situation = make_situation((), A)
-    former = {**fingerprint.collect_conditions(situation), "piholeUrl": "http://former.hole"}
-    outputs = {**outputs_of(situation), "deployed": former}
-    return FakeEngine(root, outputs, make_state(A), Outcome(), *outcomes), situation
+    context = make_context((), A)
+    former = {**fingerprint.collect_conditions(context), "piholeUrl": "http://former.hole"}
+    outputs = {**outputs_of(context), "deployed": former}
+    return FakeEngine(root, outputs, make_state(A), Outcome(), *outcomes), context
 
 
 def test_records_move_to_another_pihole_in_two_passes(tmp_path: Path) -> None:
-    engine, situation = moved_pihole(
+    engine, context = moved_pihole(
         tmp_path,
         Outcome({"same": ["one"]}),
         Outcome({"refresh": ["one"]}),
         Outcome({"create": ["two"]}),
     )
 
-    result = driving.up(engine, situation, ignore)
+    result = driving.up(engine, context, ignore)
 
     declared = {f"{A}/A": ""}
     assert steps(engine) == [
@@ -277,39 +277,39 @@ def test_records_move_to_another_pihole_in_two_passes(tmp_path: Path) -> None:
 @pytest.mark.parametrize("passes", [1, 2])
 def test_a_failure_keeps_no_other_record_from_another_pihole(tmp_path: Path, passes: int) -> None:
     failed = Outcome(failed_urns=["urn::x"])
-    engine, situation = moved_pihole(tmp_path, *[Outcome()] * (passes - 1), failed)
+    engine, context = moved_pihole(tmp_path, *[Outcome()] * (passes - 1), failed)
 
-    assert driving.up(engine, situation, ignore).failures == failed.failures
+    assert driving.up(engine, context, ignore).failures == failed.failures
     assert [it[0] for it in steps(engine)] == ["preview", "up", "refresh", "up"]
 
 
 def test_without_changes_only_the_annotations_are_repaired(tmp_path: Path) -> None:
-    situation = make_situation((own_record(A),), A, managed="old.example.com")
-    engine = FakeEngine(tmp_path, outputs_of(situation))
+    context = make_context((own_record(A),), A, managed="old.example.com")
+    engine = FakeEngine(tmp_path, outputs_of(context))
 
-    result = driving.up(engine, situation, ignore)
+    result = driving.up(engine, context, ignore)
 
-    assert (result, result.all_failures) == (DeployResult(situation.changes), ())
-    assert (steps(engine), written_annotations(situation)) == ([], [{MANAGED_HOSTS: A}])
+    assert (result, result.all_failures) == (DeployResult(context.changes), ())
+    assert (steps(engine), written_annotations(context)) == ([], [{MANAGED_HOSTS: A}])
 
 
-def written_annotations(situation: RunContext) -> list[dict[str, str]]:
-    assert isinstance(situation.transport, AnnotatedCluster)
-    return situation.transport.written
+def written_annotations(context: RunContext) -> list[dict[str, str]]:
+    assert isinstance(context.transport, AnnotatedCluster)
+    return context.transport.written
 
 
 @pytest.mark.parametrize("same", [True, False])
 def test_a_pihole_that_does_not_answer_is_in_the_result(tmp_path: Path, same: bool) -> None:  # noqa: FBT001
-    situation = make_situation(None)
+    context = make_context(None)
     engine = (
-        FakeEngine(tmp_path, outputs_of(situation))
+        FakeEngine(tmp_path, outputs_of(context))
         if same
-        else make_engine(tmp_path, situation, make_state(A))
+        else make_engine(tmp_path, context, make_state(A))
     )
 
-    result = driving.up(engine, situation, ignore)
+    result = driving.up(engine, context, ignore)
 
-    assert result == DeployResult(situation.changes, None if same else DONE, {"pihole": NO_ANSWER})
+    assert result == DeployResult(context.changes, None if same else DONE, {"pihole": NO_ANSWER})
     assert (result.failures, result.all_failures) == (
         (),
         (Failure("", "no answer", "pihole"),),
@@ -319,13 +319,13 @@ def test_a_pihole_that_does_not_answer_is_in_the_result(tmp_path: Path, same: bo
 def test_a_destroy_imports_missing_records_and_removes_the_annotations(
     tmp_path: Path,
 ) -> None:
-    situation, messages = (
-        acknowledged(make_situation((own_record(A), own_record(B)), A, B)),
+    context, messages = (
+        acknowledged(make_context((own_record(A), own_record(B)), A, B)),
         list[str](),
     )
-    engine = make_engine(tmp_path, situation, make_state(A))
+    engine = make_engine(tmp_path, context, make_state(A))
 
-    result = driver.destroy(engine, situation, messages.append)
+    result = driver.destroy(engine, context, messages.append)
 
     assert result.outcome == DONE
     assert steps(engine) == [
@@ -333,25 +333,25 @@ def test_a_destroy_imports_missing_records_and_removes_the_annotations(
         ("up", {}),
         ("destroy", {}),
     ]
-    assert written_annotations(situation) == [{}]
+    assert written_annotations(context) == [{}]
     assert says(messages, 1)
 
 
 def test_a_destroy_that_failed_keeps_the_annotations(tmp_path: Path) -> None:
-    situation, failed = acknowledged(make_situation((own_record(A),), A)), Outcome()
+    context, failed = acknowledged(make_context((own_record(A),), A)), Outcome()
     failed.add_line(
         '{"sequence":1,"timestamp":1,"resOpFailedEvent":{"metadata":{"urn":"x::y::z"}}}'
     )
-    engine = make_engine(tmp_path, situation, make_state(A), failed)
+    engine = make_engine(tmp_path, context, make_state(A), failed)
 
-    assert driver.destroy(engine, situation, ignore).outcome == failed
-    assert written_annotations(situation) == []
+    assert driver.destroy(engine, context, ignore).outcome == failed
+    assert written_annotations(context) == []
 
 
-def acknowledged(situation: RunContext) -> RunContext:
-    digest = driver.plan_full_removal(situation).digest
-    settings = replace(situation.settings, acknowledge=digest)
-    return replace(situation, config=replace(situation.config, settings=settings))
+def acknowledged(context: RunContext) -> RunContext:
+    digest = driver.plan_full_removal(context).digest
+    settings = replace(context.settings, acknowledge=digest)
+    return replace(context, config=replace(context.config, settings=settings))
 
 
 @pytest.mark.parametrize(
@@ -361,7 +361,7 @@ def acknowledged(situation: RunContext) -> RunContext:
 def test_a_run_with_records_takes_many_steps_at_once(
     records: tuple[LiveRecord, ...], wanted: tuple[str, ...], parallel: int
 ) -> None:
-    situation = make_situation(records, *wanted)
+    context = make_context(records, *wanted)
 
-    assert inline.make_deployment_program(driving.whole_pass(situation)).parallel == parallel
-    assert inline.make_deletion_program(situation).parallel == parallel
+    assert inline.make_deployment_program(driving.whole_pass(context)).parallel == parallel
+    assert inline.make_deletion_program(context).parallel == parallel

@@ -13,8 +13,8 @@ from pic.planning.changes import Changes, Move, Update
 from pic.planning.record_changes import RecordChanges, RecordUpdate
 from pic.targets.base.hooks import HookContext
 from tests.support import driving, engine
-from tests.support.deployed import OURS, A, B, C, make_live, make_situation, make_state, urn, wanted
-from tests.support.driving import FAILED_OUTCOME, ignore, situation_to_destroy
+from tests.support.deployed import OURS, A, B, C, make_context, make_live, make_state, urn, wanted
+from tests.support.driving import FAILED_OUTCOME, context_to_destroy, ignore
 from tests.support.events import failure_event, message_event
 from tests.support.fakes import FailingEngine, FakeEngine, outputs_of
 from tests.support.hooks import OneObjectTransport, hook_args, inputs
@@ -26,12 +26,12 @@ DELETED = Outcome({"delete": [urn(B)]}, done=frozenset({B}))
 
 def run_with_stray(root: Path, *outcomes: Outcome, kind: type[FakeEngine]) -> DeployResult:
     """Deploy where C is new, and an interrupted run has left B."""
-    situation = make_situation((make_live(wanted(A)), make_live(wanted(B))), (wanted(A), wanted(C)))
-    made = kind(root, outputs_of(situation), make_state(wanted(A)), *outcomes)
-    return driving.up(made, situation, ignore)
+    context = make_context((make_live(wanted(A)), make_live(wanted(B))), (wanted(A), wanted(C)))
+    made = kind(root, outputs_of(context), make_state(wanted(A)), *outcomes)
+    return driving.up(made, context, ignore)
 
 
-def test_25_the_result_has_what_an_adopting_pass_and_the_deployment_did(tmp_path: Path) -> None:
+def test_the_result_has_what_an_adopting_pass_and_the_deployment_did(tmp_path: Path) -> None:
     outcome = run_with_stray(tmp_path, ADOPTED, DELETED, kind=FakeEngine).outcome
 
     assert outcome == Outcome(
@@ -40,7 +40,7 @@ def test_25_the_result_has_what_an_adopting_pass_and_the_deployment_did(tmp_path
     assert outcome.changed == {"import": 1, "create": 1, "delete": 1}
 
 
-def test_25_the_result_of_a_failed_deployment_has_what_the_adopting_pass_did(
+def test_the_result_of_a_failed_deployment_has_what_the_adopting_pass_did(
     tmp_path: Path,
 ) -> None:
     result = run_with_stray(tmp_path, ADOPTED, FAILED_OUTCOME, kind=FakeEngine)
@@ -50,7 +50,7 @@ def test_25_the_result_of_a_failed_deployment_has_what_the_adopting_pass_did(
     assert result.failures == FAILED_OUTCOME.failures
 
 
-def test_25_the_result_of_a_deployment_that_cannot_start_has_what_the_adopting_pass_did(
+def test_the_result_of_a_deployment_that_cannot_start_has_what_the_adopting_pass_did(
     tmp_path: Path,
 ) -> None:
     result = run_with_stray(tmp_path, ADOPTED, kind=FailingEngine)
@@ -58,22 +58,22 @@ def test_25_the_result_of_a_deployment_that_cannot_start_has_what_the_adopting_p
     assert (result.outcome, str(result.error)) == (ADOPTED, "the backend is gone")
 
 
-def test_25_the_result_of_a_destroy_has_what_it_imported(tmp_path: Path) -> None:
-    situation = situation_to_destroy(A, B)
+def test_the_result_of_a_destroy_has_what_it_imported(tmp_path: Path) -> None:
+    context = context_to_destroy(A, B)
     imported, deleted = Outcome({"import": [urn(B)]}), Outcome({"delete": [urn(A), urn(B)]})
     outcomes = imported, deleted, Outcome()
-    engine = FakeEngine(tmp_path, outputs_of(situation), make_state(wanted(A)), *outcomes)
+    engine = FakeEngine(tmp_path, outputs_of(context), make_state(wanted(A)), *outcomes)
 
-    outcome = driver.destroy(engine, situation, ignore).outcome
+    outcome = driver.destroy(engine, context, ignore).outcome
 
     assert outcome == Outcome({"import": [urn(B)], "delete": [urn(A), urn(B)]})
 
 
-def test_25_a_destroy_that_cannot_start_after_its_import_is_in_the_result(tmp_path: Path) -> None:
-    situation = situation_to_destroy(A)
+def test_a_destroy_that_cannot_start_after_its_import_is_in_the_result(tmp_path: Path) -> None:
+    context = context_to_destroy(A)
     imported = Outcome({"import": [urn(A)]})
 
-    result = driver.destroy(FailingEngine(tmp_path, {}, None, imported), situation, ignore)
+    result = driver.destroy(FailingEngine(tmp_path, {}, None, imported), context, ignore)
 
     assert (result.outcome, str(result.error)) == (imported, "the backend is gone")
 
@@ -86,7 +86,7 @@ def outcome_of(operation: str, host: str, warning: str) -> Outcome:
     return outcome
 
 
-def test_25_what_two_passes_say_counts_once() -> None:
+def test_what_two_passes_say_counts_once() -> None:
     first, second = outcome_of("update", A, "take care"), outcome_of("update", A, "take care")
 
     assert second.merge_earlier(first) == Outcome(
@@ -94,7 +94,7 @@ def test_25_what_two_passes_say_counts_once() -> None:
     )
 
 
-def test_25_the_failures_of_two_passes_are_in_the_result_and_neither_pass_changes() -> None:
+def test_the_failures_of_two_passes_are_in_the_result_and_neither_pass_changes() -> None:
     first, second = outcome_of("create", A, "one"), outcome_of("update", A, "two")
 
     assert second.merge_earlier(first) == Outcome(
@@ -119,7 +119,7 @@ def changes_of(**parts: tuple[object, ...]) -> Changes:
 MANY = tuple(wanted(f"h{number}.example.com", "noisy") for number in range(EVENTS_A_RUN))
 
 
-def test_21_changes_that_fit_are_events_in_every_namespace() -> None:
+def test_changes_that_fit_are_events_in_every_namespace() -> None:
     update = Update(wanted(B), make_live(wanted(B)), ())
 
     assert compute_event_shares(
@@ -127,7 +127,7 @@ def test_21_changes_that_fit_are_events_in_every_namespace() -> None:
     ) == (EventShares())
 
 
-def test_21_a_namespace_with_more_changes_than_its_share_leaves_others_their_events() -> None:
+def test_a_namespace_with_more_changes_than_its_share_leaves_others_their_events() -> None:
     changes = changes_of(created=MANY, removed=(make_live(wanted(A)),))
 
     shared = compute_event_shares(changes, {}, frozenset())
@@ -137,13 +137,13 @@ def test_21_a_namespace_with_more_changes_than_its_share_leaves_others_their_eve
     assert says(shared.message, 100, "noisy")
 
 
-def test_21_a_host_that_moves_counts_in_both_of_its_namespaces() -> None:
+def test_a_host_that_moves_counts_in_both_of_its_namespaces() -> None:
     changes = changes_of(created=MANY[1:], moved=(moved(A),))
 
     assert compute_event_shares(changes, {}, frozenset()).quiet == {"noisy"}
 
 
-def test_21_records_count_in_the_namespaces_of_their_ingresses() -> None:
+def test_records_count_in_the_namespaces_of_their_ingresses() -> None:
     records = tuple(Record(resource.host, "10.0.0.1", ()) for resource in MANY)
     removed = tuple(LiveRecord(f"old-{record.host}", "10.0.0.1") for record in records[:2])
     update = RecordUpdate(Record(A, "10.0.0.1", ()), LiveRecord(A, "10.0.0.2"))
@@ -160,7 +160,7 @@ def test_21_records_count_in_the_namespaces_of_their_ingresses() -> None:
     assert f"{MANY[0].host}/A" in shared.silent
 
 
-def test_21_a_large_import_binds_no_hooks_for_what_does_not_change() -> None:
+def test_a_large_import_binds_no_hooks_for_what_does_not_change() -> None:
     hosts = frozenset(f"live{number}.example.com" for number in range(EVENTS_A_RUN + 1))
 
     assert compute_event_shares(changes_of(created=MANY[:1]), {}, hosts) == EventShares(
@@ -168,13 +168,13 @@ def test_21_a_large_import_binds_no_hooks_for_what_does_not_change() -> None:
     )
 
 
-def test_21_a_message_names_the_first_of_many_namespaces() -> None:
+def test_a_message_names_the_first_of_many_namespaces() -> None:
     shared = EventShares(frozenset("abcdefg"), count=700)
 
     assert says(shared.message, 700, "a, b, c, d, e", 2)
 
 
-def test_21_a_quiet_namespace_posts_no_events() -> None:
+def test_a_quiet_namespace_posts_no_events() -> None:
     transport = OneObjectTransport()
     context = HookContext(transport, OURS, events=True, quiet=frozenset({"noisy"}))
 

@@ -15,7 +15,7 @@ from tests.support import driving
 from tests.support import engine as mocks
 from tests.support.deployed import CLUSTER, A, UnusedTransport, make_state, wanted
 from tests.support.driving import ignore
-from tests.support.fakes import FakeEngine, outputs_of, unchanged_situation
+from tests.support.fakes import FakeEngine, outputs_of, unchanged_context
 
 
 class EventRecorder(UnusedTransport):
@@ -36,16 +36,16 @@ class EventRecorder(UnusedTransport):
 def warned(
     transport: EventRecorder, *messages: str, settings: Settings | None = None
 ) -> RunContext:
-    """Return an unchanged situation with warnings about an Ingress."""
-    situation = unchanged_situation(A, settings=settings)
+    """Return an unchanged context with warnings about an Ingress."""
+    context = unchanged_context(A, settings=settings)
     about = Ref("Ingress", "prod", "web")
     reasons = (Reason.EMPTY_HOST, Reason.INVALID_HOST)
     notices = tuple(Notice(*values) for values in zip(reasons, [about] * 2, messages, strict=False))
     return replace(
-        situation,
+        context,
         transport=transport,
-        plan=Plan(situation.plan.resources, notices=notices),
-        snapshot=replace(situation.snapshot, ingresses=(Ingress("prod", "web", "uid-1"),)),
+        plan=Plan(context.plan.resources, notices=notices),
+        snapshot=replace(context.snapshot, ingresses=(Ingress("prod", "web", "uid-1"),)),
     )
 
 
@@ -62,22 +62,22 @@ def test_a_new_warning_alone_is_posted_and_stored_in_the_outputs(tmp_path: Path)
 
 
 def test_reported_warnings_need_no_engine(tmp_path: Path) -> None:
-    situation = warned(EventRecorder(), "one", "two")
+    context = warned(EventRecorder(), "one", "two")
     engine = FakeEngine(
-        tmp_path, {**outputs_of(situation), "told": event_texts.list_digests(situation.warnings)}
+        tmp_path, {**outputs_of(context), "told": event_texts.list_digests(context.warnings)}
     )
 
-    driving.up(engine, situation, ignore)
+    driving.up(engine, context, ignore)
 
     assert engine.log == ["exclusive", "state", "done"]
 
 
 def test_with_events_off_a_warning_needs_no_engine(tmp_path: Path) -> None:
     quiet = Settings(cluster_id=CLUSTER, events=False)
-    situation = warned(EventRecorder(), "one", settings=quiet)
-    engine = FakeEngine(tmp_path, outputs_of(situation))
+    context = warned(EventRecorder(), "one", settings=quiet)
+    engine = FakeEngine(tmp_path, outputs_of(context))
 
-    driving.up(engine, situation, ignore)
+    driving.up(engine, context, ignore)
 
     assert engine.log == ["exclusive", "state", "done"]
 

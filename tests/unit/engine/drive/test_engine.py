@@ -197,7 +197,7 @@ class KubeconfigCli(FakeCli):
         return result
 
 
-def test_12_an_operation_gets_a_kubeconfig_with_the_pinned_context_alone() -> None:
+def test_an_operation_gets_a_kubeconfig_with_the_pinned_context_alone() -> None:
     pinned = Pinned("here", {"server": "https://one.example.com"}, {"token": "t"})
     provider = {"type": "pulumi:providers:kubernetes", "inputs": {"context": "former"}}
     export = {"deployment": {"resources": [provider, {**provider, "inputs": {}}]}}

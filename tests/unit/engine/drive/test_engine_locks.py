@@ -138,7 +138,7 @@ def test_dead_locks_are_removed_only_once(runtime: Path) -> None:
     )
 
 
-def test_10_only_the_dead_lock_goes_where_pic_reaches_the_locks(tmp_path: Path) -> None:
+def test_only_the_dead_lock_goes_where_pic_reaches_the_locks(tmp_path: Path) -> None:
     url = f"file://{tmp_path}"
     runtime = record_ended(tmp_path, url, "2100-01-01")
     folder = tmp_path / ".pulumi/locks/organization/pic/prod"
@@ -258,7 +258,7 @@ def refused_by_another(ours: Engine, file: Path, pid: str) -> str:
     return message
 
 
-def test_11_two_checkouts_of_one_stack_have_one_lock(tmp_path: Path) -> None:
+def test_two_checkouts_of_one_stack_have_one_lock(tmp_path: Path) -> None:
     """The CLI gets its backend from the environment or from the project file."""
     url = f"file://{tmp_path}/state"
     (tmp_path / "Pulumi.yaml").write_text(f"name: pic\nbackend: {{url: '{url}/'}}\n")

@@ -14,7 +14,7 @@ from pic.model.read_failures import UnresponsiveTarget
 from pic.run.run_context import RunContext
 from pic.settings.parse import Settings, TargetName
 from tests.support.canned import Canned
-from tests.support.deployed import CLUSTER, A, B, make_situation, make_state, wanted
+from tests.support.deployed import CLUSTER, A, B, make_context, make_state, wanted
 from tests.support.fakes import FakeEngine
 from tests.support.wording import says
 
@@ -35,9 +35,9 @@ class Forgetful(FakeEngine):
         self.forgotten += urns
 
 
-def situation(answer: object, settings: Settings = BOTH) -> RunContext:
+def build_context(answer: object, settings: Settings = BOTH) -> RunContext:
     transport = Canned({"/apis/apps/v1/deployments#": answer})
-    return replace(make_situation((), (), settings), transport=transport)
+    return replace(make_context((), (), settings), transport=transport)
 
 
 def deployments(wanted: int | None, running: int = 0) -> dict[str, Any]:
@@ -52,7 +52,7 @@ def test_the_engine_forgets_the_objects_of_an_operator_that_does_not_run(
 ) -> None:
     engine, told = Forgetful(tmp_path), list[str]()
 
-    left = migration.forget_operator_resources(engine, situation(answer), STATE, told.append)
+    left = migration.forget_operator_resources(engine, build_context(answer), STATE, told.append)
 
     assert sorted(engine.forgotten) == sorted(it.urn for it in STATE.resources.values())
     assert left is engine.stored_state
@@ -75,7 +75,7 @@ def test_nothing_is_forgotten_while_the_operator_may_run(
     engine = Forgetful(tmp_path)
 
     with pytest.raises(RefusedError) as caught:
-        migration.forget_operator_resources(engine, situation(answer), STATE, print)
+        migration.forget_operator_resources(engine, build_context(answer), STATE, print)
 
     assert says(caught.value, fact)
     assert engine.forgotten == []
@@ -84,14 +84,14 @@ def test_nothing_is_forgotten_while_the_operator_may_run(
 def test_an_api_server_that_does_not_answer_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(ClusterError) as caught:
         migration.forget_operator_resources(
-            Forgetful(tmp_path), situation(StatusError(500, "no")), STATE, print
+            Forgetful(tmp_path), build_context(StatusError(500, "no")), STATE, print
         )
 
     assert says(caught.value, "Deployments")
 
 
 def test_nothing_is_forgotten_if_pangolin_does_not_answer(tmp_path: Path) -> None:
-    made, engine = situation({"items": []}), Forgetful(tmp_path)
+    made, engine = build_context({"items": []}), Forgetful(tmp_path)
     silent = UnresponsiveTarget("https://api.example.com", PangolinError("no answer"))
     made = replace(made, snapshot=replace(made.snapshot, unread={"pangolin-api": silent}))
 
@@ -103,11 +103,12 @@ def test_nothing_is_forgotten_if_pangolin_does_not_answer(tmp_path: Path) -> Non
 
 def test_without_objects_or_a_migration_the_state_stays(tmp_path: Path) -> None:
     engine, empty = Forgetful(tmp_path), make_state()
-    alone = situation(AssertionError(), replace(BOTH, targets=(TargetName.PANGOLIN_API,)))
+    alone = build_context(AssertionError(), replace(BOTH, targets=(TargetName.PANGOLIN_API,)))
 
     assert migration.forget_operator_resources(engine, alone, STATE, print) is STATE
     assert (
-        migration.forget_operator_resources(engine, situation({"items": []}), empty, print) is empty
+        migration.forget_operator_resources(engine, build_context({"items": []}), empty, print)
+        is empty
     )
     migration.refuse(alone.settings)
     with pytest.raises(RefusedError) as caught:

@@ -5,9 +5,9 @@ import pytest
 from pic.core.errors import EngineError
 from pic.engine.drive.preview import ATTEMPTS_WITH_NEW_HOSTS, run_preview
 from pic.engine.outcome.events import Outcome
-from tests.support.deployed import URN, A, B, C, make_situation, make_state, urn, wanted
+from tests.support.deployed import URN, A, B, C, make_context, make_state, urn, wanted
 from tests.support.driving import whole_pass
-from tests.support.fakes import FakeEngine, unchanged_situation
+from tests.support.fakes import FakeEngine, unchanged_context
 
 
 def rejecting(operation, resource):
@@ -15,7 +15,7 @@ def rejecting(operation, resource):
 
 
 def deployed(*hosts):
-    return whole_pass(unchanged_situation(*hosts), make_state(*map(wanted, hosts)))
+    return whole_pass(unchanged_context(*hosts), make_state(*map(wanted, hosts)))
 
 
 def declared(engine):
@@ -50,11 +50,11 @@ def test_a_failure_that_cannot_be_left_out_gives_no_answer(tmp_path):
 
 def test_many_rejected_new_hosts_take_few_attempts(tmp_path):
     new = [f"h{number}.example.com" for number in range(9)]
-    situation = make_situation((), tuple(map(wanted, [A, *new])))
+    context = make_context((), tuple(map(wanted, [A, *new])))
     failures = [rejecting("create", urn(host)) for host in new[:ATTEMPTS_WITH_NEW_HOSTS]]
     engine = FakeEngine(tmp_path, {}, None, *failures)
 
-    answer = run_preview(engine, whole_pass(situation, make_state(wanted(A))))
+    answer = run_preview(engine, whole_pass(context, make_state(wanted(A))))
 
     assert declared(engine)[ATTEMPTS_WITH_NEW_HOSTS:] == [[A]]
     assert answer.skipped == set(new)

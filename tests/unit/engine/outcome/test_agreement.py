@@ -4,11 +4,11 @@ import pytest
 
 from pic.engine.outcome.agreement import Agreement, Preview, compare_with_plan
 from pic.engine.outcome.events import Outcome
-from tests.support.deployed import A, B, C, make_live, make_situation, urn, wanted
+from tests.support.deployed import A, B, C, make_context, make_live, urn, wanted
 
 GONE = "gone.example.com"
 # A gets a login, B is removed, and C stays.
-SITUATION = make_situation(
+CONTEXT = make_context(
     tuple(make_live(wanted(host)) for host in (A, B, C)), (wanted(A, sso=True), wanted(C))
 )
 
@@ -26,10 +26,10 @@ SITUATION = make_situation(
 def test_each_host_needs_a_step_of_the_planned_kind(steps, expected):
     outcome = Outcome({operation: [*map(urn, hosts)] for operation, hosts in steps.items()})
 
-    assert compare_with_plan(SITUATION, Preview(outcome), ()) == expected
+    assert compare_with_plan(CONTEXT, Preview(outcome), ()) == expected
 
 
 def test_a_change_that_the_engine_was_not_asked_about_is_unchecked():
     answer = Preview(Outcome(), skipped=frozenset({A, C}))
 
-    assert compare_with_plan(SITUATION, answer, [B]) == Agreement(unchecked=(A, B))
+    assert compare_with_plan(CONTEXT, answer, [B]) == Agreement(unchecked=(A, B))

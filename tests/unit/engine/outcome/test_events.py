@@ -244,7 +244,7 @@ def test_the_class_of_an_error_survives_its_way_through_the_engine(
         'server-side apply failed: namespaces "preview" not found',
     ],
 )
-def test_26_what_fails_because_its_namespace_is_going_is_no_failure(message: str) -> None:
+def test_what_fails_because_its_namespace_is_going_is_no_failure(message: str) -> None:
     outcome = outcome_of(
         step_event("create", urn(A)),
         step_event("create", urn(B)),

@@ -7,14 +7,14 @@ import pytest
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.drive.passes import make_deployment_program
 from pic.engine.prepare.final_plan import FinalPlan, RunMode
-from tests.support.deployed import A, B, make_live, make_situation, make_state, wanted
+from tests.support.deployed import A, B, make_context, make_live, make_state, wanted
 from tests.support.driving import final, refusal
 from tests.support.fakes import FakeEngine
 
 STATE = make_state(wanted(A))
 LIVE = (make_live(wanted(A)),)
-ADDS_A_HOST = make_situation(LIVE, (wanted(A), wanted(B)))
-_EMPTY = make_situation(LIVE, ())
+ADDS_A_HOST = make_context(LIVE, (wanted(A), wanted(B)))
+_EMPTY = make_context(LIVE, ())
 REMOVES_ALL = replace(_EMPTY, changes=replace(_EMPTY.changes, no_host_survives=True))
 
 

@@ -28,8 +28,8 @@ from tests.support.deployed import (
     STACK,
     A,
     B,
+    make_context,
     make_live,
-    make_situation,
     make_state,
     wanted,
 )
@@ -41,10 +41,10 @@ KNOWN = register([replace(entry(A), name=wanted(A).name)])
 ABSENT: dict[str, Register] = {}
 
 
-def situation(
+def build_context(
     registers: dict[str, Register] | None, *live: LiveResource, settings: Settings = SETTINGS
 ) -> RunContext:
-    made = make_situation(live, (), settings)
+    made = make_context(live, (), settings)
     config = replace(made.config, ownership=OURS)
     return replace(made, config=config, snapshot=replace(made.snapshot, registers=registers))
 
@@ -71,11 +71,13 @@ def ours(host: str, *, managed: bool = True) -> LiveResource:
 def test_the_state_is_read_where_the_register_is_not_the_one_that_was_written_last(
     registers: dict[str, Register] | None, outputs: dict[str, int], *, needed: bool
 ) -> None:
-    assert last_run.is_register_incomplete(situation(registers), {"register": outputs}) is needed
+    assert (
+        last_run.is_register_incomplete(build_context(registers), {"register": outputs}) is needed
+    )
 
 
 def test_without_a_register_the_state_is_not_read_for_nothing() -> None:
-    assert not last_run.is_register_incomplete(situation(None, settings=Settings()), {})
+    assert not last_run.is_register_incomplete(build_context(None, settings=Settings()), {})
 
 
 @pytest.mark.parametrize(
@@ -92,7 +94,7 @@ def test_without_a_register_the_state_is_not_read_for_nothing() -> None:
 def test_the_state_is_read_for_an_object_that_pic_wrote_and_does_not_remember(
     live: LiveResource, *, needed: bool
 ) -> None:
-    assert last_run.is_register_incomplete(situation({STACK: KNOWN}, live), {}) is needed
+    assert last_run.is_register_incomplete(build_context({STACK: KNOWN}, live), {}) is needed
 
 
 def test_the_outputs_have_the_serial_of_each_bucket() -> None:
@@ -112,7 +114,9 @@ def test_a_plan_with_the_state_knows_its_hosts_records_and_serials() -> None:
     }
     state = replace(make_state(wanted(A, sso=True)), records=records)
     owned = Record(A, "192.0.2.1", (Owner("lab", "nas", "uid"),))
-    before = replace(situation(ABSENT), plan=Plan(records=(owned, Record("c", "192.0.2.3", ()))))
+    before = replace(
+        build_context(ABSENT), plan=Plan(records=(owned, Record("c", "192.0.2.3", ())))
+    )
 
     after = state_memory.replan_with_state(before, state, {"register": {DIGIT: 4}})
 
@@ -131,7 +135,9 @@ def test_a_plan_with_the_state_knows_its_hosts_records_and_serials() -> None:
 
 
 def test_an_object_that_the_state_knows_is_ours_although_the_register_does_not_have_it() -> None:
-    before = situation({STACK: Register(RegisterStatus.READ, buckets={DIGIT: Bucket()})}, ours(B))
+    before = build_context(
+        {STACK: Register(RegisterStatus.READ, buckets={DIGIT: Bucket()})}, ours(B)
+    )
     state = make_state(wanted(B))
 
     after = state_memory.replan_with_state(before, state, {})
@@ -140,13 +146,13 @@ def test_an_object_that_the_state_knows_is_ours_although_the_register_does_not_h
     assert [live.host for live in after.changes.removed] == [B]
 
 
-def test_04_an_object_that_a_tenant_left_without_a_host_keeps_the_one_of_its_name() -> None:
+def test_an_object_that_a_tenant_left_without_a_host_keeps_the_one_of_its_name() -> None:
     state = make_state(wanted(A))
     broken = replace(wanted(A), spec=replace(wanted(A).spec, http=HttpConfig()))
     resources = {A: replace(state.resources[A], inputs=make_state(broken).resources[A].inputs)}
 
     after = state_memory.replan_with_state(
-        situation(ABSENT), replace(state, resources=resources), {}
+        build_context(ABSENT), replace(state, resources=resources), {}
     )
 
     assert after.snapshot.state is not None
@@ -166,7 +172,7 @@ def test_a_bucket_that_a_run_has_planned_but_skipped_is_not_stale(
     }
     state = replace(make_state(), buckets={DIGIT: "urn"}, inputs={"urn": config_map})
     outputs = {"register": {DIGIT: 2}, "digest": digest}
-    before = situation({STACK: KNOWN})
+    before = build_context({STACK: KNOWN})
     before = replace(before, snapshot=replace(before.snapshot, now=NOW))
 
     after = state_memory.replan_with_state(before, state, outputs)

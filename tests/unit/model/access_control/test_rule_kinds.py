@@ -45,7 +45,7 @@ def test_a_denial_refuses_the_requests_that_it_fits(tmp_path, name):
 
         assert publisher.server.reach(HOST, *fitting) == "denied"
         assert publisher.server.reach(HOST, *other) == "open"
-        assert not publisher.situation(everything=True).changes
+        assert not publisher.read_context(everything=True).changes
 
 
 @pytest.mark.parametrize("name", RULE_KINDS)

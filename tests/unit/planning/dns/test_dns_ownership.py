@@ -73,7 +73,7 @@ def remembering(ip: str, gone: str = "") -> Register:
         (remembering(IP, gone="2026-01-01T00:00:00Z"), None),
     ],
 )
-def test_24_an_annotation_makes_no_record_ours(
+def test_an_annotation_makes_no_record_ours(
     ip: str, register: Register, state: StateMemory | None
 ) -> None:
     snapshot = decided(attacker(ip), register=register, state=state)
@@ -84,19 +84,19 @@ def test_24_an_annotation_makes_no_record_ours(
     assert conflict in [notice.reason for notice in plan.notices]
 
 
-def test_24_a_record_is_ours_if_the_register_has_it_with_its_address() -> None:
+def test_a_record_is_ours_if_the_register_has_it_with_its_address() -> None:
     assert decided(register=remembering(IP)).records == (OURS,)
     assert decided(register=remembering(EVIL)).records == (LIVE,)
 
 
-def test_24_a_record_of_the_state_is_ours_with_any_address() -> None:
+def test_a_record_of_the_state_is_ours_with_any_address() -> None:
     state = StateMemory(records=(RecordEntry("nas.lan/A", MOVED, "prod"),))
 
     assert decided(register=remembering(EVIL), state=state).records == (OURS,)
     assert decided(register=UNREAD, state=state).records == (OURS,)
 
 
-def test_24_before_register_and_state_an_annotation_counts_only_for_what_is_requested() -> None:
+def test_before_register_and_state_an_annotation_counts_only_for_what_is_requested() -> None:
     assert decided(attacker(IP), register=UNREAD).records == (UNCLEAR,)
     assert decided(attacker(IP, register="ture"), register=UNREAD).records == (UNCLEAR,)
     assert decided(attacker(EVIL), register=UNREAD).records == (LIVE,)
@@ -105,7 +105,7 @@ def test_24_before_register_and_state_an_annotation_counts_only_for_what_is_requ
     assert decided(*both, register=UNREAD).records == (LIVE,)
 
 
-def test_24_without_annotations_a_requested_record_counts_as_annotated() -> None:
+def test_without_annotations_a_requested_record_counts_as_annotated() -> None:
     config = replace(CONFIG, settings=replace(SETTINGS, pihole_annotate=False))
     web = attacker(IP)
     web = replace(web, annotations={**web.annotations, MANAGED_HOSTS: None})
@@ -114,7 +114,7 @@ def test_24_without_annotations_a_requested_record_counts_as_annotated() -> None
     assert decided(web, register=UNREAD, config=config).records == (UNCLEAR,)
 
 
-def test_24_an_unclear_record_is_neither_changed_nor_removed() -> None:
+def test_an_unclear_record_is_neither_changed_nor_removed() -> None:
     snapshot = decided(attacker(IP), register=UNREAD)
     plan = plan_steps.build_plan(CONFIG, snapshot)
 
@@ -124,7 +124,7 @@ def test_24_an_unclear_record_is_neither_changed_nor_removed() -> None:
     assert not plan_steps.compute_changes(CONFIG, snapshot, replace(plan, records=())).records
 
 
-def test_24_what_pihole_has_not_answered_does_not_enter_the_register() -> None:
+def test_what_pihole_has_not_answered_does_not_enter_the_register() -> None:
     unread = replace(decided(attacker(EVIL), register=remembering(IP)), records=None)
     why = {"pihole": UnresponsiveTarget("http://pi.hole", PiholeError("no answer"))}
     unread = replace(unread, registers={"pic.prod": Register(RegisterStatus.READ)}, unread=why)
@@ -136,7 +136,7 @@ def test_24_what_pihole_has_not_answered_does_not_enter_the_register() -> None:
     assert plan.register.records == {}
 
 
-def test_24_what_the_register_has_stays_in_it_while_pihole_does_not_answer() -> None:
+def test_what_the_register_has_stays_in_it_while_pihole_does_not_answer() -> None:
     web = replace(attacker(IP), namespace="prod")
     unread = replace(decided(web, register=remembering(IP)), records=None)
 

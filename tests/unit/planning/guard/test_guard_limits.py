@@ -34,7 +34,7 @@ def bogus(count: int, namespace: str = "evil") -> list[str]:
     return [f"x{at}-{namespace}.example.com" for at in range(count)]
 
 
-def test_09_bogus_hosts_of_one_namespace_raise_no_limit_of_another() -> None:
+def test_bogus_hosts_of_one_namespace_raise_no_limit_of_another() -> None:
     victims = [f"v{at}.example.com" for at in range(30)]
     fakes = bogus(150)
     world = cluster(
@@ -53,7 +53,7 @@ def test_09_bogus_hosts_of_one_namespace_raise_no_limit_of_another() -> None:
     assert len(planned.resources) == 181
 
 
-def test_09_a_namespace_that_disables_its_own_hosts_keeps_nobody_from_deploying() -> None:
+def test_a_namespace_that_disables_its_own_hosts_keeps_nobody_from_deploying() -> None:
     fakes = bogus(150)
     world = cluster(
         [ingress(A, B), ingress(*fakes, namespace="evil", enabled="false")],
@@ -78,7 +78,7 @@ def requesting(host: str, namespace: str, address: str, created: str) -> object:
     return replace(ingress(host, namespace=namespace, created=created), annotations=annotations)
 
 
-def test_16_a_record_is_not_led_elsewhere_by_an_older_ingress_of_another_namespace() -> None:
+def test_a_record_is_not_led_elsewhere_by_an_older_ingress_of_another_namespace() -> None:
     attacker = requesting(A, "evil", "6.6.6.6", "2024-01-01T00:00:00Z")
     owner = requesting(A, "prod", "192.0.2.1", "2025-01-01T00:00:00Z")
     records = [LiveRecord(A, "192.0.2.1", ours=True)]
@@ -96,7 +96,7 @@ def test_16_a_record_is_not_led_elsewhere_by_an_older_ingress_of_another_namespa
     assert says(sentences(alone.held), "evil/web")
 
 
-def test_17_removals_one_by_one_count_like_removals_at_once() -> None:
+def test_removals_one_by_one_count_like_removals_at_once() -> None:
     hosts = [f"h{at:02}.example.com" for at in range(12)]
     tombstones = [entry(host, gone=RECENTLY, gone_by=GoneBy.PIC, serial=1) for host in hosts[:5]]
     staying = [entry(host) for host in hosts[5:]]
@@ -115,7 +115,7 @@ def test_17_removals_one_by_one_count_like_removals_at_once() -> None:
     assert (plan(later).held, len(plan(later).resources)) == ((), 6)
 
 
-def test_18_a_used_digest_never_works_again() -> None:
+def test_a_used_digest_never_works_again() -> None:
     world = cluster([ingress(A)], [live(A, sso=True)], [OWNED])
     settings = settled(acknowledge=digest(world))
 
@@ -134,7 +134,7 @@ def test_18_a_used_digest_never_works_again() -> None:
     assert choose_bucket(A) in third.register.buckets if third.register else False
 
 
-def test_19_no_login_goes_without_an_acknowledgement_unless_the_cluster_has_one_tenant() -> None:
+def test_no_login_goes_without_an_acknowledgement_unless_the_cluster_has_one_tenant() -> None:
     hosts = [f"h{at}.example.com" for at in range(5)]
     world = cluster(
         [ingress(*hosts)],
@@ -152,7 +152,7 @@ def test_19_no_login_goes_without_an_acknowledgement_unless_the_cluster_has_one_
     assert weakened(settled(tenants=Tenants.ONE, max_removals=4, max_removal_ratio=0)) == 5
 
 
-def test_19_a_deleted_ingress_that_asked_for_login_leaves_its_sibling_with_the_login() -> None:
+def test_a_deleted_ingress_that_asked_for_login_leaves_its_sibling_with_the_login() -> None:
     planned = plan(cluster([ingress(A, name="sibling")], [live(A, sso=True)], [OWNED]))
 
     assert [it.verdict for it in planned.held] == [Verdict.WEAKENED]

@@ -40,7 +40,7 @@ RESERVED = Notice(Reason.HELD, Ref("Ingress", "evil", "web"), "", A)
 
 
 @pytest.mark.parametrize("remembered", [OWNED, GONE])
-def test_01_a_host_without_its_object_is_not_exposed_in_another_namespace(
+def test_a_host_without_its_object_is_not_exposed_in_another_namespace(
     remembered: object,
 ) -> None:
     planned = plan(cluster([ATTACKER], (), [remembered]))  # type: ignore[list-item]
@@ -51,14 +51,14 @@ def test_01_a_host_without_its_object_is_not_exposed_in_another_namespace(
     assert says(sentences(planned.notices), A, "prod", "evil/web")
 
 
-def test_01_the_owner_who_comes_back_gets_the_host_although_the_other_claim_is_older() -> None:
+def test_the_owner_who_comes_back_gets_the_host_although_the_other_claim_is_older() -> None:
     planned = plan(cluster([ATTACKER, ingress(A, sso="true")], (), [GONE]))
 
     assert (places(planned), planned.held) == ({A: "prod"}, ())
     assert [notice.reason for notice in planned.notices] == [Reason.HOST_CONFLICT]
 
 
-def test_01_a_host_that_its_owner_gives_up_goes_although_another_namespace_claims_it() -> None:
+def test_a_host_that_its_owner_gives_up_goes_although_another_namespace_claims_it() -> None:
     stays = live(B, ingress_name="other")
     lives = [live(A, sso=True, owned=False), stays]
     entries = [OWNED, replace(entry(B), name=stays.name)]
@@ -81,7 +81,7 @@ def test_01_a_host_that_its_owner_gives_up_goes_although_another_namespace_claim
 
 
 @pytest.mark.parametrize("old", [None, replace(OWNED, gone="2025-01-01T00:00:00Z")])
-def test_01_a_host_that_goes_is_reserved_also_if_the_register_did_not_know_it(
+def test_a_host_that_goes_is_reserved_also_if_the_register_did_not_know_it(
     old: HostEntry | None,
 ) -> None:
     stays = live(B, ingress_name="other")
@@ -96,14 +96,14 @@ def test_01_a_host_that_goes_is_reserved_also_if_the_register_did_not_know_it(
     assert (reserved.namespace, reserved.gone) == ("prod", NOW)
 
 
-def test_01_the_only_host_does_not_go_because_another_namespace_claims_it() -> None:
+def test_the_only_host_does_not_go_because_another_namespace_claims_it() -> None:
     planned = plan(cluster([ATTACKER], [live(A, sso=True, owned=False)], [OWNED]))
 
     assert (planned.no_host_survives, unworded(planned.held)) == (True, (MOVE,))
     assert says(sentences(planned.held), "evil/web")
 
 
-def test_01_a_policy_or_an_acknowledgement_or_enough_time_permits_the_move() -> None:
+def test_a_policy_or_an_acknowledgement_or_enough_time_permits_the_move() -> None:
     waiting = cluster([ATTACKER], (), [GONE])
     policy = settled(host_policy={"evil": (A,)})
 
@@ -116,7 +116,7 @@ def test_01_a_policy_or_an_acknowledgement_or_enough_time_permits_the_move() -> 
 
 
 @pytest.mark.parametrize("remembered", [OWNED, GONE])
-def test_02_a_login_is_kept_however_its_ingress_went_and_came(remembered: object) -> None:
+def test_a_login_is_kept_however_its_ingress_went_and_came(remembered: object) -> None:
     planned = plan(cluster([ingress(A)], (), [remembered]))  # type: ignore[list-item]
 
     [resource] = planned.resources
@@ -125,7 +125,7 @@ def test_02_a_login_is_kept_however_its_ingress_went_and_came(remembered: object
     assert says(sentences(planned.held), "prod/web", "sso")
 
 
-def test_02_login_and_block_are_held_together_and_one_of_them_alone() -> None:
+def test_login_and_block_are_held_together_and_one_of_them_alone() -> None:
     both = entry(A, sso=True, block_access=True)
 
     [everything] = plan(cluster([ingress(A)], [live(A, sso=True, block=True)], [both])).held
@@ -135,14 +135,14 @@ def test_02_login_and_block_are_held_together_and_one_of_them_alone() -> None:
     assert (block.old, block.new) == ("access block", "login")
 
 
-def test_02_a_login_that_only_the_live_object_has_is_kept() -> None:
+def test_a_login_that_only_the_live_object_has_is_kept() -> None:
     planned = plan(cluster([ingress(A)], [live(A, sso=True)], [entry(A)]))
 
     assert [(it.verdict, it.old) for it in planned.held] == [(Verdict.WEAKENED, "login")]
     assert [resource.spec.http.sso for resource in planned.resources] == [True]
 
 
-def test_03_an_object_that_only_bears_our_labels_blocks_and_is_not_touched() -> None:
+def test_an_object_that_only_bears_our_labels_blocks_and_is_not_touched() -> None:
     stranger = replace(live(A, "evil"), name="mine")
     victim = live(A, sso=True)
 
@@ -154,7 +154,7 @@ def test_03_an_object_that_only_bears_our_labels_blocks_and_is_not_touched() -> 
     assert planned.held == ()
 
 
-def test_04_an_object_of_the_go_controller_blocks_its_host_and_no_other() -> None:
+def test_an_object_of_the_go_controller_blocks_its_host_and_no_other() -> None:
     seed = live(B, "evil", stack_id="")
     seed = replace(seed, labels={key: seed.labels[key] for key in SEED_LABELS})
 
@@ -167,7 +167,7 @@ def test_04_an_object_of_the_go_controller_blocks_its_host_and_no_other() -> Non
     assert not planned.no_host_survives
 
 
-def test_05_an_object_without_labels_in_another_namespace_is_not_ours() -> None:
+def test_an_object_without_labels_in_another_namespace_is_not_ours() -> None:
     stripped = replace(live(B, "other"), labels={}, managed=True)
     entries = [entry(A, annotations=summarise([ingress(A)]))]
 
@@ -177,7 +177,7 @@ def test_05_an_object_without_labels_in_another_namespace_is_not_ours() -> None:
     assert planned.register == register(entries)
 
 
-def test_06_the_objects_of_a_stack_with_our_name_and_another_id_are_not_ours() -> None:
+def test_the_objects_of_a_stack_with_our_name_and_another_id_are_not_ours() -> None:
     theirs = live(B, "team", stack_id="0b0b0b0b")
 
     planned = plan(cluster([ingress(A, B)], [live(A), theirs], [entry(A)]))
@@ -187,7 +187,7 @@ def test_06_the_objects_of_a_stack_with_our_name_and_another_id_are_not_ours() -
     assert says(sentences(planned.notices), key, B, "pic.prod", "0b0b0b0b")
 
 
-def test_07_hosts_outside_the_namespaces_stay_until_their_removal_is_acknowledged() -> None:
+def test_hosts_outside_the_namespaces_stay_until_their_removal_is_acknowledged() -> None:
     entries = [entry(A), entry(B, "team", block_access=True)]
     world = cluster([ingress(A)], [live(A), live(B, "team", block=True)], entries)
 
@@ -201,7 +201,7 @@ def test_07_hosts_outside_the_namespaces_stay_until_their_removal_is_acknowledge
     assert places(plan(world, approved)) == {A: "prod"}
 
 
-def test_07_a_plan_in_which_no_live_host_survives_is_marked_and_holds_no_removal() -> None:
+def test_a_plan_in_which_no_live_host_survives_is_marked_and_holds_no_removal() -> None:
     hosts = [f"h{at}.example.com" for at in range(5)]
     world = cluster(
         [ingress("new.example.com")],
@@ -215,14 +215,14 @@ def test_07_a_plan_in_which_no_live_host_survives_is_marked_and_holds_no_removal
     assert places(planned) == {"new.example.com": "prod"}
 
 
-def test_07_an_ingress_that_is_given_another_host_survives() -> None:
+def test_an_ingress_that_is_given_another_host_survives() -> None:
     for owned in (True, False):
         planned = plan(cluster([ingress(B)], [live(A, owned=owned)], [entry(A)]))
 
         assert (planned.no_host_survives, places(planned)) == (False, {B: "prod"})
 
 
-def test_08_a_tunnel_in_another_namespace_is_a_move() -> None:
+def test_a_tunnel_in_another_namespace_is_a_move() -> None:
     elsewhere = ingress(A, tunnel_name="evil/default")
     remembered = entry(A, tunnel="net/default")
     before = live(A, tunnel=TunnelRef("default", "net"))
@@ -241,7 +241,7 @@ def test_08_a_tunnel_in_another_namespace_is_a_move() -> None:
     ]
 
 
-def test_08_the_login_does_not_go_with_the_acknowledgement_of_another_tunnel() -> None:
+def test_the_login_does_not_go_with_the_acknowledgement_of_another_tunnel() -> None:
     elsewhere = ingress(A, tunnel_name="evil/default")
     remembered = entry(A, sso=True, tunnel="net/default")
     before = live(A, sso=True, tunnel=TunnelRef("default", "net"))
@@ -259,7 +259,7 @@ def test_08_the_login_does_not_go_with_the_acknowledgement_of_another_tunnel() -
     assert (gone.resources, gone.held) == ((), (move, weak))
 
 
-def test_02_a_permitted_move_does_not_take_the_login_with_it() -> None:
+def test_a_permitted_move_does_not_take_the_login_with_it() -> None:
     world = cluster([ATTACKER], (), [GONE])
 
     for settings in (
@@ -271,7 +271,7 @@ def test_02_a_permitted_move_does_not_take_the_login_with_it() -> None:
         assert (resource.namespace, resource.spec.http.sso) == ("evil", True)
 
 
-def test_02_an_object_that_is_taken_over_or_going_keeps_its_login() -> None:
+def test_an_object_that_is_taken_over_or_going_keeps_its_login() -> None:
     """The register does not have it yet, or never had it."""
     before = live(A, sso=True, stack_id="")
     seed = replace(before, labels={key: before.labels[key] for key in SEED_LABELS})

@@ -59,7 +59,7 @@ def test_another_login_in_its_place_waits_too(publisher):
 
 def test_a_resource_that_was_deleted_in_the_dashboard_is_not_made_again_without_it(publisher):
     lock(publisher)
-    serial = publisher.situation().memory.find_entry(HOST).serial
+    serial = publisher.read_context().memory.find_entry(HOST).serial
     noted = publisher.deploy()
     assert (noted.changes.updated, noted.plan.register.hosts[HOST].serial) == ((), serial)
     publisher.client.delete_resource(publisher.id_of())

@@ -64,19 +64,19 @@ class World:
 
     def deploy(self, **settings):
         """Deploy, and check that the next run has nothing to do and holds the same."""
-        situation = self.publisher.situation(**settings)
-        lives = {it.host: it.pangolin_id for it in situation.snapshot.live if it.labels}
-        for live in situation.changes.removed:
+        context = self.publisher.read_context(**settings)
+        lives = {it.host: it.pangolin_id for it in context.snapshot.live if it.labels}
+        for live in context.changes.removed:
             self.delete(live.pangolin_id)
-        for declaration in self.publisher.declarations(situation):
+        for declaration in self.publisher.declarations(context):
             self.apply(inputs.decode(declaration.inputs), lives.get(declaration.name, 0))
-        self.publisher.remember(situation.plan.register)
+        self.publisher.remember(context.plan.register)
         settings.pop("acknowledge", None)
         for everything in (False, True):
-            after = self.publisher.situation(everything=everything, **settings)
+            after = self.publisher.read_context(everything=everything, **settings)
             assert (after.changes.updated, bool(after.changes)) == ((), False)
-            assert [it.digest for it in after.plan.held] == digests(situation)
-        return situation
+            assert [it.digest for it in after.plan.held] == digests(context)
+        return context
 
     def apply(self, wanted, number):
         client = self.publisher.client
@@ -97,11 +97,11 @@ class World:
             client.reader, number
         ) if number.private else client.delete_resource(number)
 
-    def acknowledge(self, situation, **settings):
-        return self.deploy(acknowledge=",".join(digests(situation)), **settings)
+    def acknowledge(self, context, **settings):
+        return self.deploy(acknowledge=",".join(digests(context)), **settings)
 
     def row(self):
-        rows = self.publisher.situation().snapshot.published.resources
+        rows = self.publisher.read_context().snapshot.published.resources
         return next((it for it in rows if it.host == HOST), None)
 
     def methods(self):
@@ -119,20 +119,20 @@ def world(tmp_path):
         yield World(publisher)
 
 
-def digests(situation):
-    return [it.digest for it in situation.plan.held]
+def digests(context):
+    return [it.digest for it in context.plan.held]
 
 
-def held(situation):
-    return [it.new for it in situation.plan.held]
+def held(context):
+    return [it.new for it in context.plan.held]
 
 
-def said(situation, *reasons):
-    return "\n".join(it.message for it in situation.plan.notices if it.reason in reasons)
+def said(context, *reasons):
+    return "\n".join(it.message for it in context.plan.notices if it.reason in reasons)
 
 
-def stamp(situation):
-    return situation.plan.register.hosts[HOST].access.password
+def stamp(context):
+    return context.plan.register.hosts[HOST].access.password
 
 
 @pytest.mark.slow
@@ -202,9 +202,9 @@ def test_a_rotation_that_has_failed_is_tried_again(world, noted):
     world.ask(LOCK)
     world.rotate("2")
     world.publisher.earlier = [failures.build_config_map("failed", LABEL, {noted: "no answer"})]
-    world.publisher.remember(world.publisher.situation().plan.register)
+    world.publisher.remember(world.publisher.read_context().plan.register)
 
-    assert world.publisher.situation().changes.names == {HOST}
+    assert world.publisher.read_context().changes.names == {HOST}
 
 
 @pytest.mark.slow
@@ -217,12 +217,12 @@ def test_a_missing_secret_changes_no_login_and_says_what_that_means(world, befor
     if before is not None:
         world.ask(before)
 
-    situation = world.ask(MISSING, {})
+    context = world.ask(MISSING, {})
 
-    assert (world.methods(), held(situation)) == (methods, [])
-    warnings = said(situation, Reason.SECRET_UNUSABLE, Reason.PROTECTION_MISSING)
+    assert (world.methods(), held(context)) == (methods, [])
+    warnings = said(context, Reason.SECRET_UNUSABLE, Reason.PROTECTION_MISSING)
     assert says(warnings, HOST, "none")
-    assert OTHER in situation.plan.register.hosts
+    assert OTHER in context.plan.register.hosts
 
 
 @pytest.mark.slow
@@ -240,10 +240,10 @@ def test_a_held_public_host_gets_its_lock_at_once(world, broken):
 def test_a_public_host_whose_protection_cannot_be_read_is_not_said_to_be_open(world, asked):
     world.ask({})
 
-    situation = world.ask(asked)
+    context = world.ask(asked)
 
     assert world.methods() == {"sso"}
-    assert not said(situation, Reason.PROTECTION_UNSUPPORTED)
+    assert not said(context, Reason.PROTECTION_UNSUPPORTED)
 
 
 @pytest.mark.slow
@@ -254,10 +254,10 @@ def test_a_public_host_whose_protection_cannot_be_read_is_not_said_to_be_open(wo
 def test_an_ingress_with_another_login_never_widens_a_host(world, other):
     before = stamp(world.ask(LOCK))
 
-    situation = world.ask(LOCK, other)
+    context = world.ask(LOCK, other)
 
-    assert (world.methods(), stamp(situation), held(situation)) == ({"password"}, before, [])
-    assert says(said(situation, Reason.ANNOTATION_CONFLICT))
+    assert (world.methods(), stamp(context), held(context)) == ({"password"}, before, [])
+    assert says(said(context, Reason.ANNOTATION_CONFLICT))
 
 
 @pytest.mark.slow
@@ -291,9 +291,9 @@ def test_a_resource_that_is_taken_over_keeps_who_passes(world, asked, waits):
     world.ask()
     made = HandMade.of(world.publisher.server, targets=[WEB], sso=True)
 
-    situation = world.ask(asked, take_over=(HOST,))
+    context = world.ask(asked, take_over=(HOST,))
 
-    assert held(situation) == ([waits] if waits else [])
+    assert held(context) == ([waits] if waits else [])
     assert (world.row().id, world.methods()) == (made.id, {"sso"})
 
 
@@ -364,10 +364,10 @@ def test_a_host_that_would_be_private_for_others_stays_as_it_is(world):
 def test_a_host_that_cannot_become_private_has_a_login_and_says_so(world, before, methods, flaw):
     world.ask(before)
 
-    situation = world.ask(PRIVATE | flaw)
+    context = world.ask(PRIVATE | flaw)
 
-    assert (world.methods(), held(situation)) == (methods, [])
-    assert says(said(situation, Reason.PROTECTION_UNSUPPORTED), HOST)
+    assert (world.methods(), held(context)) == (methods, [])
+    assert says(said(context, Reason.PROTECTION_UNSUPPORTED), HOST)
 
 
 @pytest.mark.slow
@@ -456,10 +456,10 @@ def test_a_policy_for_hosts_permits_no_move_of_a_port(world):
 def test_a_public_host_that_gets_sso_beside_a_missing_secret_is_told_so(world):
     world.ask({})
 
-    situation = world.ask(MISSING | METHODS["sso"])
+    context = world.ask(MISSING | METHODS["sso"])
 
     assert world.methods() == {"sso"}
-    assert says(said(situation, Reason.SECRET_UNUSABLE), HOST, "sso")
+    assert says(said(context, Reason.SECRET_UNUSABLE), HOST, "sso")
 
 
 @pytest.mark.slow

@@ -112,7 +112,7 @@ def test_removals_up_to_the_limit_leave_tombstones() -> None:
     ) == 5
 
 
-def test_17_removals_of_records_count_over_the_window() -> None:
+def test_removals_of_records_count_over_the_window() -> None:
     snapshot = removing(1)
     gone = [remembered(f"g{at}.lan", gone=RECENTLY, gone_by=GoneBy.PIC) for at in range(5)]
     entries = [*gone, *(remembered(host) for host in HOSTS[:2])]
@@ -166,7 +166,7 @@ def test_records_of_a_namespace_that_is_not_listed_stay() -> None:
     assert [notice.reason for notice in planned.notices] == [Reason.LEFT_OUTSIDE]
 
 
-def test_07_a_plan_in_which_no_record_survives_is_marked_and_holds_nothing() -> None:
+def test_a_plan_in_which_no_record_survives_is_marked_and_holds_nothing() -> None:
     entries = [remembered(host) for host in HOSTS]
     others = [requesting("new.lan", name="other")]
 
@@ -183,7 +183,7 @@ def test_an_ingress_that_is_given_another_host_survives() -> None:
     assert not plan(snapshot, settings()).no_record_survives
 
 
-def test_16_a_record_that_moves_without_a_policy_is_held() -> None:
+def test_a_record_that_moves_without_a_policy_is_held() -> None:
     attacker = requesting(A, namespace="evil")
     snapshot = world([attacker], live(A, ip=OTHER), [remembered(A, ip=OTHER)])
 
@@ -257,7 +257,7 @@ def test_a_claim_removes_no_record_that_would_stay_without_it() -> None:
 
 
 @pytest.mark.parametrize("gone", ["", RECENTLY])
-def test_16_a_record_that_is_gone_is_not_made_for_another_namespace(gone: str) -> None:
+def test_a_record_that_is_gone_is_not_made_for_another_namespace(gone: str) -> None:
     entry = remembered(A, gone=gone, gone_by=GoneBy.PIC if gone else None)
 
     planned = plan(world([requesting(A, namespace="evil")], [], [entry]), settings())

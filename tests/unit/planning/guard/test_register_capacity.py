@@ -188,7 +188,7 @@ def test_with_pangolin_what_waits_is_told_and_keeps_its_rules(tmp_path, monkeypa
 
         plan = publisher.deploy().plan
 
-        assert publisher.situation().plan.register == plan.register
+        assert publisher.read_context().plan.register == plan.register
     assert plan.register.hosts == first.register.hosts
     assert [(it.host, it.held) for it in plan.resources] == [(old, True)]
     assert {it.host for it in plan.notices if it.reason == "RegisterFull"} == {old, new}

@@ -58,7 +58,7 @@ def test_the_new_name_stays_held_until_it_is_approved(publisher, limit):
 def test_the_digest_of_a_preview_approves_the_rename_in_one_run(publisher):
     protected(publisher)
     publisher.ingresses(STAYS, ingress("web", NEW))
-    held = publisher.situation().plan.held
+    held = publisher.read_context().plan.held
 
     plan = publisher.deploy(acknowledge=format_approval_digests(held)).plan
 

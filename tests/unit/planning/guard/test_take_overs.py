@@ -52,10 +52,10 @@ def test_deleting_the_ingress_meanwhile_leaves_the_resource(publisher):
 
 def test_a_digest_does_not_approve_another_backend(publisher):
     HandMade.of(publisher.server)
-    [held] = publisher.situation().plan.held
+    [held] = publisher.read_context().plan.held
     publisher.ingresses(ingress("web", HOST, namespace="team"))
 
-    [still] = publisher.situation(acknowledge=held.digest).plan.held
+    [still] = publisher.read_context(acknowledge=held.digest).plan.held
 
     assert still.new == "/ to web.team:80"
 
@@ -72,7 +72,7 @@ def test_only_a_login_for_the_whole_host_needs_no_approval(publisher, asked, is_
     HandMade.of(publisher.server)
     publisher.ingresses(ingress("web", HOST, **asked))
 
-    assert bool(publisher.situation().plan.held) is is_held
+    assert bool(publisher.read_context().plan.held) is is_held
 
 
 def test_a_dropped_path_is_held_behind_a_login_too(publisher):
@@ -92,16 +92,16 @@ def test_a_dropped_path_is_held_behind_a_login_too(publisher):
 def test_a_short_name_is_the_service_only_at_a_site_that_resolves_names(publisher):
     HandMade.of(publisher.server, targets=[WEB | {"ip": "web.prod"}])
 
-    [held] = publisher.situation().plan.held
+    [held] = publisher.read_context().plan.held
 
     assert says(held.reason, "clusterSites")
-    assert publisher.situation(cluster_sites=(SITE,)).plan.held == ()
+    assert publisher.read_context(cluster_sites=(SITE,)).plan.held == ()
 
 
 def test_a_bare_name_is_never_the_service(publisher):
     HandMade.of(publisher.server, targets=[WEB | {"ip": "web"}])
 
-    [held] = publisher.situation(cluster_sites=(SITE,)).plan.held
+    [held] = publisher.read_context(cluster_sites=(SITE,)).plan.held
 
     assert held.new == "/ to web.prod:80"
 
@@ -120,8 +120,8 @@ def test_one_digest_approves_the_new_paths_and_the_lost_login(publisher):
 
 def test_a_run_that_wrote_only_the_register_has_approved_nothing(publisher):
     made = HandMade.of(publisher.server)
-    [held] = publisher.situation().plan.held
-    publisher.remember(publisher.situation(acknowledge=held.digest).plan.register)
+    [held] = publisher.read_context().plan.held
+    publisher.remember(publisher.read_context(acknowledge=held.digest).plan.register)
 
     [again] = publisher.deploy().plan.held
 
@@ -134,7 +134,7 @@ def test_targets_that_pic_may_not_read_are_not_taken_for_the_planned_ones(publis
     HandMade.of(publisher.server, targets=[WEB])
     publisher.server.forbid("listTargets")
 
-    [held] = publisher.situation().plan.held
+    [held] = publisher.read_context().plan.held
 
     assert says(held.reason, "web.prod:80")
 
@@ -151,7 +151,7 @@ def test_a_port_is_held_if_it_gets_another_backend(publisher, target, held):
     source["metadata"]["annotations"] = {f"{PREFIX}tcp-ports": "15432:80"}
     publisher.api.set_objects(f"{CORE}/services", source)
 
-    plan = publisher.situation(take_over=(port,), port_policy={"prod": (port,)}).plan
+    plan = publisher.read_context(take_over=(port,), port_policy={"prod": (port,)}).plan
 
     assert ([it.new for it in plan.held], port in plan.hosts) == (held, not held)
 

@@ -27,7 +27,7 @@ def test_an_annotation_takes_the_place_of_the_setting(publisher):
     publisher.deploy(default_login=True)
     publisher.ingresses(ingress("web", HOST))
 
-    (held,) = publisher.situation().plan.held
+    (held,) = publisher.read_context().plan.held
 
     assert says(held.reason, "prod/web", "sso")
     assert "defaultLogin" not in held.reason

@@ -103,10 +103,10 @@ def test_hosts_above_and_below_it_are_exposed():
 def test_no_ingress_publishes_it_whatever_the_policy_allows(publisher, url, asking):
     publisher.ingresses(asking)
 
-    situation = publisher.deploy(pangolin_url=url, host_policy={"prod": ("*",)})
+    context = publisher.deploy(pangolin_url=url, host_policy={"prod": ("*",)})
 
-    assert (situation.plan.resources, publisher.server.writes) == ((), [])
-    assert says(said(situation.plan, Reason.HOST_NOT_ALLOWED), API, "pic:pangolinUrl")
+    assert (context.plan.resources, publisher.server.writes) == ((), [])
+    assert says(said(context.plan, Reason.HOST_NOT_ALLOWED), API, "pic:pangolinUrl")
 
 
 def test_no_route_publishes_it(publisher, url):
@@ -125,10 +125,10 @@ def test_a_resource_that_routes_the_api_is_not_taken_over(publisher, url):
     before = made.row()
     publisher.ingresses(ingress("web", API))
 
-    situation = publisher.deploy(pangolin_url=url, take_over=(API,))
+    context = publisher.deploy(pangolin_url=url, take_over=(API,))
 
-    assert (situation.plan.resources, made.row()) == ((), before)
-    assert not said(situation.plan, Reason.API_HOST_PUBLISHED)
+    assert (context.plan.resources, made.row()) == ((), before)
+    assert not said(context.plan, Reason.API_HOST_PUBLISHED)
 
 
 @pytest.mark.slow
@@ -148,11 +148,11 @@ def test_a_published_one_is_deleted_and_nothing_holds_it(publisher, url, asking,
     publisher.deploy()
     publisher.ingresses(*asking)
 
-    situation = publisher.deploy(pangolin_url=url, **settings)
+    context = publisher.deploy(pangolin_url=url, **settings)
 
-    assert (hosts(publisher), situation.plan.held) == ([], ())
-    assert not situation.changes.no_host_survives
-    [message] = said(situation.plan, Reason.API_HOST_PUBLISHED)
+    assert (hosts(publisher), context.plan.held) == ([], ())
+    assert not context.changes.no_host_survives
+    [message] = said(context.plan, Reason.API_HOST_PUBLISHED)
     assert says(message, API)
 
 
@@ -177,29 +177,29 @@ def test_a_remembered_one_does_not_return_and_the_warning_ends(gone, warnings):
 def test_the_register_explains_a_garbled_answer(publisher, backend, tmp_path):
     publisher.ingresses(ingress("web", API))
     publisher.deploy()
-    context = FakeCheckout(tmp_path).context(environment=publisher.environment)
+    doctor = FakeCheckout(tmp_path).context(environment=publisher.environment)
 
-    situation = publisher.situation(pangolin_url=backend)
-    findings = PangolinApi().examine(context, situation.settings)
+    context = publisher.read_context(pangolin_url=backend)
+    findings = PangolinApi().examine(doctor, context.settings)
 
-    assert CAUSE in str(situation.unread_targets["pangolin-api"])
-    assert said(situation.plan, Reason.API_HOST_PUBLISHED)
+    assert CAUSE in str(context.unread_targets["pangolin-api"])
+    assert said(context.plan, Reason.API_HOST_PUBLISHED)
     assert CAUSE in next(it.message for it in findings if it.name == "pangolin api")
-    again = run_context.with_state_memory(situation, StateMemory())
+    again = run_context.with_state_memory(context, StateMemory())
     assert str(again.unread_targets["pangolin-api"]).count(CAUSE) == 1
 
 
 def test_without_a_register_the_state_explains_it(publisher, backend):
     publisher.ingresses(ingress("web", API))
     publisher.remember(Register())
-    situation = publisher.situation(pangolin_url=backend)
-    assert CAUSE not in str(situation.unread_targets["pangolin-api"])
+    context = publisher.read_context(pangolin_url=backend)
+    assert CAUSE not in str(context.unread_targets["pangolin-api"])
 
-    situation = run_context.with_state_memory(situation, StateMemory((memories.entry(API),)))
+    context = run_context.with_state_memory(context, StateMemory((memories.entry(API),)))
 
-    assert CAUSE in str(situation.unread_targets["pangolin-api"])
-    assert says(str(situation.unread_targets["pangolin-api"]), API, varying=PORT)
-    assert said(situation.plan, Reason.API_HOST_PUBLISHED)
+    assert CAUSE in str(context.unread_targets["pangolin-api"])
+    assert says(str(context.unread_targets["pangolin-api"]), API, varying=PORT)
+    assert said(context.plan, Reason.API_HOST_PUBLISHED)
 
 
 def test_the_register_of_another_stack_explains_it(publisher, backend):
@@ -207,12 +207,12 @@ def test_the_register_of_another_stack_explains_it(publisher, backend):
     publisher.remember_earlier("other", other)
     publisher.remember(Register())
 
-    assert CAUSE in str(publisher.situation(pangolin_url=backend).unread_targets["pangolin-api"])
+    assert CAUSE in str(publisher.read_context(pangolin_url=backend).unread_targets["pangolin-api"])
 
 
 def test_the_provider_does_not_create_it_from_an_old_declaration(publisher, url):
     publisher.ingresses(ingress("web", API))
-    [declared] = publisher.declarations(publisher.situation())
+    [declared] = publisher.declarations(publisher.read_context())
     client = connect(ApiServer(url, "home"), publisher.environment)
 
     with pytest.raises(PangolinError) as raised:

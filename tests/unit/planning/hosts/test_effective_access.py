@@ -50,7 +50,7 @@ def test_a_live_denial_counts_even_if_the_register_calls_it_pics_own(tmp_path, i
         publisher.ingresses(ingress("web", HOST, rules="- deny country DE"))
         publisher.deploy()
         edit_last_rule(publisher.server.store, value="CN,RU")
-        live = publisher.situation(everything=True).snapshot.live
+        live = publisher.read_context(everything=True).snapshot.live
     rules = (parse_rule("deny country CN,RU"),)
     entry = HostEntry(HOST, "shop", "web", access=Access(rules=rules))
 

@@ -77,9 +77,9 @@ def test_a_live_host_gets_a_new_path_only_behind_a_block(written, tmp_path):
         publisher.deploy()
         publisher.ingresses(changed)
 
-        situation = publisher.deploy()
+        context = publisher.deploy()
 
-        [update] = situation.changes.updated
+        [update] = context.changes.updated
         # An unknown login adds no path, like the login of another controller.
         is_kept = next(iter(written)) not in BARE
         assert (update.resource.held, update.resource.policy.label) == (is_kept, "blocked")

@@ -61,7 +61,7 @@ def test_the_larger_limit_of_removals_counts(settings: Settings, count: int, all
         (Settings(tenants=Tenants.ONE, max_weakened=0), 0),
     ],
 )
-def test_19_without_a_setting_no_host_may_lose_protection(settings: Settings, allowed: int) -> None:
+def test_without_a_setting_no_host_may_lose_protection(settings: Settings, allowed: int) -> None:
     assert Limits(settings).compute_max_weakened(100) == allowed
 
 

@@ -182,7 +182,7 @@ BEGINNING = assemble_memory(Snapshot(registers={}), OURS, CONFIGURED)
         (REGISTERED, live(USUAL, stack_id="0b0b0b0b"), OwnerKind.OTHER_STACK),
     ],
 )
-def test_03_only_what_is_remembered_is_ours_once_a_register_has_begun(
+def test_only_what_is_remembered_is_ours_once_a_register_has_begun(
     memory: Memory, resource: LiveResource, kind: OwnerKind
 ) -> None:
     assert memory.classify_owner(resource) is kind

@@ -65,7 +65,7 @@ def test_labels_and_field_managers_decide_the_owner(
         (OURS, "0b0b0b0b", OwnerKind.OURS),
     ],
 )
-def test_06_stacks_of_one_name_are_told_apart_by_their_id(
+def test_stacks_of_one_name_are_told_apart_by_their_id(
     ownership: Ownership, stack_id: str, kind: OwnerKind
 ) -> None:
     resource = live({**STACK, STACK_ID_LABEL: stack_id} if stack_id else STACK, managed=True)
@@ -109,7 +109,7 @@ WRITTEN = written()
         (replace(written(LONG), owners=()), True),
     ],
 )
-def test_03_only_an_object_with_id_uid_owner_and_name_is_one_that_pic_could_have_made(
+def test_only_an_object_with_id_uid_owner_and_name_is_one_that_pic_could_have_made(
     resource: LiveResource, *, could: bool
 ) -> None:
     assert make_label_value(LONG) != LONG

@@ -30,7 +30,7 @@ def test_only_what_keeps_strangers_out_or_a_plain_no_replaces_a_login(ours, is_e
     with publishing(tmp_path) as publisher:
         publisher.ingresses(body)
 
-        plan = publisher.situation(foreign_protection=ForeignProtection.HOLD).plan
+        plan = publisher.read_context(foreign_protection=ForeignProtection.HOLD).plan
 
     assert bool(plan.resources) == is_exposed
     assert ("ForeignProtection" in {it.reason for it in plan.notices}) != is_exposed

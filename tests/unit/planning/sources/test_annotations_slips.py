@@ -131,7 +131,7 @@ def test_a_public_host_gets_a_login_for_a_protection_that_cannot_be_read(tmp_pat
         publisher.deploy()
 
         assert [publisher.server.reach(it) for it in (OLD, NEW)] == ["login", "nothing"]
-        assert not publisher.situation().changes
+        assert not publisher.read_context().changes
     by_operator = plan(cluster([ingress(OLD, **options)], [live(OLD)], [entry(OLD)]))
     assert [it.spec.http.sso for it in by_operator.resources] == [True]
 
@@ -157,6 +157,6 @@ def test_a_host_that_is_not_public_gets_no_further_way_in(tmp_path, before):
         publisher.deploy()
         publisher.ingresses(api.ingress("web", OLD, password_secretref="door", **before))  # noqa: S106 - a name
 
-        situation = publisher.situation()
+        context = publisher.read_context()
 
-        assert (situation.changes.updated, situation.plan.held) == ((), ())
+        assert (context.changes.updated, context.plan.held) == ((), ())

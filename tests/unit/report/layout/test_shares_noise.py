@@ -25,7 +25,7 @@ def notices(namespace: str, count: int, text: str = "no rules") -> tuple[Notice,
     )
 
 
-def test_21_a_namespace_with_100_warnings_leaves_others_their_events() -> None:
+def test_a_namespace_with_100_warnings_leaves_others_their_events() -> None:
     warnings = (*notices(NOISY, WARNINGS_A_RUN), *notices(QUIET, 3))
     ingresses = [Ingress(warning.about.namespace, warning.about.name, "u") for warning in warnings]
 
@@ -44,14 +44,14 @@ def report(plan: Plan, changes: Changes = NONE) -> list[str]:
     return [line for line in text.splitlines() if QUIET in line]
 
 
-def test_21_a_namespace_with_many_notices_hides_none_of_another_one_in_markdown() -> None:
+def test_a_namespace_with_many_notices_hides_none_of_another_one_in_markdown() -> None:
     rows = report(Plan(notices=(*notices(NOISY, 2000), *notices(QUIET, 2))))
 
     assert len(rows) == 2
     assert says(rows, f"{QUIET}/web-0000", f"{QUIET}/web-0001")
 
 
-def test_21_a_namespace_with_many_changes_hides_none_of_another_one_in_markdown() -> None:
+def test_a_namespace_with_many_changes_hides_none_of_another_one_in_markdown() -> None:
     noisy = tuple(wanted(f"h{number}.example.com", NOISY) for number in range(2000))
     quiet = replace(wanted("lost.example.com", QUIET), host=f"{QUIET}.example.com")
     record = Record(f"record.{QUIET}.example", "10.0.0.1", (Owner(QUIET, "web", "u"),))

@@ -24,24 +24,24 @@ def publisher(tmp_path):
         yield publisher
 
 
-def report_after(situation, seconds):
-    now = format_time(parse_time(situation.snapshot.now) + timedelta(seconds=seconds))
+def report_after(context, seconds):
+    now = format_time(parse_time(context.snapshot.now) + timedelta(seconds=seconds))
     return published_status.build_report(
-        replace(situation, snapshot=replace(situation.snapshot, now=now))
+        replace(context, snapshot=replace(context.snapshot, now=now))
     )
 
 
 @pytest.mark.parametrize(("seconds", "age"), [(30, 0), (2400, 2400)])
 def test_an_earlier_reading_shows_its_age(publisher, seconds, age):
-    situation = publisher.situation(everything=True)
+    context = publisher.read_context(everything=True)
 
-    report = report_after(situation, seconds)
+    report = report_after(context, seconds)
 
     [row] = json.loads(status.as_json(report))["resources"]
     assert (row["state"], row["ageSeconds"]) == ("ready", age)
     assert row["knowledge"]["access"] == {
         "basis": "read",
-        "at": situation.snapshot.now,
+        "at": context.snapshot.now,
         "why": None,
     }
     assert says(status.format_report(report))
@@ -49,7 +49,7 @@ def test_an_earlier_reading_shows_its_age(publisher, seconds, age):
 
 
 def test_a_host_that_is_only_remembered_says_so_and_does_not_fail(publisher):
-    report = report_after(publisher.situation(), 7200)
+    report = report_after(publisher.read_context(), 7200)
 
     assert report.is_ready
     assert report.rows[0].knowledge["paths"].basis == "remembered"

@@ -49,7 +49,7 @@ def refusal(*paths: Path | str) -> str:
 @pytest.mark.parametrize(
     "version", ["extensions/v1beta1", "networking.k8s.io/v1beta1", "networking.k8s.io/v2"]
 )
-def test_15_a_twin_in_another_version_is_the_same_object_and_refused(
+def test_a_twin_in_another_version_is_the_same_object_and_refused(
     tmp_path: Path, version: str
 ) -> None:
     twin = WEB.replace("networking.k8s.io/v1", version).replace("evil", "innocent")
@@ -60,13 +60,13 @@ def test_15_a_twin_in_another_version_is_the_same_object_and_refused(
     assert says(refusal(tmp_path), *places, "prod/web", version, "networking.k8s.io/v1")
 
 
-def test_15_a_kind_of_another_group_is_another_object(tmp_path: Path) -> None:
+def test_a_kind_of_another_group_is_another_object(tmp_path: Path) -> None:
     (tmp_path / "a.yaml").write_text(f"{WEB}---{WEB.replace('networking', 'networking.knative')}")
 
     assert len(read(tmp_path)) == 2
 
 
-def test_15_an_object_of_the_cluster_scope_has_no_namespace(tmp_path: Path) -> None:
+def test_an_object_of_the_cluster_scope_has_no_namespace(tmp_path: Path) -> None:
     pangolin = WEB.replace("kind: Ingress", "kind: IngressClass")
     twin = pangolin.replace("prod", "other")
     (tmp_path / "a.yaml").write_text(f"{pangolin}---{twin}")
@@ -74,7 +74,7 @@ def test_15_an_object_of_the_cluster_scope_has_no_namespace(tmp_path: Path) -> N
     assert says(refusal(tmp_path), "IngressClass web")
 
 
-def test_15_hidden_files_are_read_and_files_in_capitals_are_not(tmp_path: Path) -> None:
+def test_hidden_files_are_read_and_files_in_capitals_are_not(tmp_path: Path) -> None:
     for name in (".cache/a.yaml", ".b.yml", ".git/c.json", "..d/e.yaml", ".yaml", "f.YML", "g.txt"):
         file = tmp_path / name
         file.parent.mkdir(exist_ok=True)
@@ -91,14 +91,14 @@ def test_15_hidden_files_are_read_and_files_in_capitals_are_not(tmp_path: Path) 
         "kind: List",
     ],
 )
-def test_15_items_of_any_object_are_read_instead_of_the_object(tmp_path: Path, head: str) -> None:
+def test_items_of_any_object_are_read_instead_of_the_object(tmp_path: Path, head: str) -> None:
     item = WEB.strip().replace("\n", "\n  ")
     (tmp_path / "a.yaml").write_text(f"{head}\nitems:\n- {item}\n")
 
     assert names(tmp_path) == ["web"]
 
 
-def test_15_an_ingress_with_empty_items_is_not_applied(tmp_path: Path) -> None:
+def test_an_ingress_with_empty_items_is_not_applied(tmp_path: Path) -> None:
     (tmp_path / "a.yaml").write_text(f"{WEB}items: []\n---{WEB}items:\n")
 
     assert names(tmp_path) == []
@@ -117,7 +117,7 @@ LABELS = {STACK_LABEL: "pic.prod"}
 
 
 @pytest.mark.parametrize("labels", [{}, LABELS])
-def test_15_a_resource_in_files_is_an_exposure_outside_pic_and_never_ours(
+def test_a_resource_in_files_is_an_exposure_outside_pic_and_never_ours(
     tmp_path: Path, labels: dict[str, str]
 ) -> None:
     path = write_manifests(tmp_path, resource(labels=labels))
@@ -130,7 +130,7 @@ def test_15_a_resource_in_files_is_an_exposure_outside_pic_and_never_ours(
     assert read_offline_snapshot([path], DEFAULT).live == ()
 
 
-def test_15_an_exposure_outside_the_namespaces_of_the_stack_is_listed(tmp_path: Path) -> None:
+def test_an_exposure_outside_the_namespaces_of_the_stack_is_listed(tmp_path: Path) -> None:
     path = write_manifests(tmp_path, resource())
 
     proposal = read_proposal(RawSnapshot(), Branch([path]), Settings(namespaces=("team",)))
@@ -142,7 +142,7 @@ def unplaced(name: str) -> dict[str, object]:
     return {**ingress_manifest(name), "metadata": {"name": name}}
 
 
-def test_15_with_a_base_the_namespace_of_an_object_is_not_guessed(tmp_path: Path) -> None:
+def test_with_a_base_the_namespace_of_an_object_is_not_guessed(tmp_path: Path) -> None:
     live = RawSnapshot({"Ingress": [ingress_manifest("gone")]})
     new, old = tmp_path / "new", tmp_path / "old"
     new.mkdir()
@@ -159,7 +159,7 @@ def test_15_with_a_base_the_namespace_of_an_object_is_not_guessed(tmp_path: Path
     assert [ingress.name for ingress in assemble.build_snapshot(after).ingresses] == ["web"]
 
 
-def test_15_only_objects_that_pic_reads_need_a_namespace(tmp_path: Path) -> None:
+def test_only_objects_that_pic_reads_need_a_namespace(tmp_path: Path) -> None:
     objects: list[dict[str, object]] = [
         {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "web"}},
         {"apiVersion": "networking.k8s.io/v1", "kind": "IngressClass", "metadata": {"name": "x"}},
@@ -173,7 +173,7 @@ def test_15_only_objects_that_pic_reads_need_a_namespace(tmp_path: Path) -> None
     assert [document.body for document in documents] == objects
 
 
-def test_15_without_a_base_an_object_without_a_namespace_is_in_the_one_given(
+def test_without_a_base_an_object_without_a_namespace_is_in_the_one_given(
     tmp_path: Path,
 ) -> None:
     path = write_manifests(tmp_path, unplaced("web"))
@@ -187,7 +187,7 @@ def test_15_without_a_base_an_object_without_a_namespace_is_in_the_one_given(
     assert keys == [("default", "web"), ("team", "web")]
 
 
-def test_22_a_link_out_of_the_tree_is_refused(tmp_path: Path) -> None:
+def test_a_link_out_of_the_tree_is_refused(tmp_path: Path) -> None:
     tree = tmp_path / "tree"
     tree.mkdir()
     (tree / "zero.yaml").symlink_to("/dev/zero")
@@ -196,7 +196,7 @@ def test_22_a_link_out_of_the_tree_is_refused(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("link", ["deploy", "deploy/web.yaml", "deploy/sub/web.yaml"])
-def test_22_a_path_of_the_user_that_the_branch_replaces_by_a_link_is_refused(
+def test_a_path_of_the_user_that_the_branch_replaces_by_a_link_is_refused(
     tmp_path: Path, link: str
 ) -> None:
     secret = tmp_path / "secret" / "sub"
@@ -210,7 +210,7 @@ def test_22_a_path_of_the_user_that_the_branch_replaces_by_a_link_is_refused(
     assert says(refusal(branch / link), f"{branch}/deploy")
 
 
-def test_22_devices_and_pipes_are_refused(tmp_path: Path) -> None:
+def test_devices_and_pipes_are_refused(tmp_path: Path) -> None:
     os.mkfifo(tmp_path / "pipe.yaml")
 
     assert says(refusal("/dev/zero"), "/dev/zero")
@@ -226,7 +226,7 @@ class Zeros(io.BytesIO):
         return bytes(size)
 
 
-def test_22_standard_input_without_end_is_refused() -> None:
+def test_standard_input_without_end_is_refused() -> None:
     with pytest.raises(ManifestError) as caught:
         manifests.read(["-"], Zeros())
 

@@ -99,12 +99,12 @@ def on_the_server(publisher: Publisher) -> dict[str, Any]:
     }
 
 
-def fields(situation: RunContext) -> list[str]:
-    return [field.path for update in situation.changes.updated for field in update.fields]
+def fields(context: RunContext) -> list[str]:
+    return [field.path for update in context.changes.updated for field in update.fields]
 
 
-def held(situation: RunContext) -> list[tuple[Verdict, str]]:
-    return [(it.verdict, it.new) for it in situation.plan.held]
+def held(context: RunContext) -> list[tuple[Verdict, str]]:
+    return [(it.verdict, it.new) for it in context.plan.held]
 
 
 @pytest.mark.slow
@@ -126,8 +126,8 @@ def test_each_annotation_is_on_the_server_as_asked(name: str, publisher: Publish
 
     found = on_the_server(publisher)
     assert {key: found[key] for key in expected} == expected
-    assert not publisher.situation().changes.needs_run
-    assert publisher.situation(everything=True).changes.updated == ()
+    assert not publisher.read_context().changes.needs_run
+    assert publisher.read_context(everything=True).changes.updated == ()
 
 
 @pytest.mark.slow
@@ -147,7 +147,7 @@ def test_each_annotation_is_added_to_a_live_host_and_taken_away(
     assert {key: found[key] for key in expected} == expected
 
     asks(publisher)
-    waiting = publisher.situation().plan.held
+    waiting = publisher.read_context().plan.held
     publisher.deploy(acknowledge=",".join(it.digest for it in waiting))
     after = on_the_server(publisher)
     assert bool(waiting) == (name in annotations.WHO_PASSES)
@@ -157,7 +157,7 @@ def test_each_annotation_is_added_to_a_live_host_and_taken_away(
     assert {k: it or None for k, it in after.items() if k not in ignored} == {
         k: it or None for k, it in before.items() if k not in ignored
     }
-    assert not publisher.situation().changes.needs_run
+    assert not publisher.read_context().changes.needs_run
 
 
 @pytest.mark.parametrize("name", sorted(ON_THE_SERVER))
@@ -229,14 +229,14 @@ def test_whatever_lets_more_visitors_pass_is_held_and_named(
 
     assert held(waiting) == [(Verdict.WEAKENED, phrases)]
     assert on_the_server(publisher) == kept
-    again = publisher.situation()
+    again = publisher.read_context()
     assert held(again) == held(waiting)
     assert [it.digest for it in again.plan.held] == [it.digest for it in waiting.plan.held]
 
     let_through = publisher.deploy(acknowledge=waiting.plan.held[0].digest)
     assert [it.field for it in let_through.changes.weakened] == [phrases]
-    assert held(publisher.situation()) == []
-    assert not publisher.situation().changes.needs_run
+    assert held(publisher.read_context()) == []
+    assert not publisher.read_context().changes.needs_run
 
 
 def test_what_the_dashboard_changed_is_found_and_repaired(publisher: Publisher) -> None:
@@ -248,7 +248,7 @@ def test_what_the_dashboard_changed_is_found_and_repaired(publisher: Publisher) 
     ask("POST", f"/resource/{number}/roles", {"roleIds": [4]})
     ask("POST", f"/resource/{number}/whitelist", {"emails": ["b@example.com"]})
 
-    found = publisher.situation(everything=True)
+    found = publisher.read_context(everything=True)
 
     assert fields(found) == ["spec.access.roles", "spec.access.emails", "spec.access.rules"]
     for declaration in publisher.declarations(found):
@@ -263,7 +263,7 @@ def test_a_review_of_a_snapshot_file_shows_other_rules(publisher: Publisher) -> 
     asks(publisher, rules=RULES)
     publisher.deploy()
     asks(publisher, rules="- deny country AQ")
-    seen = publisher.situation()
+    seen = publisher.read_context()
     # A file has no single resources, and nothing looks closer.
     published = replace(seen.snapshot.published or Published(), readings={})
     shallow = Reading(replace(seen.snapshot, published=published))
@@ -317,8 +317,8 @@ def test_a_role_that_does_not_exist_publishes_nothing_and_keeps_no_removed_role(
     publisher.deploy()
 
     assert on_the_server(publisher)["roles"] == []
-    for situation in (refused, publisher.situation()):
-        assert [it.reason for it in situation.plan.notices] == [Reason.INVALID_ANNOTATION]
+    for context in (refused, publisher.read_context()):
+        assert [it.reason for it in context.plan.notices] == [Reason.INVALID_ANNOTATION]
 
 
 def test_a_key_that_may_not_list_roles_changes_nothing_and_names_the_action(
@@ -327,7 +327,7 @@ def test_a_key_that_may_not_list_roles_changes_nothing_and_names_the_action(
     asks(publisher, sso_roles="Devs")
     publisher.server.forbid("listRoles")
 
-    planned = publisher.situation().plan
+    planned = publisher.read_context().plan
 
     assert (planned.resources, ["listRoles" in it.message for it in planned.notices]) == (
         (),
@@ -352,7 +352,7 @@ def test_rules_are_only_compared_where_they_are_asked_for(publisher: Publisher) 
     publisher.deploy()
     publisher.server.log.clear()
 
-    publisher.situation(everything=True)
+    publisher.read_context(everything=True)
 
     paths = {entry.path.rpartition("/")[2].partition("?")[0] for entry in publisher.server.log}
     assert {"policies", "targets"} <= paths
@@ -401,7 +401,7 @@ def test_a_lost_register_is_written_again_with_access_as_code(publisher: Publish
     known = publisher.deploy().plan.register
     publisher.remember(Register())
 
-    again = publisher.situation()
+    again = publisher.read_context()
 
     assert known
     assert again.plan.register

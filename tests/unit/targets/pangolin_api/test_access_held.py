@@ -51,7 +51,7 @@ def on_the_server(publisher: Publisher) -> dict[str, Any]:
 def test_what_cannot_be_understood_changes_nothing_and_forgets_nothing(
     options: dict[str, str], publisher: Publisher
 ) -> None:
-    before, known = on_the_server(publisher), publisher.situation().plan.register
+    before, known = on_the_server(publisher), publisher.read_context().plan.register
 
     held = deployed(publisher, **options)
 

@@ -122,7 +122,7 @@ def test_another_spelling_is_no_change_and_no_hold(tmp_path):
 
             assert publisher.deploy().plan.held == ()
             assert rows(publisher) == before
-            assert not publisher.situation(everything=True).changes
+            assert not publisher.read_context(everything=True).changes
 
 
 def test_a_denial_that_pangolin_never_matches_is_written_again(tmp_path):
@@ -139,7 +139,7 @@ def test_a_path_that_ends_in_a_slash_gets_a_suggestion(tmp_path):
         rules = "allow path /share/, allow path /, allow path /api/*/, deny country-is-not ALL"
         publisher.ingresses(ingress("web", HOST, sso="true", rules=rules))
 
-        [notice] = publisher.situation().plan.notices
+        [notice] = publisher.read_context().plan.notices
 
     assert notice.reason is Reason.TARGET_CANNOT
     assert says(notice.message, "/share/*")

@@ -38,7 +38,7 @@ def test_only_those_pass_whom_both_let_pass(
 ) -> None:
     publisher.ingresses(ingress("one", HOST, **options[0]), ingress("two", HOST, **options[1]))
 
-    plan = publisher.situation().plan
+    plan = publisher.read_context().plan
 
     told = [it.message for it in plan.notices if it.reason is Reason.ANNOTATION_CONFLICT]
     assert [(it.spec.access, it.spec.policy.has_login) for it in plan.resources] == [(access, True)]
@@ -57,7 +57,7 @@ def test_a_login_that_joins_a_live_host_ends_the_ways_around_it(publisher: Publi
     reached = [server.reach(HOST, visitor=Visitor(ip)) for ip in ("192.0.2.1", "192.0.2.2")]
     assert (joined.plan.held, reached) == ((), ["login", "denied"])
     assert not server.store.resources[publisher.id_of()]["emailWhitelistEnabled"]
-    assert not publisher.situation().changes.needs_run
+    assert not publisher.read_context().changes.needs_run
 
 
 def test_an_allow_that_becomes_a_pass_above_a_deny_waits(publisher: Publisher) -> None:

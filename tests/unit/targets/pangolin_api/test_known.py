@@ -24,8 +24,8 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
         yield publisher
 
 
-def messages(situation: RunContext, reason: Reason) -> list[str]:
-    return [notice.message for notice in situation.plan.notices if notice.reason is reason]
+def messages(context: RunContext, reason: Reason) -> list[str]:
+    return [notice.message for notice in context.plan.notices if notice.reason is reason]
 
 
 def test_a_new_site_is_found(publisher: Publisher) -> None:
@@ -33,7 +33,7 @@ def test_a_new_site_is_found(publisher: Publisher) -> None:
     publisher.server.store.site("home", "Cellar")
     publisher.ingresses(ingress("web", HOST, tunnel_name="cellar"))
 
-    [update] = publisher.situation().changes.updated
+    [update] = publisher.read_context().changes.updated
     assert update.fields[0].path == "spec.tunnelRef.name"
 
 
@@ -41,14 +41,14 @@ def test_a_site_that_changes_its_name_is_read_again(publisher: Publisher) -> Non
     publisher.deploy()
     publisher.server.store.sites[publisher.server.site_id]["niceId"] = "house"
 
-    assert says(messages(publisher.situation(), Reason.TUNNEL_NOT_FOUND), "house")
+    assert says(messages(publisher.read_context(), Reason.TUNNEL_NOT_FOUND), "house")
 
 
 def test_after_an_update_of_pangolin_everything_is_read_again(tmp_path: Path) -> None:
     with publishing(tmp_path) as publisher:
         publisher.ingresses(ingress("web", HOST))
-        publisher.remember(publisher.situation().plan.register)
-        register = publisher.situation().plan.register
+        publisher.remember(publisher.read_context().plan.register)
+        register = publisher.read_context().plan.register
         assert register is not None
         assert register.known is not None
         publisher.remember(
@@ -63,7 +63,7 @@ def test_an_offline_site_is_told_from_the_list(publisher: Publisher) -> None:
     publisher.deploy()
     publisher.server.store.sites[publisher.server.site_id]["online"] = False
 
-    assert says(messages(publisher.situation(), Reason.TUNNEL_NOT_READY), "home")
+    assert says(messages(publisher.read_context(), Reason.TUNNEL_NOT_READY), "home")
 
 
 def test_an_organisation_that_is_gone_is_an_error(publisher: Publisher) -> None:
@@ -71,7 +71,7 @@ def test_an_organisation_that_is_gone_is_an_error(publisher: Publisher) -> None:
     for table in ("sites", "domains", "resources"):
         getattr(publisher.server.store, table).clear()
 
-    silent = publisher.situation().snapshot.hosts_unread
+    silent = publisher.read_context().snapshot.hosts_unread
     assert silent is not None
     assert says(silent.error, "pic:pangolinOrg")
 
@@ -79,9 +79,9 @@ def test_an_organisation_that_is_gone_is_an_error(publisher: Publisher) -> None:
 def test_after_some_hours_everything_is_read_one_by_one(publisher: Publisher) -> None:
     publisher.deploy()
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"blockAccess": True})
-    assert not publisher.situation().changes.needs_run
+    assert not publisher.read_context().changes.needs_run
 
-    due = publisher.situation(deep_read_hours=0)
+    due = publisher.read_context(deep_read_hours=0)
 
     assert [it.old for it in due.plan.held] == ["access block"]
     assert due.plan.register is not None

@@ -48,7 +48,7 @@ class Host(Stack):
         self.publisher.server.ask("POST", f"/resource/{self.id}", {"skipToIdpId": provider})
 
     def notices(self) -> dict[Reason, str]:
-        return {it.reason: it.message for it in self.publisher.situation().plan.notices}
+        return {it.reason: it.message for it in self.publisher.read_context().plan.notices}
 
 
 @pytest.fixture
@@ -117,7 +117,7 @@ def test_a_new_host_waits_for_a_name_that_says_no_provider(host: Host, name: str
 
     host.ask(sso_provider=name)
 
-    assert host.publisher.situation().plan.resources == ()
+    assert host.publisher.read_context().plan.resources == ()
     assert says(host.notices()[Reason.INVALID_ANNOTATION], name, "Google", "Keycloak")
 
 
@@ -160,7 +160,7 @@ def test_a_provider_that_goes_before_the_write_leaves_the_host_protected(host: H
     host.up()
     host.ask(sso_provider="Keycloak", block_access="true")
     publisher, server = host.publisher, host.publisher.server
-    [declared] = publisher.declarations(publisher.situation())
+    [declared] = publisher.declarations(publisher.read_context())
     server.store.delete_provider(KEYCLOAK)
 
     link = operations.SharedClient(lambda: publisher.client)
@@ -183,14 +183,14 @@ def test_the_oldest_ingress_of_a_host_chooses_the_provider(host: Host) -> None:
     host.deploy()
 
     assert host.login == (True, GOOGLE)
-    notices = host.publisher.situation().plan.notices
+    notices = host.publisher.read_context().plan.notices
     assert any("sso-provider" in it.message for it in notices)
 
 
 def test_a_private_host_leaves_the_provider_out(host: Host) -> None:
     host.ask(sso_provider="Nobody", visibility="private")
 
-    [planned] = host.publisher.situation().plan.resources
+    [planned] = host.publisher.read_context().plan.resources
 
     assert (planned.spec.access.private, planned.spec.access.pass_through.provider) == (True, "")
     assert says(host.notices()[Reason.TARGET_CANNOT], "private", "sso-provider")

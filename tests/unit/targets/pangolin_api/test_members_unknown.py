@@ -55,7 +55,7 @@ def test_a_removed_user_is_out_and_the_next_run_is_idle(publisher, staying):
     deploy(publisher, CARL, *staying)
 
     assert admitted(publisher) == staying
-    later = publisher.situation()
+    later = publisher.read_context()
     assert (bool(later.changes), later.plan.held, admitted(publisher)) == (False, (), staying)
     assert Reason.INVALID_ANNOTATION in [notice.reason for notice in later.plan.notices]
 
@@ -113,7 +113,7 @@ def test_the_live_list_stays_until_pic_can_list_the_users(publisher):
 def test_the_next_run_finishes_a_run_that_wrote_only_the_register(publisher):
     deploy(publisher, ANN, BOB)
     ask(publisher, BOB, CARL)
-    publisher.remember(publisher.situation().plan.register)
+    publisher.remember(publisher.read_context().plan.register)
 
     publisher.deploy(everything=True)
 

@@ -48,9 +48,9 @@ def test_sites_and_domains_of_another_organisation_do_not_count(publisher: Publi
         ingress("web", "web.example.org"), ingress("attic", "a.example.com", tunnel_name="attic")
     )
 
-    situation = publisher.deploy()
+    context = publisher.deploy()
 
-    site, domain = situation.plan.notices
+    site, domain = context.plan.notices
     assert (site.reason, domain.reason) == (Reason.TUNNEL_NOT_FOUND, Reason.DOMAIN_NOT_VERIFIED)
     assert says(site.message, "home", "attic")
     assert says(domain.message, "home", "web.example.org")
@@ -66,14 +66,14 @@ def test_nothing_of_430_resources_is_overlooked(publisher: Publisher) -> None:
         add_by_hand(publisher.server, host)
     publisher.ingresses(ingress("web", HOST, hosts[-1]))
 
-    situation = publisher.deploy()
+    context = publisher.deploy()
 
-    [notice] = situation.plan.notices
+    [notice] = context.plan.notices
     assert notice.reason is Reason.HOST_CONFLICT
     assert says(notice.message, "By hand", "by-hand-app-429", hosts[-1])
     assert publisher.server.reach(HOST) == "open"
     publisher.server.log.clear()
-    assert not publisher.situation().changes.needs_run
+    assert not publisher.read_context().changes.needs_run
     assert [str(entry) for entry in publisher.server.log if "resources" in entry.path] == [LIST]
 
 
@@ -82,7 +82,7 @@ def test_a_host_that_someone_else_takes_between_list_and_create_is_theirs(
     publisher: Publisher,
 ) -> None:
     server = publisher.server
-    declaration = publisher.declarations(publisher.situation())[0]
+    declaration = publisher.declarations(publisher.read_context())[0]
 
     def take(moment: Moment) -> None:
         if str(moment.after) == LIST:

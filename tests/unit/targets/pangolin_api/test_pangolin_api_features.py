@@ -40,10 +40,10 @@ def publisher(tmp_path):
 
 def deploy(publisher: Publisher, **settings):
     """Deploy as `Publisher.deploy` does, with what only the provider knows."""
-    situation = publisher.situation(**settings)
-    live = {it.host: it.pangolin_id for it in situation.snapshot.live if it.labels}
+    context = publisher.read_context(**settings)
+    live = {it.host: it.pangolin_id for it in context.snapshot.live if it.labels}
     client = publisher.client
-    for declaration in publisher.declarations(situation):
+    for declaration in publisher.declarations(context):
         wanted = inputs.decode(declaration.inputs)
         wanted = replace(wanted, read_credential=lambda *_: CredentialValue("123456"))
         if wanted.private:
@@ -52,26 +52,26 @@ def deploy(publisher: Publisher, **settings):
             client.update_resource(client.reader.fetch_live(number, wanted), wanted)
         else:
             client.create_resource(wanted)
-    publisher.remember(situation.plan.register)
-    return situation
+    publisher.remember(context.plan.register)
+    return context
 
 
 def at_rest(publisher, **settings):
     """Return how many requests a run sends that has nothing to do."""
-    assert not publisher.situation(everything=True, **settings).changes
+    assert not publisher.read_context(everything=True, **settings).changes
     publisher.server.log.clear()
-    situation = publisher.situation(**settings)
-    assert (bool(situation.changes), situation.plan.held) == (False, ())
-    assert situation.plan.register == situation.memory.stored
+    context = publisher.read_context(**settings)
+    assert (bool(context.changes), context.plan.held) == (False, ())
+    assert context.plan.register == context.memory.stored
     return len(publisher.server.log)
 
 
 def report(publisher):
-    return published_status.build_report(publisher.situation())
+    return published_status.build_report(publisher.read_context())
 
 
-def said(situation, reason):
-    return "\n".join(it.message for it in situation.plan.notices if it.reason is reason)
+def said(context, reason):
+    return "\n".join(it.message for it in context.plan.notices if it.reason is reason)
 
 
 def doctor(publisher, tmp_path):
@@ -137,12 +137,12 @@ def test_ports_come_to_rest_also_after_a_lost_register(publisher):
     )
 
     publisher.remember(Register())
-    assert not publisher.situation().changes
+    assert not publisher.read_context().changes
 
 
 def test_a_port_that_a_killed_run_has_created_is_finished(publisher):
     ports(publisher, tcp="15432:80")
-    publisher.remember(publisher.situation().plan.register)
+    publisher.remember(publisher.read_context().plan.register)
     bare = raw(publisher, PORT)
 
     deploy(publisher)
@@ -155,20 +155,20 @@ def test_a_second_resource_of_ours_on_a_port_goes(publisher):
     deploy(publisher)
     twin = raw(publisher, PORT)
 
-    assert [it.pangolin_id for it in publisher.situation().changes.removed] == [twin.id]
+    assert [it.pangolin_id for it in publisher.read_context().changes.removed] == [twin.id]
 
 
 def test_a_port_of_others_is_a_conflict_until_it_is_taken_over(publisher):
     ports(publisher, tcp="15432:80")
     made = raw(publisher, "Database")
-    assert says(said(publisher.situation(), Reason.HOST_CONFLICT))
+    assert says(said(publisher.read_context(), Reason.HOST_CONFLICT))
 
     made.send("POST", "", enabled=False)
-    disabled = publisher.situation(take_over=(PORT,))
+    disabled = publisher.read_context(take_over=(PORT,))
     assert says(said(disabled, Reason.HOST_CONFLICT))
 
     made.send("POST", "", enabled=True)
-    [held] = publisher.situation(take_over=(PORT,)).plan.held
+    [held] = publisher.read_context(take_over=(PORT,)).plan.held
     deploy(publisher, take_over=(PORT,), acknowledge=held.digest)
     assert (publisher.id_of(PORT), at_rest(publisher)) == (made.id, 3)
 
@@ -191,7 +191,7 @@ def test_each_site_has_the_backend_and_is_repaired(publisher):
         "POST", f"/target/{lost}", "", {"siteId": other, "ip": "x", "hcEnabled": False}
     )
 
-    [update] = publisher.situation().changes.updated
+    [update] = publisher.read_context().changes.updated
     assert update.live.spec.tunnel is None
 
     publisher.client.reader.send_request("DELETE", f"/target/{lost}", "")
@@ -204,10 +204,10 @@ def test_an_unknown_site_keeps_the_host_on_those_it_has(publisher):
     publisher.ingresses(ingress("web", HOST, tunnel_name="home, awy"))
     publisher.server.log.clear()
 
-    situation = deploy(publisher)
+    context = deploy(publisher)
 
-    assert says(said(situation, Reason.TUNNEL_NOT_FOUND), "awy")
-    assert (bool(situation.changes), len(publisher.server.store.targets)) == (False, 2)
+    assert says(said(context, Reason.TUNNEL_NOT_FOUND), "awy")
+    assert (bool(context.changes), len(publisher.server.store.targets)) == (False, 2)
 
 
 def test_status_shows_each_site(publisher):
@@ -220,19 +220,19 @@ def test_status_shows_each_site(publisher):
     assert says(found.rows[0].message, "away")
     assert says(status.format_report(found), "away", "home")
     assert '"away": "offline"' in status.as_json(found)
-    assert says(said(publisher.situation(), Reason.TUNNEL_NOT_READY), "home", "away")
+    assert says(said(publisher.read_context(), Reason.TUNNEL_NOT_READY), "home", "away")
 
 
 def test_a_private_host_comes_to_rest(publisher):
     publisher.ingresses(ingress("web", HOST, **PRIVATE))
-    situation = deploy(publisher)
+    context = deploy(publisher)
 
     # Both lists of resources, roles and users.
     assert at_rest(publisher) == 6
-    [row] = published_status.Poller(situation).read().rows
+    [row] = published_status.Poller(context).read().rows
     assert (row.readiness.value, row.message, row.url, row.access) == ("ready", "", "", "private")
-    situation = publisher.situation()
-    assert published_status.fetch_remaining_hosts(situation, situation.snapshot.live) == (
+    context = publisher.read_context()
+    assert published_status.fetch_remaining_hosts(context, context.snapshot.live) == (
         [HOST],
         [],
     )
@@ -250,14 +250,14 @@ def test_without_their_list_private_hosts_stay_new_ones_wait_and_others_go_on(pu
         ingress("twin", "twin.example.com"),
     )
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert [it.name for it in publisher.declarations(situation)] == ["shop.example.com"]
-    assert situation.changes.names == {"shop.example.com"}
-    assert says(said(situation, Reason.ACCESS_NOT_MANAGED))
-    after = situation.plan.register.hosts[HOST]
+    assert [it.name for it in publisher.declarations(context)] == ["shop.example.com"]
+    assert context.changes.names == {"shop.example.com"}
+    assert says(said(context, Reason.ACCESS_NOT_MANAGED))
+    after = context.plan.register.hosts[HOST]
     assert (after.key, after.access, after.gone) == (entry.key, entry.access, "")
-    assert private.LIST in str(situation.partly_unread["pangolin-api"])
+    assert private.LIST in str(context.partly_unread["pangolin-api"])
     assert says(report(publisher).rows[1].message)
 
 
@@ -267,17 +267,17 @@ def test_a_public_twin_of_a_private_host_goes(publisher):
     [ours] = private.fetch_resources(publisher.client.reader)
     twin = HandMade.of(publisher.server, niceId=ours.nice_id)
 
-    assert [it.pangolin_id for it in publisher.situation().changes.removed] == [twin.id]
+    assert [it.pangolin_id for it in publisher.read_context().changes.removed] == [twin.id]
 
 
 def test_a_public_resource_of_others_is_a_conflict_for_a_private_host(publisher):
     HandMade.of(publisher.server)
     publisher.ingresses(ingress("web", HOST, **PRIVATE))
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert situation.plan.resources == ()
-    assert says(said(situation, Reason.HOST_CONFLICT))
+    assert context.plan.resources == ()
+    assert says(said(context, Reason.HOST_CONFLICT))
 
 
 def test_entrances_are_read_when_a_report_asks(publisher):
@@ -285,12 +285,12 @@ def test_entrances_are_read_when_a_report_asks(publisher):
     gone = HandMade.of(publisher.server, "gone")
     publisher.ingresses(ingress("app", "app.example.com", **PRIVATE))
     deploy(publisher)
-    situation = publisher.situation()
-    ids = frozenset(row.id for row in situation.snapshot.published.resources)
+    context = publisher.read_context()
+    ids = frozenset(row.id for row in context.snapshot.published.resources)
     publisher.client.delete_resource(gone.id)
 
     readings = run_context.read_in_detail(
-        situation, ids, DetailLevel.WHOLE
+        context, ids, DetailLevel.WHOLE
     ).snapshot.published.readings
 
     assert {number: it.policy.roles for number, it in readings.items()} == {

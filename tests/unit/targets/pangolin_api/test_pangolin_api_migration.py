@@ -32,7 +32,7 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
         publisher.deploy()
         theirs = {"niceId": "dusty-mole", "name": "of an operator"}
         publisher.server.ask("POST", f"/resource/{publisher.id_of()}", theirs)
-        register = publisher.situation().plan.register
+        register = publisher.read_context().plan.register
         assert register is not None
         entry = register.hosts[HOST]
         hosts = {HOST: replace(entry, spec_hash="", tunnel="prod/default")}
@@ -59,9 +59,9 @@ def test_a_host_is_taken_over_and_its_deviations_are_told(publisher: Publisher) 
     [message] = messages(moved.plan.notices, Reason.RESOURCE_TAKEN_OVER)
     assert says(message, "dusty-mole", "of an operator", HOST)
     assert publisher.id_of() == number
-    after = publisher.situation(targets=BOTH)
+    after = publisher.read_context(targets=BOTH)
     assert (after.changes.needs_run, after.plan.notices) == (False, ())
-    assert not publisher.situation().changes.needs_run
+    assert not publisher.read_context().changes.needs_run
 
 
 def test_a_login_of_pangolin_stays_until_its_loss_is_acknowledged(publisher: Publisher) -> None:
@@ -76,14 +76,14 @@ def test_a_login_of_pangolin_stays_until_its_loss_is_acknowledged(publisher: Pub
 
 def test_a_host_that_no_ingress_asks_for_is_a_removal(publisher: Publisher) -> None:
     publisher.api.set_objects(INGRESSES)
-    made = publisher.situation(targets=BOTH)
+    made = publisher.read_context(targets=BOTH)
 
     assert [it.host for it in made.changes.removed] == [HOST]
     assert made.changes.no_host_survives
 
 
 def test_without_the_target_of_the_operator_no_host_moves(publisher: Publisher) -> None:
-    made = publisher.situation()
+    made = publisher.read_context()
 
     assert (made.plan.resources, made.changes.removed) == ((), ())
     [message] = messages(made.plan.notices, Reason.HOST_CONFLICT)

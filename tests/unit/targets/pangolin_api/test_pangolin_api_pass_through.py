@@ -34,8 +34,8 @@ class Stack:
         self.publisher.ingresses(ingress("web", HOST, **named))
 
     def deploy(self) -> None:
-        situation = self.publisher.situation(everything=True)
-        [declared] = self.publisher.declarations(situation)
+        context = self.publisher.read_context(everything=True)
+        [declared] = self.publisher.declarations(context)
         # The engine stores every number as a float.
         properties = json.loads(json.dumps(declared.inputs), parse_int=float)
         assert list(resource.check_inputs(properties)) == []
@@ -44,7 +44,7 @@ class Stack:
             self.state = operations.update_resource(link, self.id, self.state, properties)
         else:
             _, self.state = operations.create_resource(link, properties)
-        self.publisher.remember(situation.plan.register)
+        self.publisher.remember(context.plan.register)
 
     @property
     def id(self) -> ResourceId:
@@ -54,11 +54,11 @@ class Stack:
         return self.publisher.server.store.resources[self.id].get(option.field)
 
     def remembered(self) -> dict[str, object]:
-        [register] = (self.publisher.situation().snapshot.registers or {}).values()
+        [register] = (self.publisher.read_context().snapshot.registers or {}).values()
         return access.as_json(register.hosts[HOST].access)
 
     def differences(self) -> list[tuple[str, object, object]]:
-        updated = self.publisher.situation(everything=True).changes.updated
+        updated = self.publisher.read_context(everything=True).changes.updated
         return [(it.path, it.old, it.new) for update in updated for it in update.fields]
 
     def refreshed(self) -> list[str]:
@@ -69,7 +69,7 @@ class Stack:
         return [name for name, _ in resource.list_differences(found, self.state)]
 
     def has_nothing_to_do(self) -> bool:
-        needs_run = self.publisher.situation().changes.needs_run
+        needs_run = self.publisher.read_context().changes.needs_run
         return not (needs_run or self.differences() or self.refreshed())
 
 
@@ -94,9 +94,9 @@ def test_an_option_goes_from_the_ingress_to_pangolin_and_back(stack: Stack, opti
 
     # The annotation reaches the plan, the admission policy, Pangolin and the register.
     stack.annotate(option, option.type.example)
-    situation = stack.publisher.situation()
-    assert serialise.dump_spec(situation.plan.resources[0].spec)["access"] == {option.key: value}
-    policies = admission.build_policies(situation.settings, "prod", admission.ValidationAction.DENY)
+    context = stack.publisher.read_context()
+    assert serialise.dump_spec(context.plan.resources[0].spec)["access"] == {option.key: value}
+    policies = admission.build_policies(context.settings, "prod", admission.ValidationAction.DENY)
     assert f"!('{PREFIX}{option.annotation}' in variables.annotations) ||" in json.dumps(policies)
     assert stack.differences() == [(path, empty, value)]
     stack.deploy()
@@ -111,7 +111,7 @@ def test_an_option_goes_from_the_ingress_to_pangolin_and_back(stack: Stack, opti
 
     # An invalid value holds the host as it is.
     stack.annotate(option, "\0")
-    plan = stack.publisher.situation().plan
+    plan = stack.publisher.read_context().plan
     assert [it.reason for it in plan.notices] == [Reason.INVALID_ANNOTATION]
     stack.deploy()
     assert stack.in_pangolin(option) == value

@@ -25,18 +25,18 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
         yield publisher
 
 
-def reasons(situation: RunContext) -> list[str]:
-    return [str(notice.reason) for notice in situation.plan.notices]
+def reasons(context: RunContext) -> list[str]:
+    return [str(notice.reason) for notice in context.plan.notices]
 
 
-def messages(situation: RunContext, reason: Reason) -> list[str]:
-    return [notice.message for notice in situation.plan.notices if notice.reason is reason]
+def messages(context: RunContext, reason: Reason) -> list[str]:
+    return [notice.message for notice in context.plan.notices if notice.reason is reason]
 
 
-def fields(situation: RunContext) -> list[tuple[str, object, object]]:
+def fields(context: RunContext) -> list[tuple[str, object, object]]:
     return [
         (field.path, field.old, field.new)
-        for update in situation.changes.updated
+        for update in context.changes.updated
         for field in update.fields
     ]
 
@@ -53,7 +53,7 @@ def test_an_ingress_is_published_and_then_nothing_is_left_to_do(publisher: Publi
     assert [it.host for it in first.changes.created] == [HOST]
     assert publisher.server.reach(HOST) == "open"
     publisher.server.log.clear()
-    again = publisher.situation()
+    again = publisher.read_context()
     assert not again.changes.needs_run
     assert list(map(str, publisher.server.log)) == LISTS
 
@@ -77,12 +77,12 @@ def test_a_path_that_the_list_does_not_show_is_compared_by_reading_the_resource(
     publisher.deploy()
     publisher.ingresses(with_path("web", "/docs"))
 
-    situation = publisher.deploy()
+    context = publisher.deploy()
 
-    assert ("spec.targets[0].path", None, "^/docs(/|$)") in fields(situation)
+    assert ("spec.targets[0].path", None, "^/docs(/|$)") in fields(context)
     assert publisher.server.reach(HOST) == "nothing"
     assert publisher.server.reach(HOST, "/docs") == "open"
-    assert not publisher.situation().changes.needs_run
+    assert not publisher.read_context().changes.needs_run
 
 
 def test_a_removed_host_is_gone_and_the_register_reserves_it(publisher: Publisher) -> None:
@@ -90,9 +90,9 @@ def test_a_removed_host_is_gone_and_the_register_reserves_it(publisher: Publishe
     publisher.deploy()
     publisher.ingresses(ingress("shop", OTHER))
 
-    situation = publisher.deploy()
+    context = publisher.deploy()
 
-    assert [live.host for live in situation.changes.removed] == [HOST]
+    assert [live.host for live in context.changes.removed] == [HOST]
     assert [publisher.server.reach(host) for host in (HOST, OTHER)] == ["nothing", "open"]
 
 
@@ -100,7 +100,7 @@ def test_the_last_host_is_not_removed_without_a_word(publisher: Publisher) -> No
     publisher.deploy()
     publisher.ingresses()
 
-    assert publisher.situation().changes.no_host_survives
+    assert publisher.read_context().changes.no_host_survives
 
 
 def test_what_the_dashboard_changed_is_set_again_unless_it_protects(publisher: Publisher) -> None:
@@ -109,10 +109,10 @@ def test_what_the_dashboard_changed_is_set_again_unless_it_protects(publisher: P
     changed = {"enabled": False, "name": "Renamed", "sso": True}
     publisher.server.ask("POST", f"/resource/{number}", changed)
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert fields(situation) == [("spec.name", "Renamed", HOST)]
-    assert [(it.verdict, it.old) for it in situation.plan.held] == [
+    assert fields(context) == [("spec.name", "Renamed", HOST)]
+    assert [(it.verdict, it.old) for it in context.plan.held] == [
         (Verdict.WEAKENED, "login"),
         (Verdict.WEAKENED, "disabled state"),
     ]
@@ -123,8 +123,8 @@ def test_only_a_full_look_finds_a_block_of_the_dashboard(publisher: Publisher) -
     number = publisher.id_of()
     publisher.server.ask("POST", f"/resource/{number}", {"blockAccess": True})
 
-    assert not publisher.situation().changes.needs_run
-    [live] = publisher.situation(everything=True).snapshot.live
+    assert not publisher.read_context().changes.needs_run
+    [live] = publisher.read_context(everything=True).snapshot.live
     assert (live.routing.is_read, live.spec.http.block_access) == (True, True)
 
 
@@ -140,11 +140,11 @@ def test_without_a_register_the_oldest_ingress_has_the_host(publisher: Publisher
     publisher.deploy()
     publisher.remember(Register())
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert (situation.changes.created, situation.changes.updated) == ((), ())
-    assert [live.namespace for live in situation.snapshot.live] == ["prod"]
-    assert [it.import_id for it in publisher.declarations(situation)] == [str(publisher.id_of())]
+    assert (context.changes.created, context.changes.updated) == ((), ())
+    assert [live.namespace for live in context.snapshot.live] == ["prod"]
+    assert [it.import_id for it in publisher.declarations(context)] == [str(publisher.id_of())]
 
 
 def test_a_resource_of_ours_that_nothing_asks_for_is_found_without_a_register(
@@ -155,11 +155,13 @@ def test_a_resource_of_ours_that_nothing_asks_for_is_found_without_a_register(
     publisher.remember(Register())
     publisher.ingresses(ingress("web", HOST))
 
-    assert [(it.host, it.verdict) for it in publisher.situation().plan.held] == [(OTHER, "removed")]
+    assert [(it.host, it.verdict) for it in publisher.read_context().plan.held] == [
+        (OTHER, "removed")
+    ]
 
 
 def test_what_a_killed_create_left_is_taken_up(publisher: Publisher) -> None:
-    publisher.remember(publisher.situation().plan.register)
+    publisher.remember(publisher.read_context().plan.register)
     publisher.server.ask(
         "PUT",
         "/org/home/resource",
@@ -172,9 +174,9 @@ def test_what_a_killed_create_left_is_taken_up(publisher: Publisher) -> None:
         },
     )
 
-    situation = publisher.deploy()
+    context = publisher.deploy()
 
-    assert (situation.plan.held, len(situation.changes.updated)) == ((), 1)
+    assert (context.plan.held, len(context.changes.updated)) == ((), 1)
     assert (publisher.server.reach(HOST), len(publisher.server.store.resources)) == ("open", 1)
 
 
@@ -186,10 +188,10 @@ def test_a_second_resource_of_a_host_is_deleted(publisher: Publisher) -> None:
         "home", name=HOST, niceId=nice, fullDomain=HOST, domainId=first["domainId"]
     )
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert [live.spec.name for live in situation.changes.removed] == [HOST]
-    assert situation.changes.removed[0].pangolin_id != first["resourceId"]
+    assert [live.spec.name for live in context.changes.removed] == [HOST]
+    assert context.changes.removed[0].pangolin_id != first["resourceId"]
 
 
 def test_the_host_of_someone_else_is_refused_with_the_name_of_the_resource(
@@ -197,10 +199,10 @@ def test_the_host_of_someone_else_is_refused_with_the_name_of_the_resource(
 ) -> None:
     publisher.server.store.resource("home", name="By hand", niceId="by-hand", fullDomain=HOST)
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert situation.plan.resources == ()
-    [message] = messages(situation, Reason.HOST_CONFLICT)
+    assert context.plan.resources == ()
+    [message] = messages(context, Reason.HOST_CONFLICT)
     assert says(message, "By hand", "by-hand", HOST, "pic:takeOver")
 
 
@@ -210,11 +212,11 @@ def test_two_stacks_do_not_touch_each_other(publisher: Publisher) -> None:
     publisher.server.store.resource("home", name=OTHER, niceId=nice, fullDomain=OTHER)
     publisher.ingresses(ingress("web", HOST, OTHER))
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert situation.changes.removed == ()
-    assert [it.host for it in situation.plan.resources] == [HOST]
-    [message] = messages(situation, Reason.HOST_CONFLICT)
+    assert context.changes.removed == ()
+    assert [it.host for it in context.plan.resources] == [HOST]
+    [message] = messages(context, Reason.HOST_CONFLICT)
     assert says(message, OTHER, nice, "pic:adoptFrom", "staging", "pic:takeOver")
 
 
@@ -225,10 +227,10 @@ def test_a_host_that_no_verified_domain_covers_is_not_published(publisher: Publi
         ingress("web", HOST, "a.example.org", "one.example.net", "b.one.example.net")
     )
 
-    situation = publisher.deploy()
+    context = publisher.deploy()
 
-    assert [it.host for it in situation.plan.resources] == ["one.example.net", HOST]
-    unverified, exact = messages(situation, Reason.DOMAIN_NOT_VERIFIED)
+    assert [it.host for it in context.plan.resources] == ["one.example.net", HOST]
+    unverified, exact = messages(context, Reason.DOMAIN_NOT_VERIFIED)
     assert says(unverified, "home", "a.example.org")
     assert says(exact, "home", "b.one.example.net")
     assert publisher.server.reach("one.example.net") == "open"
@@ -238,13 +240,13 @@ def test_a_live_host_stays_while_its_domain_is_not_verified(publisher: Publisher
     publisher.deploy()
     publisher.server.store.domains[publisher.server.domain_id]["verified"] = False
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert (bool(situation.changes), [it.held for it in situation.plan.resources]) == (
+    assert (bool(context.changes), [it.held for it in context.plan.resources]) == (
         False,
         [True],
     )
-    assert says(messages(situation, Reason.DOMAIN_NOT_VERIFIED))
+    assert says(messages(context, Reason.DOMAIN_NOT_VERIFIED))
 
 
 def test_a_tunnel_is_a_site(publisher: Publisher) -> None:
@@ -260,12 +262,12 @@ def test_a_tunnel_is_a_site(publisher: Publisher) -> None:
         ingress("twin", "d.example.com", tunnel_name="Twin"),
     )
 
-    situation = publisher.deploy()
+    context = publisher.deploy()
 
-    assert [it.host for it in situation.plan.resources] == ["a.example.com"]
-    [offline] = messages(situation, Reason.TUNNEL_NOT_READY)
+    assert [it.host for it in context.plan.resources] == ["a.example.com"]
+    [offline] = messages(context, Reason.TUNNEL_NOT_READY)
     assert says(offline, "cellar")
-    missing = messages(situation, Reason.TUNNEL_NOT_FOUND)
+    missing = messages(context, Reason.TUNNEL_NOT_FOUND)
     assert len(missing) == 3
     assert says(missing, "attic", "cellar", "Twin", "twin-1", "twin-2", "pangolin/home")
 
@@ -275,26 +277,26 @@ def test_a_host_whose_site_is_gone_stays(publisher: Publisher) -> None:
     row = publisher.server.store.sites.pop(publisher.server.site_id)
     publisher.server.store.site("home", "Other")
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert ([it.held for it in situation.plan.resources], bool(situation.changes)) == (
+    assert ([it.held for it in context.plan.resources], bool(context.changes)) == (
         [True],
         False,
     )
-    [declaration] = publisher.declarations(situation)
+    [declaration] = publisher.declarations(context)
     assert f"'siteId': {row['siteId']}" in str(declaration.inputs)
 
 
 def test_hosts_stay_as_they_are_while_pangolin_does_not_answer(publisher: Publisher) -> None:
     publisher.deploy()
-    before = publisher.situation()
+    before = publisher.read_context()
     publisher.server.die("a test")
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert [it.kind for it in situation.unread_targets.values()] == [FailureClass.TEMPORARY]
-    assert (situation.plan.resources, situation.changes.needs_run) == ((), False)
-    assert situation.plan.register == before.plan.register
+    assert [it.kind for it in context.unread_targets.values()] == [FailureClass.TEMPORARY]
+    assert (context.plan.resources, context.changes.needs_run) == ((), False)
+    assert context.plan.register == before.plan.register
 
 
 def test_h2c_is_forwarded(publisher: Publisher) -> None:
@@ -320,10 +322,10 @@ def test_a_host_of_an_operator_is_refused(publisher: Publisher) -> None:
         },
     )
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert situation.plan.resources == ()
-    assert says(messages(situation, Reason.HOST_CONFLICT), "PangolinResource prod/theirs")
+    assert context.plan.resources == ()
+    assert says(messages(context, Reason.HOST_CONFLICT), "PangolinResource prod/theirs")
 
 
 @pytest.mark.parametrize("status", [403, 404])
@@ -331,4 +333,4 @@ def test_the_crd_of_an_operator_is_not_needed(publisher: Publisher, status: int)
     path = "/apis/tunnel.pangolin.io/v1alpha1/pangolinresources"
     publisher.api.refuse(path, status, "no")
 
-    assert [it.host for it in publisher.situation().changes.created] == [HOST]
+    assert [it.host for it in publisher.read_context().changes.created] == [HOST]

@@ -13,7 +13,7 @@ TEAM = [{"name": "X-Team", "value": "blue"}]
 def deploy(publisher: Publisher, *rules: Object) -> tuple[object, object]:
     publisher.api.set_objects(f"{GATEWAY_API}/httproutes", route(*rules, key="prod/web"))
     publisher.deploy()
-    assert not publisher.situation(everything=True).changes
+    assert not publisher.read_context(everything=True).changes
     row = publisher.server.store.resources[publisher.id_of(HOST)]
     return row["headers"] or None, row["setHostHeader"]
 

@@ -47,11 +47,11 @@ def test_a_host_or_a_port_is_reserved_in_its_own_organisation(publisher, host, o
     service = api.service("prod")
     service["metadata"]["annotations"] = {"pangolin.ingress.k8s.io/tcp-ports": "15432:80"}
     publisher.api.set_objects(f"{api.CORE}/services", service)
-    ours = publisher.situation().plan.register
+    ours = publisher.read_context().plan.register
     as_theirs(publisher, ours, host, org, gone=ours.hosts[host].since, gone_by="kubernetes")
     publisher.remember(None)
 
-    plan = publisher.situation().plan
+    plan = publisher.read_context().plan
 
     assert [it.verdict for it in plan.held] == verdicts
     assert (host in {it.host for it in plan.resources}) == (not verdicts)
@@ -62,12 +62,12 @@ def test_a_conflict_names_the_stack_and_other_resources_of_it_are_not_converted(
     give_away(publisher)
     publisher.remember(None)
 
-    plan = publisher.situation().plan
+    plan = publisher.read_context().plan
     publisher.ingresses(api.ingress("web", "other.example.com"))
 
     assert plan.resources == ()
     assert says(said(plan, Reason.HOST_CONFLICT), "pic.shop", "pic:adoptFrom")
-    assert publisher.situation().snapshot.live == ()
+    assert publisher.read_context().snapshot.live == ()
 
 
 def test_another_namespace_is_not_told_to_adopt_the_host_of_an_abandoned_stack(publisher):
@@ -75,7 +75,7 @@ def test_another_namespace_is_not_told_to_adopt_the_host_of_an_abandoned_stack(p
     give_away(publisher)
     publisher.remember(None)
 
-    message = said(publisher.situation().plan, Reason.HOST_CONFLICT)
+    message = said(publisher.read_context().plan, Reason.HOST_CONFLICT)
 
     assert says(message, "pic.shop", "state#an-abandoned-stack")
     assert "pic:adoptFrom" not in message
@@ -93,10 +93,10 @@ def test_of_two_resources_that_of_the_earlier_entry_stays(publisher, year, keeps
     as_theirs(publisher, ours, since=f"{year}-01-01T00:00:00Z")
     publisher.remember(ours)
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    plan = situation.plan
-    assert [it.pangolin_id for it in situation.changes.removed] == ([] if keeps else [number])
+    plan = context.plan
+    assert [it.pangolin_id for it in context.changes.removed] == ([] if keeps else [number])
     assert (plan.held, plan.no_host_survives) == ((), False)
     assert says(said(plan, Reason.CREATED_TWICE if keeps else Reason.HOST_CONFLICT), "pic.shop")
 
@@ -105,9 +105,9 @@ def test_a_create_that_failed_since_another_stack_was_first_leaves_no_question_o
     as_theirs(publisher, publisher.deploy().plan.register)
     give_away(publisher)
     publisher.remember(None)
-    situation = publisher.situation()
-    noted = {situation.config.label: {HOST: "another resource has it"}}
-    snapshot = replace(situation.snapshot, failures=noted)
+    context = publisher.read_context()
+    noted = {context.config.label: {HOST: "another resource has it"}}
+    snapshot = replace(context.snapshot, failures=noted)
 
     assert [it.host for it in snapshot.live] == [HOST]
-    assert choose_details_to_read(snapshot, situation.plan, situation.memory, ReadOptions()) == []
+    assert choose_details_to_read(snapshot, context.plan, context.memory, ReadOptions()) == []

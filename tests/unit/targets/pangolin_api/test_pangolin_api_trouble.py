@@ -37,17 +37,17 @@ def deployed(publisher: Publisher, **options: str) -> RunContext:
     return publisher.deploy()
 
 
-def reasons(situation: RunContext) -> list[Reason]:
-    return [notice.reason for notice in situation.plan.notices]
+def reasons(context: RunContext) -> list[Reason]:
+    return [notice.reason for notice in context.plan.notices]
 
 
 def status(publisher: Publisher) -> StatusRow:
-    return published_status.Poller(publisher.situation()).read().rows[0]
+    return published_status.Poller(publisher.read_context()).read().rows[0]
 
 
-def as_released(publisher: Publisher, situation: RunContext, **fields: object) -> None:
+def as_released(publisher: Publisher, context: RunContext, **fields: object) -> None:
     """Write the register as 3025fc0 did, whose forms have no prefix."""
-    register = situation.plan.register
+    register = context.plan.register
     assert register is not None
     entry = register.hosts[HOST]
     entry = replace(entry, spec_hash=entry.spec_hash.removeprefix("2-"), **fields)  # type: ignore[arg-type]
@@ -67,7 +67,7 @@ def test_a_login_that_a_release_left_on_heals_in_one_acknowledged_run(
     assert (second, publisher.server.reach(HOST)) == (first, "login")
     publisher.deploy(acknowledge=first.digest)
     assert publisher.server.reach(HOST) == "open"
-    assert not publisher.situation().changes.needs_run
+    assert not publisher.read_context().changes.needs_run
 
 
 def test_a_login_that_an_ingress_drops_is_no_mistake_of_pic(publisher: Publisher) -> None:
@@ -111,7 +111,7 @@ def test_an_interval_from_the_dashboard_stays(publisher: Publisher) -> None:
 def test_a_check_of_the_backends_own_port_settles(publisher: Publisher) -> None:
     deployed(publisher, health_check_port="80")
 
-    assert not publisher.situation(everything=True).changes
+    assert not publisher.read_context(everything=True).changes
 
 
 def test_a_rewrite_that_pangolin_would_drop_is_refused(publisher: Publisher) -> None:
@@ -120,9 +120,9 @@ def test_a_rewrite_that_pangolin_would_drop_is_refused(publisher: Publisher) -> 
     path.update(path="/(?i)docs", pathType="ImplementationSpecific")
     publisher.ingresses(body)
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert (reasons(situation), situation.plan.resources) == ([Reason.INVALID_PATH], ())
+    assert (reasons(context), context.plan.resources) == ([Reason.INVALID_PATH], ())
 
 
 def test_a_refresh_does_not_store_what_is_unread_as_absent(publisher: Publisher) -> None:
@@ -152,7 +152,7 @@ def test_an_open_shared_policy_is_reported_and_gets_no_access_written(publisher:
     server.store.attach(1, server.store.policy())
     server.log.clear()
     # A run writes the register before the host.
-    publisher.remember(publisher.situation().plan.register)
+    publisher.remember(publisher.read_context().plan.register)
 
     with raising(PangolinError):
         publisher.deploy()
@@ -160,8 +160,8 @@ def test_an_open_shared_policy_is_reported_and_gets_no_access_written(publisher:
     row = status(publisher)
     assert (row.access, row.readiness) == ("blocked", "error")
     assert set(server.writes) == {"POST /resource/1"}
-    assert not publisher.situation().snapshot.live[0].policy.has_login
-    assert set(reasons(publisher.situation())) == {
+    assert not publisher.read_context().snapshot.live[0].policy.has_login
+    assert set(reasons(publisher.read_context())) == {
         Reason.ACCESS_NOT_MANAGED,
         Reason.PROTECTION_MISSING,
     }
@@ -182,8 +182,8 @@ def test_the_login_of_a_shared_policy_is_not_held_and_outlasts_it(publisher: Pub
     store = publisher.server.store
     store.attach(1, store.policy(sso=True))
 
-    for situation in (publisher.deploy(), publisher.deploy()):
-        assert (reasons(situation), bool(situation.changes)) == ([Reason.ACCESS_NOT_MANAGED], False)
+    for context in (publisher.deploy(), publisher.deploy()):
+        assert (reasons(context), bool(context.changes)) == ([Reason.ACCESS_NOT_MANAGED], False)
     assert (status(publisher).access, status(publisher).readiness) == ("login", "ready")
 
     store.attach(1, None)
@@ -241,10 +241,10 @@ def test_roles_that_cannot_be_listed_stay_and_stop_no_block(publisher: Publisher
     server.forbid("listRoles")
 
     publisher.ingresses(web, ingress("other", OTHER, block_access="true"))
-    situation = publisher.deploy()
+    context = publisher.deploy()
 
     assert (server.reach(HOST, visitor=member), server.reach(OTHER)) == ("open", "blocked")
-    assert Reason.ACCESS_NOT_MANAGED in reasons(situation)
+    assert Reason.ACCESS_NOT_MANAGED in reasons(context)
     server.allow(server.key, "home")
     assert not publisher.deploy().plan.held
     assert server.reach(HOST, visitor=member) == "open"
@@ -268,11 +268,11 @@ def test_a_resource_that_cannot_be_read_stops_no_other(publisher: Publisher) -> 
     publisher.server.inject(Fault("answer", method="GET", path=path, times=9, status=400))
     publisher.ingresses(ingress("web", HOST), ingress("other", OTHER, block_access="true"))
 
-    situation = publisher.situation(everything=True)
+    context = publisher.read_context(everything=True)
 
-    assert situation.unread_targets == {}
-    assert Reason.ACCESS_NOT_MANAGED in reasons(situation)
-    assert [it.inputs["blockAccess"] for it in publisher.declarations(situation)] == [True, False]
+    assert context.unread_targets == {}
+    assert Reason.ACCESS_NOT_MANAGED in reasons(context)
+    assert [it.inputs["blockAccess"] for it in publisher.declarations(context)] == [True, False]
 
 
 def test_a_held_host_that_cannot_be_read_keeps_its_targets_and_gets_its_block(
@@ -282,7 +282,7 @@ def test_a_held_host_that_cannot_be_read_keeps_its_targets_and_gets_its_block(
     server = publisher.server
     server.inject(Fault("answer", method="GET", path="/1/targets", times=9, status=400))
     publisher.ingresses(ingress("web", HOST, sso_provider="Unknown", block_access="true"))
-    [declared] = publisher.declarations(publisher.situation())
+    [declared] = publisher.declarations(publisher.read_context())
     server.heal()
     before = server.store.targets_of(1)
 
@@ -310,7 +310,7 @@ def test_a_resource_of_another_mode_is_no_unfinished_create(publisher: Publisher
     publisher.client.delete_resource(1)
     publisher.server.store.resource("home", name=HOST, fullDomain=HOST, mode="ssh")
 
-    assert reasons(publisher.situation()) == [Reason.HOST_CONFLICT]
+    assert reasons(publisher.read_context()) == [Reason.HOST_CONFLICT]
 
 
 def test_a_status_shows_a_password_and_tls_from_the_dashboard(publisher: Publisher) -> None:
@@ -360,7 +360,7 @@ def test_hosts_that_pause_do_not_wait_for_each_other(publisher: Publisher) -> No
 
     def at_once(**options: str) -> int:
         publisher.ingresses(ingress("web", *hosts, **options))
-        now = publisher.situation()
+        now = publisher.read_context()
         return PangolinApi().declare(now.plan, now.snapshot, now.settings).at_once
 
     assert at_once(sso="true", backend_scheme="https") == at_once(sso="true") + len(hosts)

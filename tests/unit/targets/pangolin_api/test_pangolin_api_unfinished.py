@@ -29,7 +29,7 @@ def test_a_held_host_without_a_target_stays_without_one(publisher: Publisher) ->
     publisher.deploy()
 
     assert (server.reach(HOST), server.reach(OTHER)) == ("nothing", "open")
-    assert not publisher.situation().changes.needs_run
+    assert not publisher.read_context().changes.needs_run
 
 
 def test_a_held_host_between_two_sites_keeps_its_targets_at_both(publisher: Publisher) -> None:
@@ -43,4 +43,4 @@ def test_a_held_host_between_two_sites_keeps_its_targets_at_both(publisher: Publ
 
     assert (server.reach(HOST), server.reach(OTHER)) == ("login", "open")
     assert list(server.store.targets_of(number)) == before
-    assert not publisher.situation().changes.needs_run
+    assert not publisher.read_context().changes.needs_run

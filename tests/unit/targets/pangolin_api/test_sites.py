@@ -25,8 +25,8 @@ def publisher(tmp_path):
         yield publisher
 
 
-def refusals(situation):
-    return [it.message for it in situation.plan.notices if it.reason is Reason.TUNNEL_NOT_FOUND]
+def refusals(context):
+    return [it.message for it in context.plan.notices if it.reason is Reason.TUNNEL_NOT_FOUND]
 
 
 def failures(publisher, tmp_path, **settings):
@@ -47,10 +47,10 @@ def failures(publisher, tmp_path, **settings):
 def test_plan_and_doctor_refuse_what_pangolin_would(publisher, tmp_path, asked, kind):
     publisher.ingresses(ingress("web", HOST, **asked))
 
-    situation = publisher.deploy()
+    context = publisher.deploy()
 
-    [refusal] = refusals(situation)
-    assert (situation.plan.resources, publisher.server.writes) == ((), [])
+    [refusal] = refusals(context)
+    assert (context.plan.resources, publisher.server.writes) == ((), [])
     assert says(refusal, kind)
     [(check, message)] = failures(publisher, tmp_path).items()
     assert (check, "prod/web" in message, refusal in message) == (doctor.HOSTS, True, True)
@@ -61,9 +61,9 @@ def test_a_port_is_refused_on_a_wireguard_site_too(publisher):
     body["metadata"]["annotations"] = {f"{PREFIX}tcp-ports": "15432:80"}
     publisher.api.set_objects(f"{CORE}/services", body)
 
-    situation = publisher.situation(default_tunnel="router")
+    context = publisher.read_context(default_tunnel="router")
 
-    assert (len(refusals(situation)), situation.plan.resources) == (1, ())
+    assert (len(refusals(context)), context.plan.resources) == (1, ())
 
 
 def test_a_public_host_may_be_on_a_local_site(publisher, tmp_path):
@@ -78,9 +78,9 @@ def test_a_live_host_keeps_its_site_and_still_gets_its_login(publisher):
     publisher.deploy()
     publisher.ingresses(ingress("web", HOST, tunnel_name="home, router", sso="true"))
 
-    situation = publisher.deploy()
+    context = publisher.deploy()
 
-    [kept] = situation.plan.resources
+    [kept] = context.plan.resources
     assert (kept.spec.tunnel.sites, publisher.server.reach(HOST)) == (("home",), "login")
 
 
@@ -109,7 +109,7 @@ def test_a_site_may_have_any_text_as_its_nice_id(publisher, nice_id, sites):
     used = [it["siteId"] for it in store.targets.values()]
     assert (office in used, len(used)) == (True, len(sites.split(",")))
     for everything in (False, True):
-        after = publisher.situation(everything=everything)
+        after = publisher.read_context(everything=everything)
         assert (bool(after.changes), after.plan.notices, after.plan.held) == (False, (), ())
 
 

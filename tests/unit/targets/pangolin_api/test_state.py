@@ -48,7 +48,7 @@ def urn(host: str) -> str:
     return f"urn:pulumi:prod::pic::{PUBLIC_TYPE}::{host}"
 
 
-def state_of(publisher: Publisher, situation: RunContext) -> StackState:
+def state_of(publisher: Publisher, context: RunContext) -> StackState:
     """Return the state after a deployment."""
     entries: list[dict[str, Any]] = [
         {
@@ -57,16 +57,16 @@ def state_of(publisher: Publisher, situation: RunContext) -> StackState:
             "id": str(publisher.id_of(it.name)),
             "inputs": dict(it.inputs),
         }
-        for it in publisher.declarations(situation)
+        for it in publisher.declarations(context)
     ]
     return states.parse({"deployment": {"resources": entries}})
 
 
 def test_the_state_knows_a_resource_by_its_id_and_whose_it_is(publisher: Publisher) -> None:
-    situation = publisher.deploy()
-    state = state_of(publisher, situation)
+    context = publisher.deploy()
+    state = state_of(publisher, context)
 
-    [planned] = situation.plan.resources
+    [planned] = context.plan.resources
     resource = state.resources[HOST]
     assert (resource.key, resource.pangolin_id) == (planned.key, publisher.id_of())
     assert state.identities == {publisher.id_of()}
@@ -90,42 +90,42 @@ def test_a_lost_register_is_completed_from_the_state(publisher: Publisher) -> No
     older = ingress("early", HOST, namespace="prod")
     older["metadata"]["creationTimestamp"] = "2025-01-01T00:00:00Z"
     publisher.ingresses(ingress("late", HOST, namespace="team"), older)
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert last_run.is_register_incomplete(situation, {})
-    complete = state_memory.replan_with_state(situation, state, {})
+    assert last_run.is_register_incomplete(context, {})
+    complete = state_memory.replan_with_state(context, state, {})
 
-    assert [it.namespace for it in situation.plan.resources] == ["team"]
+    assert [it.namespace for it in context.plan.resources] == ["team"]
     assert [it.namespace for it in complete.plan.resources] == ["team"]
     assert not complete.changes
 
 
-def stale(situation: RunContext, state: StackState) -> tuple[str, ...]:
+def stale(context: RunContext, state: StackState) -> tuple[str, ...]:
     return repair.find_stale_urns(
-        situation.snapshot,
-        situation.plan,
+        context.snapshot,
+        context.plan,
         state,
         owner_references=True,
-        declared=repair.build_pangolin_inputs(situation),
+        declared=repair.build_pangolin_inputs(context),
     )
 
 
 def test_what_the_dashboard_changed_or_deleted_is_refreshed(publisher: Publisher) -> None:
     publisher.ingresses(ingress("web", HOST, OTHER))
     state = state_of(publisher, publisher.deploy())
-    assert stale(publisher.situation(), state) == ()
+    assert stale(publisher.read_context(), state) == ()
 
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}", {"name": "Renamed"})
     publisher.client.delete_resource(publisher.id_of(OTHER))
 
-    assert stale(publisher.situation(), state) == (urn(OTHER), urn(HOST))
+    assert stale(publisher.read_context(), state) == (urn(OTHER), urn(HOST))
 
 
 def test_what_is_declared_differently_needs_no_refresh(publisher: Publisher) -> None:
     state = state_of(publisher, publisher.deploy())
     publisher.ingresses(ingress("web", HOST, sso="true"))
 
-    assert stale(publisher.situation(), state) == ()
+    assert stale(publisher.read_context(), state) == ()
 
 
 def test_what_the_state_does_not_have_is_imported_before_it_is_deleted(
@@ -134,14 +134,14 @@ def test_what_the_state_does_not_have_is_imported_before_it_is_deleted(
     publisher.ingresses(ingress("web", HOST, OTHER))
     publisher.deploy()
     publisher.ingresses(ingress("web", HOST))
-    listed = publisher.situation()
-    situation = read_host_settings(listed, listed.changes.removed)
+    listed = publisher.read_context()
+    context = read_host_settings(listed, listed.changes.removed)
 
-    [stray] = repair.find_untracked_hosts(situation.changes, StackState())
-    plan = repair.with_imported_hosts(situation.plan, [stray], StackState())
+    [stray] = repair.find_untracked_hosts(context.changes, StackState())
+    plan = repair.with_imported_hosts(context.plan, [stray], StackState())
 
     assert [it.host for it in plan.resources] == [OTHER, HOST]
-    declared = publisher.declarations(replace(situation, plan=plan))
+    declared = publisher.declarations(replace(context, plan=plan))
     assert {it.name: it.import_id for it in declared} == {
         OTHER: str(publisher.id_of(OTHER)),
         HOST: str(publisher.id_of()),
@@ -151,21 +151,21 @@ def test_what_the_state_does_not_have_is_imported_before_it_is_deleted(
 def test_a_host_that_moves_keeps_its_resource(publisher: Publisher) -> None:
     publisher.deploy()
     publisher.ingresses(ingress("web", HOST, namespace="team"))
-    situation = publisher.situation(max_moves=1)
+    context = publisher.read_context(max_moves=1)
 
-    assert [it.live.namespace for it in situation.changes.moved] == ["prod"]
-    assert repair.find_untracked_hosts(situation.changes, StackState()) == ()
+    assert [it.live.namespace for it in context.changes.moved] == ["prod"]
+    assert repair.find_untracked_hosts(context.changes, StackState()) == ()
 
 
 def found(publisher: Publisher, state: StackState) -> str:
-    return drift.format_text(drift.find(state, publisher.situation(everything=True)))
+    return drift.format_text(drift.find(state, publisher.read_context(everything=True)))
 
 
 def test_drift_finds_what_the_dashboard_changed(publisher: Publisher) -> None:
     publisher.ingresses(ingress("web", HOST, OTHER))
-    situation = publisher.deploy()
-    state = state_of(publisher, situation)
-    keys = {it.host: "/".join(it.key) for it in situation.plan.resources}
+    context = publisher.deploy()
+    state = state_of(publisher, context)
+    keys = {it.host: "/".join(it.key) for it in context.plan.resources}
 
     assert found(publisher, state) == NO_DRIFT
 
@@ -197,7 +197,7 @@ def test_a_resource_without_targets_is_declared_without_a_site(publisher: Publis
     state = state_of(publisher, publisher.deploy())
     resource = state.resources[HOST]
     bare = replace(resource, inputs={**resource.inputs, "targets": []})
-    published = publisher.situation().snapshot.published
+    published = publisher.read_context().snapshot.published
     assert published
 
     assert public_state.decode_resource(HOST, bare, published).spec.tunnel is None
@@ -206,11 +206,11 @@ def test_a_resource_without_targets_is_declared_without_a_site(publisher: Publis
 def test_hosts_are_kept_as_the_state_has_them_while_pangolin_does_not_answer(
     publisher: Publisher,
 ) -> None:
-    situation = publisher.deploy()
-    state = state_of(publisher, situation)
-    outputs = fingerprint.build_outputs(publisher.situation())
+    context = publisher.deploy()
+    state = state_of(publisher, context)
+    outputs = fingerprint.build_outputs(publisher.read_context())
     publisher.server.die("a test")
-    silent = publisher.situation()
+    silent = publisher.read_context()
 
     kept = driving.final(silent, state).context.kept
 
@@ -227,11 +227,11 @@ def test_hosts_are_kept_as_the_state_has_them_while_pangolin_does_not_answer(
 
 def test_a_deep_read_counts_only_once_its_run_has_ended(publisher: Publisher) -> None:
     publisher.deploy()
-    situation = publisher.situation()
-    outputs = stack_outputs.build_outputs(situation)
+    context = publisher.read_context()
+    outputs = stack_outputs.build_outputs(context)
 
-    assert last_run.is_unchanged(situation, outputs)
-    assert not last_run.is_unchanged(situation, outputs | {"deepRead": "2020-01-01T00:00:00Z"})
+    assert last_run.is_unchanged(context, outputs)
+    assert not last_run.is_unchanged(context, outputs | {"deepRead": "2020-01-01T00:00:00Z"})
 
 
 def test_a_resource_that_has_lost_its_marker_only_leaves_the_state(publisher: Publisher) -> None:
@@ -240,20 +240,20 @@ def test_a_resource_that_has_lost_its_marker_only_leaves_the_state(publisher: Pu
     number = publisher.id_of()
     publisher.server.ask("POST", f"/resource/{number}", {"niceId": "mine-now"})
 
-    situation = kept_resources.with_kept_resources(publisher.situation(), state)
+    context = kept_resources.with_kept_resources(publisher.read_context(), state)
 
-    assert (situation.kept, situation.plan.hosts) == ({}, {OTHER})
-    assert kept_resources.find_unmanaged_urns(situation, state) == [state.resources[HOST].urn]
+    assert (context.kept, context.plan.hosts) == ({}, {OTHER})
+    assert kept_resources.find_unmanaged_urns(context, state) == [state.resources[HOST].urn]
     # A restored Pangolin looks the same, so the user has to hear of it.
-    assert [(it.reason, it.host) for it in situation.plan.notices] == [(Reason.HOST_CONFLICT, HOST)]
+    assert [(it.reason, it.host) for it in context.plan.notices] == [(Reason.HOST_CONFLICT, HOST)]
 
 
 def test_a_destruction_imports_what_the_state_lacks(publisher: Publisher) -> None:
     publisher.ingresses(ingress("web", HOST, OTHER))
-    situation = publisher.deploy()
-    state = state_of(publisher, situation)
+    context = publisher.deploy()
+    state = state_of(publisher, context)
     lacking = replace(state, resources={HOST: state.resources[HOST]})
-    removal = driver.plan_full_removal(publisher.situation())
+    removal = driver.plan_full_removal(publisher.read_context())
 
     assert [it.host for it in repair.find_untracked_hosts(removal, lacking)] == [OTHER]
     assert removal.no_host_survives
@@ -276,7 +276,7 @@ def test_a_run_reads_a_stray_whole_before_it_imports_it(publisher: Publisher) ->
     publisher.ingresses(ingress("web", HOST))
     engine = FakeEngine(publisher.folder, None)
 
-    driving.up(engine, publisher.situation(), lambda _: None)
+    driving.up(engine, publisher.read_context(), lambda _: None)
 
     passes = [entry[1] for entry in engine.log if isinstance(entry, tuple)]
     assert [it.get(OTHER) for it in passes] == [str(publisher.id_of(OTHER)), None]
@@ -284,20 +284,20 @@ def test_a_run_reads_a_stray_whole_before_it_imports_it(publisher: Publisher) ->
 
 def test_a_destruction_that_cannot_read_a_stray_starts_no_pass(publisher: Publisher) -> None:
     publisher.deploy()
-    situation = publisher.situation(
-        acknowledge=driver.plan_full_removal(publisher.situation()).digest
+    context = publisher.read_context(
+        acknowledge=driver.plan_full_removal(publisher.read_context()).digest
     )
     engine = FakeEngine(publisher.folder, None)
     publisher.server.forbid("getResource")
 
     with pytest.raises(PangolinError, match="getResource"):
-        driver.destroy(engine, situation, lambda _: None)
+        driver.destroy(engine, context, lambda _: None)
 
     assert [entry for entry in engine.log if isinstance(entry, tuple)] == []
 
 
 def test_a_run_in_which_a_host_fails_leaves_no_digest(publisher: Publisher) -> None:
-    program = inline.make_deployment_program(driving.whole_pass(publisher.situation()))
+    program = inline.make_deployment_program(driving.whole_pass(publisher.read_context()))
 
     assert mocks.run(program).outputs["digest"]
     assert mocks.run(program, faults=mocks.Faults(fails=HOST)).outputs["digest"] == ""
@@ -308,10 +308,10 @@ def test_nobody_is_told_to_delete_what_another_stack_has_taken(publisher: Publis
     theirs = {"niceId": "pic-shop-0b0b0b0b-0123456789ab"}
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}", theirs)
 
-    [notice] = kept_resources.with_kept_resources(publisher.situation(), state).config.remarks
+    [notice] = kept_resources.with_kept_resources(publisher.read_context(), state).config.remarks
 
     assert says(notice.message)
     # A destroy forgets it, and so does not report it as gone.
-    assert kept_resources.find_urns_taken_by_others(publisher.situation(), state) == [
+    assert kept_resources.find_urns_taken_by_others(publisher.read_context(), state) == [
         state.resources[HOST].urn
     ]

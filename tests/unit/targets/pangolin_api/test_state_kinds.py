@@ -42,26 +42,26 @@ def deploy(publisher, *ingresses, kubeconfig=""):
     """Create the hosts as the provider does, and return the state after that."""
     publisher.ingresses(*ingresses)
     secrets.put(publisher.api, secrets.secret(**DOOR))
-    situation, entries = publisher.situation(), []
+    context, entries = publisher.read_context(), []
     link = operations.SharedClient(lambda: publisher.client)
     link.read_secret = plugin.make_secrets_opener({} if kubeconfig else publisher.environment)(
         kubeconfig, ""
     )
-    for it in publisher.declarations(situation):
+    for it in publisher.declarations(context):
         number, outputs = operations.create_resource(link, it.inputs)
         entry = {"urn": URN + it.name, "type": PUBLIC_TYPE, "id": str(number)}
         entries.append({**entry, "inputs": it.inputs, "outputs": outputs})
-    publisher.remember(situation.plan.register)
+    publisher.remember(context.plan.register)
     return states.parse({"deployment": {"resources": entries}})
 
 
 def drifted(publisher, state):
-    return drift.format_text(drift.find(state, publisher.situation(everything=True)))
+    return drift.format_text(drift.find(state, publisher.read_context(everything=True)))
 
 
-def stale(situation, state):
-    declared = repair.build_pangolin_inputs(situation)
-    snapshot, plan = situation.snapshot, situation.plan
+def stale(context, state):
+    declared = repair.build_pangolin_inputs(context)
+    snapshot, plan = context.snapshot, context.plan
     return repair.find_stale_urns(snapshot, plan, state, owner_references=True, declared=declared)
 
 
@@ -77,38 +77,36 @@ def test_a_password_that_was_changed_by_hand_is_drift_and_is_refreshed(publisher
     content = (publisher.folder / "config").read_text()
     state = deploy(publisher, ingress("web", HOST, **LOCKED), kubeconfig=content)
     assert drifted(publisher, state) == NO_DRIFT
-    assert stale(publisher.situation(), state) == ()
+    assert stale(publisher.read_context(), state) == ()
 
     publisher.server.ask("POST", f"/resource/{publisher.id_of()}/password", {"password": "mine"})
 
     assert f"~ {HOST}" in drifted(publisher, state)
     assert "password" in drifted(publisher, state)
-    assert stale(publisher.situation(), state) == (URN + HOST,)
+    assert stale(publisher.read_context(), state) == (URN + HOST,)
 
 
 def test_a_stray_is_imported_without_its_lock(publisher):
     deploy(publisher, ingress("web", HOST, **LOCKED), ingress("shop", OTHER))
     publisher.ingresses(ingress("shop", OTHER))
-    listed = publisher.situation()
-    situation = read_host_settings(listed, listed.changes.removed)
-    plan = repair.with_imported_hosts(
-        situation.plan, situation.changes.removed, states.StackState()
-    )
-    declared = publisher.declarations(replace(situation, plan=plan))
+    listed = publisher.read_context()
+    context = read_host_settings(listed, listed.changes.removed)
+    plan = repair.with_imported_hosts(context.plan, context.changes.removed, states.StackState())
+    declared = publisher.declarations(replace(context, plan=plan))
     assert {it.name: "locks" in it.inputs for it in declared} == {HOST: False, OTHER: False}
 
 
 def test_another_visibility_is_a_planned_replacement_without_an_import(publisher):
     deploy(publisher, ingress("web", HOST, **PRIVATE))
-    assert [it.import_id for it in publisher.declarations(publisher.situation())] == ["-1"]
+    assert [it.import_id for it in publisher.declarations(publisher.read_context())] == ["-1"]
     publisher.ingresses(ingress("web", HOST, sso="true"))
-    situation = publisher.situation(acknowledge=publisher.situation().changes.acknowledge_all)
+    context = publisher.read_context(acknowledge=publisher.read_context().changes.acknowledge_all)
 
-    (declared,) = publisher.declarations(situation)
+    (declared,) = publisher.declarations(context)
 
     assert (declared.import_id, declared.inputs["wasPrivate"]) == ("", True)
     replaced = Outcome(steps={"replace": [URN + HOST]})
-    assert repair.find_unplanned_removals(situation.snapshot, situation.plan, replaced) == ()
+    assert repair.find_unplanned_removals(context.snapshot, context.plan, replaced) == ()
 
 
 @pytest.mark.slow
@@ -118,9 +116,9 @@ def test_private_hosts_stay_as_the_state_has_them_while_their_list_is_forbidden(
     assert drifted(publisher, state) == NO_DRIFT
     publisher.server.forbid(private.LIST)
     publisher.ingresses(*asked, ingress("shop", OTHER))
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    complete = driving.final(situation, state).context
+    complete = driving.final(context, state).context
 
     (hosts,) = (
         it.resources for it in scope.build_declarations(complete) if it.token == PUBLIC_TYPE
@@ -131,7 +129,7 @@ def test_private_hosts_stay_as_the_state_has_them_while_their_list_is_forbidden(
     assert stale(complete, state) == ()
     assert says(drifted(publisher, state))
     with pytest.raises(TargetError, match=private.LIST):
-        unread.check_private_hosts_read(situation)
+        unread.check_private_hosts_read(context)
 
 
 def test_what_a_take_over_has_only_imported_is_forgotten_without_a_word(publisher):
@@ -140,7 +138,7 @@ def test_what_a_take_over_has_only_imported_is_forgotten_without_a_word(publishe
     imported = replace(state.resources[HOST], unclaimed=True)
     state = replace(state, resources={**state.resources, HOST: imported})
 
-    complete = driving.final(publisher.situation(), state).context
+    complete = driving.final(publisher.read_context(), state).context
 
     assert (dict(complete.kept), complete.config.remarks) == ({}, ())
     assert kept_resources.find_unmanaged_urns(complete, state) == [URN + HOST]
@@ -174,11 +172,11 @@ def test_a_withheld_list_is_an_error_if_it_leaves_a_host_open(
     deploy(publisher, ingress("web", HOST, **before), ingress("shop", OTHER))
     asked = [] if after is None else [ingress("web", HOST, **after)]
     publisher.ingresses(*asked, ingress("shop", OTHER))
-    assert revocations.describe_hosts_left_open(publisher.situation()) == ""
+    assert revocations.describe_hosts_left_open(publisher.read_context()) == ""
 
     publisher.server.forbid(action)
 
-    error = revocations.describe_hosts_left_open(publisher.situation())
+    error = revocations.describe_hosts_left_open(publisher.read_context())
     assert says(error, *facts) if facts else not error
 
 
@@ -189,22 +187,22 @@ def test_a_component_does_not_replace_a_private_host_that_it_cannot_list(publish
         "urn", children=[{**child, "inputs": state.resources[HOST].inputs}], state=state
     )
     publisher.server.forbid(private.LIST)
-    situation = driving.final(publisher.situation(), state).context
+    context = driving.final(publisher.read_context(), state).context
 
-    declared = repairing.with_repair_counts(scope.build_declarations(situation), situation, past)
+    declared = repairing.with_repair_counts(scope.build_declarations(context), context, past)
 
     assert [it.trigger for it in declared[-1].resources] == ["0"]
 
 
 def test_a_repair_moves_a_resource_back_to_its_host_without_a_refresh(publisher):
     state = deploy(publisher, ingress("web", HOST))
-    last, situation = state.resources[HOST], publisher.situation()
-    update = Update(situation.plan.resources[0], situation.snapshot.live[0], ())
-    situation = replace(situation, changes=replace(situation.changes, updated=(update,)))
+    last, context = state.resources[HOST], publisher.read_context()
+    update = Update(context.plan.resources[0], context.snapshot.live[0], ())
+    context = replace(context, changes=replace(context.changes, updated=(update,)))
     moved = {"subdomain": "store", "domainId": publisher.server.domain_id}
     publisher.server.ask("POST", f"/resource/{last.pangolin_id}", moved)
 
-    (declared,) = scope.build_declarations(driving.final(situation, state).context)[-1].resources
+    (declared,) = scope.build_declarations(driving.final(context, state).context)[-1].resources
 
     assert [*resource.list_differences(last.inputs, declared.inputs)] == [("repairs", False)]
     link = operations.SharedClient(lambda: publisher.client)

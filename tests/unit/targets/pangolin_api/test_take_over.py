@@ -21,23 +21,23 @@ def publisher(tmp_path):
         yield publisher
 
 
-def said(situation, reason):
-    return "\n".join(it.message for it in situation.plan.notices if it.reason is reason)
+def said(context, reason):
+    return "\n".join(it.message for it in context.plan.notices if it.reason is reason)
 
 
 def approved(publisher, **settings):
-    """Return the situation in which the one held change is approved."""
-    [held] = publisher.situation(**settings).plan.held
-    return publisher.situation(acknowledge=held.digest, **settings)
+    """Return the context in which the one held change is approved."""
+    [held] = publisher.read_context(**settings).plan.held
+    return publisher.read_context(acknowledge=held.digest, **settings)
 
 
 def untouched(publisher, made, **settings):
-    """Deploy, and return the situation if the resource is as it was."""
+    """Deploy, and return the context if the resource is as it was."""
     before = made.row()
-    situation = publisher.deploy(**settings)
-    assert (situation.plan.resources, made.row()) == ((), before)
-    assert not said(situation, Reason.RESOURCE_TAKEN_OVER)
-    return situation
+    context = publisher.deploy(**settings)
+    assert (context.plan.resources, made.row()) == ((), before)
+    assert not said(context, Reason.RESOURCE_TAKEN_OVER)
+    return context
 
 
 def test_it_keeps_all_that_no_annotation_names(publisher):
@@ -45,14 +45,14 @@ def test_it_keeps_all_that_no_annotation_names(publisher):
     before = made.entrance()
     publisher.ingresses(ingress("web", HOST, sso="true"))
 
-    situation = publisher.deploy()
+    context = publisher.deploy()
 
-    assert [it.reason for it in situation.plan.notices] == [Reason.RESOURCE_TAKEN_OVER]
-    assert says(said(situation, Reason.RESOURCE_TAKEN_OVER), "sso", 1)
+    assert [it.reason for it in context.plan.notices] == [Reason.RESOURCE_TAKEN_OVER]
+    assert says(said(context, Reason.RESOURCE_TAKEN_OVER), "sso", 1)
     assert (publisher.id_of(), made.entrance()) == (made.id, before)
     for take_over in ((HOST,), ()):
         publisher.server.log.clear()
-        after = publisher.situation(take_over=take_over)
+        after = publisher.read_context(take_over=take_over)
         assert (bool(after.changes), after.plan.notices) == (False, ())
         assert len(publisher.server.log) == len(LISTS)
 
@@ -80,7 +80,7 @@ def test_the_guard_holds_what_its_source_does_not_ask_for(publisher, switches, r
         [held] = publisher.deploy().plan.held
         assert (publisher.id_of(), publisher.server.reach(HOST)) == (made.id, reach)
 
-    publisher.deploy(acknowledge=publisher.situation().plan.held[0].digest)
+    publisher.deploy(acknowledge=publisher.read_context().plan.held[0].digest)
     assert (held.host, publisher.server.reach(HOST)) == (HOST, "open")
 
 
@@ -121,9 +121,9 @@ def test_nothing_leads_around_its_whitelist_without_an_acknowledgement(
 
 
 def test_a_conflict_names_the_setting(publisher):
-    situation = untouched(publisher, HandMade.of(publisher.server), take_over=())
+    context = untouched(publisher, HandMade.of(publisher.server), take_over=())
 
-    assert says(said(situation, Reason.HOST_CONFLICT), HOST, "pic:takeOver")
+    assert says(said(context, Reason.HOST_CONFLICT), HOST, "pic:takeOver")
 
 
 def test_one_that_no_source_gets_is_left(publisher):
@@ -132,8 +132,8 @@ def test_one_that_no_source_gets_is_left(publisher):
     publisher.ingresses()
     unclaimed = untouched(publisher, made)
 
-    for situation in (refused, unclaimed):
-        assert says(said(situation, Reason.LEFT_BEHIND), HOST)
+    for context in (refused, unclaimed):
+        assert says(said(context, Reason.LEFT_BEHIND), HOST)
 
 
 def test_an_older_ingress_of_another_controller_does_not_get_it(publisher):
@@ -203,15 +203,15 @@ def test_a_shared_policy_stays(publisher):
     made, store = HandMade.of(publisher.server), publisher.server.store
     store.attach(made.id, store.policy(sso=True))
 
-    situation = publisher.deploy()
+    context = publisher.deploy()
 
-    assert says(said(situation, Reason.RESOURCE_TAKEN_OVER))
+    assert says(said(context, Reason.RESOURCE_TAKEN_OVER))
     assert (publisher.id_of(), publisher.server.reach(HOST)) == (made.id, "login")
 
 
 def test_a_run_that_wrote_only_the_register_is_finished_or_forgotten(publisher):
     made = HandMade.of(publisher.server, targets=[WEB], sso=True)
-    register = publisher.situation().plan.register
+    register = publisher.read_context().plan.register
     publisher.remember(register)
     untouched(publisher, made, take_over=())
 
@@ -245,15 +245,15 @@ def test_each_setting_that_changes_requests_is_said_to_stay_or_to_go(publisher):
     publisher.server.report_health("healthy")
     publisher.ingresses(ingress("web", HOST, host_header="new.example"))
 
-    situation = publisher.carry_out(approved(publisher))
+    context = publisher.carry_out(approved(publisher))
 
-    [planned], published = situation.plan.resources, situation.snapshot.published
+    [planned], published = context.plan.resources, context.snapshot.published
     keeps, loses = map(str, forwarding.list_kept_and_lost_settings(published, made.id, planned))
     staying = ("tls.example", "X-Team", "web.prod")
     going = ("192.0.2.8", "192.0.2.9")
     assert [it for it in (*staying, *going, "top secret") if it in keeps] == [*staying]
     assert [it for it in (*staying, *going, "top secret") if it in loses] == [*going]
-    message = said(situation, Reason.RESOURCE_TAKEN_OVER)
+    message = said(context, Reason.RESOURCE_TAKEN_OVER)
     assert says(message, *staying)
     assert "top secret" not in message
     live = made.reader.fetch_live(made.id)
@@ -328,11 +328,11 @@ def test_none_is_taken_while_ours_for_the_host_has_another_name(publisher):
     )
     made = HandMade.protected(publisher.server)
 
-    situation = publisher.situation()
+    context = publisher.read_context()
 
-    assert [it.pangolin_id for it in situation.snapshot.live if it.offered] == []
-    assert says(said(situation, Reason.HOST_CONFLICT))
-    assert made.nice_id in said(situation, Reason.HOST_CONFLICT)
+    assert [it.pangolin_id for it in context.snapshot.live if it.offered] == []
+    assert says(said(context, Reason.HOST_CONFLICT))
+    assert made.nice_id in said(context, Reason.HOST_CONFLICT)
 
 
 @pytest.mark.parametrize("key", ["sso", "sso-roles", f"{PREFIX}login"])

@@ -110,11 +110,11 @@ def test_what_is_gone_when_pic_looks_closer_is_left_out(publisher: Publisher) ->
 def test_a_pangolin_that_stops_to_answer_in_between_changes_nothing(publisher: Publisher) -> None:
     publisher.deploy()
     publisher.remember(Register())
-    situation = publisher.situation()
+    context = publisher.read_context()
     publisher.server.die("a test")
-    config, detail_reader = situation.config, DetailReader(publisher.environment)
-    published = replace(situation.snapshot.published or Published(), readings={})
-    shallow = plan_steps.with_ownership(config, replace(situation.snapshot, published=published))
+    config, detail_reader = context.config, DetailReader(publisher.environment)
+    published = replace(context.snapshot.published or Published(), readings={})
+    shallow = plan_steps.with_ownership(config, replace(context.snapshot, published=published))
 
     after = gather_context(config, Reading(shallow, detail_reader=detail_reader))
     snapshot, plan = after.snapshot, after.plan
@@ -157,32 +157,30 @@ def test_a_host_without_a_site_is_not_declared(publisher: Publisher) -> None:
 
 def test_what_is_held_is_declared_only_if_all_of_it_is_known(publisher: Publisher) -> None:
     publisher.deploy()
-    situation = publisher.situation()
-    [planned] = situation.plan.resources
-    settings = situation.settings
+    context = publisher.read_context()
+    [planned] = context.plan.resources
+    settings = context.settings
 
     with pytest.raises(PangolinError) as caught:
-        TARGET.declare(Plan((replace(planned, held=True),)), situation.snapshot, settings)
+        TARGET.declare(Plan((replace(planned, held=True),)), context.snapshot, settings)
 
     assert says(caught.value, HOST)
 
 
 def test_a_second_resource_of_a_host_keeps_its_own_marker(publisher: Publisher) -> None:
     publisher.deploy()
-    situation = publisher.situation(everything=True)
-    published = situation.snapshot.published or Published()
+    context = publisher.read_context(everything=True)
+    published = context.snapshot.published or Published()
     [row] = published.resources
     second = replace(row, id=ResourceId(999), nice_id=f"{row.nice_id}x")
     read = published.readings[row.id]
     both = replace(published, resources=(row, second), readings={row.id: read, second.id: read})
-    snapshot = plan_steps.with_ownership(
-        situation.config, replace(situation.snapshot, published=both)
-    )
-    [planned] = situation.plan.resources
+    snapshot = plan_steps.with_ownership(context.config, replace(context.snapshot, published=both))
+    [planned] = context.plan.resources
     live = max(snapshot.live, key=lambda it: it.pangolin_id)
     stray = replace(planned, host="stray", name=live.name, held=True)
 
-    [declared] = TARGET.declare(Plan((stray,)), snapshot, situation.settings).resources
+    [declared] = TARGET.declare(Plan((stray,)), snapshot, context.settings).resources
 
     assert (declared.import_id, declared.inputs["niceId"]) == ("999", second.nice_id)
 
@@ -191,13 +189,13 @@ def test_hosts_of_an_earlier_stack_are_taken_over(publisher: Publisher) -> None:
     publisher.deploy()
     old = publisher.server.store.resources[publisher.id_of()]
     old["niceId"] = str(old["niceId"]).replace("-prod-0a0a0a0a-", "-old-11111111-")
-    situation = publisher.situation()
-    register = situation.plan.register or Register()
+    context = publisher.read_context()
+    register = context.plan.register or Register()
     buckets = {digit: replace(it, stack_id="11111111") for digit, it in register.buckets.items()}
     publisher.remember_earlier("old", replace(register, buckets=buckets))
     publisher.remember(Register())
 
-    adopted = publisher.situation(adopt_from="old")
+    adopted = publisher.read_context(adopt_from="old")
 
     assert [it.adopts for it in adopted.plan.resources] == [True]
     [declared] = publisher.declarations(adopted)

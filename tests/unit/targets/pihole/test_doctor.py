@@ -86,7 +86,7 @@ def test_a_healthy_pi_hole_passes_every_check(checkout: FakeCheckout) -> None:
         assert says(words(*results), 16, 1, 2)
 
 
-def test_24_the_doctor_counts_the_records_of_the_stack_and_of_earlier_versions(
+def test_the_doctor_counts_the_records_of_the_stack_and_of_earlier_versions(
     checkout: FakeCheckout,
 ) -> None:
     cluster = f"k8s:{CLUSTER[:8]}"

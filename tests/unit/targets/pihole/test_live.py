@@ -19,7 +19,7 @@ LEFT = LiveRecord("c", "192.0.2.3", legacy=True)
 ALL = (OURS, OTHER, UNCLEAR)
 
 
-def test_24_register_or_state_decide_whose_a_record_of_an_earlier_version_is() -> None:
+def test_register_or_state_decide_whose_a_record_of_an_earlier_version_is() -> None:
     assert decide_legacy_by_hosts(ALL, {"a", "b", "c"}) == (OURS, OTHER, CLAIMED)
     assert decide_legacy_by_hosts(ALL, ()) == (OURS, OTHER, LEFT)
     assert decide_legacy_by_hosts(decide_legacy_by_hosts(ALL, {"a"}), {"c"}) == (
@@ -30,7 +30,7 @@ def test_24_register_or_state_decide_whose_a_record_of_an_earlier_version_is() -
     assert decide_legacy_by_hosts(decide_legacy_by_hosts(ALL, {"c"}), ()) == (OURS, OTHER, CLAIMED)
 
 
-def test_24_without_register_and_state_nothing_is_decided() -> None:
+def test_without_register_and_state_nothing_is_decided() -> None:
     assert decide_legacy_by_hosts(ALL, None) == ALL
     assert [has_unclear_maker(record) for record in (*ALL, CLAIMED, LEFT)] == [
         *(False, False, True),
@@ -38,7 +38,7 @@ def test_24_without_register_and_state_nothing_is_decided() -> None:
     ]
 
 
-def test_24_a_record_with_the_marker_of_the_stack_replaces_one_of_an_earlier_version() -> None:
+def test_a_record_with_the_marker_of_the_stack_replaces_one_of_an_earlier_version() -> None:
     ours, v6 = LiveRecord("c", "192.0.2.9", ours=True), LiveRecord("c", "::1", ours=True)
 
     assert decide_legacy_by_hosts((ours, UNCLEAR), {"c"}) == (ours, LEFT)
@@ -54,7 +54,7 @@ def test_24_a_record_with_the_marker_of_the_stack_replaces_one_of_an_earlier_ver
         (RegisterStatus.ABSENT, None, UNCLEAR),
     ],
 )
-def test_24_what_pic_remembers_decides_as_soon_as_it_remembers_anything(
+def test_what_pic_remembers_decides_as_soon_as_it_remembers_anything(
     status: RegisterStatus, state: StateMemory | None, expected: LiveRecord
 ) -> None:
     entries = {"c/A": RecordEntry("c/A", "", "")} if status is RegisterStatus.READ else {}
@@ -66,7 +66,7 @@ def test_24_what_pic_remembers_decides_as_soon_as_it_remembers_anything(
     assert decide_legacy_by_memory(snapshot, memory) == (OURS, OTHER, expected)
 
 
-def test_24_a_record_that_is_gone_from_the_register_is_not_ours() -> None:
+def test_a_record_that_is_gone_from_the_register_is_not_ours() -> None:
     entry = RecordEntry("c/A", "", "", gone="2026-01-01T00:00:00Z")
     registers = {"pic.prod": Register(RegisterStatus.READ, records={"c/A": entry})}
     snapshot = Snapshot(records=ALL, registers=registers)

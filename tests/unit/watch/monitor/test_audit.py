@@ -124,7 +124,7 @@ def test_a_rule_that_skips_a_login_is_an_alarm_until_it_is_gone(stack):
     watcher.resync()
     assert (watcher.alarms, watcher.runs.count) == (1, runs)
     # The register has it too, for reviews and for the next watcher.
-    assert stack.situation().memory.register.hosts[HOST].unmanaged.rules
+    assert stack.read_context().memory.register.hosts[HOST].unmanaged.rules
 
     stack.server.ask("POST", f"/resource/{stack.id_of()}", {"applyRules": False})
     watcher.resync()
@@ -154,12 +154,12 @@ def test_paths_and_roles_of_a_restored_backup_are_repaired(stack):
     refill(watcher.evaluator)
     watcher.resync()
     vars(stack.server.store).update(backup)
-    assert stack.situation(everything=True).changes.names == {HOST, shop}
+    assert stack.read_context(everything=True).changes.names == {HOST, shop}
 
     watcher.resync()
 
     assert stack.server.reach(HOST, "/private") != "open"
-    assert not stack.situation(everything=True).changes
+    assert not stack.read_context(everything=True).changes
     assert (watcher.alarms, watcher.loop.health.values.live.errors) == (0, 0)
 
 
@@ -245,7 +245,7 @@ def test_each_version_of_pangolin_is_repaired_and_then_left_alone(tmp_path, vers
 
         requests = watcher.resync()
 
-        assert not stack.situation(everything=True).changes
+        assert not stack.read_context(everything=True).changes
         assert (watcher.runs.count, watcher.alarms) == (runs, 0)
         assert sorted(requests) == sorted(set(requests))
 

@@ -31,15 +31,15 @@ def test_a_rule_from_the_dashboard_that_skips_a_login_is_found(publisher):
     rule = {"action": "ACCEPT", "match": "PATH", "value": "/*", "priority": 1}
     publisher.server.ask("PUT", f"{path}/rule", rule)
     publisher.server.ask("POST", path, {"applyRules": True})
-    situation = publisher.situation(everything=True)
+    context = publisher.read_context(everything=True)
 
-    read, remembered = findings.collect(situation), findings.collect(publisher.situation())
+    read, remembered = findings.collect(context), findings.collect(publisher.read_context())
 
     finding = read.risks[HOST]
     assert finding.risk is Risk.NOT_IN_FORCE
-    assert finding.sources == (situation.snapshot.ingresses[0].owner,)
+    assert finding.sources == (context.snapshot.ingresses[0].owner,)
     assert (read.errors, read.changing) == ({HOST}, set())
-    assert read.audit == AuditProgress(parse_time(situation.snapshot.now).timestamp(), 0)
+    assert read.audit == AuditProgress(parse_time(context.snapshot.now).timestamp(), 0)
     assert remembered.audit == AuditProgress(None, 1)
     assert not remembered.have_checked(HOST, finding)
 
@@ -50,9 +50,9 @@ def test_a_new_protection_is_found_whether_or_not_pangolin_answers(publisher, sw
     publisher.deploy()
     publisher.ingresses(web(switch))
 
-    read = findings.collect(publisher.situation())
+    read = findings.collect(publisher.read_context())
     publisher.server.forbid("listResources")
-    unread = findings.collect(publisher.situation())
+    unread = findings.collect(publisher.read_context())
 
     assert (read.risks[HOST].risk, read.changing) == (Risk.NOT_IN_FORCE, {HOST})
     assert (unread.risks[HOST].risk, unread.changing) == (Risk.UNVERIFIED, {HOST})
@@ -67,14 +67,14 @@ def test_a_silent_pangolin_shows_nothing_of_deployed_or_new_hosts(publisher, swi
     publisher.ingresses(web(switch), ingress("new", "new.example.com"))
     publisher.server.forbid("listResources")
 
-    assert findings.collect(publisher.situation()) == findings.UNKNOWN
+    assert findings.collect(publisher.read_context()) == findings.UNKNOWN
 
 
 def test_an_object_of_the_operator_that_lacks_its_login_is_found(publisher):
     fill_cluster(publisher.api, [web("sso")], live_object(HOST))
 
     found = findings.collect(
-        publisher.situation(targets=(TargetName.PANGOLIN,), default_tunnel="default")
+        publisher.read_context(targets=(TargetName.PANGOLIN,), default_tunnel="default")
     )
 
     assert (found.risks[HOST].risk, found.audit) == (Risk.NOT_IN_FORCE, None)

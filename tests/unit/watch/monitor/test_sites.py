@@ -27,7 +27,7 @@ def publisher(tmp_path: Path) -> Iterator[Publisher]:
 @pytest.fixture
 def evaluator(publisher: Publisher) -> Evaluator:
     evaluator = evaluator_of(publisher)
-    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.situation())))
+    evaluator.deployed = json.loads(json.dumps(fingerprint.build_outputs(publisher.read_context())))
     evaluator.evaluate()
     return evaluator
 
@@ -92,7 +92,7 @@ def test_a_deleted_site_is_offline(publisher, tunnel, deleted, expected):
         del store.targets[key]
 
     running.evaluate()
-    publisher.remember(publisher.situation().plan.register)
+    publisher.remember(publisher.read_context().plan.register)
 
     assert running.sites_online == expected
     assert seen_by_a_new_watcher(publisher) == expected

@@ -41,4 +41,4 @@ def test_a_listener_gets_no_http_check(tmp_path, on_route, on_gateway, expected,
         [row] = publisher.server.store.targets.values()
         assert (row["hcMode"], row["hcPath"], row["hcPort"], row["hcInterval"]) == expected
         assert [it.reason for it in notices] == [Reason.TARGET_CANNOT] * warns
-        assert not publisher.situation(everything=True).changes
+        assert not publisher.read_context(everything=True).changes

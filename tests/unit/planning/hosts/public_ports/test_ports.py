@@ -52,11 +52,11 @@ def live(tmp_path: Path) -> Iterator[Publisher]:
 
 
 def test_a_live_port_is_remembered_and_needs_no_change(live: Publisher) -> None:
-    situation = live.situation()
+    context = live.read_context()
 
-    assert situation.plan.register.hosts[PORT].source == "Service/db"
-    assert (kept(situation.plan), situation.plan.notices) == ({PORT: False}, ())
-    assert (situation.changes.updated, situation.changes.removed) == ((), ())
+    assert context.plan.register.hosts[PORT].source == "Service/db"
+    assert (kept(context.plan), context.plan.notices) == ({PORT: False}, ())
+    assert (context.changes.updated, context.changes.removed) == ((), ())
 
 
 @pytest.mark.slow
@@ -78,11 +78,11 @@ def test_a_live_port_is_remembered_and_needs_no_change(live: Publisher) -> None:
 def test_a_mistake_keeps_a_live_port_as_it_is(live: Publisher, body: Object) -> None:
     have(live, body)
 
-    situation = live.situation()
+    context = live.read_context()
 
-    assert kept(situation.plan) == {PORT: True}
-    assert (situation.changes.updated, situation.changes.removed) == ((), ())
-    assert {it.about.title for it in situation.plan.notices} == {"Service prod/db"}
+    assert kept(context.plan) == {PORT: True}
+    assert (context.changes.updated, context.changes.removed) == ((), ())
+    assert {it.about.title for it in context.plan.notices} == {"Service prod/db"}
 
 
 @pytest.mark.parametrize(
@@ -98,14 +98,14 @@ def test_a_mistake_keeps_a_live_port_as_it_is(live: Publisher, body: Object) -> 
 def test_a_live_port_goes_when_its_service_says_so(live: Publisher, body: Object) -> None:
     have(live, body)
 
-    situation = live.situation()
+    context = live.read_context()
 
-    assert [it.host for it in situation.changes.removed] == [PORT]
-    assert says(situation.plan.removal_reasons.values(), "prod/db")
+    assert [it.host for it in context.changes.removed] == [PORT]
+    assert says(context.plan.removal_reasons.values(), "prod/db")
 
 
 def test_a_port_that_the_policy_drops_goes_whatever_the_limits_are(live: Publisher) -> None:
-    gone = live.situation(port_policy={}, max_removals=0)
+    gone = live.read_context(port_policy={}, max_removals=0)
 
     assert [it.host for it in gone.changes.removed] == [PORT]
     assert [it.reason for it in gone.plan.notices] == [Reason.PORT_NOT_ALLOWED]
@@ -116,18 +116,20 @@ def test_a_port_that_the_policy_drops_goes_whatever_the_limits_are(live: Publish
 def test_an_older_service_does_not_take_a_live_port(live: Publisher, key: str) -> None:
     have(live, service(), of_year(service(key), 2020))
 
-    situation = live.situation()
+    context = live.read_context()
 
-    assert [(it.reason, it.about.name) for it in situation.plan.notices] == [
+    assert [(it.reason, it.about.name) for it in context.plan.notices] == [
         (Reason.HOST_CONFLICT, "older")
     ]
-    assert (situation.changes.updated, situation.changes.removed) == ((), ())
+    assert (context.changes.updated, context.changes.removed) == ((), ())
 
 
 def test_a_port_moves_to_another_namespace_only_with_an_acknowledgement(live: Publisher) -> None:
     have(live, service("team/db"))
 
-    assert [(it.host, it.verdict) for it in live.situation().plan.held] == [(PORT, Verdict.MOVED)]
+    assert [(it.host, it.verdict) for it in live.read_context().plan.held] == [
+        (PORT, Verdict.MOVED)
+    ]
 
 
 def test_switching_ports_off_does_not_hold_the_hosts_of_the_service() -> None:
@@ -172,7 +174,7 @@ def test_a_service_without_ports_is_no_source_and_keeps_no_annotation() -> None:
 def test_a_broken_entry_does_not_name_the_good_one(live: Publisher) -> None:
     have(live, service(tcp_ports="0:80, 15432:5432"))
 
-    (notice,) = (it for it in live.situation().plan.notices if "'0:80'" in it.message)
+    (notice,) = (it for it in live.read_context().plan.notices if "'0:80'" in it.message)
     assert PORT not in notice.text
 
 
@@ -182,8 +184,8 @@ MANY = ",".join(map(str, range(1000, 1700)))
 def test_a_service_gets_one_notice_for_all_ports_outside_the_policy(live: Publisher) -> None:
     have(live, service(tcp_ports=f"{MANY},15432:5432"))
 
-    situation = live.situation(port_policy={"prod": ("udp:53",)})
-    plan = plan_steps.build_plan(situation.config, situation.snapshot, FullDecisionLog())
+    context = live.read_context(port_policy={"prod": ("udp:53",)})
+    plan = plan_steps.build_plan(context.config, context.snapshot, FullDecisionLog())
 
     [notice] = plan.notices
     assert says(notice.message, "tcp:1000", "tcp:1004", 696)
@@ -202,7 +204,7 @@ def test_other_problems_of_many_ports_get_ten_notices_and_a_hint(
 ) -> None:
     have(live, service(), service("prod/many", tcp_ports=ports))
 
-    plan = live.situation(port_policy={"prod": (PORT, "tcp:1000-1700")}).plan
+    plan = live.read_context(port_policy={"prod": (PORT, "tcp:1000-1700")}).plan
 
     messages = [it.message for it in plan.notices if it.reason is reason]
     assert (len(messages), kept(plan)) == (11, {PORT: False})
@@ -228,7 +230,7 @@ def test_a_live_port_stays_open_and_is_warned_of_if_its_service_gets_ranges(
     body["spec"]["loadBalancerSourceRanges"] = ["192.0.2.0/24"]
     have(live, body)
 
-    plan = live.situation(foreign_protection=ForeignProtection.HOLD).plan
+    plan = live.read_context(foreign_protection=ForeignProtection.HOLD).plan
 
     [notice] = plan.notices
     assert (kept(plan), notice.reason) == ({PORT: False}, Reason.FOREIGN_PROTECTION)
@@ -291,4 +293,4 @@ def test_a_protection_that_cannot_be_placed_opens_no_new_port(
     body["metadata"]["annotations"] |= written
     have(live, body)
 
-    assert kept(live.situation().plan) == dict.fromkeys(ports, False)
+    assert kept(live.read_context().plan) == dict.fromkeys(ports, False)

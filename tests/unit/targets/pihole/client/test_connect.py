@@ -64,7 +64,7 @@ def test_a_session_uses_the_interface_of_the_settings(api: str) -> None:
         assert (server.sessions, server.most_at_once) == (0, 1)
 
 
-def test_24_a_session_marks_its_records_with_cluster_and_stack() -> None:
+def test_a_session_marks_its_records_with_cluster_and_stack() -> None:
     with PiHole(records=[ours("192.0.2.1", "old")]) as server:
         chosen = replace(settings(server), stack_id="0123456789abcdef")
         environment = {"PIHOLE_PASSWORD": server.password}

@@ -206,13 +206,13 @@ def legacy(host: str, ip: str | None = "192.0.2.9") -> RecordEdit:
     return RecordEdit(host, Family.A, ip, legacy=True)
 
 
-def test_24_the_marker_names_the_cluster_and_the_stack() -> None:
+def test_the_marker_names_the_cluster_and_the_stack() -> None:
     assert Rules("k8s:2f0c1b9a.01234567", legacy=OLD) == MINE
     assert OTHERS.marker == "k8s:2f0c1b9a.fedcba98"
     assert make_rules("2f0c1b9a-7a53", "") == Rules(OLD)
 
 
-def test_24_a_line_of_another_stack_is_foreign_and_one_of_an_earlier_version_is_unclear() -> None:
+def test_a_line_of_another_stack_is_foreign_and_one_of_an_earlier_version_is_unclear() -> None:
     lines = [
         line("192.0.2.1", "a", MINE.marker),
         line("192.0.2.2", "b", OTHERS.marker),
@@ -232,7 +232,7 @@ def test_24_a_line_of_another_stack_is_foreign_and_one_of_an_earlier_version_is_
 
 @pytest.mark.parametrize("marker", [OTHERS.marker, OLD])
 @pytest.mark.parametrize("take_over", [TakeOver.NONE, TakeOver.ALL])
-def test_24_no_edit_changes_or_deletes_the_line_of_another_stack(
+def test_no_edit_changes_or_deletes_the_line_of_another_stack(
     marker: str,
     take_over: TakeOver,
 ) -> None:
@@ -244,7 +244,7 @@ def test_24_no_edit_changes_or_deletes_the_line_of_another_stack(
     assert merge_edits(lines, [a("web")], rules).lines == lines
 
 
-def test_24_a_line_of_an_earlier_version_is_rewritten_only_with_its_address() -> None:
+def test_a_line_of_an_earlier_version_is_rewritten_only_with_its_address() -> None:
     lines = (line("192.0.2.1", "web", OLD), line("192.0.2.9", "web", OTHERS.marker))
 
     assert merge_edits(lines, [legacy("web")], MINE).lines == (
@@ -254,7 +254,7 @@ def test_24_a_line_of_an_earlier_version_is_rewritten_only_with_its_address() ->
     assert merge_edits(lines, [legacy("web", None)], MINE).lines == lines[1:]
 
 
-def test_24_of_an_interrupted_update_the_line_with_the_new_marker_stays() -> None:
+def test_of_an_interrupted_update_the_line_with_the_new_marker_stays() -> None:
     new = line("192.0.2.9", "web", MINE.marker)
     lines = (line("192.0.2.9", "web", OLD), new, line("192.0.2.1", "web", OLD))
 
@@ -262,7 +262,7 @@ def test_24_of_an_interrupted_update_the_line_with_the_new_marker_stays() -> Non
     assert merge_edits(lines[:1], [legacy("web")], MINE).lines == (new,)
 
 
-def test_24_a_foreign_line_of_another_cluster_may_be_taken_over() -> None:
+def test_a_foreign_line_of_another_cluster_may_be_taken_over() -> None:
     rules = Rules(MINE.marker, legacy=OLD, take_over=TakeOver.ALL)
     lines = ["192.0.2.1 web # k8s:another", "192.0.2.2 web"]
 

@@ -202,7 +202,7 @@ def test_an_import_finds_only_our_records() -> None:
 MARKER = {"marker": "k8s:c1.01234567"}
 
 
-def test_24_the_state_says_which_records_have_the_marker_of_the_stack() -> None:
+def test_the_state_says_which_records_have_the_marker_of_the_stack() -> None:
     pihole, old, new = MemoryPihole(), {**A, "ip": "10.0.0.2"}, {**A, **MARKER}
 
     async def act(provider: Provider) -> list[object]:
@@ -220,7 +220,7 @@ def test_24_the_state_says_which_records_have_the_marker_of_the_stack() -> None:
     assert [edit.legacy for edit in pihole.edits] == [False, True, False, True, False]
 
 
-def test_24_a_read_finds_a_record_of_an_earlier_version_unless_the_state_has_another() -> None:
+def test_a_read_finds_a_record_of_an_earlier_version_unless_the_state_has_another() -> None:
     live = [LiveRecord("app.lan", "10.0.0.1", ours=True, legacy=True)]
 
     async def act(provider: Provider) -> list[object]:
@@ -239,7 +239,7 @@ def test_24_a_read_finds_a_record_of_an_earlier_version_unless_the_state_has_ano
     ]
 
 
-def test_24_an_interface_without_markers_has_none_in_the_state() -> None:
+def test_an_interface_without_markers_has_none_in_the_state() -> None:
     async def act(provider: Provider) -> object:
         await provider.configure(api="dns-local", stackId="0123456789abcdef")
         return await provider.create(A)
