@@ -4,8 +4,7 @@ docs/upgrading.md lists the few names that are public. Every other module is int
 change with any commit.
 """
 
-# Type checkers take this name for true. Importing it from `typing` would slow every start of pic.
-TYPE_CHECKING = False
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from pic.component.exposure import Access as Access

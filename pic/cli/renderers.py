@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from pic.cli import naming
-from pic.core import credentials, wording
+from pic.core import credentials, pod_wording, wording
 from pic.core.remedies import Approve, Remedy
 from pic.core.wording import CHART_VARIABLE, VARIABLES_VARIABLE, WATCHER_VARIABLE, Renderer
 from pic.settings import project_file
@@ -60,8 +60,6 @@ def choose(
     program = environment.get(wording.PROGRAM_VARIABLE) or naming.FIRST
     renderer = kind(program=program, stack_flags=_format_stack_flags(options))
     if any(map(environment.get, (WATCHER_VARIABLE, CHART_VARIABLE, VARIABLES_VARIABLE))):
-        from pic.core import pod_wording  # noqa: PLC0415 - only a pod needs it
-
         if namespace is None:
             namespace = pod_wording.USUAL_NAMESPACE
         renderer = pod_wording.make_pod_renderer(renderer, environment, namespace)

@@ -22,6 +22,7 @@ from pic.cluster.connection import (
     connect,
     connect_to_cluster,
 )
+from pic.cluster.discovery import Discovery
 from pic.core import wording
 from pic.core.errors import ClusterError
 from pic.core.json_values import MalformedError, Raw, as_map, as_str
@@ -332,8 +333,6 @@ def map_optional_objects(
     Raises:
         ClusterError: They could not be read completely.
     """
-    from pic.cluster.discovery import Discovery  # noqa: PLC0415 - a plain stack has no such kind
-
     discovery = Discovery(transport)
 
     def read_kind(kind: Kind) -> list[T]:

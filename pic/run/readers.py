@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import NoReturn, Protocol
 
-from pic.cluster import listing
+from pic.cluster import listing, secrets
 from pic.cluster.listing import Transport
 from pic.core.errors import ClusterError
 from pic.model.access_control.secrets import Secret
@@ -96,8 +96,6 @@ class Reading:
         """Return the snapshot with the result of reading each Secret that an annotation names."""
         if not settings.reads_secrets or self.transport is NO_CLUSTER:
             return snapshot
-        from pic.cluster import secrets  # noqa: PLC0415 - most stacks never need it
-
         found = secrets.read_all(
             self.transport, credentials.list_needed_secrets(snapshot, settings)
         )

@@ -21,6 +21,7 @@ from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.decision_log import DecisionLog
 from pic.planning.detail_levels import ReadOptions
+from pic.planning.doubts import select_doubts
 from pic.planning.explain import accounting
 from pic.planning.hosts import api_host
 from pic.planning.ownership.memory import Memory
@@ -107,8 +108,6 @@ class RunContext:
     @property
     def doubts(self) -> list[Notice]:
         """The doubts about the hosts and DNS records that this run creates or changes."""
-        from pic.planning.doubts import select_doubts  # noqa: PLC0415 - an idle run has none
-
         return select_doubts(self.plan, self.log.details, self.changes)
 
     @property

@@ -28,12 +28,11 @@ from pic.model.serialise import drop_absent, dump_held
 from pic.planning.detail_levels import ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.run import fingerprint, run_context
+from pic.run.plan_log import LogLine
 from pic.run.run_context import RunContext
 
 if TYPE_CHECKING:
     from pic.engine.drive.engine import Engine
-    from pic.run.plan_log import LogLine
-
 NOTHING_TO_DO = "Nothing to do: everything is as it was deployed."
 
 

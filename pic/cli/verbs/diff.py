@@ -4,7 +4,7 @@ import argparse
 from collections.abc import Mapping
 
 from pic.cli import common
-from pic.cli.review import reporting
+from pic.cli.review import offline_diff, reporting
 from pic.core import wording
 from pic.core.errors import SettingsError
 
@@ -60,8 +60,6 @@ def add(verbs: common.Verbs) -> None:
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     """Report the difference."""
     if options.offline:
-        from pic.cli.review import offline_diff  # noqa: PLC0415 - no other run needs it
-
         return reporting.deliver_report(
             offline_diff.review_branch(options, environment), options, environment
         )

@@ -18,6 +18,7 @@ from pic.cli.setup import (
     bind,
     job_account,
     job_kubeconfig,
+    pod,
     questions,
     remedies,
     tenants,
@@ -370,8 +371,6 @@ def _refuse_flags(options: argparse.Namespace, why: str, *more: str) -> None:
 
 def _set_up_pod(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     _refuse_flags(options, "--from-chart takes all settings from its file", "ci")
-    from pic.cli.setup import pod  # noqa: PLC0415 - only the chart's pod needs it
-
     file = StackFile(Path.cwd(), options.stack or DEFAULT_STACK)
     pod.set_up(file, options.from_chart, environment)
     return 0

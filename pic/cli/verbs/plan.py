@@ -19,7 +19,9 @@ from pic.model.plan import Plan
 from pic.model.read_failures import require_read, serialise_read_failures
 from pic.planning import read_failures
 from pic.planning.decision_log import FullDecisionLog
+from pic.planning.explain import moving
 from pic.planning.sources.foreign.foreign_annotations import ORIGINS
+from pic.report.explain import move_report
 from pic.report.plans import accounts, markdown
 from pic.report.plans import text as text_report
 from pic.report.plans.text import View
@@ -119,10 +121,6 @@ def _print_moves(
     options: argparse.Namespace, environment: Mapping[str, str], of_stack: Settings
 ) -> None:
     """Print the changes for the sources of the controller that `--from` names."""
-    # These load every kind of source, whatever the stack reads.
-    from pic.planning.explain import moving  # noqa: PLC0415
-    from pic.report.explain import move_report  # noqa: PLC0415
-
     origin = moving.find_controller(options.origin)
     settings = moving.with_controller_sources(origin, of_stack)
     if options.snapshot and settings is not of_stack:

@@ -8,7 +8,7 @@ from functools import partial
 from pic.cli import common
 from pic.cli.review import reporting
 from pic.cli.views.status_view import Shown, find_guard_refusal, print_status
-from pic.cli.watcher import finding
+from pic.cli.watcher import finding, publishing
 from pic.cluster import listing, wait
 from pic.cluster.status import StatusReport
 from pic.core import wording
@@ -89,8 +89,6 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         TargetError: A target was not read.
     """
     if options.publish:
-        from pic.cli.watcher import publishing  # noqa: PLC0415 - only a watcher needs it
-
         return publishing.publish_status(options, environment)
     if found := finding.find_status(options, environment):
         return _print_published_status(options, found)

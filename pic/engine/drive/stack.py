@@ -9,17 +9,20 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pic.backend import (
     checkpoint,
     location,
+    locks,
     obstacles,
     passphrase,
+    run_records,
     state,
     stores,
+    unreadable_locks,
 )
 from pic.backend.command import Command, CommandResult, require_success
+from pic.backend.locks import Judge
 from pic.backend.obstacles import Obstacles
 from pic.backend.state import StackState
 from pic.cluster.pinned import Pinned
@@ -29,9 +32,6 @@ from pic.core.file_lock import try_lock
 from pic.core.json_values import MalformedError, Raw, as_map
 from pic.engine.drive import private_kubeconfig
 from pic.engine.outcome.events import Outcome
-
-if TYPE_CHECKING:
-    from pic.backend.locks import Judge
 
 NO_STACK = 6  # the exit code of the CLI if the backend has no such stack
 # The outputs of a stack, which are None if the backend has no such stack, and its obstacles.
@@ -232,8 +232,6 @@ class Stack:
 
     def make_lock_judge(self) -> "Judge":
         """Return a judge that decides which locks of the stack are dead now."""
-        from pic.backend import locks, run_records  # noqa: PLC0415 - an idle run needs neither
-
         before = datetime.now(UTC) - self.steal_after if self.steal_after else None
         return locks.Judge(run_records.read(self.runtime_folder, self.key), before)
 
@@ -244,8 +242,6 @@ class Stack:
             LockedError: One of them has to stay.
             EngineError: There may be one in a backend whose files pic cannot read.
         """
-        from pic.backend import locks, unreadable_locks  # noqa: PLC0415 - as in `make_lock_judge`
-
         is_undecoded = unreadable_locks.may_explain(complaint)
         if not is_undecoded and locks.parse_message(complaint) is None:
             return False

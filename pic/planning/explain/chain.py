@@ -7,7 +7,6 @@ agree. This module adds the links that work, the links that pic has not checked,
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
-from typing import TYPE_CHECKING
 
 from pic.core import wording
 from pic.core.remedies import Deploy
@@ -19,15 +18,13 @@ from pic.model.plan import LiveResource
 from pic.model.problems import HostProblem, Link, ReadyState, State
 from pic.model.published import Published
 from pic.model.snapshot import Snapshot
-from pic.planning.explain import readings
+from pic.planning.explain import proxy_steps, readings
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.host_index import CREATED
 from pic.planning.explain.services import Services
 from pic.planning.explain.steps import LinkResult, Step, is_shown, make_suspect_step
+from pic.planning.hosts.proxies.routes import ProxyRoutes
 from pic.settings.parse import Settings
-
-if TYPE_CHECKING:
-    from pic.planning.hosts.proxies.routes import ProxyRoutes
 
 # The notices that can say why requests fail, each with the link that it is about.
 _LINK_OF_REASON: dict[str, Link] = {
@@ -65,8 +62,6 @@ class Chains:
     @cached_property
     def _routes(self) -> "ProxyRoutes":
         """The routes of the ingress controllers and Gateways in the snapshot."""
-        from pic.planning.hosts.proxies.routes import ProxyRoutes  # noqa: PLC0415 - few need it
-
         return ProxyRoutes(self._snapshot)
 
     def trace_host(
@@ -97,8 +92,6 @@ class Chains:
         The resource and the site stay unchecked. If a proxy in the cluster has routes for the host,
         their Services and endpoints are checked.
         """
-        from pic.planning.explain import proxy_steps  # noqa: PLC0415 - few need it
-
         for link in (Link.RESOURCE, Link.SITE):
             yield Step(link, State.NOT_CHECKED, "pic could not read Pangolin")
         routes = [route for route in self._routes.find_routes(host) if route.host == host]
@@ -179,8 +172,6 @@ class Chains:
     def _check_backends(self, explained: Explanation, live: LiveResource) -> Iterator[LinkResult]:
         """Yield the state of the links after the site: any proxy, the Services and endpoints."""
         if explained.virtual_host:
-            from pic.planning.explain import proxy_steps  # noqa: PLC0415 - few need it
-
             yield from proxy_steps.trace_through_proxy(
                 explained, live, explained.virtual_host, self._services
             )

@@ -7,7 +7,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import chain
-from typing import TYPE_CHECKING
 
 from pic.core import lists, wording
 from pic.core.remedies import Approve
@@ -34,16 +33,13 @@ from pic.planning.explain.host_index import (
     make_planned_action,
 )
 from pic.planning.hosts.claims import Claim, ClaimedHost, DomainBasis
+from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
 from pic.planning.hosts.routes import Routes
 from pic.planning.hosts.rules import ResolvedTunnel
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.keys import REQUIRE_LOGIN, SECRET_REFS
 from pic.planning.sources.selection import Selected
 from pic.settings.parse import Settings
-
-if TYPE_CHECKING:
-    from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
-
 
 _DEFAULTS = Settings()
 _BEST_FIRST = (Ending.EXPOSED, Ending.HELD, Ending.REFUSED, Ending.IGNORED)
@@ -192,8 +188,6 @@ class Explainer:
     @cached_property
     def _virtual_hosts(self) -> "VirtualHosts":
         """Tells which routes an ingress controller or a Gateway serves for a host."""
-        from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts  # noqa: PLC0415 - few need it
-
         return VirtualHosts(self.snapshot, self.settings)
 
     @cached_property

@@ -30,7 +30,7 @@ from pic.model.register import (
     RegisterStatus,
     choose_bucket,
 )
-from pic.planning.ownership import moves
+from pic.planning.ownership import edits, moves
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import Entry
@@ -303,8 +303,6 @@ class RegisterBuilder:
         roles, users and emails. The suffix `EDITED` on the hash makes later runs read the host
         again.
         """
-        from pic.planning.ownership import edits  # noqa: PLC0415 - few runs need it
-
         # If the host still has a source, the annotations decide its roles, users and emails.
         access = entry.access
         if not resource.owners:

@@ -5,7 +5,6 @@ It follows Pangolin's own order: switch, block, rules, and then any one login me
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING
 
 from pic.model.access_control.access import ALLOW, CREDENTIALS, DENY, AccessRule
 from pic.model.access_control.policy import (
@@ -22,10 +21,8 @@ from pic.model.plan import LiveResource
 from pic.model.proxies import FilterKind
 from pic.model.serialise import Json
 from pic.planning.explain import readings
-
-if TYPE_CHECKING:
-    from pic.planning.explain.explanation import Explanation
-    from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
+from pic.planning.explain.explanation import Explanation
+from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
 
 MOST_NAMED = 10
 FOREIGN = " (not set by pic)"

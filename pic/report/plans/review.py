@@ -7,7 +7,6 @@ The docstring of `as_json` describes the JSON report, which is a public format.
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING
 
 from pic.core import wording
 from pic.model import serialise
@@ -20,13 +19,11 @@ from pic.model.read_failures import are_hosts_unread, serialise_read_failures
 from pic.model.serialise import Json, dump_held, dump_key
 from pic.planning.changes import Changes, Update
 from pic.planning.classification import HostChange, classify_changes
+from pic.planning.explain.explanation import Explainer
 from pic.planning.guard.refusals import Refusal
 from pic.planning.record_changes import RecordChanges
 from pic.report.layout import groups
 from pic.settings.parse import Settings
-
-if TYPE_CHECKING:
-    from pic.planning.explain.explanation import Explainer
 
 VERSION = 1
 

@@ -5,6 +5,8 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from pic.backend.state import StateResource
+from pic.cluster import status
+from pic.cluster.status import StatusRow
 from pic.core import wording
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan, Resource
@@ -17,6 +19,7 @@ from pic.planning.ownership.inventory import Inventory, make_live_form
 from pic.planning.ownership.next_register import make_entry_from_live
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.plan import plan_desired_hosts
+from pic.report.findings import Finding
 from pic.settings.kinds import BY_NAME, RESOURCE, list_watched_namespaces
 from pic.settings.parse import Settings, TargetName, Unpublish
 from pic.settings.permissions import Permission
@@ -26,8 +29,6 @@ from pic.targets.base.interface import Declarations, StatusRequest, Target
 from pic.targets.operator import declaration, rules
 
 if TYPE_CHECKING:
-    from pic.cluster.status import StatusRow
-    from pic.report.findings import Finding
     from pic.targets.base.doctor_context import DoctorContext
     from pic.targets.base.hooks import TargetHooks
 
@@ -70,8 +71,6 @@ class OperatorTarget(Target):
 
     def list_status_rows(self, request: StatusRequest) -> Iterator["StatusRow"]:
         """Yield the status that the operator has written into each of our objects."""
-        from pic.cluster import status  # noqa: PLC0415 - the watcher saves the reports
-
         if not request.objects:
             ours = Inventory(request.snapshot.live, request.memory).ours
             objects = (resource for resource in ours if isinstance(resource, OperatorObject))
