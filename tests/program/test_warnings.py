@@ -74,8 +74,8 @@ def test_a_warning_of_the_last_run_is_not_posted_again(api: Api, tmp_path: Path)
         def declare() -> None:
             hooks = Hooks()
             final = driving.final(context)
-            context = replace(final.context, reported_warnings=reported)
-            engine_pass = replace(EnginePass.for_deployment(final), context=context)
+            reporting = replace(final.context, reported_warnings=reported)
+            engine_pass = replace(EnginePass.for_deployment(final), context=reporting)
             stack_resources.bind_hook_context(engine_pass, hooks)
             stack_resources.declare(engine_pass, hooks)
 
