@@ -124,7 +124,8 @@ class Command:
         if has_hung and self.code:
             raise EngineError(
                 f"pulumi {args[0]} printed nothing for {SILENCE_SECONDS:g} s, so pic stopped it."
-                f" Hosts may have changed. Run {wording.format_command('doctor')}, and then run again"
+                f" Hosts may have changed. Run {wording.format_command('doctor')},"
+                " and then run again"
             )
         return CommandResult(self.code, out, err)
 

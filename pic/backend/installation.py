@@ -80,9 +80,9 @@ def install_cli(environment: Mapping[str, str]) -> str:
     except (OSError, HTTPException, subprocess.SubprocessError) as error:
         reason = find_installer_reason(getattr(error, "output", None) or b"") or error
         raise EngineError(
-            f"Pulumi's installer failed: {reason}. It needs get.pulumi.com, and curl. Run"
-            f" {wording.format_command('init')} --install-pulumi again, or put a Pulumi CLI on PATH:"
-            " https://www.pulumi.com/docs/install/"
+            f"Pulumi's installer failed: {reason}. It needs get.pulumi.com, and curl."
+            f" Run {wording.format_command('init')} --install-pulumi again,"
+            " or put a Pulumi CLI on PATH: https://www.pulumi.com/docs/install/"
         ) from error
 
 
@@ -109,9 +109,9 @@ def install_plugin(cli: str, environment: Mapping[str, str]) -> None:
     reason = try_command([cli, *arguments, "--non-interactive"], environment)
     if reason is not None:
         raise EngineError(
-            f"Pulumi could not install its Kubernetes plugin: {reason or 'it gave no reason'}. Run"
-            f" {wording.format_command('init')} --install-pulumi again, or bring the plugin's archive"
-            f" here and run {cli} {' '.join(arguments)} --file ARCHIVE"
+            f"Pulumi could not install its Kubernetes plugin: {reason or 'it gave no reason'}."
+            f" Run {wording.format_command('init')} --install-pulumi again, or bring the plugin's"
+            f" archive here and run {cli} {' '.join(arguments)} --file ARCHIVE"
         )
 
 

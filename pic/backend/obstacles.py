@@ -143,8 +143,8 @@ def describe_rename(stack: str, label: str) -> tuple[str, str]:
     earlier = label.partition(".")[2]
     return (
         f"stack {stack} was renamed from {earlier}, and its hosts still carry the old name",
-        f"run pulumi config set --stack {stack} {wording.name_setting('adoptFrom')} {earlier}, and then"
-        " deploy again (docs/state.md)",
+        f"run pulumi config set --stack {stack} {wording.name_setting('adoptFrom')} {earlier},"
+        " and then deploy again (docs/state.md)",
     )
 
 

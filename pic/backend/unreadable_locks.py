@@ -68,18 +68,18 @@ def remove(store: Store, stack: str, judge: Judge) -> bool:
 def describe_likely_cause(stack: str, complaint: str) -> str:
     """Return the explanation of a complaint, for a backend whose files pic cannot read."""
     return (
-        f"Pulumi cannot read an answer of the state backend ({complaint}). If this repeats, a lock"
-        f" file in .pulumi/{locks.get_stack_folder(stack)} may be damaged. If no run is active, run pulumi"
-        f" cancel --stack {stack}"
+        f"Pulumi cannot read an answer of the state backend ({complaint})."
+        f" If this repeats, a lock file in .pulumi/{locks.get_stack_folder(stack)} may be damaged."
+        f" If no run is active, run pulumi cancel --stack {stack}"
     )
 
 
 def _describe_remedy(stack: str) -> str:
     return (
         "A crash or a full disk can leave such a file. Once it is older than"
-        f" {wording.name_setting('lockTimeout')}, a watcher that holds its Lease removes it, and so does"
-        f" {wording.format_command('up', '--steal-locks')}. If no run is active, you can also run pulumi"
-        f" cancel --stack {stack}"
+        f" {wording.name_setting('lockTimeout')}, a watcher that holds its Lease removes it,"
+        f" and so does {wording.format_command('up', '--steal-locks')}. If no run is active,"
+        f" you can also run pulumi cancel --stack {stack}"
     )
 
 

@@ -165,6 +165,6 @@ def _require_record(component: StoredComponent, stack: str) -> ComponentRecord:
 
 def _describe_first_steps() -> str:
     return (
-        f"{wording.format_command('init')} shows how to add pic.Exposure to the program, and pulumi up"
-        " deploys it"
+        f"{wording.format_command('init')} shows how to add pic.Exposure to the program,"
+        " and pulumi up deploys it"
     )

@@ -104,7 +104,7 @@ def describe_unsupported_verb(found: Project, verb: str) -> str:
         else ""
     )
     return (
-        f"{wording.format_command(verb)} works only in a project that {wording.format_command('init')} wrote,"
-        f" and this is project {found.name}. Nothing was changed."
-        f" {instead or 'Instead, '}{advise_own_folder()}."
+        f"{wording.format_command(verb)} works only in a project that"
+        f" {wording.format_command('init')} wrote, and this is project {found.name}."
+        f" Nothing was changed. {instead or 'Instead, '}{advise_own_folder()}."
     )

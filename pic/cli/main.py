@@ -146,7 +146,10 @@ def _list_long_flags(verb: argparse.ArgumentParser) -> list[str]:
 def _describe_dry_run_alternative(verb: argparse.ArgumentParser) -> str:
     if verb.prog.endswith(" destroy"):
         return f"{verb.prog} lists what it would delete, and waits for your approval"
-    return f"To see what {wording.format_command('up')} would change, run {wording.format_command('diff')}"
+    return (
+        f"To see what {wording.format_command('up')} would change,"
+        f" run {wording.format_command('diff')}"
+    )
 
 
 def _suggest_setting(flag: str, known: Sequence[str]) -> str:

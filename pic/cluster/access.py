@@ -147,8 +147,8 @@ def find_plugin_problems(
     ambient = list_kubeconfig_files(replace(settings, kubeconfig=""), environment)
     if settings.kubeconfig and list_kubeconfig_files(settings, environment) != ambient:
         return [
-            f"the engine's Kubernetes plugin does not know {wording.name_setting('kubeconfig')}: run"
-            f" with KUBECONFIG={settings.kubeconfig}{or_up}"
+            f"the engine's Kubernetes plugin does not know {wording.name_setting('kubeconfig')}:"
+            f" run with KUBECONFIG={settings.kubeconfig}{or_up}"
         ]
     home = locate_home_kubeconfig(environment)
     chosen = settings.context or environment.get("KUBECONFIG")

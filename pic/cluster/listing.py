@@ -442,8 +442,8 @@ def read_namespaces(transport: Transport, settings: Settings) -> list[Raw] | Non
     if all(body is not None and not parse.parse_namespace(body).exists for body in read):
         listed = ", ".join(settings.namespaces)
         raise ClusterError(
-            f"the cluster has no namespace {listed}: correct {wording.name_setting('namespaces')}, or"
-            " check that this is the right cluster"
+            f"the cluster has no namespace {listed}: correct {wording.name_setting('namespaces')},"
+            " or check that this is the right cluster"
         )
     return [body for body in read if body is not None] or None
 

@@ -96,7 +96,10 @@ class Mailbox:
         self._delete_config_map(f"approval-{approval.digest}")
 
     def _delete_config_map(self, part: str) -> None:
-        path = f"{_build_collection_path(self.namespace)}/{names.make_stack_object_name(self.stack, part)}"
+        path = (
+            f"{_build_collection_path(self.namespace)}"
+            f"/{names.make_stack_object_name(self.stack, part)}"
+        )
         try:
             self.transport.request("DELETE", path, None)
         except StatusError as error:

@@ -108,9 +108,9 @@ def _fetch_secret(transport: Transport, namespace: str, name: str) -> tuple[Secr
         # One text for both, or the right to write an Ingress would tell which Secrets exist.
         problem = (
             f'{what} does not exist, or lacks the label {LABEL}: "true". Create it if it is'
-            f" missing, and label it: kubectl label secret {name} --namespace {namespace}"
-            f" {LABEL}=true. If a controller writes the Secret, see {wording.format_command('help')}"
-            " access"
+            f" missing, and label it: kubectl label secret {name} --namespace"
+            f" {namespace} {LABEL}=true. If a controller writes the Secret,"
+            f" see {wording.format_command('help')} access"
         )
         return Secret(problem=problem), {}
     data = get_map(body, "data")
@@ -122,7 +122,9 @@ def _fetch_secret(transport: Transport, namespace: str, name: str) -> tuple[Secr
     uid = as_str(metadata.get("uid"))
     version = as_str(metadata.get("resourceVersion"))
     warnings = {
-        credential: f"{what} has {found}. Visitors who type only what they see cannot log in. {_RETYPE}"
+        credential: (
+            f"{what} has {found}. Visitors who type only what they see cannot log in. {_RETYPE}"
+        )
         for credential in CREDENTIALS
         if credential not in flaws
         and (found := ", and ".join(_describe_invisible_characters(data, KEYS[credential])))

@@ -105,8 +105,9 @@ def _check_ingresses(ingresses: object) -> Iterator[str]:
     wrong = (source for source in items if not isinstance(source, pulumi.Resource | GroupMembers))
     if kinds := sorted({type(source).__name__ for source in wrong if not _is_pending(source)}):
         yield (
-            f"ingresses takes a list of resources, not {' or '.join(kinds)}: pass the Ingresses and"
-            f" HTTPRoutes of your program, or {component_wording.get_renderer().describe_chart_objects()} that has them"
+            f"ingresses takes a list of resources, not {' or '.join(kinds)}:"
+            " pass the Ingresses and HTTPRoutes of your program,"
+            f" or {component_wording.get_renderer().describe_chart_objects()} that has them"
         )
 
 

@@ -218,9 +218,9 @@ async def _resolve_settings(values: Mapping[str, object]) -> dict[str, object]:
         raise SettingsError(
             [
                 (
-                    f"{wording.name_setting(key)} is a secret, but the state stores pic's settings in"
-                    " clear text. If the value may be stored there, "
-                    f"{component_wording.get_renderer().advise_plain_value()}"
+                    f"{wording.name_setting(key)} is a secret, but the state stores"
+                    " pic's settings in clear text. If the value may be stored there,"
+                    f" {component_wording.get_renderer().advise_plain_value()}"
                 )
                 for key in secret
             ]

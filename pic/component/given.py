@@ -201,10 +201,10 @@ async def _add_members(given: Given, members: GroupMembers, *, is_strict: bool) 
     if any(isinstance(member, Mapping) for member in members.items):
         raise SettingsError(
             [
-                f"in YAML, Pulumi does not tell pic which objects {name} has. Pass {name} in"
-                f" {component_wording.format_argument('dependsOn')}, leave out ingresses, and choose the"
-                f" Ingresses with {wording.name_setting('namespaces')} and"
-                f" {wording.name_setting('ingressClasses')}"
+                f"in YAML, Pulumi does not tell pic which objects {name} has."
+                f" Pass {name} in {component_wording.format_argument('dependsOn')}, leave out"
+                f" ingresses, and choose the Ingresses with {wording.name_setting('namespaces')}"
+                f" and {wording.name_setting('ingressClasses')}"
             ]
         )
     known = [
@@ -228,9 +228,10 @@ async def _add_members(given: Given, members: GroupMembers, *, is_strict: bool) 
     elif is_strict and ids and not urns and not routes:
         raise SettingsError(
             [
-                f"ingresses has {name}, in which pic finds no Ingress, HTTPRoute or Service. If it"
-                f" has only routes, remove its {component_wording.format_argument('resourcePrefix')}, or"
-                f" else pass it in {component_wording.format_argument('dependsOn')}"
+                f"ingresses has {name}, in which pic finds no Ingress,"
+                " HTTPRoute or Service. If it has only routes,"
+                f" remove its {component_wording.format_argument('resourcePrefix')},"
+                f" or else pass it in {component_wording.format_argument('dependsOn')}"
             ]
         )
 

@@ -206,7 +206,8 @@ def check_route_settings(objects: Sequence[Object], settings: Settings) -> Itera
     ]
     if routes and not (settings.gateways and settings.reads_kind(HTTP_ROUTE)):
         yield (
-            f"ingresses has {routes[0].title}: name its Gateway in {wording.name_setting('gateways')},"
+            f"ingresses has {routes[0].title}: name its Gateway in"
+            f" {wording.name_setting('gateways')},"
             f' such as ["infra/public"], and leave out {wording.name_setting("sources")} or add'
             ' "httproute" to it'
         )

@@ -189,9 +189,9 @@ def _refuse_shared_records(config: StackConfig, registers: Mapping[str, Register
     theirs = markers.find_records_with_same_stack_id(registers, config.ownership, settings)
     if shared := theirs.keys() & registers.get(config.label, Register()).records.keys():
         raise RefusedError(
-            f"Stack {theirs[min(shared)]} has the same {wording.name_setting('stackId')}, and also has"
-            f" these records: {markers.format_name_list(shared)}. Nothing was changed. Run"
-            f" {wording.format_command('destroy')}, which leaves them."
+            f"Stack {theirs[min(shared)]} has the same {wording.name_setting('stackId')},"
+            f" and also has these records: {markers.format_name_list(shared)}. Nothing was changed."
+            f" Run {wording.format_command('destroy')}, which leaves them."
         )
 
 

@@ -61,7 +61,10 @@ def format_comment(stack: str, commit: str, report: str, instead_of_label: str =
         start = rest.index(markdown.APPROVAL)
         box = list(takewhile(bool, rest[start:]))
         del rest[start : start + len(box) + 1]
-        head += f"\n\n{markdown.APPROVAL}\n> {instead_of_label or _describe_how_to_approve(digests, rows)}"
+        head += (
+            f"\n\n{markdown.APPROVAL}\n"
+            f"> {instead_of_label or _describe_how_to_approve(digests, rows)}"
+        )
     head += f"\n\n{_END}"
     shown = _select_fitting_pieces(rest, LONGEST - len(head.encode()))
     if len(shown) < len(rest):
@@ -131,16 +134,16 @@ def _describe_how_to_approve(digests: Sequence[str], rows: Sequence[str]) -> str
 def format_failure_comment(stack: str, commit: str, run: str) -> str:
     """Return the comment for a review that failed without a report."""
     return (
-        f"{format_marker(stack)}**The review of stack `{stack}` failed** for commit {commit}, so there is"
-        f" no report and nothing to approve. [The log of the run]({run}) says why."
+        f"{format_marker(stack)}**The review of stack `{stack}` failed** for commit {commit},"
+        f" so there is no report and nothing to approve. [The log of the run]({run}) says why."
     )
 
 
 def format_outdated_comment(stack: str, commit: str) -> str:
     """Return the comment that replaces an earlier commit's while this commit has no report."""
     return (
-        f"{format_marker(stack)}**Stack `{stack}` has no report** for commit {commit}, so there is nothing"
-        " to approve. If no review is running, start one."
+        f"{format_marker(stack)}**Stack `{stack}` has no report** for commit {commit},"
+        " so there is nothing to approve. If no review is running, start one."
     )
 
 

@@ -61,8 +61,8 @@ def advise_way_out() -> str:
     """Return the advice that follows `FAILURE`."""
     help_command = wording.format_command("help")
     return (
-        f"Instead, {advise_integration_api()} ({help_command} pangolin-api). If the stack has hosts already,"
-        f" see {help_command} operator#from-the-operator-to-the-integration-api"
+        f"Instead, {advise_integration_api()} ({help_command} pangolin-api). If the stack has hosts"
+        f" already, see {help_command} operator#from-the-operator-to-the-integration-api"
     )
 
 

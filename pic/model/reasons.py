@@ -62,8 +62,8 @@ def _advise_setting_stack_id() -> str:
     if wording.is_component():
         return f"Set {wording.name_setting('stackId')}."
     return (
-        f"Run {wording.format_command('init')}, which writes {wording.name_setting('stackId')} into the stack"
-        " file."
+        f"Run {wording.format_command('init')}, which writes {wording.name_setting('stackId')}"
+        " into the stack file."
     )
 
 
@@ -106,8 +106,8 @@ class Reason(StrEnum):
         "A digest that you gave to approve a held change matches no such change. The digest was"
         " already used, or someone has edited the change since.",
         lambda: (
-            f"Remove the digest from {wording.name_setting('acknowledge')}. If a change is still held,"
-            " approve it with its current digest."
+            f"Remove the digest from {wording.name_setting('acknowledge')}."
+            " If a change is still held, approve it with its current digest."
         ),
     )
     ADDRESS_GUESS = _declare_normal(
@@ -297,7 +297,8 @@ class Reason(StrEnum):
         " the name of a server that pic depends on.",
         lambda: (
             "If the change is intended, ask the platform team to approve it."
-            f" {wording.format_command('status')} shows the command. Otherwise change the Ingress back."
+            f" {wording.format_command('status')} shows the command."
+            " Otherwise change the Ingress back."
         ),
         ReasonOutcome.HELD,
     )
@@ -431,8 +432,8 @@ class Reason(StrEnum):
         "pic has exposed a host of a namespace that pic:namespaces no longer lists. The host"
         " stays online until you approve its removal.",
         lambda: (
-            f"Add the namespace to {wording.name_setting('namespaces')}. To remove the host, approve"
-            f" that change. {wording.format_command('status')} shows the command."
+            f"Add the namespace to {wording.name_setting('namespaces')}. To remove the host,"
+            f" approve that change. {wording.format_command('status')} shows the command."
         ),
         ReasonOutcome.HELD,
     )
@@ -470,8 +471,8 @@ class Reason(StrEnum):
         "NamespaceNotFound",
         "The setting pic:namespaces lists a namespace that the cluster does not have.",
         lambda: (
-            f"Correct the name, or remove it from {wording.name_setting('namespaces')}. If none of the"
-            " listed namespaces exists, pic exits with code 5."
+            f"Correct the name, or remove it from {wording.name_setting('namespaces')}."
+            " If none of the listed namespaces exists, pic exits with code 5."
         ),
     )
     NOT_IN_FILES = _declare_normal(
@@ -537,9 +538,9 @@ class Reason(StrEnum):
         " approval. That happens because pic:tenants has the value `one`, and pic:maxWeakened is"
         " not set.",
         lambda: (
-            "If that was a mistake, restore the annotation. To have such changes held, set"
-            f" {wording.name_setting('maxWeakened')} to 0. To allow them without this warning, set it"
-            " to a higher number."
+            "If that was a mistake, restore the annotation. To have such changes held,"
+            f" set {wording.name_setting('maxWeakened')} to 0. To allow them without this warning,"
+            " set it to a higher number."
         ),
     )
     ORGANIZATION_NOT_FOUND = _declare_warning(
@@ -553,8 +554,9 @@ class Reason(StrEnum):
         "The host has paths with different backends. Some Pangolin operators ignore paths, so a"
         " request for /shop may reach the backend of /admin.",
         lambda: (
-            f"Check that your operator routes by path. Then set {wording.name_setting('pathRouting')}"
-            " to trusted. If it does not, give each backend its own host."
+            "Check that your operator routes by path."
+            f" Then set {wording.name_setting('pathRouting')} to trusted. If it does not,"
+            " give each backend its own host."
         ),
     )
     PATH_KEY_COLLISION = _declare_warning(
@@ -633,8 +635,8 @@ class Reason(StrEnum):
         "Pi-hole already has a record for the host with another address, and this stack did not"
         " create that record.",
         lambda: (
-            f"Remove that record in Pi-hole, or set {wording.name_setting('piholeTakeOver')} to let pic"
-            " replace it. Until then the record stays unchanged."
+            f"Remove that record in Pi-hole, or set {wording.name_setting('piholeTakeOver')} to let"
+            " pic replace it. Until then the record stays unchanged."
         ),
     )
     RECORD_EXISTS = _declare_normal(
@@ -710,8 +712,8 @@ class Reason(StrEnum):
         "pic cannot find or read its register, the ConfigMaps that record which namespace owns"
         " which host. So pic infers each owner from the hosts that exist now.",
         lambda: (
-            f"{wording.format_sentence(Init('registerNamespace'))}, give pic access to the ConfigMaps"
-            " that the message names, or find out who deleted them."
+            f"{wording.format_sentence(Init('registerNamespace'))}, give pic access to the"
+            " ConfigMaps that the message names, or find out who deleted them."
         ),
     )
     REGISTER_STALE = _declare_warning(
@@ -734,9 +736,10 @@ class Reason(StrEnum):
         " names the host, or you are moving from a Pangolin operator, and pic:targets has both"
         " pangolin and pangolin-api.",
         lambda: (
-            "Read what pic would change on the host. After the deployment, remove the host from"
-            f" {wording.name_setting('takeOver')}. If you are moving from an operator, remove pangolin"
-            f" from {wording.name_setting('targets')} once all hosts have moved (docs/operator.md)."
+            "Read what pic would change on the host. After the deployment, remove the host"
+            f" from {wording.name_setting('takeOver')}. If you are moving from an operator,"
+            f" remove pangolin from {wording.name_setting('targets')} once all hosts have"
+            " moved (docs/operator.md)."
         ),
     )
     ROUTE_NOT_ATTACHED = _declare_warning(
@@ -892,9 +895,10 @@ class Reason(StrEnum):
         " namespace of the Ingress may not use it. Or the site is of the wrong kind. WireGuard"
         " sites never work, and a private host needs a newt site.",
         lambda: (
-            "Correct the name, and use a site of the kind newt. With a Pangolin operator, create"
-            f" the PangolinTunnel, or name its namespace in {wording.name_setting('tunnelNamespace')}"
-            f" or {wording.name_setting('tunnelNamespaces')}."
+            "Correct the name, and use a site of the kind newt."
+            " With a Pangolin operator, create the PangolinTunnel,"
+            f" or name its namespace in {wording.name_setting('tunnelNamespace')} or"
+            f" {wording.name_setting('tunnelNamespaces')}."
         ),
         ReasonOutcome.HELD,
     )

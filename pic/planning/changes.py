@@ -65,8 +65,8 @@ class Update:
         text = f"{old[0].about.title} → {new[0].about.title}"
         if self.live.owners and set(self.live.owners).isdisjoint(self.resource.owners):
             text += (
-                f" (run {wording.format_command('up')} before the old one goes, or Kubernetes deletes the"
-                " object with it)"
+                f" (run {wording.format_command('up')} before the old one goes,"
+                " or Kubernetes deletes the object with it)"
             )
         return text
 

@@ -200,7 +200,9 @@ def _format_table(entries: Sequence[Entry]) -> Iterator[str]:
         level_width = max(len(entry.level) for entry in group)
         for entry in group:
             host = entry.host or entry.name
-            yield f"{host:<{host_width}}  {entry.level:<{level_width}}  {_summarise_entry(entry)}".rstrip()
+            yield (
+                f"{host:<{host_width}}  {entry.level:<{level_width}}  {_summarise_entry(entry)}"
+            ).rstrip()
             notes: dict[str, Sequence[object]] = {
                 "who gets in": [entry.access["sentence"]] if entry.partly_read else [],
                 "why not": [entry.reason],

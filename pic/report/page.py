@@ -153,8 +153,8 @@ def _mark_trusted(text: str) -> str:
 def _format_security_policy(style: str, script: str) -> str:
     """Return the content security policy: exactly this style and this script, and nothing else."""
     return (
-        f"default-src 'none'; style-src {_format_hash_source(style)}; script-src {_format_hash_source(script)};"
-        " base-uri 'none'; form-action 'none'"
+        f"default-src 'none'; style-src {_format_hash_source(style)};"
+        f" script-src {_format_hash_source(script)}; base-uri 'none'; form-action 'none'"
     )
 
 

@@ -11,7 +11,7 @@ from pic.model.resource_id import ResourceId
 
 # These two keep their values, because a running watcher may start the `pic up` of a later release.
 VARIABLE = "PIC_STANDBY"
-_FIRST_TOKEN = "go"
+_START_COMMAND = "go"
 
 
 def format_start_line(doubted: Iterable[ResourceId] = ()) -> str:
@@ -20,7 +20,8 @@ def format_start_line(doubted: Iterable[ResourceId] = ()) -> str:
     `doubted` are the resources in which the watcher's audit has found a difference.
     """
     return (
-        " ".join([_FIRST_TOKEN, *(str(int(resource_id)) for resource_id in sorted(doubted))]) + "\n"
+        " ".join([_START_COMMAND, *(str(int(resource_id)) for resource_id in sorted(doubted))])
+        + "\n"
     )
 
 
@@ -30,6 +31,6 @@ def read_start_line(stream: TextIO) -> tuple[ResourceId, ...] | None:
     Return None if the watcher has closed the stream without that line.
     """
     tokens = stream.readline().split()
-    if not tokens or tokens[0] != _FIRST_TOKEN:
+    if not tokens or tokens[0] != _START_COMMAND:
         return None
     return tuple(ResourceId(int(token)) for token in tokens[1:])

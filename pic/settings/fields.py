@@ -206,8 +206,9 @@ class Settings:
             f'{_NAMESPACES}; "." is the namespace of the Ingress',
         ),
         lambda: (
-            "More namespaces that contain tunnels. pic looks for a tunnel in"
-            f" {wording.name_setting('tunnelNamespace')} first, then in these namespaces in order, and"
+            "More namespaces that contain tunnels."
+            f" pic looks for a tunnel in {wording.name_setting('tunnelNamespace')} first,"
+            " then in these namespaces in order, and"
             ' last in the namespace of the Ingress if the list has ".". An annotation can select a'
             " tunnel in any of them as namespace/name."
         ),
@@ -285,8 +286,8 @@ class Settings:
         Values(make_enum_reader(Tenants), "many or one"),
         lambda: (
             "Whether pic protects the hosts of one namespace from the others. With many, a host"
-            " moves to another namespace only if you approve. With one, hosts move freely, and"
-            f" can also lose their login without approval. Set {wording.name_setting('maxWeakened')} to"
+            " moves to another namespace only if you approve. With one, hosts move freely, and can"
+            f" also lose their login without approval. Set {wording.name_setting('maxWeakened')} to"
             " 0 to prevent that loss. See settings.md#one-team."
         ),
     )
@@ -363,19 +364,19 @@ class Settings:
         None,
         _OPTIONAL_NUMBER,
         lambda: (
-            "The number of hosts that one run may move to another namespace without approval. A"
-            f" move that {wording.name_setting('hostPolicy')} permits does not count. The default is 0."
-            f" If {wording.name_setting('tenants')} is one, there is no limit by default."
+            "The number of hosts that one run may move to another namespace without approval."
+            f" A move that {wording.name_setting('hostPolicy')} permits does not count. The default"
+            f" is 0. If {wording.name_setting('tenants')} is one, there is no limit by default."
         ),
     )
     move_after: timedelta | None = setting(
         None,
         Values(allow_empty(readers.parse_duration_or_zero, None), f"0, or {_DURATION.allowed}"),
         lambda: (
-            "How long the name of a removed host stays reserved for its namespace, so that"
-            " another namespace needs an approval to use the name. The default is 24h, or 0 if"
-            f" {wording.name_setting('tenants')} is one. Whatever the value, pic remembers for 30 days"
-            " that the host had a login."
+            "How long the name of a removed host stays reserved for its namespace,"
+            " so that another namespace needs an approval to use the name."
+            f" The default is 24h, or 0 if {wording.name_setting('tenants')} is one."
+            " Whatever the value, pic remembers for 30 days that the host had a login."
         ),
     )
     max_retargeted: int = setting(
@@ -455,8 +456,8 @@ class Settings:
         timedelta(minutes=5),
         _DURATION,
         lambda: (
-            f"How often {wording.format_command('watch')} checks everything again, even if nothing has"
-            " changed."
+            f"How often {wording.format_command('watch')} checks everything again,"
+            " even if nothing has changed."
         ),
         environment=("PIC_RESYNC_PERIOD",),
         not_in_component=_NO_WATCHER,
@@ -515,9 +516,9 @@ class Settings:
         24,
         _WHOLE_NUMBER,
         lambda: (
-            f"In a large stack, {wording.name_deployer()} saves time by passing only the changed hosts"
-            " to Pulumi. After this many hours, the next run passes all hosts, as a check. With"
-            " 0, every run passes all hosts."
+            f"In a large stack, {wording.name_deployer()} saves time by passing only the changed"
+            " hosts to Pulumi. After this many hours, the next run passes all hosts, as a check."
+            " With 0, every run passes all hosts."
         ),
         not_in_component=(
             "a component passes every host to Pulumi in every run. Remove this setting"
@@ -527,9 +528,9 @@ class Settings:
         100,
         _WHOLE_NUMBER,
         lambda: (
-            f"How many milliseconds {wording.format_command('watch')} waits for further changes in the"
-            " cluster before it deploys. Each further change doubles the wait, up to"
-            f" {wording.name_setting('quietMaxMs')}."
+            f"How many milliseconds {wording.format_command('watch')} waits for further"
+            " changes in the cluster before it deploys. Each further change doubles the wait,"
+            f" up to {wording.name_setting('quietMaxMs')}."
         ),
         not_in_component=_NO_WATCHER,
     )
@@ -537,8 +538,8 @@ class Settings:
         2000,
         _WHOLE_NUMBER,
         lambda: (
-            f"The most milliseconds that {wording.format_command('watch')} waits for further changes"
-            " before it deploys. It always waits this long before it removes a host."
+            f"The most milliseconds that {wording.format_command('watch')} waits for further"
+            " changes before it deploys. It always waits this long before it removes a host."
         ),
         not_in_component=_NO_WATCHER,
     )

@@ -144,13 +144,15 @@ class _Parsing:
         for name in dict.fromkeys(classes):
             if classes.count(name) > 1:
                 self.problems.append(
-                    f"{wording.name_setting('controllers')} has the class {name} twice. Remove one entry"
+                    f"{wording.name_setting('controllers')} has the class {name}"
+                    " twice. Remove one entry"
                 )
             if any(fnmatchcase(name, pattern) for pattern in patterns):
                 self.problems.append(
-                    f"the class {name} is in {wording.name_setting('controllers')} and in"
-                    f" {wording.name_setting('ingressClasses')}, which would expose all its Ingresses"
-                    f" past the controller. Remove it from {wording.name_setting('ingressClasses')}"
+                    f"the class {name} is in {wording.name_setting('controllers')}"
+                    f" and in {wording.name_setting('ingressClasses')},"
+                    " which would expose all its Ingresses past the controller."
+                    f" Remove it from {wording.name_setting('ingressClasses')}"
                 )
 
     def _refuse_names_of_sites(self) -> None:
@@ -168,9 +170,9 @@ class _Parsing:
         }
         for key, names in tunnels.items():
             self.problems.extend(
-                f"{wording.name_setting(key)} is {describe_value(self._values.get(key) or name)}, but must be"
-                " the name of a PangolinTunnel, in lower case. The name of a site needs"
-                f" {wording.name_setting('targets')} pangolin-api"
+                f"{wording.name_setting(key)} is {describe_value(self._values.get(key) or name)},"
+                " but must be the name of a PangolinTunnel, in lower case."
+                f" The name of a site needs {wording.name_setting('targets')} pangolin-api"
                 for name in names
                 if name and not readers.is_object_name(name)
             )
@@ -181,8 +183,8 @@ class _Parsing:
         except InvalidValueError as error:
             detail = f" ({error})" if str(error) else ""
             self.problems.append(
-                f"{wording.name_setting(row.key)}{origin} is {describe_value(value)}{detail}. The value must"
-                f" be {row.allowed}"
+                f"{wording.name_setting(row.key)}{origin} is {describe_value(value)}{detail}."
+                f" The value must be {row.allowed}"
             )
             return False
         return True
@@ -195,8 +197,8 @@ class _Parsing:
                 return
             differs = row.reader(text) != self.parsed[row.attribute]
             problem = (
-                f"is {describe_value(text)} and {wording.name_setting(row.key)} is {describe_value(value)}. pic"
-                f" uses {wording.name_setting(row.key)}"
+                f"is {describe_value(text)} and {wording.name_setting(row.key)} is"
+                f" {describe_value(value)}. pic uses {wording.name_setting(row.key)}"
             )
         except InvalidValueError:
             # The value is not repeated: it may be a password in the wrong variable.

@@ -32,9 +32,10 @@ def refuse_foreign(root: Path) -> None:
             raise SettingsError([f"{name} cannot be read: {reason}"]) from error
         if reason := explain_foreign(content):
             raise RefusedError(
-                f"This Pulumi project is not pic's: {name} has {reason}. pic runs its own program"
-                " in place of the project's, so the engine would delete the project's resources."
-                f" Nothing was changed. Deploy this project with pulumi up, and {advise_own_folder()}."
+                f"This Pulumi project is not pic's: {name} has {reason}."
+                " pic runs its own program in place of the project's,"
+                " so the engine would delete the project's resources. Nothing was changed."
+                f" Deploy this project with pulumi up, and {advise_own_folder()}."
             )
 
 

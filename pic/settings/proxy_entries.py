@@ -1,7 +1,5 @@
 """Defines and parses the entries of `pic:gateways` and `pic:controllers`. No I/O."""
 
-# ruff: noqa: FBT003 - the first argument of `setting` is the default, which may be a boolean
-
 from collections.abc import Mapping
 from enum import StrEnum
 from typing import Any, NamedTuple
@@ -72,6 +70,7 @@ _READERS: Mapping[str, readers.Reader[Any]] = {
 
 
 def parse_gateway_entry(value: object) -> GatewayEntry:
+    """Parse one entry of `pic:gateways`, or raise `InvalidValueError`."""
     fields = value if isinstance(value, Mapping) else {"gateway": value}
     if "gateway" not in fields or not fields.keys() <= _READERS.keys():
         raise InvalidValueError
@@ -116,6 +115,7 @@ _OF_CONTROLLER: Mapping[str, readers.Reader[Any]] = {
 
 
 def parse_controller_entry(value: object) -> ControllerEntry:
+    """Parse one entry of `pic:controllers`, or raise `InvalidValueError`."""
     fields = value if isinstance(value, Mapping) else {}
     if not {"class", "service"} <= fields.keys() <= _OF_CONTROLLER.keys():
         raise InvalidValueError

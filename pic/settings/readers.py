@@ -76,7 +76,11 @@ def _format_as_yaml(value: object) -> str:
         case None | bool():
             return json.dumps(value)
         case Mapping():
-            return f"{{{', '.join(f'{_format_as_yaml(key)}: {_format_as_yaml(member)}' for key, member in value.items())}}}"
+            pairs = (
+                f"{_format_as_yaml(key)}: {_format_as_yaml(member)}"
+                for key, member in value.items()
+            )
+            return f"{{{', '.join(pairs)}}}"
         case list() | tuple():
             return f"[{', '.join(map(_format_as_yaml, value))}]"
         case str():

@@ -246,7 +246,8 @@ class Leader:
     def _raise_if_permanent(self, error: StatusError | ClusterError) -> None:
         if isinstance(error, StatusError) and error.status in PERMANENT_STATUSES:
             raise ClusterError(
-                f"cannot hold {self}: {error} (HTTP {error.status}); {self._describe_remedy(error.status)}"
+                f"cannot hold {self}: {error} (HTTP {error.status});"
+                f" {self._describe_remedy(error.status)}"
             ) from error
 
     def _describe_remedy(self, status: int) -> str:

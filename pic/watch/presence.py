@@ -77,8 +77,8 @@ class Presence:
             raise RefusedError(
                 f"A watcher deploys this stack ({as_str(data.get('watcher'))}, last seen at"
                 f" {renewed}), and would expose every host again. Nothing was deleted.\n"
-                f"Stop the watcher, and run {wording.format_command('destroy')} again. If the watcher was"
-                f" killed, wait until {VALID.seconds} s after it was last seen."
+                f"Stop the watcher, and run {wording.format_command('destroy')} again."
+                f" If the watcher was killed, wait until {VALID.seconds} s after it was last seen."
             )
 
     @property

@@ -51,7 +51,10 @@ def _run_all_checks(context: DoctorContext) -> Iterator[Finding]:
     if stack.name and stack.settings and not has_failed:
         yield from run_check(DEPLOYMENT, partial(_check_deployment, context, stack.name))
     if context.self_test and not (stack.settings and stack.settings.capabilities.self_test):
-        remedy = f"run the self-test for a stack that has pangolin-api in {wording.name_setting('targets')}"
+        remedy = (
+            "run the self-test for a stack that has pangolin-api in"
+            f" {wording.name_setting('targets')}"
+        )
         yield make_failure(
             "self-test", "the self-test needs Pangolin's Integration API", remedy, USAGE
         )

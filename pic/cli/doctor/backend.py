@@ -116,8 +116,8 @@ def _check_state(context: DoctorContext, stack: str, settings: Settings) -> Iter
     elif foreign := found.foreign:
         more = f" and {len(foreign) - 1} more" if foreign[1:] else ""
         advice = (
-            f"deploy this stack with pulumi up, because {wording.format_command('up')}, preview, watch"
-            " and destroy refuse it"
+            f"deploy this stack with pulumi up, because {wording.format_command('up')}, preview,"
+            " watch and destroy refuse it"
         )
         yield make_warning(
             name, f"the state has more than pic declares: {foreign[0]}{more}", advice
@@ -248,4 +248,7 @@ def _check_lock_file(
 
 def _describe_lock_remedy(host: str, remedy: str) -> str:
     where = f" on {host}" if host else ""
-    return f"if no run is active{where}, run {wording.format_command('up', '--steal-locks')} or {remedy}"
+    return (
+        f"if no run is active{where},"
+        f" run {wording.format_command('up', '--steal-locks')} or {remedy}"
+    )

@@ -87,8 +87,9 @@ def _check_ingresses(plan: Plan) -> Finding:
     count = f"{len(sources)} in the cluster, {ours} of them for this stack"
     if sources and not ours:
         advice = (
-            f"run {wording.format_command('plan')} --all to see why. To expose some Ingresses of another"
-            f" controller, see {wording.format_command('help')} keep-your-ingress-controller"
+            f"run {wording.format_command('plan')} --all to see why."
+            f" To expose some Ingresses of another controller, see {wording.format_command('help')}"
+            " keep-your-ingress-controller"
         )
         return make_warning(INGRESSES, count, advice)
     return make_pass(INGRESSES, count)
@@ -168,15 +169,15 @@ def _check_notices(name: str, plan: Plan, reasons: Sequence[Reason]) -> Iterator
 def describe_gateway_remedy() -> str:
     """Return the remedy for a stack without a Gateway."""
     return (
-        "to expose the routes of a Gateway from kubectl get gateways -A, add it to"
-        f" {wording.name_setting('gateways')}. Leave out internal Gateways ({wording.format_command('help')}"
-        " gateway-api)"
+        "to expose the routes of a Gateway from kubectl get gateways -A,"
+        f" add it to {wording.name_setting('gateways')}. Leave out internal Gateways"
+        f" ({wording.format_command('help')} gateway-api)"
     )
 
 
 def describe_tunnel_remedy() -> str:
     """Return the remedy for a stack without a tunnel."""
     return (
-        f"create a PangolinTunnel, or set {wording.name_setting('tunnelNamespace')} to its namespace"
-        f" ({wording.format_command('help')} operator)"
+        f"create a PangolinTunnel, or set {wording.name_setting('tunnelNamespace')} to its"
+        f" namespace ({wording.format_command('help')} operator)"
     )

@@ -61,7 +61,8 @@ def examine(
         reason = f"the settings of {groups.format_first_names(unreadable)} are invalid"
         yield make_skip(
             NAME,
-            f"{CANNOT_TELL}: {reason}; run {wording.format_command('doctor')} --stack {unreadable[0]}",
+            f"{CANNOT_TELL}: {reason}; run {wording.format_command('doctor')}"
+            f" --stack {unreadable[0]}",
         )
         return
     try:

@@ -34,7 +34,10 @@ def _check_cli(context: DoctorContext) -> Iterator[Finding]:
     name = "pulumi"
     remedy = f"install Pulumi {_format_version(CLI_MINIMUM)} or newer"
     if not context.pulumi:
-        remedy = f"{remedy} with {wording.format_stack_command('init')} --install-pulumi, or add its folder to PATH"
+        remedy = (
+            f"{remedy} with {wording.format_stack_command('init')} --install-pulumi,"
+            " or add its folder to PATH"
+        )
         yield make_failure(name, "there is no pulumi on PATH", remedy)
         return
     result = context.run_pulumi("version")
@@ -68,7 +71,8 @@ def _check_plugin(context: DoctorContext) -> Iterator[Finding]:
         # The engine needs exactly the version of the Python package.
         yield make_failure(
             name,
-            f"kubernetes {sdk} is missing. {get_pulumi_home(context.environment)}/plugins has {versions}",
+            f"kubernetes {sdk} is missing."
+            f" {get_pulumi_home(context.environment)}/plugins has {versions}",
             f"pulumi plugin install resource kubernetes {sdk}",
         )
 

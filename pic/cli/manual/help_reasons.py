@@ -9,8 +9,12 @@ from pic.model.reasons import Level, Reason, ReasonOutcome
 
 _KINDS: Mapping[Level, str] = {Level.WARNING: "warning", Level.NORMAL: "remark"}
 _OUTCOMES: Mapping[ReasonOutcome, str] = {
-    ReasonOutcome.DELETED: "If this affects the whole of a host that is already exposed, pic removes it.",
-    ReasonOutcome.HELD: "If this affects the whole of a host that is already exposed, it stays as it is.",
+    ReasonOutcome.DELETED: (
+        "If this affects the whole of a host that is already exposed, pic removes it."
+    ),
+    ReasonOutcome.HELD: (
+        "If this affects the whole of a host that is already exposed, it stays as it is."
+    ),
 }
 _OUTCOME_BY_ADDRESS = (
     "If a machine has a new address, its host stays as it is while its old addresses are allowed."

@@ -85,8 +85,8 @@ def explain_file_errors() -> Iterator[None]:
         yield
     except OSError as error:
         problem = (
-            f"{error.filename}: {error.strerror}. Correct that, and run {wording.format_stack_command('init')}"
-            " again"
+            f"{error.filename}: {error.strerror}. Correct that,"
+            f" and run {wording.format_stack_command('init')} again"
         )
         raise SettingsError([problem]) from error
 
@@ -229,10 +229,10 @@ def add_gitlab_include(root: Path, file: str, *, may_append: bool = False) -> It
         yield f"Add `- local: {file}` under the key `include` of {_MAIN}"
         if not _ONLY_PIC.fullmatch(_read_text(root / _MAIN)):
             yield (
-                "Before that, give your own jobs rules, or pic's schedules run them too, and a"
-                " merge request with a review can be merged although they fail. See"
-                f" {wording.format_command('help')} pipelines#a-gitlab-project-that-has-other-jobs. If"
-                f" your stages come from another repository, name one of them in {file}"
+                "Before that, give your own jobs rules, or pic's schedules run them too,"
+                " and a merge request with a review can be merged although they fail. See"
+                f" {wording.format_command('help')} pipelines#a-gitlab-project-that-has-other-jobs."
+                f" If your stages come from another repository, name one of them in {file}"
             )
 
 

@@ -95,7 +95,10 @@ def render_file(root: Path, source: PackageSource, versions: Mapping[str, str]) 
 
 def find_problem(written: str, source: PackageSource, commit: str) -> str:
     """Say why an existing file does not give a clone the running pic; empty if it does."""
-    remedy = f"To use this pic, delete {FILE} and .venv, and run {wording.format_stack_command('init')} again"
+    remedy = (
+        f"To use this pic, delete {FILE} and .venv, and run"
+        f" {wording.format_stack_command('init')} again"
+    )
     if not NAMES_PIC.search(written):
         return f"{FILE} does not list pic, so a plain pulumi up fails in a clone. {remedy}"
     # By the commit alone, because one colleague uses ssh and another https.

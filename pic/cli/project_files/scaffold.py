@@ -55,7 +55,10 @@ def _update_environment(root: Path) -> Iterator[str]:
         return
     name = environment_folder.NAME
     if other := environment_folder.find_version_mismatch(root / name):
-        yield f"{other}. To update it, remove {name} and run {wording.format_stack_command('init')} again"
+        yield (
+            f"{other}. To update it, remove {name} and run"
+            f" {wording.format_stack_command('init')} again"
+        )
     yield from environment_folder.create(root)
 
 

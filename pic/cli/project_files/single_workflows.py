@@ -74,7 +74,10 @@ def write_review(root: Path, stack: str, forge: str) -> Iterator[str]:
             "A merge request links to its report. Its job posts no comment, because a branch could"
             " read the token. An optional schedule can post the comments"
         )
-    yield f"Commit, and open a pull request. See {wording.format_command('help')} review-a-pull-request"
+    yield (
+        f"Commit, and open a pull request. See {wording.format_command('help')}"
+        " review-a-pull-request"
+    )
 
 
 def _provide_pic(root: Path) -> tuple[str, list[str]]:

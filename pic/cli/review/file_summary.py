@@ -40,8 +40,8 @@ def print_unselected_sources(
         flags = "--config sources=ingress,httproute --config gateways=NAMESPACE/NAME"
         common.print_message(
             options,
-            f"the files have {_format_count(files.routes, HTTP_ROUTE)}. To include those of a Gateway that"
-            f" is meant for the internet, add {flags}",
+            f"the files have {_format_count(files.routes, HTTP_ROUTE)}."
+            f" To include those of a Gateway that is meant for the internet, add {flags}",
         )
     if (
         files is None

@@ -76,7 +76,10 @@ def _find_url_problem(url: str) -> str:
         return f"the URL of a state backend needs a path, and starts with one of {schemes}"
     if _CREDENTIAL.search(url):
         problem = "the URL has a credential, which would be committed with Pulumi.yaml"
-        return f"{problem}. Put the credential into the environment ({wording.format_command('help')} state)"
+        return (
+            f"{problem}. Put the credential into the environment"
+            f" ({wording.format_command('help')} state)"
+        )
     return ""
 
 
@@ -136,11 +139,15 @@ def list_advice(root: Path, environment: Mapping[str, str], *, has_pipeline: boo
             " pulumi whoami to see why, or repeat this command with --backend URL"
         )
     elif has_pipeline and not is_configured(root, environment):
-        yield f"The pipeline needs a state backend. Set PULUMI_BACKEND_URL to {_describe_shared_backend()}"
+        yield (
+            "The pipeline needs a state backend. Set PULUMI_BACKEND_URL to"
+            f" {_describe_shared_backend()}"
+        )
     elif not is_configured(root, environment):
         yield (
-            f"{wording.name_local_deployer()} needs a state backend. Set PULUMI_BACKEND_URL, or run"
-            f" {wording.format_stack_command('init')} --backend {IN_FOLDER} to keep the state in this folder"
+            f"{wording.name_local_deployer()} needs a state backend. Set PULUMI_BACKEND_URL,"
+            f" or run {wording.format_stack_command('init')} --backend {IN_FOLDER} to"
+            " keep the state in this folder"
         )
     recorded = project_file.read_backend(root)
     if recorded and environment.get("PULUMI_BACKEND_URL", "") not in ("", recorded):
@@ -148,7 +155,8 @@ def list_advice(root: Path, environment: Mapping[str, str], *, has_pipeline: boo
     if has_pipeline and location.find_backend_url(root, environment).startswith(stores.FILE):
         yield (
             "A pipeline cannot use a state in a folder, because each job would lose its changes."
-            f" For the jobs and for yourself, set PULUMI_BACKEND_URL to {_describe_shared_backend()}"
+            " For the jobs and for yourself, set PULUMI_BACKEND_URL to"
+            f" {_describe_shared_backend()}"
         )
 
 

@@ -227,8 +227,8 @@ def write_stack_file(  # noqa: PLR0913 - the last eight are optional
         raise SettingsError(
             [
                 f"stack {file.stack} belongs to cluster {settings.cluster_id}, but this is cluster"
-                f" {cluster_id}. Check {wording.name_setting('context')} and KUBECONFIG, or use another"
-                f" stack. {rebuild.format_advice(settings, [Set('clusterId', cluster_id)])}"
+                f" {cluster_id}. Check {wording.name_setting('context')} and KUBECONFIG, or use"
+                f" another stack. {rebuild.format_advice(settings, [Set('clusterId', cluster_id)])}"
             ]
         )
     found = tunnels.read(transport, settings)
@@ -304,7 +304,8 @@ def _explain_defaults(
     if "foreignProtection" not in given and settings.capabilities.hosts:
         lines += [
             "",
-            f"pic asked no questions, so it left {wording.name_setting('foreignProtection')} unset.",
+            "pic asked no questions, so it left"
+            f" {wording.name_setting('foreignProtection')} unset.",
             "To refuse a new public host whenever its protection is in doubt, run:",
             f"  {wording.format_stack_command('init')} --config foreignProtection=hold",
         ]

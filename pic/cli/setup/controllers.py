@@ -42,9 +42,10 @@ def offer(transport: Transport, settings: Settings, ask: Ask) -> tuple[list[Entr
             continue
         lines += [
             f"{has} To expose",
-            f"some of its Ingresses, read {wording.format_command('help')} keep-your-ingress-controller,"
-            " and run:",
-            f"  {wording.format_stack_command('init')} --config 'controllers={json.dumps([entry])}'",
+            f"some of its Ingresses, read {wording.format_command('help')}"
+            " keep-your-ingress-controller, and run:",
+            f"  {wording.format_stack_command('init')} --config"
+            f" 'controllers={json.dumps([entry])}'",
         ]
     return chosen, lines
 

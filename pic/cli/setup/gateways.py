@@ -43,7 +43,8 @@ def offer(
         found = services.find_services(gateway)
         if not found and not gateway.has_status:
             lines.append(
-                f"The Gateway {name} has no controller. Read {wording.format_command('help')} gateway-api."
+                f"The Gateway {name} has no controller."
+                f" Read {wording.format_command('help')} gateway-api."
             )
             continue
         place = f" at {found[0].namespace}/{found[0].name}" if len(found) == 1 else ""

@@ -164,8 +164,8 @@ def _list_warnings(job: _Job) -> Iterator[str]:
     places = {(permission.resource, permission.namespace) for permission in job.granted}
     if ("secrets", "") in places:
         yield (
-            f"Warning: with {wording.name_setting('readSecrets')}, the job can read every Secret whose"
-            f" name it knows. To limit that, set {wording.name_setting('namespaces')}."
+            f"Warning: with {wording.name_setting('readSecrets')}, the job can read every Secret"
+            f" whose name it knows. To limit that, set {wording.name_setting('namespaces')}."
         )
     if ("configmaps", register.DEFAULT) in places:
         yield (

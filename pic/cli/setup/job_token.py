@@ -60,9 +60,10 @@ def wait_for_permissions(
         if not (problem := _find_permission_problem(as_job, granted)):
             return
     raise ClusterError(
-        f"the job's token does not work: {problem}. Your kubeconfig may lead to a proxy with its"
-        " own login, such as Rancher, Omni or GKE's DNS endpoint. Use one that leads to the API"
-        f" server itself, or see {wording.format_command('help')} run-on-a-schedule#a-proxy-with-a-login"
+        f"the job's token does not work: {problem}. Your kubeconfig may lead to a"
+        " proxy with its own login, such as Rancher, Omni or GKE's DNS endpoint."
+        f" Use one that leads to the API server itself, or see {wording.format_command('help')}"
+        " run-on-a-schedule#a-proxy-with-a-login"
     )
 
 

@@ -73,8 +73,8 @@ def check_tunnels(transport: Transport, settings: Settings) -> None:
     if not namespace:
         raise SettingsError(
             [
-                f"{wording.name_setting('tunnelNamespace')} is not set, so set it to the namespace of"
-                f" the operator's PangolinTunnels{hint}"
+                f"{wording.name_setting('tunnelNamespace')} is not set, so set it to the namespace"
+                f" of the operator's PangolinTunnels{hint}"
             ]
         )
     listed = listing.list_objects(transport, listing.Listing(BY_NAME[TUNNEL], namespace))
@@ -89,7 +89,8 @@ def check_tunnels(transport: Transport, settings: Settings) -> None:
     if default not in names and not settings.tunnel_class_mapping:
         raise SettingsError(
             [
-                f"namespace {namespace} has no PangolinTunnel {default}, so set"
-                f" {wording.name_setting('defaultTunnel')} to one of its tunnels ({', '.join(names)})"
+                f"namespace {namespace} has no PangolinTunnel {default},"
+                f" so set {wording.name_setting('defaultTunnel')} to one of its"
+                f" tunnels ({', '.join(names)})"
             ]
         )

@@ -98,7 +98,9 @@ def list_advice(settings: Settings) -> Iterator[str]:
             f"pic sends nothing to {wording.name_setting('pangolinUrl')} until"
             f" {wording.name_setting('targets')} has pangolin-api. See"
         )
-        yield f"  {wording.format_command('help')} operator#from-the-operator-to-the-integration-api"
+        yield (
+            f"  {wording.format_command('help')} operator#from-the-operator-to-the-integration-api"
+        )
     if settings.pihole_url and not settings.capabilities.records:
         targets = ",".join([*settings.targets, "pihole"])
         yield f"To keep DNS records in the Pi-hole at {settings.pihole_url} too, run:"

@@ -46,8 +46,8 @@ def examine(settings: Settings) -> Iterator[Finding]:
     """Yield the warning of `pic doctor`, if one applies."""
     if _weakens_by_default(settings):
         remedy = (
-            f"set {wording.name_setting('maxWeakened')} to 0, or to the number of hosts that one run"
-            " may open"
+            f"set {wording.name_setting('maxWeakened')} to 0, or to the number of"
+            " hosts that one run may open"
         )
         yield make_warning("approvals", f"{_CAUSE}, so {_EFFECT}", remedy)
 

@@ -62,7 +62,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     are_listed = all(digest in holder.status.offers for digest, holder in holders.items())
     task = "deploy" if are_listed else "check"
     print(
-        f"The watcher has yet to {task} that. To see the result, run {wording.format_command('status')}"
+        f"The watcher has yet to {task} that. To see the result,"
+        f" run {wording.format_command('status')}"
     )
     return 0
 
@@ -92,8 +93,8 @@ def _choose_watcher(digest: str, found: Sequence[FoundStatus]) -> FoundStatus:
     if not DIGEST.fullmatch(digest):
         raise SettingsError(
             [
-                f"{make_visible(digest)!r} is not a digest, which has 12 or 16 hexadecimal digits. To"
-                f" see what is held, run {wording.format_command('status')}"
+                f"{make_visible(digest)!r} is not a digest, which has 12 or 16 hexadecimal digits."
+                f" To see what is held, run {wording.format_command('status')}"
             ]
         )
     offering = [watcher for watcher in found if digest in watcher.status.offers]

@@ -205,7 +205,8 @@ def _parse_source_ref(arguments: Sequence[str]) -> Ref | None:
         if len(arguments) > 1:
             raise SettingsError(
                 [
-                    f"{wording.format_command('explain')} takes either one host or ingress NAMESPACE/NAME"
+                    f"{wording.format_command('explain')} takes either one host"
+                    " or ingress NAMESPACE/NAME"
                 ]
             )
         return None
@@ -213,8 +214,8 @@ def _parse_source_ref(arguments: Sequence[str]) -> Ref | None:
     if not (namespace and slash and name) or "/" in name:
         raise SettingsError(
             [
-                f"name the {kind} as NAMESPACE/NAME: {wording.format_command('explain')} {kind.lower()}"
-                " apps/web"
+                f"name the {kind} as NAMESPACE/NAME: {wording.format_command('explain')}"
+                f" {kind.lower()} apps/web"
             ]
         )
     return Ref(kind, namespace, name)
@@ -232,12 +233,15 @@ def _resolve_host(known: Collection[str], text: str, whose: str) -> str:
     if "/" in text:
         kind, _, rest = shown.partition("/")
         problem = (
-            f"{shown} is not a host. For an Ingress, run {wording.format_command('explain')} ingress"
-            f" {shown}"
+            f"{shown} is not a host. For an Ingress,"
+            f" run {wording.format_command('explain')} ingress {shown}"
         )
         if kind.lower() in KINDS:
             name = rest if "/" in rest else f"NAMESPACE/{rest}"
-            problem = f"{shown} is not a host. Run {wording.format_command('explain')} {kind.lower()} {name}"
+            problem = (
+                f"{shown} is not a host. Run {wording.format_command('explain')}"
+                f" {kind.lower()} {name}"
+            )
         raise SettingsError([problem])
     if text in known:
         return text
@@ -251,8 +255,9 @@ def _resolve_host(known: Collection[str], text: str, whose: str) -> str:
         hint = f" (did you mean {' or '.join(map(make_visible, near))}?)" if near else ""
         raise SettingsError(
             [
-                f"no {kind}{whose} asks for {shown}, and pic has no record of that host{hint}. Run"
-                f" {wording.get_renderer().format_overview_command()} to see every {kind} and its hosts"
+                f"no {kind}{whose} asks for {shown}, and pic has no record of that host{hint}."
+                f" Run {wording.get_renderer().format_overview_command()} to see"
+                f" every {kind} and its hosts"
             ]
         )
     return host

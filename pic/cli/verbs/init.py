@@ -359,7 +359,8 @@ def _warn_if_not_ready(stack: str, result: bind.BindResult) -> None:
         sys.stdout.flush()
         logs.log(
             logs.WARN,
-            f"stack {stack} is not ready. The output of {wording.format_command('init')} says what to do",
+            f"stack {stack} is not ready. The output of"
+            f" {wording.format_command('init')} says what to do",
         )
 
 

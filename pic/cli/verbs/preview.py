@@ -43,8 +43,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.snapshot:
         raise SettingsError(
             [
-                f"--snapshot does not work with {wording.format_command('preview')}, because the engine"
-                f" reads the cluster itself: use {wording.format_command('diff')}"
+                f"--snapshot does not work with {wording.format_command('preview')}, because the"
+                f" engine reads the cluster itself: use {wording.format_command('diff')}"
             ]
         )
     # These need Unix, and Windows loads this verb too.

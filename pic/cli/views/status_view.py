@@ -194,7 +194,8 @@ class Shown:
             _format_offers(self.offers),
             *(
                 wrapping.wrap_message(
-                    f"Warning about {_format_source(warning)}: {make_visible(str(warning['message']))}",
+                    f"Warning about {_format_source(warning)}:"
+                    f" {make_visible(str(warning['message']))}",
                     view.width,
                 )
                 for warning in self.warnings

@@ -172,8 +172,9 @@ def fetch_matching_statuses(
         )
     raise SettingsError(
         [
-            f"no watcher has published a status in namespace {namespace}. If it runs elsewhere,"
-            f" name its namespace with --watcher. If it does not start, run {_format_events_command(namespace)}"
+            f"no watcher has published a status in namespace {namespace}."
+            " If it runs elsewhere, name its namespace with --watcher. If it does not start,"
+            f" run {_format_events_command(namespace)}"
         ]
     )
 

@@ -47,7 +47,8 @@ def publish_status(options: argparse.Namespace, environment: Mapping[str, str]) 
     if not choose_register_namespace(config.settings):
         raise SettingsError(
             [
-                f"--publish stores the status in {wording.name_setting('registerNamespace')}, so set that"
+                "--publish stores the status in"
+                f" {wording.name_setting('registerNamespace')}, so set that"
             ]
         )
     planned, stack_status = _read_stack_status(config, environment)

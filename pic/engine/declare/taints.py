@@ -48,7 +48,7 @@ def refuse(declared: Iterable[Declarations], state: StackState) -> None:
     """
     if urns := _select_tainted_urns(declared, state):
         raise EngineError(
-            f"pic replaces no live resource, but the state has a taint on"
-            f" {', '.join(map(parse_resource_name, urns))}. No host was changed. Remove the taint with pulumi"
-            f" state untaint, and run again. {_TO_RECREATE}"
+            "pic replaces no live resource, but the state has a taint on"
+            f" {', '.join(map(parse_resource_name, urns))}. No host was changed."
+            f" Remove the taint with pulumi state untaint, and run again. {_TO_RECREATE}"
         )

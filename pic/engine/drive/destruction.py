@@ -124,9 +124,9 @@ class Destruction:
         for name in self.given_up:
             if urns := unread.list_target_urns(state, [name]):
                 warning = (
-                    f"pic removed {describe_resource_count(len(urns))} of {name} from the state, and deleted"
-                    f" nothing there. If {name} comes back, it still has everything that pic"
-                    " created"
+                    f"pic removed {describe_resource_count(len(urns))} of {name} from the state,"
+                    f" and deleted nothing there. If {name} comes back,"
+                    " it still has everything that pic created"
                 )
                 yield warning, urns
         if urns := kept_resources.find_unmanaged_urns(self.context, state):
@@ -136,7 +136,8 @@ class Destruction:
             )
         if urns := kept_resources.find_urns_taken_by_others(self.context, state):
             yield (
-                f"pic did not delete {describe_resource_count(len(urns))} that another stack has taken over",
+                f"pic did not delete {describe_resource_count(len(urns))} that"
+                " another stack has taken over",
                 urns,
             )
         if shared := kept_resources.find_shared_records(self.context, state):

@@ -37,9 +37,9 @@ def refuse(settings: Settings) -> None:
             f"{both}, and a component cannot move hosts between them: keep one of the two"
         )
     raise RefusedError(
-        f"{both}, and only {wording.name_deployer()} moves the hosts: see the changes with"
-        f" {wording.format_command('diff')}, and remove pangolin from {wording.name_setting('targets')} after"
-        f" {wording.format_command('up')}"
+        f"{both}, and only {wording.name_deployer()} moves the hosts:"
+        f" see the changes with {wording.format_command('diff')}, and remove pangolin from"
+        f" {wording.name_setting('targets')} after {wording.format_command('up')}"
     )
 
 
@@ -79,7 +79,8 @@ def _require_stopped_operator(transport: Transport) -> None:
         return
     names = ", ".join(f"{deployment.namespace}/{deployment.name}" for deployment in active)
     commands = "\n".join(
-        f"kubectl scale deployment {deployment.name} --namespace {deployment.namespace} --replicas=0"
+        f"kubectl scale deployment {deployment.name} --namespace"
+        f" {deployment.namespace} --replicas=0"
         for deployment in active
     )
     raise RefusedError(

@@ -201,7 +201,8 @@ def _describe_locks(stack: str, owners: Sequence[locks.Lock], judge: locks.Judge
     if owners and all(judge.classify_owner(lock) is locks.LockOwner.RUNNING for lock in owners):
         return f"stack {stack} is locked by a live run of {names}. Wait for that run to finish"
     return (
-        f"stack {stack} is locked by {names}. pic cannot see from here whether that run is still"
-        f" active. If it has ended, run {wording.format_command('up', '--steal-locks')} once the lock is"
-        f" older than {wording.name_setting('lockTimeout')}, or pulumi cancel --stack {stack}"
+        f"stack {stack} is locked by {names}. pic cannot see from here whether that run is"
+        f" still active. If it has ended, run {wording.format_command('up', '--steal-locks')}"
+        f" once the lock is older than {wording.name_setting('lockTimeout')},"
+        f" or pulumi cancel --stack {stack}"
     )

@@ -54,9 +54,8 @@ def remove_abandoned(parent: Path | None = None) -> None:
 
 def _create_locked_folder(parent: Path) -> tuple[Path, int]:
     while True:
-        folder = Path(
-            tempfile.mkdtemp(prefix=_format_folder_prefix(), dir=parent)
-        )  # with mode 0700
+        # `mkdtemp` gives the folder mode 0700.
+        folder = Path(tempfile.mkdtemp(prefix=_format_folder_prefix(), dir=parent))
         # Another run may take the folder for an abandoned one before it is locked.
         with contextlib.suppress(FileNotFoundError):
             lock = _open_folder(folder)

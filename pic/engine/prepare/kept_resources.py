@@ -262,6 +262,6 @@ def make_deferral_failures(deferred: Mapping[str, LiveResource]) -> tuple[Failur
 def _describe_deferral(live: LiveResource) -> str:
     return (
         f"{Reason.HELD_BY_FINALIZER}: Kubernetes is still deleting PangolinResource"
-        f" {'/'.join(live.key)}{describe_deletion(live.going or Deletion())}, which has this host. Run"
-        f" {wording.format_command('up')} again once that object is gone"
+        f" {'/'.join(live.key)}{describe_deletion(live.going or Deletion())}, which has this host."
+        f" Run {wording.format_command('up')} again once that object is gone"
     )

@@ -98,9 +98,9 @@ def _read_former_config_maps(context: RunContext, state: StackState) -> Iterator
     if namespaces and context.memory.stored.status is RegisterStatus.FORBIDDEN:
         raise RefusedError(
             f"The register is in namespace {namespaces[0]}, and cannot move to"
-            f" {choose_register_namespace(settings)}, since pic may not list ConfigMaps there. Nothing"
-            " was changed. Grant that permission (docs/permissions.md), or restore"
-            f" {wording.name_setting('registerNamespace')}."
+            f" {choose_register_namespace(settings)}, since pic may not list ConfigMaps there."
+            " Nothing was changed. Grant that permission (docs/permissions.md),"
+            f" or restore {wording.name_setting('registerNamespace')}."
         )
     for namespace in namespaces:
         there = replace(settings, register_namespace=namespace)

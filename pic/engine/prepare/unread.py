@@ -48,7 +48,10 @@ def check_private_hosts_read(context: RunContext) -> None:
 
 def find_unlisted_targets(settings: Settings, state: StackState) -> dict[str, TargetError]:
     """Return the targets of which the state has resources, and that `pic:targets` lacks."""
-    message = f"the state has resources of this target, but {wording.name_setting('targets')} does not list it"
+    message = (
+        "the state has resources of this target,"
+        f" but {wording.name_setting('targets')} does not list it"
+    )
     error = TargetError(message, kind=FailureClass.INVALID)
     return {
         name: error
@@ -117,6 +120,6 @@ def format_destroy_command(given_up: Collection[str], digest: str = "") -> str:
 def describe_unlisted_target(target: str) -> str:
     """Return the problem of a target that has resources in the state, and is not listed."""
     return (
-        f"{wording.name_setting('targets')} no longer lists {target}. Add it again. To stop using that"
-        " target, first deploy once while it is listed and no Ingress asks for it"
+        f"{wording.name_setting('targets')} no longer lists {target}. Add it again. To stop using"
+        " that target, first deploy once while it is listed and no Ingress asks for it"
     )

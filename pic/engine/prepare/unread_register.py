@@ -81,7 +81,7 @@ def compute_due_serials(declarations: Sequence[Declaration]) -> dict[str, int]:
 def make_refusal_error(settings: Settings) -> RefusedError:
     """Return the error for a run that would delete the register."""
     return RefusedError(
-        f"pic may not list ConfigMaps in namespace {choose_register_namespace(settings)}, and does not"
-        " delete a register that it has not read. Nothing was changed. Grant that permission"
-        " (docs/permissions.md), and run again."
+        f"pic may not list ConfigMaps in namespace {choose_register_namespace(settings)},"
+        " and does not delete a register that it has not read. Nothing was changed."
+        " Grant that permission (docs/permissions.md), and run again."
     )

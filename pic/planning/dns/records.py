@@ -113,7 +113,10 @@ def make_foreign_record_problem(  # noqa: PLR0913 - the last two are optional
     elif mode is TakeOver.NONE and maker is Maker.UNKNOWN:
         effect = f"Remove the other record, or set {wording.name_setting('piholeTakeOver')} to all"
     elif mode is TakeOver.NONE:
-        effect = f"Remove the record in that stack, or set {wording.name_setting('piholeTakeOver')} to pic"
+        effect = (
+            "Remove the record in that stack, or set"
+            f" {wording.name_setting('piholeTakeOver')} to pic"
+        )
     else:
         effect = (
             f"The other record stays, because {wording.name_setting('piholeTakeOver')}"
@@ -432,9 +435,9 @@ def _report_edited_lines(
         - ours
     ):
         message = (
-            f"the line of {markers.format_name_list(edited)} was edited in Pi-hole, so pic no longer changes"
-            " or deletes it. Delete the line, put your own names on another line, and"
-            f" {wording.advise(Deploy())}"
+            f"the line of {markers.format_name_list(edited)} was edited in Pi-hole, so pic no"
+            " longer changes or deletes it. Delete the line, put your own names on another line,"
+            f" and {wording.advise(Deploy())}"
         )
         about = Ref("Pi-hole", "", request.settings.pihole_url)
         notices.put(Notice(Reason.RECORD_LINE_EDITED, about, message))

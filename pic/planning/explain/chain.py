@@ -215,8 +215,8 @@ def _explain_absent_resource(explained: Explanation) -> Iterator[Step]:
         advice = wording.format_sentence(Deploy())
         if explained.is_run_refused:
             advice = (
-                f"The guard refuses the whole next run. Resolve that as {wording.format_command('status')}"
-                f" says, and {wording.advise(Deploy())}"
+                "The guard refuses the whole next run. Resolve that as"
+                f" {wording.format_command('status')} says, and {wording.advise(Deploy())}"
             )
         yield Step(Link.RESOURCE, State.BROKEN, message, advice)
     else:

@@ -118,7 +118,10 @@ class Services:
             fix = "Mark an endpoint as ready in the EndpointSlice of the Service"
             if selector:
                 fix = f"To see why, run kubectl -n {service.namespace} describe pods -l {selector}"
-            message = f"{title} has endpoints, but none is ready ({markers.format_name_list(_collect_endpoint_names(endpoints))})"
+            message = (
+                f"{title} has endpoints, but none is ready"
+                f" ({markers.format_name_list(_collect_endpoint_names(endpoints))})"
+            )
             return make_suspect_step(Link.ENDPOINTS, message, fix)
         where = ""
         if port:

@@ -601,7 +601,10 @@ def _make_hold_notice(change: GuardedChange) -> Notice:
     """
     name = change.subject.id
     old = change.difference[0]
-    message = f"{name} {_choose_notice_verb(change)} {old}: {change.reason}. The change is held until you approve it"
+    message = (
+        f"{name} {_choose_notice_verb(change)} {old}: {change.reason}."
+        " The change is held until you approve it"
+    )
     if change.closes:
         message = f"{name} {change.meanwhile}: {change.reason}"
     elif change.is_withheld:

@@ -143,8 +143,8 @@ def _format_approvable_refusals(
     advice = "Nothing was changed. If this is intended, approve exactly these changes"
     if newly_protected:
         advice = (
-            f"pic has deployed only the protection of {_format_name_list(newly_protected)}. If the removal is"
-            " intended, approve it"
+            f"pic has deployed only the protection of {_format_name_list(newly_protected)}."
+            " If the removal is intended, approve it"
         )
     lines.append(f"{advice}: {command}")
     return "\n".join(lines)

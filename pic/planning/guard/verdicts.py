@@ -292,7 +292,10 @@ class Verdicts:
         self.unapproved_widenings = [
             change for change in changes if change.subject.id not in held_or_approved
         ]
-        hint = f"With {wording.name_setting('autoApprove')} set to explicit, pic would deploy this edit"
+        hint = (
+            f"With {wording.name_setting('autoApprove')} set to explicit,"
+            " pic would deploy this edit"
+        )
         return [
             replace(change, reason=f"{change.reason}. {hint}")
             if change.subject.id in explicit

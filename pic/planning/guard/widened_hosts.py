@@ -492,8 +492,8 @@ def report_unapproved(
         host = subject.id
         message = (
             f"{host} lets more visitors in without an approval, because"
-            f" {wording.name_setting('tenants')} is one and {wording.name_setting('maxWeakened')} is not"
-            f" set. To hold such changes, set {wording.name_setting('maxWeakened')} to 0"
+            f" {wording.name_setting('tenants')} is one and {wording.name_setting('maxWeakened')}"
+            f" is not set. To hold such changes, set {wording.name_setting('maxWeakened')} to 0"
         )
         notices.put(Notice(Reason.OPENED_UNAPPROVED, subject.about, message, host))
 
@@ -508,8 +508,8 @@ def report_auto_approved(
             for widening in found
         ]
         message = (
-            f"{wording.name_setting('autoApprove')} has approved an edit of {host.id} that lets more"
-            f" visitors in: {', '.join(phrases)}"
+            f"{wording.name_setting('autoApprove')} has approved an edit of {host.id} that lets"
+            f" more visitors in: {', '.join(phrases)}"
         )
         notices.put(Notice(Reason.AUTO_APPROVED, host.about, message, host.id))
 
@@ -540,9 +540,9 @@ def drop_unsupported_protection(
         entry = request.memory.find_entry(host)
         if entry and entry.namespace == resource.namespace and (entry.sso or entry.block_access):
             message = (
-                f"{host} has lost its {protections.describe_policy(entry.declared)}, because the CRD has no"
-                f" sso and no blockAccess any more. Restore the CRD and {wording.advise(Deploy())},"
-                " or remove the host"
+                f"{host} has lost its {protections.describe_policy(entry.declared)},"
+                " because the CRD has no sso and no blockAccess any more."
+                f" Restore the CRD and {wording.advise(Deploy())}, or remove the host"
             )
             about = resource.owners[0].about if resource.owners else Ref(KIND, *resource.key)
             notices.put(Notice(Reason.PROTECTION_UNSUPPORTED, about, message, host))

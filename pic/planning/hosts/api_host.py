@@ -32,8 +32,8 @@ def parse_api_host(settings: Settings) -> str:
 def make_refusal(host: str) -> Problem:
     """Return why a source does not get the host of the API."""
     message = (
-        f"{host} is the host of Pangolin's API ({wording.name_setting('pangolinUrl')}), and its backend"
-        " would receive the API key. pic never publishes it. Use another host"
+        f"{host} is the host of Pangolin's API ({wording.name_setting('pangolinUrl')}),"
+        " and its backend would receive the API key. pic never publishes it. Use another host"
     )
     return Problem(Reason.HOST_NOT_ALLOWED, message, host)
 
@@ -51,8 +51,8 @@ def check_published(request: PlanRequest) -> Iterator[Notice]:
     live_resources = (live for live in request.snapshot.live if live.host == host)
     if any(memory.classify_owner(live) in OWN_KINDS for live in live_resources):
         advice = (
-            f"{wording.name_deployer()} deletes the resource. Check in Pangolin's dashboard that the"
-            " resource was deleted, or delete it there. Then replace the key"
+            f"{wording.name_deployer()} deletes the resource. Check in Pangolin's dashboard that"
+            " the resource was deleted, or delete it there. Then replace the key"
         )
     # The resource is not seen, but the register has it, or had it until recently.
     elif entry and (not entry.gone or memory.is_recent(entry.gone)):
@@ -97,8 +97,8 @@ def with_likely_cause(error: TargetError, snapshot: Snapshot, settings: Settings
     if not any(entry and not entry.gone for entry in entries) or isinstance(error, _PublishedError):
         return error
     return _PublishedError(
-        f"{_describe_key_leak(host)}. Delete the resource {host} in the dashboard of Pangolin. Then replace"
-        f" the key, and run pic again. The request failed with: {error}",
+        f"{_describe_key_leak(host)}. Delete the resource {host} in the dashboard of Pangolin."
+        f" Then replace the key, and run pic again. The request failed with: {error}",
         kind=error.kind,
         retry_after=error.retry_after,
     )

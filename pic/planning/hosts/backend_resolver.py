@@ -258,9 +258,9 @@ class Resolver:
         if scheme == "h2c" and not self.h2c:
             raise BackendError(
                 Reason.UNSUPPORTED_PROTOCOL,
-                f"port {port.port} of Service {service} speaks HTTP/2 without TLS (appProtocol"
-                f" {app_protocol}), which the operator cannot forward. Offer HTTP or HTTPS, or set the"
-                f" annotation {PREFIX}backend-scheme",
+                f"port {port.port} of Service {service} speaks HTTP/2 without TLS"
+                f" (appProtocol {app_protocol}), which the operator cannot forward."
+                f" Offer HTTP or HTTPS, or set the annotation {PREFIX}backend-scheme",
             )
         if scheme:
             return Resolved(Backend(address, port_number, scheme), None, BY_PORT)

@@ -61,8 +61,8 @@ class LiveAddresses:
             return None
         addresses = sorted({f"{backend.ip}:{backend.port}" for backend in backends})
         message = (
-            f"the host leads to {', '.join(addresses)}, which {wording.name_setting('addressPolicy')}"
-            " does not allow, so pic cannot keep it"
+            f"the host leads to {', '.join(addresses)},"
+            f" which {wording.name_setting('addressPolicy')} does not allow, so pic cannot keep it"
         )
         return Problem(Reason.EXTERNAL_NAME_REFUSED, message, self._live.host)
 

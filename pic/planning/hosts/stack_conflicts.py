@@ -125,16 +125,16 @@ def _describe_double_creation(conflict: conflicts.Conflict[HostEntry]) -> str:
     theirs = conflict.other.entry
     stays, goes = (theirs, own) if conflict.is_lost else (own, theirs)
     message = (
-        f"this stack created {own.host} for {own.namespace} ({describe_policy(own.policy)}), and stack"
-        f" {conflict.other.stack} created it for {theirs.namespace} ({describe_policy(theirs.policy)})."
-        f" {conflict.resolution}"
+        f"this stack created {own.host} for {own.namespace} ({describe_policy(own.policy)}),"
+        f" and stack {conflict.other.stack} created it for {theirs.namespace}"
+        f" ({describe_policy(theirs.policy)}). {conflict.resolution}"
     )
     # Say so if the copy that stays lacks the login or the block of the copy that goes.
     if any(
         widening.token in (LOGIN, BLOCK) for widening in find_widenings(goes.policy, stays.policy)
     ):
         message += (
-            f". The host does not have the {describe_policy(goes.policy)} that {goes.namespace} asks for. If"
-            f" that is wrong, remove the host from {stays.namespace}"
+            f". The host does not have the {describe_policy(goes.policy)} that {goes.namespace}"
+            f" asks for. If that is wrong, remove the host from {stays.namespace}"
         )
     return message

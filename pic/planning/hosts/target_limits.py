@@ -83,9 +83,9 @@ def _check_evadable_rules(resources: Sequence[Resource], desired: Desired) -> It
         ):
             add = "Add" if resource.spec.access.rules else "If the rule is intended, add"
             message = (
-                f"only deny path /* keeps strangers from {resource.host}. Pangolin skips that rule for"
-                f" a very long path. {add} the rules deny cidr 0.0.0.0/0 and deny cidr ::/0"
-                " below it"
+                f"only deny path /* keeps strangers from {resource.host}."
+                " Pangolin skips that rule for a very long path."
+                f" {add} the rules deny cidr 0.0.0.0/0 and deny cidr ::/0 below it"
             )
             yield Notice(
                 Reason.PATH_RULE_EVADABLE,

@@ -308,8 +308,8 @@ def make_left_behind_notices(inventory: Inventory, plan: Sequence[Resource]) -> 
         Notice(
             Reason.LEFT_BEHIND,
             live.about,
-            f"this host belongs to the stack in {wording.name_setting('adoptFrom')}, and no Ingress of"
-            " this stack asks for it. pic leaves it unchanged",
+            f"this host belongs to the stack in {wording.name_setting('adoptFrom')},"
+            " and no Ingress of this stack asks for it. pic leaves it unchanged",
             host=live.host or None,
         )
         for live in inventory.earlier

@@ -126,7 +126,10 @@ def make_left_record_notices(
         ):
             by_doubt.setdefault(record.doubt, set()).add(make_record_id(record))
     for doubt, names in sorted(by_doubt.items()):
-        message = f"pic does not delete the records with its marker that {doubt}: {format_name_list(names)}"
+        message = (
+            f"pic does not delete the records with its marker that {doubt}:"
+            f" {format_name_list(names)}"
+        )
         yield Notice(Reason.RECORD_LEFT, Ref("Pi-hole", "", url), message)
 
 

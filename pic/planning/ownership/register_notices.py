@@ -80,8 +80,8 @@ def _check_register_exists(request: PlanRequest) -> Iterator[Notice]:
         case RegisterStatus.ABSENT if memory.strict:
             yield _make_register_notice(
                 Reason.REGISTER_MISSING,
-                f"the register is missing from namespace {namespace}. {wording.name_deployer()} writes"
-                " it again from the state and the live hosts",
+                f"the register is missing from namespace {namespace}."
+                f" {wording.name_deployer()} writes it again from the state and the live hosts",
             )
         # A new stack begins its register with its first host, which is worth no notice.
         case RegisterStatus.ABSENT if any(
@@ -89,8 +89,8 @@ def _check_register_exists(request: PlanRequest) -> Iterator[Notice]:
         ):
             yield _make_register_notice(
                 Reason.REGISTER_BEGUN,
-                f"{wording.name_deployer()} creates the register, its record of who owns which host, in"
-                f" namespace {namespace}",
+                f"{wording.name_deployer()} creates the register, its record of who owns which"
+                f" host, in namespace {namespace}",
             )
         case _:
             return

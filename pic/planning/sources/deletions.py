@@ -82,8 +82,8 @@ def make_finalizer_notices(
                 else "pic forgets the object"
             )
             message = (
-                f"Kubernetes is deleting this object{describe_deletion(live.going)}. {next_step} once"
-                " the deletion is complete"
+                f"Kubernetes is deleting this object{describe_deletion(live.going)}."
+                f" {next_step} once the deletion is complete"
             )
             about = Ref(KIND, live.namespace, live.name)
             urgent = is_overdue(live.going, now)

@@ -92,8 +92,9 @@ class Absences:
         for kind, absent in sorted(self._absent.items()):
             names = sorted(absent)
             message = (
-                f"{_describe_absent_objects(kind, names)} not in the files, which have others of this kind,"
-                f" {_ASSUMPTION_BY_KIND[kind]}. Pass --complete if the files hold everything"
+                f"{_describe_absent_objects(kind, names)} not in the files,"
+                f" which have others of this kind, {_ASSUMPTION_BY_KIND[kind]}."
+                " Pass --complete if the files hold everything"
             )
             yield Notice(Reason.NOT_IN_FILES, names[0], message)
 
@@ -176,7 +177,10 @@ def _make_unreviewed_notices(files: FilesRead) -> Iterator[Notice]:
         if unrendered not in charts
     )
     if charts:
-        message = f"the new version of the chart of {format_first_names([chart.about.title for chart in charts])}"
+        message = (
+            "the new version of the chart of"
+            f" {format_first_names([chart.about.title for chart in charts])}"
+        )
         yield Notice(Reason.NOT_RENDERED, charts[0].about, f"{message} is not rendered")
     if files.render_failure:
         failure = files.render_failure
@@ -195,8 +199,8 @@ def make_unreviewed_warning(unrendered: Unrendered) -> Notice:
             message = f"the branch {_VERBS[unrendered.change]} {what}, and {unrendered.cause}"
             return Notice(Reason.NOT_RENDERED, unrendered.about, message, urgent=True)
         message = (
-            f"the branch {_VERBS[unrendered.change]} {what}. This is not rendered, so this report does not"
-            " show whether hosts are added, are removed or lose their login"
+            f"the branch {_VERBS[unrendered.change]} {what}. This is not rendered,"
+            " so this report does not show whether hosts are added, are removed or lose their login"
         )
     message = f"{message}: see {wording.format_command('help', _RENDERING_HELP)}"
     return Notice(Reason.NOT_RENDERED, unrendered.about, message, urgent=True)

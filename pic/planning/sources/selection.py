@@ -420,8 +420,8 @@ def check_host_policy(host: str, namespace: str, settings: Settings) -> Problem 
     if host in patterns or any(fnmatchcase(host, pattern) for pattern in patterns):
         return None
     message = (
-        f"{host} is not allowed in namespace {namespace}, where {wording.name_setting('hostPolicy')}"
-        f" allows {', '.join(patterns) or 'no hosts'}."
+        f"{host} is not allowed in namespace {namespace},"
+        f" where {wording.name_setting('hostPolicy')} allows {', '.join(patterns) or 'no hosts'}."
         " The platform team can extend the policy"
     )
     return Problem(Reason.HOST_NOT_ALLOWED, message, host)

@@ -139,6 +139,7 @@ def _describe_unlisted_kinds(unread: list[Unreadable]) -> str:
         BY_NAME[unreadable.kind].plural for unreadable in unread if unreadable.problem
     ):
         sentences.append(
-            f"The snapshot file lacks {', '.join(lacking)}. Run {wording.format_command('snapshot')} again"
+            f"The snapshot file lacks {', '.join(lacking)}."
+            f" Run {wording.format_command('snapshot')} again"
         )
     return ". ".join(sentences)

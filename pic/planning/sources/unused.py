@@ -46,8 +46,8 @@ def check_namespaces_exist(snapshot: Snapshot, settings: Settings) -> Iterator[N
         # The register's namespace may be missing too, but the guard reports that.
         if not namespace.exists and namespace.name in settings.namespaces:
             message = (
-                f"{wording.name_setting('namespaces')} lists this namespace, but the cluster does not"
-                " have it"
+                f"{wording.name_setting('namespaces')} lists this namespace,"
+                " but the cluster does not have it"
             )
             yield Notice(Reason.NAMESPACE_NOT_FOUND, Ref("Namespace", "", namespace.name), message)
 
@@ -95,9 +95,9 @@ def report_unused_objects(
     )
     if settings.gateways and not settings.reads_kind(HTTP_ROUTE):
         message = (
-            f"this stack ignores the routes of the Gateways in {wording.name_setting('gateways')}. To"
-            f" expose all those routes, add httproute to {wording.name_setting('sources')}. Otherwise"
-            f" remove {wording.name_setting('gateways')}"
+            f"this stack ignores the routes of the Gateways in {wording.name_setting('gateways')}."
+            f" To expose all those routes, add httproute to {wording.name_setting('sources')}."
+            f" Otherwise remove {wording.name_setting('gateways')}"
         )
         log.put(Notice(Reason.OBJECT_IGNORED, Ref("Setting", "", "gateways"), message, urgent=True))
 
@@ -292,8 +292,9 @@ def _explain_unused(unused: Unused, settings: Settings) -> str:
             else f", and httproute to {wording.name_setting('sources')}"
         )
         return (
-            "this stack does not use the Gateway. To expose all its routes, add it to"
-            f" {wording.name_setting('gateways')}{also}. To expose only some, first set {_ENABLED} to"
+            "this stack does not use the Gateway. To expose all its routes,"
+            f" add it to {wording.name_setting('gateways')}{also}. To expose only some,"
+            f" first set {_ENABLED} to"
             ' "false" on the Gateway, and to "true" on those routes'
         )
     advice_for_ports = f"write {PREFIX}tcp-ports or {PREFIX}udp-ports on"

@@ -11,9 +11,10 @@ IGNORED_ADVICE: Mapping[Ignored, Advice] = {
     Ignored.OTHER_CLASS: Advice(
         "The class of the Ingress is not one of pic:ingressClasses.",
         lambda: (
-            f"To expose it through its controller, add that to {wording.name_setting('controllers')},"
-            " and set the annotation pangolin.ingress.k8s.io/enabled to true. To bypass the"
-            " controller, give the Ingress a class of pic."
+            "To expose it through its controller,"
+            f" add that to {wording.name_setting('controllers')},"
+            " and set the annotation pangolin.ingress.k8s.io/enabled to true."
+            " To bypass the controller, give the Ingress a class of pic."
         ),
     ),
     Ignored.LOCAL: Advice(

@@ -221,14 +221,20 @@ class AccessMethods:
             which = "whitelist" if not policy.is_read(Part.EMAILS) else "empty whitelist"
             yield f"whoever is on its {which}{self._format_foreign_mark(is_own=False)}"
         for credential in policy.credentials:
-            yield f"whoever has the {CREDENTIALS[credential]}{self._format_foreign_mark(is_own=credential in self.own.credentials)}"
+            yield (
+                f"whoever has the {CREDENTIALS[credential]}"
+                f"{self._format_foreign_mark(is_own=credential in self.own.credentials)}"
+            )
 
     def _describe_members(self) -> Iterator[str]:
         yield f"administrators{self._format_foreign_mark(is_own=self.own.sso)}"
         yield from self._describe_names("role", "roles")
         yield from self._describe_names("user", "users")
         if count := self.policy.clients:
-            yield f"{count} machine client{'' if count == 1 else 's'}{self._format_foreign_mark(is_own=False)}"
+            yield (
+                f"{count} machine client{'' if count == 1 else 's'}"
+                f"{self._format_foreign_mark(is_own=False)}"
+            )
 
     def _describe_names(self, noun: str, part: str) -> Iterator[str]:
         own = {name.lower() for name in getattr(self.own, part) or ()}

@@ -303,7 +303,10 @@ def _get_live_backends(live: LiveResource | None) -> Sequence[Backend] | None:
 
 
 def _format_route(backend: Backend, explained: Explanation) -> str:
-    return f"{explained.host if explained.port else ingress_words.format_path(backend)} → {_format_url(backend)}"
+    return (
+        f"{explained.host if explained.port else ingress_words.format_path(backend)}"
+        f" → {_format_url(backend)}"
+    )
 
 
 def _format_url(backend: Backend) -> str:

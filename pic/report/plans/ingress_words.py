@@ -82,7 +82,10 @@ def format_routes(host: Resource) -> list[str]:
 
 
 def _format_route(backend: Backend, host: Resource) -> str:
-    line = f"{'' if host.port else f'{format_path(backend)} '}→ {format_address(backend, host.namespace)}"
+    line = (
+        f"{'' if host.port else f'{format_path(backend)} '}→"
+        f" {format_address(backend, host.namespace)}"
+    )
     if backend.rewrite or backend.rewrite_type:
         new = backend.rewrite or "/"
         # For a Prefix, pic itself has added the group that keeps the rest of the path.

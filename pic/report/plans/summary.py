@@ -102,8 +102,8 @@ def describe_possible_removals(review: Review) -> str:
         return ""
     pronoun = "it" if len(hosts) == 1 else "them"
     return (
-        f"The branch no longer asks for {groups.format_first_names(hosts)}, which pic refuses on the base."
-        f" If an earlier commit has published {pronoun}, a deployment removes {pronoun}."
+        f"The branch no longer asks for {groups.format_first_names(hosts)}, which pic refuses on"
+        f" the base. If an earlier commit has published {pronoun}, a deployment removes {pronoun}."
     )
 
 
@@ -154,7 +154,8 @@ def describe_unread_targets(read_failures: Sequence[ReadFailure]) -> list[str]:
     """Return the clause that begins a line of counts if targets were not read; else nothing."""
     return (
         [
-            f"incomplete without {' and '.join(read_failure.target for read_failure in read_failures)}"
+            "incomplete without"
+            f" {' and '.join(read_failure.target for read_failure in read_failures)}"
         ]
         if read_failures
         else []

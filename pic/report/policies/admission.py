@@ -157,7 +157,8 @@ def _build_common_variables() -> Iterator[tuple[str, str]]:
     )
     yield (
         "ignored",
-        f"{_format_solver_label_test()} || {_format_solver_only_test()} || {_format_value_test(annotations.CANARY, _TRUE)}",
+        f"{_format_solver_label_test()} || {_format_solver_only_test()} ||"
+        f" {_format_value_test(annotations.CANARY, _TRUE)}",
     )
 
 
@@ -188,7 +189,10 @@ def _build_host_variables(settings: Settings) -> dict[str, str]:
 
 
 def _format_controller_test(settings: Settings) -> str:
-    return f"variables.class in {cel.format_list(controller.class_name for controller in settings.controllers)}"
+    return (
+        "variables.class in"
+        f" {cel.format_list(controller.class_name for controller in settings.controllers)}"
+    )
 
 
 def _format_public_hosts() -> str:
@@ -211,8 +215,9 @@ def _build_record_variables(settings: Settings) -> dict[str, str]:
     listed = cel.quote(dns_requests.HOSTS)
     written = cel.format_full_match(rf"{cel.LABELS}\.?")
     usable = (
-        f"name.matches({cel.format_full_match(cel.LABELS)}) && !name.matches({cel.quote(cel.LIKE_ADDRESS)})"
-        f" && size(name) <= {_LONGEST} && !name.matches({cel.quote(cel.BEYOND_ASCII)})"
+        f"name.matches({cel.format_full_match(cel.LABELS)}) &&"
+        f" !name.matches({cel.quote(cel.LIKE_ADDRESS)}) && size(name) <= {_LONGEST} &&"
+        f" !name.matches({cel.quote(cel.BEYOND_ASCII)})"
     )
     return {
         **dict(_build_common_variables()),
@@ -234,12 +239,11 @@ def _build_port_variables(settings: Settings) -> dict[str, str]:
     entry = cel.format_full_match("[0-9]{1,5}(?:-[0-9]{1,5})?(?::[-a-z0-9]+)?")
     # A range is refused if one of its ends is outside the policy.
     refused = (
-        f"(!{_format_value(key)}.matches({plain}) ? [] : {_format_value(key)}.split(',').map(it, it.trim())"
-        f".filter(it, it.matches({entry})).map(it, it.split(':')[0])"
-        ".filter(ports, ports.split('-').exists(port,"
-        " !variables.spans[?request.namespace].orValue([]).exists(span,"
-        f" span[0] == {kind} && span[1] <= int(port) && int(port) <= span[2])))"
-        f".map(ports, '{protocol}:' + ports))"
+        f"(!{_format_value(key)}.matches({plain}) ? [] : {_format_value(key)}.split(',').map(it,"
+        f" it.trim()).filter(it, it.matches({entry})).map(it,"
+        " it.split(':')[0]).filter(ports, ports.split('-').exists(port,"
+        f" !variables.spans[?request.namespace].orValue([]).exists(span, span[0] == {kind} &&"
+        f" span[1] <= int(port) && int(port) <= span[2]))).map(ports, '{protocol}:' + ports))"
         for kind, (protocol, key) in enumerate(keys.items())
     )
     read = cel.format_list([*keys.values(), f"{PREFIX}enabled"])
@@ -284,12 +288,14 @@ def _build_host_rules(settings: Settings) -> list[Validation]:
     grammar = (_build_annotation_rule(PREFIX + name, *row) for name, *row in _GRAMMAR)
     subdomain = f"{PREFIX}subdomain"
     one_host = Validation(
-        f"{_format_absence_test(subdomain)} || variables.names.all(name, name == variables.names[0])",
+        f"{_format_absence_test(subdomain)} || variables.names.all(name,"
+        " name == variables.names[0])",
         f"{subdomain} needs an Ingress with one host",
     )
     reserved = (
         Validation(
-            f"!({_format_controller_test(settings)}) || !({cel.quote(key)} in variables.annotations)",
+            f"!({_format_controller_test(settings)}) || !({cel.quote(key)}"
+            " in variables.annotations)",
             f"{key} could reach another host at the ingress controller",
         )
         for key in (sorted(proxy_service.RESERVED) if settings.controllers else ())
@@ -307,7 +313,8 @@ def _build_record_rules(settings: Settings) -> list[Validation]:
         *_build_host_policy_rules(settings),
         _build_annotation_rule(dns_requests.REGISTER, _IS_SWITCH, "true or false"),
         Validation(
-            f"!variables.requested || {_format_absence_test(key)} || {_format_value(key)}.matches({address})",
+            f"!variables.requested || {_format_absence_test(key)} ||"
+            f" {_format_value(key)}.matches({address})",
             f"{key} must be an IPv4 address, optionally a comma and an IPv6 address",
         ),
     ]
@@ -338,8 +345,9 @@ def _format_absence_test(key: str) -> str:
 def _format_name_test(pattern: str, longest: int, also: str = "true") -> str:
     """Return the condition that a value is a name, unless only IDNA can judge it."""
     return (
-        f"({{}}.matches({cel.quote(cel.BEYOND_ASCII)}) || {{}}.matches({cel.format_full_match(pattern)})"
-        f" && size({{}}.find({cel.quote(cel.NAME)})) <= {longest} && {also})"
+        f"({{}}.matches({cel.quote(cel.BEYOND_ASCII)}) ||"
+        f" {{}}.matches({cel.format_full_match(pattern)}) && size({{}}.find({cel.quote(cel.NAME)}))"
+        f" <= {longest} && {also})"
     )
 
 
@@ -398,7 +406,8 @@ _GRAMMAR = (
     ("rewrite-path", _format_pattern_test("[!-_a-~]+"), "a path without spaces and backticks"),
     (
         "rewrite-type",
-        f"{{}}.lowerAscii().replace('-', '') in {cel.format_list([rewrite_type.lower() for rewrite_type in RewriteType])}",
+        "{}.lowerAscii().replace('-', '') in"
+        f" {cel.format_list([rewrite_type.lower() for rewrite_type in RewriteType])}",
         f"one of {', '.join(RewriteType)}",
     ),
 )

@@ -160,8 +160,9 @@ def find_ignored_changes(
         keys = (_find_missing_setting(body, settings) for body in (*before, *after))
         if key := next(filter(None, keys), ""):
             why = (
-                f"the branch changes it. Without {wording.name_setting(key)}, this report does not show"
-                " all of the effect. Pass --settings with your stack file or the chart's values"
+                f"the branch changes it. Without {wording.name_setting(key)},"
+                " this report does not show all of the effect. Pass --settings with your stack"
+                " file or the chart's values"
             )
             yield Unrendered(about, Change.CHANGED, why=why)
 

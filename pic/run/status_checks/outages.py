@@ -64,7 +64,8 @@ def _check_tunnel_ready(host: HostUnderCheck, snapshot: Snapshot) -> Iterator[Ho
                 f"PangolinTunnel {tunnel.namespace}/{tunnel.name} is not ready"
                 f" ({tunnel.status or 'no status'})",
                 advice=(
-                    f"To see why, run kubectl -n {tunnel.namespace} describe pangolintunnel {tunnel.name}"
+                    f"To see why, run kubectl -n {tunnel.namespace} describe"
+                    f" pangolintunnel {tunnel.name}"
                 ),
                 may_stop=True,
             )

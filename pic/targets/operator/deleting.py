@@ -41,8 +41,8 @@ async def delete_object(
         if loop.time() >= end:
             raise RuntimeError(
                 f"{Reason.HELD_BY_FINALIZER}: pic has begun to delete"
-                f" {title}{describe_deletion(left.going or Deletion())}, and the host may be down until"
-                f" its new object exists. Run {wording.format_command('up')} again once the old object is"
-                " gone"
+                f" {title}{describe_deletion(left.going or Deletion())},"
+                " and the host may be down until its new object exists."
+                f" Run {wording.format_command('up')} again once the old object is gone"
             )
         await asyncio.sleep(PAUSE_SECONDS)

@@ -30,7 +30,10 @@ def check_operator(transport: listing.Transport, settings: Settings) -> Iterator
         yield _make_limits_warning(by_crd, f"recognised by its CRD, because {why}")
     for deployment in deployments or ():
         known = operators.identify_by_image(_find_manager_image(deployment)) or by_crd
-        where = f"Deployment {_format_deployment_name(deployment)}, image {_find_manager_image(deployment)}"
+        where = (
+            f"Deployment {_format_deployment_name(deployment)},"
+            f" image {_find_manager_image(deployment)}"
+        )
         if problem := _find_deployment_problem(deployment):
             yield make_failure(NAME, f"{where} {problem[0]}", problem[1])
         else:

@@ -66,8 +66,9 @@ class Unpublisher:
             current = await self.run_in_thread(partial(self._send_request, "PATCH"))
             if current and not _asks_for_block(current):
                 raise RuntimeError(
-                    f"PangolinResource {self.name} is not deleted: the installed CRD has no"
-                    f" blockAccess, so its host cannot be blocked first. {_describe_unpublish_remedy()}"
+                    f"PangolinResource {self.name} is not deleted:"
+                    " the installed CRD has no blockAccess, so its host cannot be blocked first."
+                    f" {_describe_unpublish_remedy()}"
                 )
         await self._wait_until_blocked(current)
 
@@ -264,4 +265,7 @@ def _get_generation(outputs: Values) -> object:
 
 
 def _describe_unpublish_remedy() -> str:
-    return f"To delete the object without blocking its host, set {wording.name_setting('unpublish')} to off"
+    return (
+        "To delete the object without blocking its host,"
+        f" set {wording.name_setting('unpublish')} to off"
+    )

@@ -160,8 +160,8 @@ class OperatorRules(HostRules):
                 Reason.TUNNEL_NOT_FOUND,
                 f"pic does not know where to look for PangolinTunnel {name}, because"
                 f' {wording.name_setting("tunnelNamespace")} is not set: {remedy}, or list "." in'
-                f" {wording.name_setting('tunnelNamespaces')} to use the tunnels in the namespace of"
-                " the Ingress",
+                f" {wording.name_setting('tunnelNamespaces')} to use the tunnels in"
+                " the namespace of the Ingress",
             )
         return self._by_key.get((namespace, name)) or self._require_unique_tunnel(name, namespace)
 
@@ -208,9 +208,10 @@ class OperatorRules(HostRules):
         places = ", ".join(sorted(f"{tunnel.namespace}/{tunnel.name}" for tunnel in candidates))
         raise TunnelError(
             Reason.TUNNEL_NOT_FOUND,
-            f"tunnel {name} is ambiguous, since {places} exist: set"
-            f" {wording.name_setting('tunnelNamespace')} to one of these namespaces, or write"
-            f" namespace/name and list that namespace in {wording.name_setting('tunnelNamespaces')}",
+            f"tunnel {name} is ambiguous, since {places} exist:"
+            f" set {wording.name_setting('tunnelNamespace')} to one of these namespaces,"
+            " or write namespace/name and list that namespace in"
+            f" {wording.name_setting('tunnelNamespaces')}",
         )
 
     def _make_tunnel_ref(self, tunnel: Tunnel, namespace: str) -> TunnelRef:
@@ -314,8 +315,8 @@ def _describe_reverted_edits(live: OperatorObject, resource: Resource) -> Iterat
                 )
             elif value is not None and (present := _get_at_path(old, path)) != value:
                 yield (
-                    f"{manager} set spec.{path} to {serialise.format_spec_value(present)}, and pic sets it"
-                    f" back to {serialise.format_spec_value(value)}"
+                    f"{manager} set spec.{path} to {serialise.format_spec_value(present)},"
+                    f" and pic sets it back to {serialise.format_spec_value(value)}"
                 )
 
 

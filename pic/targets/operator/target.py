@@ -94,11 +94,11 @@ class OperatorTarget(Target):
             return ()
         return (
             (
-                f"{wording.name_setting('unpublish')} is block, but with"
-                f" {wording.name_setting('ownerReferences')} Kubernetes deletes each PangolinResource"
-                " together with its Ingress, before pic can block the host. Set"
-                f" {wording.name_setting('ownerReferences')} to false, or"
-                f" {wording.name_setting('unpublish')} to off"
+                f"{wording.name_setting('unpublish')} is block,"
+                f" but with {wording.name_setting('ownerReferences')} Kubernetes deletes each"
+                " PangolinResource together with its Ingress, before pic can block the host."
+                f" Set {wording.name_setting('ownerReferences')} to false,"
+                f" or {wording.name_setting('unpublish')} to off"
             ),
         )
 

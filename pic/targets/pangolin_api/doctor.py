@@ -149,7 +149,10 @@ def _check_organisation(reader: Reader, settings: Settings, raw: RawSnapshot) ->
         return
     ours = [row for row in resources if _is_ours(row, settings)]
     if not (resources or sites or domains):
-        message = f"organisation {settings.pangolin_org} is empty. Check {wording.name_setting('pangolinOrg')}"
+        message = (
+            f"organisation {settings.pangolin_org} is empty."
+            f" Check {wording.name_setting('pangolinOrg')}"
+        )
         yield make_failure(KEY, message, exit_code=USAGE)
     else:
         yield from run_check(KEY, lambda: _check_key_permissions(reader, ours))

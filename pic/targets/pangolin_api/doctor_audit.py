@@ -36,7 +36,10 @@ def check_audit_permissions(
     ]
     if not lacking:
         return
-    message = f"the key lacks {describe_permissions(*lacking)}, so pic cannot always tell who gets into a host"
+    message = (
+        f"the key lacks {describe_permissions(*lacking)}, so pic cannot always"
+        " tell who gets into a host"
+    )
     advice = "edit the key in the dashboard of Pangolin under Organization > API Keys"
     if not resources:
         advice += f". Also check that it has {describe_permissions(*OF_RESOURCE)}"

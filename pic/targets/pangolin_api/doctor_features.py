@@ -155,7 +155,10 @@ def _check_private_listing(reader: Reader) -> Iterator[Finding]:
         if not self_test.lacks_action(error):
             yield make_skip(PRIVATE, f"{blind}. {error}")
             return
-        advice = f'tick "{responses.format_action_label(private.LIST)}" for the key in the dashboard of Pangolin'
+        advice = (
+            f'tick "{responses.format_action_label(private.LIST)}" for the key'
+            " in the dashboard of Pangolin"
+        )
         yield make_warning(
             PRIVATE, f"{blind}, because the key lacks {describe_permissions(private.LIST)}", advice
         )
@@ -182,7 +185,7 @@ def _make_port_reminder(raw: RawSnapshot, settings: Settings) -> Iterator[Findin
     )
     yield make_skip(
         PORTS,
-        "pic cannot see whether Pangolin has flags.allow_raw_resources: true, and whether"
-        f" Traefik's static configuration has the entry points {points} ({wording.format_command('help')}"
-        " ports)",
+        "pic cannot see whether Pangolin has flags.allow_raw_resources: true,"
+        f" and whether Traefik's static configuration has the entry points {points}"
+        f" ({wording.format_command('help')} ports)",
     )

@@ -184,8 +184,8 @@ def find_provider_problem(access: Access, published: Published | None, host: str
     if own is None and name in published.providers:
         message = (
             f"sso-provider names {name}, but Pangolin has several identity providers with that"
-            f' name. Rename yours, or tick "{format_action_label("listIdps")}" for the key if the dashboard'
-            " offers it, so that pic searches only those of your organisation"
+            f' name. Rename yours, or tick "{format_action_label("listIdps")}" for the key if the'
+            " dashboard offers it, so that pic searches only those of your organisation"
         )
     return Problem(Reason.INVALID_ANNOTATION, message, host)
 

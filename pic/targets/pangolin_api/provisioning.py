@@ -63,8 +63,8 @@ def check_endpoint(url: str, ca: str, setting: str) -> None:
         context = http.make_tls_context(ca_file=ca) if urlsplit(url).scheme == "https" else None
     except OSError as error:
         problem = (
-            f"{wording.name_setting('pangolinCa')} cannot be used ({error}), so set it to certificates"
-            " in PEM"
+            f"{wording.name_setting('pangolinCa')} cannot be used ({error}),"
+            " so set it to certificates in PEM"
         )
         raise make_invalid_error(problem) from error
     request = http.Request("GET", f"{url.rstrip('/')}/api/v1/", {"User-Agent": "pic"}, None)
@@ -100,10 +100,10 @@ def ensure_site(reader: Reader, name: str, secret: NewtSecret) -> bool:
     if site and not credentials:
         raise SettingsError(
             [
-                f"the site {name} exists in Pangolin, but the {secret} with the credentials of its"
-                " newt does not, and Pangolin cannot show them again, so restore that Secret,"
-                f" {wording.advise(RenameSite())}, or {wording.advise(UseSite())} if you run its newt"
-                " yourself"
+                f"the site {name} exists in Pangolin, but the {secret} with the credentials of"
+                " its newt does not, and Pangolin cannot show them again, so restore that Secret,"
+                f" {wording.advise(RenameSite())}, or {wording.advise(UseSite())} if"
+                " you run its newt yourself"
             ]
         )
     credentials = credentials or secret.create()
@@ -179,7 +179,8 @@ def _refuse_other_site(
         problem = (
             f"was made for site number {number}, which is now {bound.nice_id}. If Pangolin was"
             " restored from a backup, that may be another site, and pic can tell once the key has"
-            f' "{responses.format_action_label(_GET_SITE)}". If the site was renamed, rename it back or'
+            f' "{responses.format_action_label(_GET_SITE)}".'
+            " If the site was renamed, rename it back or"
         )
     else:
         problem = f"belongs to a deleted site, and not to today's site {name}, so"

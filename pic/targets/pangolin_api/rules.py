@@ -146,9 +146,9 @@ class ApiRules(HostRules):
         if live is None:
             return self._check_unread_private_names(host)
         message = (
-            f"PangolinResource {'/'.join(live.key)} of this stack still exposes {host} through the"
-            f" operator. List pangolin as well in {wording.name_setting('targets')}, so that pic takes"
-            " the host over"
+            f"PangolinResource {'/'.join(live.key)} of this stack still exposes {host} through"
+            f" the operator. List pangolin as well in {wording.name_setting('targets')},"
+            " so that pic takes the host over"
         )
         return Problem(Reason.HOST_CONFLICT, message, host)
 
@@ -198,8 +198,8 @@ class ApiRules(HostRules):
             advice = self._describe_other_stack_remedy(applicant, other)
         elif kind is OwnerKind.EARLIER:
             advice = (
-                f"it belongs to the stack in {wording.name_setting('adoptFrom')}. Remove the host from"
-                " that stack"
+                f"it belongs to the stack in {wording.name_setting('adoptFrom')}."
+                " Remove the host from that stack"
             )
         else:
             advice = self._describe_foreign_remedy(applicant, other)
@@ -247,8 +247,8 @@ class ApiRules(HostRules):
             return way_out
         also = "" if stack else f" and {wording.name_setting('takeOver')} to {host}"
         return (
-            f"{way_out}. If that stack will never run again, set {wording.name_setting('adoptFrom')} to"
-            f" {name}{also}"
+            f"{way_out}. If that stack will never run again,"
+            f" set {wording.name_setting('adoptFrom')} to {name}{also}"
         )
 
     @cached_property
@@ -262,9 +262,9 @@ class ApiRules(HostRules):
         if other.pangolin_id in self._hindrances or applicant.is_private:
             return _WAY_OUT.format(noun)
         return (
-            f"pic did not create it. To keep it, ask the platform team to add {applicant.host} to"
-            f" {wording.name_setting('takeOver')} (see {wording.format_command('import')}). Otherwise use"
-            f" another {noun}, or delete it in Pangolin's dashboard"
+            f"pic did not create it. To keep it, ask the platform team to add {applicant.host}"
+            f" to {wording.name_setting('takeOver')} (see {wording.format_command('import')})."
+            f" Otherwise use another {noun}, or delete it in Pangolin's dashboard"
         )
 
     def check_members(self, access: Access, host: str) -> Problem | None:

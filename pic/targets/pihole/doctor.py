@@ -127,7 +127,10 @@ def _check_tls(client: PiholeClient, settings: Settings) -> Finding:
         advice = "set an https URL, unless you trust the network"
         return make_warning(TLS, "without TLS, pic sends the password as plain text", advice)
     if settings.pihole_insecure:
-        advice = f"set {wording.name_setting('piholeCa')} and {wording.name_setting('piholeServerName')} instead"
+        advice = (
+            f"set {wording.name_setting('piholeCa')} and"
+            f" {wording.name_setting('piholeServerName')} instead"
+        )
         return make_warning(
             TLS,
             f"pic accepts any certificate, because of {wording.name_setting('piholeInsecure')}",
@@ -229,8 +232,8 @@ def _check_records(
     records = hosts_lines.parse_records(lines, rules)
     if not settings.cluster_id:
         message = (
-            f"{len(records)} records. Without {wording.name_setting('clusterId')}, pic cannot tell its"
-            " own"
+            f"{len(records)} records. Without {wording.name_setting('clusterId')},"
+            " pic cannot tell its own"
         )
         yield make_skip(RECORDS, message)
         return
@@ -265,8 +268,8 @@ def _describe_lost_records(names: Sequence[str]) -> Iterator[str]:
     if names:
         yield (
             f"{len(names)} of pic's records are missing, such as {names[0]}."
-            f" {wording.format_sentence(Deploy())}. If they disappear at each start of Pi-hole, mount the"
-            " folder /etc/pihole and not the file pihole.toml"
+            f" {wording.format_sentence(Deploy())}. If they disappear at each start of Pi-hole,"
+            " mount the folder /etc/pihole and not the file pihole.toml"
         )
 
 

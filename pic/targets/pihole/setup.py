@@ -40,7 +40,7 @@ def _describe_address_problem(settings: Settings) -> str:
         return ""
     if problem := describe_address_problem(address, settings):
         return (
-            f"{address} {problem}, so set {wording.name_setting('piholeTargetIp')} to the address of"
-            " your ingress controller"
+            f"{address} {problem}, so set {wording.name_setting('piholeTargetIp')} to the address"
+            " of your ingress controller"
         )
     return ""

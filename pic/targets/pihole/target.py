@@ -105,9 +105,9 @@ class PiholeTarget(Target):
                 settings.pihole_target_ip
                 or settings.controllers
                 or settings.reads_kind(HTTP_ROUTE),
-                f"{wording.name_setting('piholeTargetIp')} is not set: set it{or_address} to the IPv4"
-                " address for records whose Ingress names none. With the value status, each record"
-                " gets the address of its ingress controller",
+                f"{wording.name_setting('piholeTargetIp')} is not set:"
+                f" set it{or_address} to the IPv4 address for records whose Ingress names none."
+                " With the value status, each record gets the address of its ingress controller",
             ),
             (
                 credentials.is_given(connect.PASSWORD, environment)

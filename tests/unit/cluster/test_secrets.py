@@ -1,4 +1,4 @@
-"""Tests what pic makes of a Secret, and that nothing but `read_credential` gives its values away."""
+"""Tests what pic makes of a Secret, and that only `read_credential` gives its values away."""
 
 # ruff: noqa: S106 - made-up passwords are what this is about
 

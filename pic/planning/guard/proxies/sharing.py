@@ -625,8 +625,8 @@ class SharedHostGuard:
         if unapproved.routes or unapproved.on_new_routes:
             reason = Reason.SHARED_UNAPPROVED
         text = (
-            f"{unapproved.describe_items('also exposes')}. Visitors of {host} get there already, and"
-            " nobody has approved that"
+            f"{unapproved.describe_items('also exposes')}. Visitors of {host} get there already,"
+            " and nobody has approved that"
         )
         self._notices.put(offers.make_warning(reason, about, host, text, offer))
 

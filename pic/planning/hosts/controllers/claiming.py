@@ -54,9 +54,9 @@ def _check_controller_classes(snapshot: Snapshot, settings: Settings) -> Iterato
     for controller in settings.controllers:
         if controller.class_name not in known:
             message = (
-                f"{wording.name_setting('controllers')} names the class {controller.class_name}, but the"
-                " cluster has no such IngressClass, and no Ingress of that class. Check it for a"
-                " typo"
+                f"{wording.name_setting('controllers')} names the class {controller.class_name},"
+                " but the cluster has no such IngressClass, and no Ingress of that class."
+                " Check it for a typo"
             )
             yield Notice(
                 Reason.OBJECT_IGNORED, Ref("Setting", "", "controllers"), message, urgent=True

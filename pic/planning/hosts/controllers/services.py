@@ -102,8 +102,8 @@ class ControllerServices:
         remedy = f"Correct its service in {wording.name_setting('controllers')}"
         if read_namespaces and namespace not in read_namespaces:
             why = (
-                f"{wording.name_setting('namespaces')} leaves out {namespace}, so pic cannot look up the"
-                " port's name"
+                f"{wording.name_setting('namespaces')} leaves out {namespace},"
+                " so pic cannot look up the port's name"
             )
             remedy = f"Give the number of the port in {wording.name_setting('controllers')}"
         message = (

@@ -49,7 +49,10 @@ def find_route_problem(route: HttpRoute, namespace: str, snapshot: Snapshot) -> 
             f"Pangolin does not support {format_first_names(fields, _MOST_FIELDS)}"
         )
     if beyond_operator := _list_fields_beyond_operator(route, snapshot.schema):
-        what = f"the Pangolin operator does not support {format_first_names(beyond_operator, _MOST_FIELDS)}"
+        what = (
+            "the Pangolin operator does not support"
+            f" {format_first_names(beyond_operator, _MOST_FIELDS)}"
+        )
         return make_unsupported_problem(what, wording.advise_api())
     # Refuse the route only if Pangolin is known to lack the feature. An offline review has not
     # asked Pangolin, and must still show the host.
@@ -78,8 +81,9 @@ def _find_backend_problem(route: HttpRoute, namespace: str, snapshot: Snapshot) 
             return Problem(Reason.REF_NOT_PERMITTED, message)
     if route.tls_policies:
         message = (
-            "pic cannot make Pangolin verify the certificate of a backend, as required by"
-            f" {format_first_names(route.tls_policies, _MOST_FIELDS)}. To fix this, {_describe_proxy_remedy()}"
+            "pic cannot make Pangolin verify the certificate of a backend,"
+            f" as required by {format_first_names(route.tls_policies, _MOST_FIELDS)}."
+            f" To fix this, {_describe_proxy_remedy()}"
         )
         return Problem(Reason.ROUTE_UNSUPPORTED, message)
     return None
@@ -129,8 +133,8 @@ def complete_route_options(
         problems += _check_header_variables(route)
     if fields := [field for rule in route.rules for field in rule.ignored]:
         message = (
-            f"Pangolin does not support {format_first_names(fields, _MOST_FIELDS)}, so pic leaves that out for"
-            " this host"
+            f"Pangolin does not support {format_first_names(fields, _MOST_FIELDS)},"
+            " so pic leaves that out for this host"
         )
         problems.append(Problem(Reason.TARGET_CANNOT, message))
     return replace(result, problems=tuple(problems))

@@ -242,9 +242,9 @@ def _make_unknown_service_problem(
         f"one of {', '.join(sorted(map(str, candidates)))}" if candidates else "NAMESPACE/NAME:PORT"
     )
     message = (
-        f"pic cannot tell which Service leads to port {listener.spec.port} of"
-        f" {listener.gateway.source.about.title}. Set service in {wording.name_setting('gateways')} to"
-        f" {choice}"
+        f"pic cannot tell which Service leads to port {listener.spec.port}"
+        f" of {listener.gateway.source.about.title}. Set service in"
+        f" {wording.name_setting('gateways')} to {choice}"
     )
     return Problem(Reason.BACKEND_NOT_FOUND, message)
 
@@ -270,15 +270,16 @@ def _describe_settings_mismatch(
     reached = gateway_port.listener
     if gateway_port.misses_route and reached:
         return (
-            f"service {listener.entry.service} in {wording.name_setting('gateways')} leads to listener"
-            f" {reached.name} of {title}, to which the route is not attached, so visitors may get"
-            " 404 or endless redirects. Attach the route to that listener, or name the port of"
-            f" {listener.spec.name}"
+            f"service {listener.entry.service} in {wording.name_setting('gateways')} leads"
+            f" to listener {reached.name} of {title}, to which the route is not attached,"
+            " so visitors may get 404 or endless redirects. Attach the route to that listener,"
+            f" or name the port of {listener.spec.name}"
         )
     if gateway_port.misses_route:
         return (
-            f"service {listener.entry.service} in {wording.name_setting('gateways')} matches no listener"
-            f" of {title}, so visitors may get 404. Name the port of listener {listener.spec.name}"
+            f"service {listener.entry.service} in {wording.name_setting('gateways')}"
+            f" matches no listener of {title}, so visitors may get 404."
+            f" Name the port of listener {listener.spec.name}"
         )
     if reached and reached.protocol == "HTTPS" and scheme == "http":
         return (

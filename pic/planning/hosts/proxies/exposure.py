@@ -208,7 +208,8 @@ def check_filters(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -
             refuses_pods = True
         elif refuses_pods:
             message = (
-                f"{address_list}, which has no usual range of pods. The {virtual_host.proxy.noun} will"
-                " probably refuse every visitor. Add the address of the tunnel's pod to the list"
+                f"{address_list}, which has no usual range of pods."
+                f" The {virtual_host.proxy.noun} will probably refuse every visitor."
+                " Add the address of the tunnel's pod to the list"
             )
         yield Notice(Reason.TUNNEL_FILTERED, about, message, host, urgent=refuses_pods)

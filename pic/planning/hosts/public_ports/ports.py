@@ -182,8 +182,8 @@ class PortClaims:
         allowed = ", ".join(self.settings.port_policy.get(namespace, ())) or "no ports"
         message = (
             f"{format_first_names(ports, MOST_HOSTS)} {verb} not allowed in namespace {namespace},"
-            f" where {wording.name_setting('portPolicy')} allows {allowed}. A port has no login, so the"
-            f" platform team has to list {them}"
+            f" where {wording.name_setting('portPolicy')} allows {allowed}. A port has no login,"
+            f" so the platform team has to list {them}"
         )
         return Problem(Reason.PORT_NOT_ALLOWED, message, ports[0])
 

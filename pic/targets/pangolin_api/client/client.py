@@ -359,8 +359,9 @@ def _refuse_foreign_resources(others: Sequence[PublicResource], wanted: Wanted) 
         names = ", ".join(sorted(f"{row.nice_id} ({row.name})" for row in others))
         # Only the plan knows whose the resource is. Deleting an operator's ends a live route.
         raise ConflictError(
-            f"another resource in Pangolin already uses {wanted.host}: {names}. pic leaves that"
-            f" resource unchanged. Run {wording.format_command('diff')} to see who owns it and what to do",
+            f"another resource in Pangolin already uses {wanted.host}: {names}."
+            f" pic leaves that resource unchanged. Run {wording.format_command('diff')} to see"
+            " who owns it and what to do",
             kind=FailureClass.INVALID,
         )
 

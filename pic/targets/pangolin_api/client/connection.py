@@ -219,8 +219,8 @@ class Connection:
             raise failure from error
         if location := response.redirect:
             raise make_invalid_error(
-                f"{self.url} redirects to {location}. Set {wording.name_setting('pangolinUrl')} to the"
-                " URL of the Integration API itself"
+                f"{self.url} redirects to {location}. Set {wording.name_setting('pangolinUrl')} to"
+                " the URL of the Integration API itself"
             )
         after = response.headers.get("Retry-After", "")
         retry_after = int(after) if after.isdecimal() else None
@@ -244,12 +244,13 @@ class Connection:
         if isinstance(cause, ssl.SSLError) and getattr(cause, "reason", "") in _NOT_TLS:
             return PangolinError(
                 f"{self.url} does not answer with TLS. Check the port in"
-                f" {wording.name_setting('pangolinUrl')}. If that port serves plain HTTP, begin the URL"
-                " with http://, which sends the API key unencrypted"
+                f" {wording.name_setting('pangolinUrl')}. If that port serves plain HTTP,"
+                " begin the URL with http://, which sends the API key unencrypted"
             )
         return PangolinError(
-            f"no answer from {self.url} ({_describe_connection_failure(error)}). Check that Pangolin runs with"
-            f" flags.enable_integration_api, and check {wording.name_setting('pangolinUrl')}"
+            f"no answer from {self.url} ({_describe_connection_failure(error)})."
+            " Check that Pangolin runs with flags.enable_integration_api,"
+            f" and check {wording.name_setting('pangolinUrl')}"
         )
 
 
@@ -271,8 +272,8 @@ def open_connection(url: str, key: str, timeouts: PangolinTimeouts, ca: str = ""
         context = http.make_tls_context(ca_file=ca) if urlsplit(base).scheme == "https" else None
     except OSError as error:
         raise make_invalid_error(
-            f"{wording.name_setting('pangolinCa')} is {ca!r}: {error.strerror or error}. Set it to a"
-            " PEM file of certificates"
+            f"{wording.name_setting('pangolinCa')} is {ca!r}: {error.strerror or error}."
+            " Set it to a PEM file of certificates"
         ) from error
     pool = http.make_pool(context, maxsize=IN_FLIGHT, block=True)
     return Connection(

@@ -44,8 +44,9 @@ def fetch_dialect(connection: Connection) -> openapi.Dialect:
     if response.status == 404 and response.body is not None:
         # The server behind the dashboard answers so.
         raise NoRouteError(
-            f"{connection.url} is not an Integration API (404), so set"
-            f" {wording.name_setting('pangolinUrl')} to the URL of that API, and not of the dashboard",
+            f"{connection.url} is not an Integration API (404),"
+            f" so set {wording.name_setting('pangolinUrl')} to the URL of that API,"
+            " and not of the dashboard",
             kind=FailureClass.INVALID,
         )
     if response.status == 404 and connection.send("GET", "/").body == {"message": "Healthy"}:

@@ -136,9 +136,9 @@ def _make_status_error(response: ApiResponse, request: str, action: str) -> Pang
     """Return the error for a failed response. Callers tell the causes apart by its class."""
     if _lacks_route(response):
         return NoRouteError(
-            f"{response.server} does not know {request} (404, not JSON). Check that"
-            f" {wording.name_setting('pangolinUrl')} is the URL of the Integration API and not that of"
-            " the dashboard, and check the version of Pangolin",
+            f"{response.server} does not know {request} (404, not JSON)."
+            f" Check that {wording.name_setting('pangolinUrl')} is the URL of the Integration API"
+            " and not that of the dashboard, and check the version of Pangolin",
             kind=FailureClass.INVALID,
         )
     message = quote_message(response)
@@ -188,8 +188,8 @@ def format_action_label(action: str) -> str:
 def make_permission_error(action: str) -> PangolinError:
     """Return the error for a key without an action."""
     remedy = (
-        f'the key in {wording.name_api_key()} lacks the permission {action}. Tick "{format_action_label(action)}" for'
-        f" the key {wording.KEY_PAGE}"
+        f"the key in {wording.name_api_key()} lacks the permission {action}."
+        f' Tick "{format_action_label(action)}" for the key {wording.KEY_PAGE}'
     )
     return RejectedError(remedy, kind=FailureClass.AUTH)
 
@@ -202,8 +202,9 @@ def _make_forbidden_error(message: str, request: str, action: str) -> PangolinEr
         named = _ORG_IN_PATH.search(request)
         org = f"the organisation {unquote(named[1])}" if named else "this organisation"
         remedy = (
-            f"the key in {wording.name_api_key()} has no access to {org} ({message}). Set"
-            f" {wording.name_setting('pangolinOrg')} to the organisation of the key, or use another key"
+            f"the key in {wording.name_api_key()} has no access to {org} ({message})."
+            f" Set {wording.name_setting('pangolinOrg')} to the organisation of"
+            " the key, or use another key"
         )
         return PangolinError(remedy, kind=FailureClass.AUTH)
     refused = NotOfferedError(f"Pangolin refuses {action}: {message}", kind=FailureClass.INVALID)

@@ -172,7 +172,8 @@ class Trial:
             if before == after and _make_connection_key(candidate) == _make_connection_key(backend):
                 return candidate
         raise CannotMoveError(
-            f"no Ingress can describe its target {backend.ip}:{backend.port} for {backend.path or '/'}"
+            f"no Ingress can describe its target {backend.ip}:{backend.port}"
+            f" for {backend.path or '/'}"
         )
 
     def _check_health(self, backend: Backend, successor: Backend, live: LiveResource) -> None:

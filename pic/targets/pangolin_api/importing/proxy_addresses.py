@@ -115,8 +115,8 @@ class WaysToProxies:
         """Return why a backend that may be a proxy is refused, with the user's next step."""
         whose = f"the proxy {'/'.join(proxy)}" if proxy else "a proxy of the cluster"
         reason = (
-            f"{backend.ip}:{backend.port} may be {whose}, and pic checks a proxy's routes only for a"
-            " host that leads to its Service"
+            f"{backend.ip}:{backend.port} may be {whose}, and pic checks a proxy's routes only for"
+            " a host that leads to its Service"
         )
         outside = [
             choose_site_title(self._published, site.id) for site in destination.outside_sites

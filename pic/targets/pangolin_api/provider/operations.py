@@ -461,8 +461,8 @@ def _check_is_same_resource(number: ResourceId, host: str, nice_id: str, state: 
     """Raise a `PangolinError` if the id belongs to another resource than the state describes."""
     if not resource.is_same(host, nice_id, state):
         raise make_invalid_error(
-            f"resource {number} of this Pangolin belongs to {host} ({nice_id}) and not to"
-            f" {as_str(state.get(resource.HOST))}, so pic leaves it unchanged. Check"
-            f" {wording.name_setting('pangolinUrl')} and {wording.name_setting('pangolinOrg')}, or run"
-            " pulumi refresh to remove the resource from the state"
+            f"resource {number} of this Pangolin belongs to {host} ({nice_id}) and not"
+            f" to {as_str(state.get(resource.HOST))}, so pic leaves it unchanged. Check"
+            f" {wording.name_setting('pangolinUrl')} and {wording.name_setting('pangolinOrg')},"
+            " or run pulumi refresh to remove the resource from the state"
         )

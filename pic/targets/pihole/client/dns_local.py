@@ -249,6 +249,6 @@ def _make_refusal_error(response: PiholeResponse, action: str) -> PiholeError:
 
 def _describe_wrong_api() -> str:
     return (
-        f"; no released Pi-hole has the interface dns-local: set {wording.name_setting('piholeApi')} to"
-        " v6 if it is a Pi-hole v6"
+        "; no released Pi-hole has the interface dns-local:"
+        f" set {wording.name_setting('piholeApi')} to v6 if it is a Pi-hole v6"
     )

@@ -305,11 +305,11 @@ def _make_removal(edit: RecordEdit, text: str | None, ours: Mapping[int, Line]) 
 def make_conflict_error(edit: RecordEdit, addresses: set[str], take_over: TakeOver) -> PiholeError:
     """Return the error for a host that has foreign records with other addresses."""
     advice = (
-        f"{wording.name_setting('piholeTakeOver')} does not cover it, or its line has other names too:"
-        " change it by hand"
+        f"{wording.name_setting('piholeTakeOver')} does not cover it, or its line has other"
+        " names too: change it by hand"
         if take_over is not TakeOver.NONE
-        else f"remove it by hand, or set {wording.name_setting('piholeTakeOver')} to all (to pic for"
-        " the record of another stack)"
+        else f"remove it by hand, or set {wording.name_setting('piholeTakeOver')} to all"
+        " (to pic for the record of another stack)"
     )
     return make_invalid_error(
         f"RecordConflict: pic wants {edit.host} with {edit.ip}, but Pi-hole has a record of another"

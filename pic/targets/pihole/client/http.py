@@ -160,7 +160,10 @@ class PiholeClient:
                 advice = self._closed_connection_advice
             case ssl.SSLError():
                 problem = f"the TLS handshake failed ({error.reason or error})"
-                advice = f"Check whether {wording.name_setting('piholeUrl')} must begin with http:// instead"
+                advice = (
+                    f"Check whether {wording.name_setting('piholeUrl')} must"
+                    " begin with http:// instead"
+                )
             case TimeoutError():
                 silence = f"no data within {self._policy.timeouts.read:g} s"
                 problem = str(error) if isinstance(failure, http.TooLateError) else silence
@@ -180,8 +183,8 @@ class PiholeClient:
         advice = "Check that webserver.acl of Pi-hole allows this machine, and that Pi-hole runs"
         if self._tls is None:
             advice += (
-                f". If its port is one for https, {wording.name_setting('piholeUrl')} must begin with"
-                " https://"
+                f". If its port is one for https, {wording.name_setting('piholeUrl')}"
+                " must begin with https://"
             )
         return advice
 
@@ -211,8 +214,8 @@ def _make_tls_context(trust: Trust) -> ssl.SSLContext:
         return http.make_tls_context(ca_file=trust.ca, verify=not trust.insecure, common_name=True)
     except OSError as error:
         raise make_invalid_error(
-            f"{wording.name_setting('piholeCa')} is {trust.ca!r}: {error.strerror or error}; set it to"
-            " a PEM file of certificates"
+            f"{wording.name_setting('piholeCa')} is {trust.ca!r}: {error.strerror or error};"
+            " set it to a PEM file of certificates"
         ) from error
 
 
@@ -225,15 +228,15 @@ def describe_certificate_remedy(code: int, name: str | None) -> str:
     """
     if code in _OTHER_NAME:
         return (
-            f"It is not valid for {name}. The certificate that Pi-hole generates is only valid for"
-            f" the name pi.hole, and for no address: set {wording.name_setting('piholeServerName')} to"
-            " its name"
+            f"It is not valid for {name}. The certificate that Pi-hole"
+            " generates is only valid for the name pi.hole, and for no address:"
+            f" set {wording.name_setting('piholeServerName')} to its name"
         )
     if code == _EXPIRED:
         return "Renew it; Pi-hole generates a new one when it restarts"
     return (
-        f"Set {wording.name_setting('piholeCa')} to a file with the certificate of its issuer. For the"
-        " certificate that Pi-hole generates, that is its /etc/pihole/tls_ca.crt, which changes"
-        " with each renewal, every 45 days. A certificate of your own lasts longer."
+        f"Set {wording.name_setting('piholeCa')} to a file with the certificate of its issuer."
+        " For the certificate that Pi-hole generates, that is its /etc/pihole/tls_ca.crt,"
+        " which changes with each renewal, every 45 days. A certificate of your own lasts longer."
         f" {wording.name_setting('piholeInsecure')} accepts any certificate"
     )

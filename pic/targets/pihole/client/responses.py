@@ -40,8 +40,8 @@ RATE = "Pi-hole refuses the login because too many logins came within a second"
 def describe_wrong_password() -> str:
     """Return the message for a password that Pi-hole rejects."""
     return (
-        f"Pi-hole does not accept the password. Set {wording.name_pihole_password()} to its web password"
-        f" or to an app password. {_HOW_TO_CREATE_ONE}"
+        f"Pi-hole does not accept the password. Set {wording.name_pihole_password()} to its web"
+        f" password or to an app password. {_HOW_TO_CREATE_ONE}"
     )
 
 
@@ -75,8 +75,8 @@ def describe_app_sudo_variable() -> str:
 def describe_read_only_cli_password() -> str:
     """Return the message for the password of Pi-hole's own command line."""
     return (
-        f"Pi-hole never allows its CLI password to write. Set {wording.name_pihole_password()} to the"
-        " web password or to an app password"
+        f"Pi-hole never allows its CLI password to write. Set {wording.name_pihole_password()} to"
+        " the web password or to an app password"
     )
 
 

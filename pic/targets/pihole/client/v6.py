@@ -185,8 +185,8 @@ class V6:
         owner = "that pic wrote" if ours else "of another owner"
         return make_invalid_error(
             f"Pi-hole refuses every change of its local DNS records because of a line {owner}:"
-            f" {text!r}: {responses.describe_rejected_line(response)}. Correct or remove the line in pihole.toml or"
-            " in the web interface"
+            f" {text!r}: {responses.describe_rejected_line(response)}."
+            " Correct or remove the line in pihole.toml or in the web interface"
         )
 
 

@@ -138,9 +138,10 @@ class Session:
             return responses.make_refusal_error(response, "logging in")
         reason = responses.get_error_message(response) or response.text or "no message"
         return make_invalid_error(
-            f"{self._client.url} answers, but not as a Pi-hole of version 6 does ({response.status}:"
-            f" {reason}). Check {wording.name_setting('piholeUrl')}. If that is right, upgrade Pi-hole"
-            f" to v6.0.3 or newer, which {wording.name_setting('piholeApi')} v6 needs"
+            f"{self._client.url} answers, but not as a Pi-hole of version 6 does"
+            f" ({response.status}: {reason}). Check {wording.name_setting('piholeUrl')}."
+            " If that is right, upgrade Pi-hole to v6.0.3 or newer,"
+            f" which {wording.name_setting('piholeApi')} v6 needs"
         )
 
 

@@ -258,9 +258,9 @@ def test_a_watcher_in_a_pod_publishes_beside_its_register(flags, in_pod, registe
     options = main.build_parser(words).parse_args(words)
     config = stack_config.build("prod", Settings(register_namespace=register))
 
-    command = watch._build_publish_command(
+    command = watch._build_publish_command(  # noqa: SLF001
         options, "prod", config, {"KUBERNETES_SERVICE_HOST": in_pod}
-    )  # noqa: SLF001
+    )
 
     expected = ["status", "--stack", "prod", "--publish", "--quiet", "--config", "a=1"]
     expected += ["--log-format", "text"]

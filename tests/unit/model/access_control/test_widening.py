@@ -1,4 +1,7 @@
-"""Checks `find_widenings` and `restrict_policy` against the judge, for all pairs of small sets of policies."""
+"""Checks `find_widenings` and `restrict_policy` against the judge.
+
+The checks cover all pairs of small sets of policies.
+"""
 
 from dataclasses import replace
 from functools import cache

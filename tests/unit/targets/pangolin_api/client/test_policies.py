@@ -55,7 +55,7 @@ def comparable(live):
 
 
 def audited(server, client, asked=ALL_LISTS):
-    """Check that `fetch_resource_and_policy` finds what the single reads do, and return its requests."""
+    """Check `fetch_resource_and_policy` against the single reads, and return its requests."""
     plain, reader = client.reader, client_of(server).reader
     rows = (*reader.fetch_resources(), *private.fetch_resources(reader))
     server.log.clear()
