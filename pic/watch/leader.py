@@ -19,7 +19,7 @@ from pic.model import names
 LEASES = "/apis/coordination.k8s.io/v1"
 # Short enough that a holder can try several times before its renewal is overdue.
 TIMEOUTS = Timeouts(connect=2.0, read=4.0, retry_after=1, backoff=0.2, retries=1)
-# `_read` handles a 404 for the Lease. Any other 404 means that the namespace is missing.
+# `_read_lease` handles a 404 for the Lease. Any other 404 means that the namespace is missing.
 PERMANENT_STATUSES = (401, 403, 404)
 CONFLICT = 409
 _TOO_SLOW = "the renewal took too long, because this machine or the API server is slow"

@@ -8,7 +8,7 @@ from pic.cli.review import file_summary, offline_sides, reporting
 from pic.core import wording
 from pic.core.errors import ManifestError, SettingsError
 from pic.report.plans.review import Review
-from pic.run.offline import review as offline
+from pic.run.offline import review
 from pic.snapshot.files import branch, sides
 
 
@@ -21,7 +21,7 @@ def review_branch(options: argparse.Namespace, environment: Mapping[str, str]) -
     if options.render_command and not options.manifests:
         options.manifests = ["."]
     _check_flags(options)
-    wording.set_renderer(offline.WithoutDigests(program=wording.get_renderer().program))
+    wording.set_renderer(review.WithoutDigests(program=wording.get_renderer().program))
     with sides.open_sides(options.base, options.manifests) as both:
         try:
             files, settings = offline_sides.read(options, environment, both)
@@ -29,11 +29,11 @@ def review_branch(options: argparse.Namespace, environment: Mapping[str, str]) -
             raise ManifestError(
                 both.format_place(error.where), both.format_place(error.problem)
             ) from error
-    compared = offline.compare_sides(files, settings)
+    compared = review.compare_sides(files, settings)
     context = compared.comparison.context
     file_summary.print_skipped_files(options, context.snapshot.files)
     file_summary.print_unselected_sources(options, context.snapshot, context.plan, settings.branch)
-    result = offline.build_review(compared, settings)
+    result = review.build_review(compared, settings)
     if both.base:
         return result
     hint = "The base has no manifests at these paths. If they have moved, add their old path."

@@ -52,7 +52,7 @@ def find_shadowing_changes(
 
 
 def index_servers_by_name(request: PlanRequest) -> dict[str, Server]:
-    """Return the servers that pic depends on, by `servers.key_of` of each name."""
+    """Return the servers that pic depends on, by `servers.make_key` of each name."""
     settings = request.settings
     addresses = (
         (settings.pihole_url, Server.PIHOLE),

@@ -26,7 +26,7 @@ from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.sources.annotations import HOLDS, NO_OPTIONS, PREFIX, IngressOptions
-from pic.planning.sources.paths import describe_path as shown_path
+from pic.planning.sources.paths import describe_path
 from pic.planning.sources.selection import Selected, check_host_policy, is_solver_path
 from pic.settings.parse import Settings
 
@@ -464,7 +464,7 @@ class ClaimReader:
         others = []
         for path in rule.paths:
             if is_solver_path(path):
-                written = shown_path(path)
+                written = describe_path(path)
                 message = f"{written} serves a challenge of cert-manager, so pic leaves it out"
                 self.notices.add(ingress, Problem(Reason.SOLVER_IGNORED, message, host))
             else:

@@ -14,8 +14,7 @@ from pathlib import PurePath
 from typing import BinaryIO, TextIO
 
 from pic.core.errors import ManifestError
-from pic.core.json_values import Raw
-from pic.core.json_values import as_str as as_text
+from pic.core.json_values import Raw, as_str
 from pic.model.access_control.secrets import LABEL
 from pic.model.files import (
     FILE,
@@ -468,7 +467,7 @@ def _list_secrets(
         if body["kind"] in _SECRETS:
             about = make_ref(body)
             name = get_str(body, "spec", "target", "name") or about.name
-            is_labelled = as_text(get_map(body, "metadata", "labels").get(LABEL)) == "true"
+            is_labelled = as_str(get_map(body, "metadata", "labels").get(LABEL)) == "true"
             is_plain = body["kind"] == "Secret"
             yield (about.namespace or default, name), is_labelled if is_plain else None
 
@@ -504,7 +503,7 @@ def _with_default_namespace(document: Document, options: FileOptions) -> Documen
         return document
     fields = get_map(document.body, "metadata")
     if not (options.namespace or options.guess):
-        problem = f"{document.body['kind']} {as_text(fields.get('name'))} has no namespace"
+        problem = f"{document.body['kind']} {as_str(fields.get('name'))} has no namespace"
         raise ManifestError(document.where, f"{problem}; {NAMESPACE_HINT}")
     placed = {**fields, "namespace": options.namespace or DEFAULT_NAMESPACE}
     body = {**document.body, "metadata": placed}
@@ -514,7 +513,7 @@ def _with_default_namespace(document: Document, options: FileOptions) -> Documen
 def get_class_name(body: Raw) -> str:
     """Return the class of an Ingress, which may be malformed; an empty string if it has none."""
     legacy = get_map(body, "metadata", "annotations").get(LEGACY_CLASS)
-    return as_text(get_map(body, "spec").get("ingressClassName")) or as_text(legacy)
+    return as_str(get_map(body, "spec").get("ingressClassName")) or as_str(legacy)
 
 
 def _deduplicate_objects(

@@ -51,7 +51,7 @@ from pic.targets.pangolin_api.client.model import (
 )
 from pic.targets.pangolin_api.client.targets import NOWHERE
 
-# The features that a key or a server may lack. `access.LOCKS` and `PORTS` name the others.
+# The features that a key or a server may lack. `access.CREDENTIALS` and `PORTS` name the others.
 ROLES = "roles"
 USERS = "users"
 WHITELIST = "whitelist"
