@@ -1,8 +1,8 @@
 """Tests what is said about the annotations of other controllers."""
 
 from pic.model.notices import Misplaced, Problem, Reason
-from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
-from pic.planning.sources.foreign.foreign_annotations import MOST_KEYS, read
+from pic.planning.sources.annotations import MOST_KEYS, NO_OPTIONS, IngressOptions
+from pic.planning.sources.foreign.foreign_annotations import read
 from pic.planning.sources.foreign.lost_annotations import (
     make_no_effect_remark,
     make_unprotected_warning,
