@@ -11,7 +11,7 @@ from pic.model.access_control import unmanaged
 from pic.model.access_control.policy import Part
 from pic.model.published import DetailLevel, HostReading, PublicResource
 from pic.model.resource_id import ResourceId
-from pic.run.run_context import RunContext, read_in_detail, with_readings
+from pic.run.run_context import RunContext, gather_context, read_for_next_plan, with_readings
 
 Readings = Mapping[ResourceId, HostReading]
 
@@ -42,8 +42,13 @@ def compare_with_audit(context: RunContext, audited: Readings) -> AuditCompariso
     doubted = _find_doubted_resources(context, with_audit)
     if not doubted:
         return AuditComparison(context, with_audit)
-    del with_audit  # Two contexts at once would raise the watcher's peak of memory.
-    context = read_in_detail(context, doubted, DetailLevel.SETTINGS)
+    # Two contexts at once would raise the watcher's peak of memory, which Python never gives back.
+    del with_audit
+    reading = read_for_next_plan(context, doubted, DetailLevel.SETTINGS)
+    config = context.config
+    new_log = type(context.log)
+    del context
+    context = gather_context(config, reading, new_log)
     return AuditComparison(
         context, with_readings(context, _choose_best_readings(context, audited)), doubted
     )

@@ -1,6 +1,6 @@
 """Reads snapshots of the cluster and the targets. `pic.run.sources` reads them from files."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import NoReturn, Protocol
 
@@ -9,7 +9,7 @@ from pic.cluster.listing import Transport
 from pic.core.errors import ClusterError
 from pic.model.access_control.secrets import Secret
 from pic.model.plan import Plan
-from pic.model.published import HostReading
+from pic.model.published import DetailLevel, HostReading
 from pic.model.resource_id import ResourceId
 from pic.model.snapshot import Snapshot
 from pic.planning.detail_levels import ReadOptions
@@ -44,6 +44,11 @@ class DetailReader:
     deploys: bool = False
     future_secrets: frozenset[tuple[str, str]] = frozenset()
     reader: HostReader | None = field(default=None, repr=False)
+
+    def with_level(self, ids: Iterable[ResourceId], level: DetailLevel) -> "DetailReader":
+        """Return a reader that also reads the given resources at a detail level."""
+        levels = {**self.read_options.resources, **dict.fromkeys(ids, level)}
+        return replace(self, read_options=replace(self.read_options, resources=levels))
 
     def read(self, config: StackConfig, snapshot: Snapshot, plan: Plan) -> Snapshot:
         """Return the snapshot with the details that a plan needs; unchanged if it has them."""

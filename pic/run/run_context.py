@@ -244,12 +244,19 @@ def read_in_detail(
     """Read the given Pangolin resources at a detail level, and return the context planned again."""
     if not ids:
         return context
-    read_options = context.detail_reader.read_options
-    read_options = replace(
-        read_options, resources={**read_options.resources, **dict.fromkeys(ids, level)}
-    )
-    detail_reader = replace(context.detail_reader, read_options=read_options)
+    detail_reader = context.detail_reader.with_level(ids, level)
     return _replan_context(replace(context, detail_reader=detail_reader), context.snapshot)
+
+
+def read_for_next_plan(
+    context: RunContext, ids: Collection[ResourceId], level: DetailLevel
+) -> Reading:
+    """Read the given Pangolin resources at a detail level, and return the input of a new plan."""
+    detail_reader = context.detail_reader.with_level(ids, level)
+    snapshot = detail_reader.read(context.config, context.snapshot, context.plan)
+    if snapshot is not context.snapshot:
+        snapshot = api_host.explain_api_failure(snapshot, context.settings)
+    return Reading(snapshot, context.transport, detail_reader, observed=True)
 
 
 def replan_as_pic_up(context: RunContext) -> RunContext:
