@@ -21,7 +21,7 @@ from tests.support.hand_made import HOST
 from tests.support.policies import rules
 from tests.support.publishing import publishing
 
-DOCS = Path(__file__).parents[3] / "docs"
+DOCS = Path(__file__).parents[4] / "docs"
 DENY_ALL = ("deny cidr 0.0.0.0/0", "deny cidr ::/0")
 # For each kind: a value, a request that it fits, and one that it does not.
 EXAMPLES = {

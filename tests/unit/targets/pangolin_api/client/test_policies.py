@@ -156,7 +156,7 @@ def test_a_key_that_only_lists_knows_login_and_locks():
         found = read(client)
 
         assert (found.sso, found.credentials, found.label) == (True, {"pincode": ""}, "unknown")
-        assert {*filter(found.unread, Part)} == {
+        assert {*filter(found.get_unread_reason, Part)} == {
             "blocked",
             "roles",
             "users",
@@ -202,7 +202,7 @@ def test_under_a_shared_policy_its_lists_count_and_the_own_rules_come_first():
         server.forbid("getResourcePolicy")
         found = read(client)
         assert (found.shared, found.rules, found.label) == (policy.number, (), "unknown")
-        assert {*filter(found.unread, Part)} == {"roles", "users", "emails", "rules"}
+        assert {*filter(found.get_unread_reason, Part)} == {"roles", "users", "emails", "rules"}
 
 
 def test_block_and_rules_take_two_requests():
