@@ -57,7 +57,7 @@ def _read_login(environment: Mapping[str, str]) -> Mapping[str, object]:
 @cache
 def _run_whoami(root: Path, variables: frozenset[tuple[str, str]], _login: str) -> str:
     """Return the backend that the CLI names; empty if it fails. A new `_login` asks again."""
-    from pic.backend import installation  # noqa: PLC0415 - few runs need it
+    from pic.backend import installation  # noqa: PLC0415 - keeps the watcher small
 
     environment = dict(variables, PULUMI_SKIP_UPDATE_CHECK="true")
     cli = installation.find_cli(environment)

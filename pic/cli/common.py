@@ -187,7 +187,7 @@ def _choose_component(
     options: argparse.Namespace, environment: Mapping[str, str], *, offline: bool
 ) -> "Chosen | None":
     """Return the component that a verb is about; None if it is about a stack file, or no stack."""
-    from pic.cli import foreign  # noqa: PLC0415 - pic up starts without it
+    from pic.cli import foreign  # noqa: PLC0415 - keeps the watcher small
 
     project = foreign.read_project(Path.cwd())
     if project is None:
@@ -245,7 +245,7 @@ def _refuse_foreign_project(options: argparse.Namespace) -> None:
     try:
         project_file.refuse_foreign(Path.cwd())
     except RefusedError as error:
-        from pic.cli import foreign  # noqa: PLC0415 - pic up starts without it
+        from pic.cli import foreign  # noqa: PLC0415 - keeps the watcher small
 
         if project := foreign.read_project(Path.cwd()):
             raise RefusedError(foreign.describe_unsupported_verb(project, options.verb)) from error

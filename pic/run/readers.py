@@ -165,7 +165,7 @@ def read_ingress_classes(raw: RawSnapshot, transport: Transport) -> RawSnapshot:
         classes = listing.list_objects(transport, listing.Listing(BY_NAME[INGRESS_CLASS]))
     except listing.ForbiddenError:
         return raw
-    from pic.snapshot.files import default_class  # noqa: PLC0415 - no deployment needs it
+    from pic.snapshot.files import default_class  # noqa: PLC0415 - keeps the watcher small
 
     # Strip pic's annotations from the classes, because a deployment of this stack does not list
     # IngressClasses, and would not see them.

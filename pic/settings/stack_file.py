@@ -126,7 +126,7 @@ class StackFile:
         Raises:
             SettingsError: The existing file cannot be read, or the file cannot be written.
         """
-        from pic.settings import plain_values, yaml_comments  # noqa: PLC0415 - few runs write
+        from pic.settings import plain_values, yaml_comments  # noqa: PLC0415 - keeps the watcher small
 
         content = self._read_content()[0] if self.path.exists() else {}
         old = misplaced.get_config(content)

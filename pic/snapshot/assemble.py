@@ -168,11 +168,11 @@ def _with_optional_kinds(parsed: Snapshot, reader: ObjectReader) -> Snapshot:
     """
     kinds = [kind for kind in KINDS if kind.name in reader.objects]
     if any(kind.source == HTTP_ROUTE for kind in kinds):
-        from pic.snapshot.gateways import gateway_api  # noqa: PLC0415 - few runs need it
+        from pic.snapshot.gateways import gateway_api  # noqa: PLC0415 - keeps the watcher small
 
         parsed = gateway_api.with_gateway_objects(parsed, reader)
     if any(kind.group == TRAEFIK for kind in kinds):
-        from pic.snapshot.proxies import traefik  # noqa: PLC0415 - few runs need it
+        from pic.snapshot.proxies import traefik  # noqa: PLC0415 - keeps the watcher small
 
         parsed = traefik.with_traefik_objects(parsed, reader)
     return parsed

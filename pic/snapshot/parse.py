@@ -325,7 +325,7 @@ def parse_port_source(body: Raw) -> Ingress:
     Raises:
         MalformedError: A field has the wrong type, or a name is not legal.
     """
-    from pic.planning.hosts.public_ports import port_lists  # noqa: PLC0415 - few runs need it
+    from pic.planning.hosts.public_ports import port_lists  # noqa: PLC0415 - keeps the watcher small
 
     head = parse_source_metadata(body, names.SERVICE)
     entries = port_lists.parse(head.keywords["annotations"])

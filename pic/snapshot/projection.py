@@ -423,7 +423,7 @@ _ISTIO_RULE = _keep_open_map(
 
 
 def _redact_traefik_match(value: object) -> object:
-    from pic.planning.hosts.proxies import traefik_rules  # noqa: PLC0415 - few stacks need it
+    from pic.planning.hosts.proxies import traefik_rules  # noqa: PLC0415 - keeps the watcher small
 
     return traefik_rules.redact_rule(value) if isinstance(value, str) else _keep_type(value)
 

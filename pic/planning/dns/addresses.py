@@ -129,7 +129,7 @@ class Statuses:
 
         Raises `NoAddressError` if the host is a hostname of the route, but no listener takes it.
         """
-        from pic.planning.hosts.gateway.attachment import covers  # noqa: PLC0415 - for routes
+        from pic.planning.hosts.gateway.attachment import covers  # noqa: PLC0415 - keeps the watcher small
 
         attachments = self._find_attachments(route)
         serving = [

@@ -177,7 +177,7 @@ class Protectors:
             return True
         if not (host.live and host.is_awaited and self._memory.is_inferred(host.id)):
             return False
-        from pic.planning.hosts.proxies.index import ProxyIndex  # noqa: PLC0415 - few runs need it
+        from pic.planning.hosts.proxies.index import ProxyIndex  # noqa: PLC0415 - keeps the watcher small
 
         proxy = ProxyIndex(self._snapshot, self._settings).find_proxy(host.live)
         if proxy is None:

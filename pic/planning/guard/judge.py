@@ -244,7 +244,7 @@ class _Guard:
             changes += self._shared_host_guard.changes
             changes = joint_changes.merge_second_names(changes)
         if request.settings.take_over:
-            from pic.planning.guard import take_overs  # noqa: PLC0415 - few runs need it
+            from pic.planning.guard import take_overs  # noqa: PLC0415 - keeps the watcher small
 
             changes = take_overs.with_reach_changes(changes, request, self._hosts)
         host_deletions = Deletions(
@@ -417,7 +417,7 @@ class _Guard:
         digests = self._digests.with_next_register(register, decision.approved_ids)
         held_changes = [_with_notes(change, builder) for change in decision.held]
         if any(change.closes for change in held_changes):
-            from pic.planning.guard.rename_advice import advise_renames  # noqa: PLC0415 - few runs need it
+            from pic.planning.guard.rename_advice import advise_renames  # noqa: PLC0415 - keeps the watcher small
 
             held_changes = advise_renames(held_changes, request, self._desired, builder)
         for change in held_changes:
@@ -472,7 +472,7 @@ def _with_renamed_hosts(
         return request
     if not removed and not request.snapshot.schema.access:
         return request  # pic sees no dashboard through an operator.
-    from pic.planning.guard import renames  # noqa: PLC0415 - few runs need it
+    from pic.planning.guard import renames  # noqa: PLC0415 - keeps the watcher small
 
     if removed:
         request = renames.with_inherited_entries(request, sorted(removed), desired, inventory)
@@ -487,7 +487,7 @@ def _make_shared_host_guard(
     had_proxies = any(entry.proxy or entry.tenants for entry in hosts.entries)
     if not (request.settings.has_proxies or had_proxies):
         return None
-    from pic.planning.guard.proxies.sharing import SharedHostGuard  # noqa: PLC0415 - few runs need it
+    from pic.planning.guard.proxies.sharing import SharedHostGuard  # noqa: PLC0415 - keeps the watcher small
 
     return SharedHostGuard(request, hosts, desired, notices)
 

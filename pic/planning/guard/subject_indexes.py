@@ -480,7 +480,7 @@ def _has_asked(source: Ingress, entry: HostEntry) -> bool:
     An entry names one source, such as `Ingress/web`. For a host behind a proxy, it also has a short
     hash (`compute_route_mark`) of each source.
     """
-    from pic.planning.hosts.proxies.virtual_hosts import compute_route_mark  # noqa: PLC0415 - few runs need it
+    from pic.planning.hosts.proxies.virtual_hosts import compute_route_mark  # noqa: PLC0415 - keeps the watcher small
 
     if source.owner.entry == entry.source:
         return True

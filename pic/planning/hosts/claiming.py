@@ -37,7 +37,7 @@ def collect_claims(
         of_hosts += planner.collect_claims(snapshot, reader)
     of_ports: list[Claim] = []
     if names.SERVICE in {source.kind for source in snapshot.ingresses + snapshot.unreadable}:
-        from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - few runs need it
+        from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - keeps the watcher small
 
         of_ports = ports.PortClaims(snapshot, reader).collect()
     return Claims(
@@ -60,7 +60,7 @@ def load_optional_planners(settings: Settings) -> list[ModuleType]:
     """
     planners: list[ModuleType] = []
     if settings.reads_kind(names.HTTP_ROUTE):
-        from pic.planning.hosts.gateway import claiming as routes  # noqa: PLC0415 - few runs need it
+        from pic.planning.hosts.gateway import claiming as routes  # noqa: PLC0415 - keeps the watcher small
 
         planners.append(routes)
     if settings.controllers:

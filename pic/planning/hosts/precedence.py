@@ -240,7 +240,7 @@ class _Settler:
         if live and not live.going:
             claimed = replace(claimed, live=live)
         if (entry and entry.tenants) or any(source.gateway for source in sources):
-            from pic.planning.hosts.gateway import tenancy  # noqa: PLC0415 - few runs need it
+            from pic.planning.hosts.gateway import tenancy  # noqa: PLC0415 - keeps the watcher small
 
             claimed = tenancy.with_tenants(
                 claimed, trusted_entry, memory, self.detached, self.notices

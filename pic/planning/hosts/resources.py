@@ -51,7 +51,7 @@ def build_desired_state(
     )
     hosts = list(_merge_hosts(claims, request, merger))
     if claims.of_ports:
-        from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - few runs need it
+        from pic.planning.hosts.public_ports import ports  # noqa: PLC0415 - keeps the watcher small
 
         # `PortMerger` is a subclass of `Merger`, and gets the same attributes.
         shared = {field.name: getattr(merger, field.name) for field in fields(merger)}
@@ -84,7 +84,7 @@ def _index_services(request: PlanRequest) -> Services | None:
     """Return the Services by namespace and name; None if pic has read no Services."""
     snapshot = request.snapshot
     if request.settings.controllers:
-        from pic.planning.hosts.controllers import services  # noqa: PLC0415 - few runs need it
+        from pic.planning.hosts.controllers import services  # noqa: PLC0415 - keeps the watcher small
 
         # Add the Services of ingress controllers in namespaces that pic does not read.
         snapshot = services.with_assumed_services(snapshot, request.settings)
@@ -109,7 +109,7 @@ def _merge_hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterat
     for planner in load_optional_planners(request.settings):
         won = planner.require_whole_hosts(won, claims.of_hosts, request.snapshot, notices)
     if request.settings.has_proxies and request.knows_logins:
-        from pic.planning.hosts.proxies.exposure import ProxyExposure  # noqa: PLC0415 - few runs need it
+        from pic.planning.hosts.proxies.exposure import ProxyExposure  # noqa: PLC0415 - keeps the watcher small
 
         merger = replace(merger, exposure=ProxyExposure(request, notices))
     yield from map(merger.merge_claims, won)

@@ -32,7 +32,7 @@ class Backends:
         }
         self._virtual_hosts = None
         if settings.has_proxies:
-            from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts  # noqa: PLC0415 - few need it
+            from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts  # noqa: PLC0415 - keeps the watcher small
 
             self._virtual_hosts = VirtualHosts(snapshot, settings)
 

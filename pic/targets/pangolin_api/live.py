@@ -72,7 +72,7 @@ def resolve_ownership(snapshot: Snapshot, memory: Memory, settings: Settings) ->
     )
     snapshot = with_live_hosts(snapshot, memory, markers)
     if any(map(get_new_host_name, snapshot.live)):
-        from pic.targets.pangolin_api import followed_renames  # noqa: PLC0415 - few runs need it
+        from pic.targets.pangolin_api import followed_renames  # noqa: PLC0415 - keeps the watcher small
 
         if new_names := followed_renames.find_renames(snapshot, memory):
             return with_live_hosts(snapshot, memory.follow_renames(new_names), markers)

@@ -232,7 +232,7 @@ class PangolinApi(Target):
         resources = forwarding.with_losses(plan.resources, request.snapshot)
         plan = replace(plan, resources=tuple(resources))
         if desired.removal_reasons or plan.held:
-            from pic.targets.pangolin_api import deletion_losses  # noqa: PLC0415 - few runs need it
+            from pic.targets.pangolin_api import deletion_losses  # noqa: PLC0415 - keeps the watcher small
 
             plan = deletion_losses.with_deletion_losses(plan, request, desired)
         if plan.register is None:
@@ -293,7 +293,7 @@ class PangolinApi(Target):
         has_site: bool,
     ) -> SetupResult:
         """Choose a site, and list the problems that would stop a run."""
-        from pic.targets.pangolin_api import setup  # noqa: PLC0415 - only one verb needs it
+        from pic.targets.pangolin_api import setup  # noqa: PLC0415 - keeps the watcher small
 
         return setup.review(file, settings, environment, ask, has_site=has_site)
 

@@ -133,7 +133,7 @@ class PiholeTarget(Target):
     ) -> "SetupResult | None":
         """Check that pic can log in to Pi-hole. Nothing changes there."""
         del file, ask, has_site
-        from pic.targets.pihole import setup  # noqa: PLC0415 - only `pic init` needs it
+        from pic.targets.pihole import setup  # noqa: PLC0415 - keeps the watcher small
 
         return setup.check_login(settings, environment, self.check_settings(settings, environment))
 

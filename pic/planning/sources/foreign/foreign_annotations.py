@@ -189,7 +189,7 @@ def _make_stored_proxy_value(controller: Controller, row: AnnotationRow, text: s
         return ",".join(ports) + ","
     if row.harmless and row.topic is not Topic.HOST:
         return ""
-    from pic.planning.sources.foreign import values  # noqa: PLC0415 - few stacks need it
+    from pic.planning.sources.foreign import values  # noqa: PLC0415 - keeps the watcher small
 
     if row.topic is Topic.HOST:
         # The final comma tells a host named "true" or "false" from a boolean.
@@ -274,7 +274,7 @@ def compute_effect(
         return AnnotationEffect.NONE
     if row.topic not in (Topic.SNIPPET, Topic.CONDITIONS):
         return row.effect
-    from pic.planning.sources.foreign import values  # noqa: PLC0415 - few stacks need it
+    from pic.planning.sources.foreign import values  # noqa: PLC0415 - keeps the watcher small
 
     return AnnotationEffect.PROTECTS if values.protects(controller, row, text) else row.effect
 
