@@ -36,7 +36,7 @@ def port(call, mode, number):
         ("header-auth", BASIC, Visitor(basic="anna:first"), Visitor(basic="bert:first")),
     ],
 )
-def test_a_lock_lets_in_who_knows_its_secret_until_it_is_removed(kind, body, right, wrong):
+def test_a_credential_lets_in_who_knows_its_secret_until_it_is_removed(kind, body, right, wrong):
     with serve() as server:
         one = locked(Caller(server), kind, body)
         got = [server.reach(HOST, "/", visitor) for visitor in (right, wrong, None)]
@@ -54,7 +54,7 @@ def test_a_lock_lets_in_who_knows_its_secret_until_it_is_removed(kind, body, rig
         (True, {"sso": False}, ["login"]),
     ],
 )
-def test_the_only_lock_is_absent_while_sqlite_replaces_it(postgres, flags, history):
+def test_the_only_credential_is_absent_while_sqlite_replaces_it(postgres, flags, history):
     with Pangolin(postgres=postgres) as server:
         call = Caller(server)
         one = locked(call)

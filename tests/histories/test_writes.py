@@ -178,7 +178,7 @@ def test_a_run_with_nothing_to_do_writes_nothing_and_a_confirmation_raises_no_se
     assert (stack.record.unconfirmed, stack.entries("pic-1")) == ({}, entries)
 
 
-def test_a_stack_without_a_record_gets_the_ids_of_its_locks_from_the_state(stack):
+def test_a_stack_without_a_record_gets_the_ids_of_its_credentials_from_the_state(stack):
     stack.up(Apply("red/a", LOCK))
     record = stack.record
     stack.cluster.delete("ConfigMap", "pic-1", "pic-prod-failed")

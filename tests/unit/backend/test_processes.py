@@ -41,7 +41,7 @@ def test_a_process_runs_until_no_process_has_its_id_and_its_start(machine: FakeM
 @pytest.mark.parametrize(
     "elsewhere", [Machine("other boot", "pid:[1]"), Machine("boot", "pid:[2]")]
 )
-def test_the_fate_of_a_process_in_another_boot_or_pid_namespace_is_unknown(
+def test_the_state_of_a_process_in_another_boot_or_pid_namespace_is_unknown(
     machine: FakeMachine, elsewhere: Machine
 ) -> None:
     assert (

@@ -32,7 +32,7 @@ def transport(api, tmp_path):
     return listing.connect(Settings(), environment, SHORT_TIMEOUTS)
 
 
-def test_one_secret_can_serve_every_lock(api, transport):
+def test_one_secret_can_serve_every_credential(api, transport):
     put(api, secret(username="anna", password="sés: ame", pincode="012345"))
 
     assert secrets.read(transport, "prod", "door") == Secret("uid-door", "1")

@@ -57,7 +57,7 @@ def read(text: str, settings: Settings = SETTINGS) -> RawSnapshot:
 
 
 @pytest.mark.parametrize("why", ["", "the key may not listSiteResources"])
-def test_a_file_holds_locks_private_hosts_and_what_the_server_can(why: str) -> None:
+def test_a_file_holds_credentials_private_hosts_and_what_the_server_can(why: str) -> None:
     rows = (
         replace(OURS, id=ResourceId(-7)),
         replace(CLAIMED, credentials=frozenset({"password", "pincode"})),

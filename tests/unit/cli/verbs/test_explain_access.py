@@ -119,7 +119,9 @@ def test_a_login_by_default_names_its_setting(publisher, pic) -> None:
     [("door", ["Secret prod/door"]), ("My pass word!", [])],
     ids=["name", "password"],
 )
-def test_a_lock_is_shown_by_its_secret_and_never_as_written(publisher, pic, value, facts) -> None:
+def test_a_credential_is_shown_by_its_secret_and_never_as_written(
+    publisher, pic, value, facts
+) -> None:
     publisher.ingresses(ingress("new", "new.example.com", password_secret_ref=value))
 
     out = pic("explain", "new.example.com")

@@ -68,7 +68,7 @@ def test_a_resource_that_was_deleted_in_the_dashboard_is_not_made_again_without_
     assert publisher.server.reach(HOST) == "nothing"
 
 
-def test_a_lock_that_was_removed_in_the_dashboard_is_forgotten(publisher):
+def test_a_credential_that_was_removed_in_the_dashboard_is_forgotten(publisher):
     lock(publisher)
     publisher.deploy()
     lock(publisher, body={"password": None})

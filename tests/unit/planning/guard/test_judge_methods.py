@@ -227,7 +227,7 @@ def test_a_missing_secret_changes_no_login_and_says_what_that_means(world, befor
 
 @pytest.mark.slow
 @pytest.mark.parametrize("broken", [{"tunnel_name": "none"}, {"sticky_session": "maybe"}])
-def test_a_held_public_host_gets_its_lock_at_once(world, broken):
+def test_a_held_public_host_gets_its_credential_at_once(world, broken):
     world.ask({})
 
     world.ask(LOCK | broken)
@@ -272,7 +272,7 @@ def test_a_host_has_the_methods_that_each_of_its_logins_has(world, other, method
 
 
 @pytest.mark.slow
-def test_a_lock_that_was_set_by_hand_stays_and_counts_as_a_login(world):
+def test_a_credential_that_was_set_by_hand_stays_and_counts_as_a_login(world):
     world.ask({})
     ours = HandMade(world.publisher.client.reader, world.publisher.id_of(), "")
     ours.send("POST", "/pincode", pincode="654321")

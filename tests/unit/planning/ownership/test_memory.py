@@ -213,7 +213,7 @@ def test_an_entry_names_the_object_of_its_host() -> None:
     assert RecordEntry(f"{A}/AAAA", "", "").host == A
 
 
-def test_the_state_adds_a_lock_that_a_stale_register_lacks() -> None:
+def test_the_state_adds_a_credential_that_a_stale_register_lacks() -> None:
     locked = replace(entry(A), access=Access(password="prod/door uid-1 1"))  # noqa: S106 - a stamp
     snapshot = Snapshot(registers={"pic.prod": register([entry(A)])}, state=StateMemory((locked,)))
 

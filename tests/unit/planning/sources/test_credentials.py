@@ -64,7 +64,7 @@ def test_a_secret_that_was_not_read_counts_as_unchanged(name, secrets, stamp):
         (f"{PREFIX}visibility", "public", False),
     ],
 )
-def test_a_slip_in_a_lock_or_the_visibility_holds(key, value, holds):
+def test_a_slip_in_a_credential_or_the_visibility_holds(key, value, holds):
     options = annotations.read({key: value})
 
     assert (options.holds, options.credential_unreadable) == (holds, holds)
@@ -72,7 +72,7 @@ def test_a_slip_in_a_lock_or_the_visibility_holds(key, value, holds):
 
 
 @pytest.mark.parametrize("asked", [DOOR, {"visibility": "private", "sso_roles": "Devs"}])
-def test_an_operator_exposes_no_host_with_a_lock_or_a_private_one(asked):
+def test_an_operator_exposes_no_host_with_a_credential_or_a_private_one(asked):
     planned = plan(cluster([ingress("a.example.com", **asked)]), settled(read_secrets=True))
 
     assert (planned.resources, [it.reason for it in planned.notices]) == (

@@ -131,7 +131,7 @@ def test_the_access_of_a_host_has_the_numbers_of_what_limits_and_widens_it() -> 
     assert says(tables.describe_access(limited), "login", 2, 1)
 
 
-def test_a_lock_of_others_is_not_absent_and_unread_access_is_no_change() -> None:
+def test_a_credential_of_others_is_not_absent_and_unread_access_is_no_change() -> None:
     live = PangolinHost("apps", "web", "7", "web.example.com", found=AccessPolicy(password=""))
     fields = (FieldChange("spec.access.passwordSecret", None, "apps/door 1 1"), UNKNOWN_ACCESS)
 

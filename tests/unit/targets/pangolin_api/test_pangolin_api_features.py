@@ -101,7 +101,7 @@ def raw(publisher, name):
     return HandMade(reader, row["resourceId"], row["niceId"])
 
 
-def test_a_lock_is_ours_for_as_long_as_pangolin_has_it(publisher):
+def test_a_credential_is_ours_for_as_long_as_pangolin_has_it(publisher):
     ours = lock(publisher)
     [row] = report(publisher).rows
     assert (at_rest(publisher), row.readiness.value, row.message) == (3, "ready", "")

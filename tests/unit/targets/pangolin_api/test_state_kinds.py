@@ -86,7 +86,7 @@ def test_a_password_that_was_changed_by_hand_is_drift_and_is_refreshed(publisher
     assert stale(publisher.read_context(), state) == (URN + HOST,)
 
 
-def test_a_stray_is_imported_without_its_lock(publisher):
+def test_a_stray_is_imported_without_its_credential(publisher):
     deploy(publisher, ingress("web", HOST, **LOCKED), ingress("shop", OTHER))
     publisher.ingresses(ingress("shop", OTHER))
     listed = publisher.read_context()

@@ -68,7 +68,7 @@ REOPENS = {BLOCK: False, "name": HOST}
 
 @on_each_profile
 @pytest.mark.parametrize("name", CREDENTIALS)
-def test_a_new_host_has_its_lock_before_its_target_and_is_written_once(version, name):
+def test_a_new_host_has_its_credential_before_its_target_and_is_written_once(version, name):
     with pangolin(version) as (server, client):
         resource = client.create_resource(locked(name))
 
@@ -81,7 +81,7 @@ def test_a_new_host_has_its_lock_before_its_target_and_is_written_once(version, 
 @pytest.mark.parametrize(
     ("name", "word"), [*zip(CREDENTIALS, ("password", "pincode", "header-auth"), strict=True)]
 )
-def test_the_only_lock_is_replaced_behind_a_block_that_has_arrived(version, name, word):
+def test_the_only_credential_is_replaced_behind_a_block_that_has_arrived(version, name, word):
     with pangolin(version) as (server, client):
         resource = client.create_resource(locked(name))
         old = client.reader.fetch_credential_ids(resource, HOST)
@@ -137,7 +137,7 @@ def test_the_only_lock_is_replaced_behind_a_block_that_has_arrived(version, name
         ),
     ],
 )
-def test_a_change_of_locks_takes_these_requests(before, after, events):
+def test_a_change_of_credentials_takes_these_requests(before, after, events):
     with pangolin() as (server, client):
         assert bring(server, client, client.create_resource(before), after) == events
 
@@ -150,7 +150,7 @@ def test_a_basic_login_makes_browsers_ask():
         assert body == {"user": "visitor", "password": VALUE, "extendedCompatibility": True}
 
 
-def test_a_lock_that_was_removed_by_hand_comes_back():
+def test_a_credential_that_was_removed_by_hand_comes_back():
     with pangolin() as (server, client):
         resource = client.create_resource(locked("password"))
         Caller(server)("POST", f"/resource/{resource}/password", {"password": None})
@@ -208,7 +208,7 @@ def test_a_key_without_the_action_is_told_which_and_what_became_of_the_host(befo
         (locked("password", sso=True), locked(gone="password", sso=True)),
     ],
 )
-def test_a_lock_that_is_accepted_but_not_in_force_closes_the_host(before, after):
+def test_a_credential_that_is_accepted_but_not_in_force_closes_the_host(before, after):
     with pangolin() as (server, client):
         resource = client.create_resource(before)
         server.ignore("setResourcePassword")
@@ -218,7 +218,7 @@ def test_a_lock_that_is_accepted_but_not_in_force_closes_the_host(before, after)
         assert server.reach(HOST) in ("nothing", "blocked")
 
 
-def test_the_block_of_a_killed_run_is_lifted_even_if_no_lock_changes_any_more():
+def test_the_block_of_a_killed_run_is_lifted_even_if_no_credential_changes_any_more():
     with pangolin() as (server, client):
         resource = client.create_resource(locked("password"))
         Caller(server)("POST", f"/resource/{resource}", BLOCKS)
@@ -226,7 +226,7 @@ def test_the_block_of_a_killed_run_is_lifted_even_if_no_lock_changes_any_more():
         assert bring(server, client, resource, locked("password")) == [lag.ACCESS, REOPENS]
 
 
-def test_a_shared_policy_gets_no_lock():
+def test_a_shared_policy_gets_no_credential():
     live = Live(ResourceId(1), HOST, {"resourcePolicyId": 7})
     with pangolin() as (server, client):
         with fails(FailureClass.INVALID, 7, "PIN"):

@@ -21,7 +21,7 @@ def test_a_row_without_its_id_is_malformed() -> None:
         parse.parse_domain({"domainId": ""})
 
 
-def test_a_lock_of_a_listed_resource_is_seen() -> None:
+def test_a_credential_of_a_listed_resource_is_seen() -> None:
     row = parse.parse_listed_resource(
         {"resourceId": 1, "pincodeId": 3, "fullDomain": "A.Example.com"}
     )

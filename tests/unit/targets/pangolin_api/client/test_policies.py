@@ -148,7 +148,7 @@ def test_the_policy_stands_in_for_a_list_that_the_key_may_not_read(action, part)
         assert action in read(client).get_unread_reason(part)
 
 
-def test_a_key_that_only_lists_knows_login_and_locks():
+def test_a_key_that_only_lists_knows_login_and_credentials():
     with pangolin() as (server, client):
         everything(server, client)
         server.forbid("getResource", "listAccessTokens")

@@ -66,7 +66,7 @@ def left_by(work, *arguments):
     return unwrap_values(caught.value.left.outputs), str(caught.value.reason)
 
 
-def test_a_lock_is_written_only_for_another_stamp(server):
+def test_a_credential_is_written_only_for_another_stamp(server):
     number, state = operations.create_resource(link(server), locked(FIRST))
     assert writes(server, "/password")
     assert differing(refreshed(server, number, state), locked(FIRST)) == {}
@@ -81,7 +81,7 @@ def test_a_lock_is_written_only_for_another_stamp(server):
 
 
 @pytest.mark.parametrize("value", ["by-hand", None])
-def test_a_lock_that_others_changed_shows_on_a_refresh_and_is_written_again(server, value):
+def test_a_credential_that_others_changed_shows_on_a_refresh_and_is_written_again(server, value):
     number, state = operations.create_resource(link(server), locked(FIRST))
     Caller(server)("POST", f"/resource/{number}/password", {"password": value})
     found = refreshed(server, number, state, locked(FIRST))
@@ -92,7 +92,7 @@ def test_a_lock_that_others_changed_shows_on_a_refresh_and_is_written_again(serv
         assert writes(server, "/password")
 
 
-def test_an_import_vouches_for_no_lock_and_leaves_one_that_is_not_asked_for(server):
+def test_an_import_vouches_for_no_credential_and_leaves_one_that_is_not_asked_for(server):
     number, _ = operations.create_resource(link(server), locked(FIRST))
     imported = refreshed(server, number, {})
     writes(server)
@@ -103,7 +103,7 @@ def test_an_import_vouches_for_no_lock_and_leaves_one_that_is_not_asked_for(serv
 
 
 @pytest.mark.parametrize("asked", [properties(), locked("")])
-def test_a_lock_that_is_no_longer_declared_goes_without_its_secret(server, asked):
+def test_a_credential_that_is_no_longer_declared_goes_without_its_secret(server, asked):
     number, state = operations.create_resource(link(server), locked(FIRST))
     after = operations.update_resource(link(server, readable=False), number, state, asked)
     assert (
@@ -125,7 +125,7 @@ def test_a_failed_write_is_not_recorded(server):
     assert (left["locks"], left["lockIds"]) == (state["locks"], state["lockIds"])
 
 
-def test_a_lock_that_was_written_before_a_failure_is_not_written_again(server):
+def test_a_credential_that_was_written_before_a_failure_is_not_written_again(server):
     number, state = operations.create_resource(link(server), locked(FIRST, sso=False))
     moved = locked(SECOND, sso=False)
     # The first such request blocks the host, and the second one should lift that.
@@ -136,7 +136,7 @@ def test_a_lock_that_was_written_before_a_failure_is_not_written_again(server):
     assert (writes(server, "/password"), server.reach(HOST)) == ([], "login")
 
 
-def test_a_failed_create_leaves_its_lock_in_doubt(server):
+def test_a_failed_create_leaves_its_credential_in_doubt(server):
     server.inject(Fault("answer", status=400, method="PUT", path="/target"))
     left, _ = left_by(operations.create_resource, link(server), locked(FIRST))
     assert (left["locks"], "lockIds" in left) == ({"password": "apps/door"}, False)
@@ -358,7 +358,7 @@ def test_an_update_lifts_a_block_of_others_only_if_the_plan_has_seen_it(server, 
     assert operations.read_resource(client_of(server), number).get_flag("blockAccess") is stays
 
 
-def test_an_update_lifts_the_block_that_a_killed_change_of_a_lock_has_left(server):
+def test_an_update_lifts_the_block_that_a_killed_change_of_a_credential_has_left(server):
     number, state = operations.create_resource(link(server), properties())
     operations.update_resource(link(server), number, state, {**properties(), "blockAccess": True})
     server.store.resources[number]["name"] = naming.format_temporary_block_name(HOST)
@@ -368,7 +368,7 @@ def test_an_update_lifts_the_block_that_a_killed_change_of_a_lock_has_left(serve
     assert operations.read_resource(client_of(server), number).get_flag("blockAccess") is False
 
 
-def test_an_import_of_a_host_that_is_kept_without_its_secret_leaves_the_lock(server):
+def test_an_import_of_a_host_that_is_kept_without_its_secret_leaves_the_credential(server):
     number, _ = operations.create_resource(link(server), locked(FIRST))
     imported, asked = refreshed(server, number, {}), {**locked(FIRST), "keepsLocks": True}
     writes(server)

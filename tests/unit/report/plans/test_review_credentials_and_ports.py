@@ -77,7 +77,7 @@ def test_a_new_port_is_public_and_comes_before_public_hosts() -> None:
     ],
     ids=["added", "removed", "new version", "other secret"],
 )
-def test_a_lock_is_shown_by_its_secret(name, old, new, facts) -> None:
+def test_a_credential_is_shown_by_its_secret(name, old, new, facts) -> None:
     assert says(
         ingress_words.format_field_change(FieldChange(f"spec.access.{name}Secret", old, new)),
         "apps/door",
@@ -86,7 +86,7 @@ def test_a_lock_is_shown_by_its_secret(name, old, new, facts) -> None:
 
 
 @pytest.mark.parametrize(("password", "after"), [(None, "login"), ("", "public")])
-def test_a_host_becomes_public_only_if_no_lock_stays(password, after) -> None:
+def test_a_host_becomes_public_only_if_no_credential_stays(password, after) -> None:
     by_hand = AccessPolicy(password="")
     planned = replace(resource(password=password), unmanaged=by_hand)
     before = live(resource(sso=True), found=by_hand)
