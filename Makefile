@@ -30,7 +30,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint test expected test-fast test-python test-engine test-all test-newest test-pangolin record-pangolin cases compare histories histories-engine test-traefik test-runners test-node kills sequences chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint types types-darwin test expected test-fast test-python test-engine test-all test-newest test-pangolin record-pangolin cases compare histories histories-engine test-traefik test-runners test-node kills sequences chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
 
 ##@ Start here
 
@@ -59,13 +59,17 @@ fmt: setup ## Formats the code
 	@$(VENV)/bin/ruff format .
 	@$(VENV)/bin/ruff check --fix .
 
-lint: setup ## Checks the style, the types and the imports
+lint: types types-darwin ## Checks the style, the types and the imports
 	@$(VENV)/bin/ruff check .
 	@$(VENV)/bin/ruff format --check .
-	@$(VENV)/bin/mypy
-	@$(VENV)/bin/mypy --platform darwin --cache-dir .mypy_cache/darwin pic dev __main__.py
 	@$(VENV)/bin/lint-imports --no-logo
 	@$(PY) -m dev.marks
+
+types: setup ## Checks only the types
+	@$(VENV)/bin/mypy
+
+types-darwin: setup ## Checks the types as on macOS
+	@$(VENV)/bin/mypy --platform darwin --cache-dir .mypy_cache/darwin pic dev __main__.py
 
 help: ## Lists the targets
 	@awk -F ':.*## ' '/^##@ / {printf "%s%s\n", gap, substr($$0, 5); gap = "\n"} \
@@ -100,10 +104,10 @@ test-engine: toolchain servers ## Runs the tests on the real engine, API server 
 test-all: toolchain servers ## Runs test-python with coverage, and the tests on the real engine; needs Linux and Go
 	@$(MAKE) --no-print-directory test-python ARGS="$(COVERAGE)"
 	@$(MAKE) --no-print-directory test-engine
-	@$(MAKE) --no-print-directory --jobs 3 test-runners tutorial test-newest
+	@$(MAKE) --no-print-directory --jobs 3 test-runners tutorial $(if $(filter yes,$(WEEKLY)),test-newest)
 
 # The downloads run beside the build of the engine.
-ci: setup ## Runs lint, docs-site and test-all, without coverage and the weekly tests
+ci: setup ## Runs lint, docs-site and test-all, without coverage, test-newest and the weekly tests
 	@$(MAKE) --no-print-directory --jobs 3 engine lint servers docs-site
 	@PIC_NEEDS_PROGRAMS=1 $(MAKE) --no-print-directory test-all COVERAGE= WEEKLY=no
 

@@ -1,4 +1,4 @@
-# Runs all that `make ci` runs, in parallel jobs. The workflow `release` waits for them too.
+# Runs all that `make ci` runs and more, in parallel jobs. The workflow `release` waits for them too.
 name: test
 
 on: [pull_request, workflow_call]
@@ -18,13 +18,13 @@ jobs:
         arguments:
           - lint docs-site
           - servers test-python
-          - test-engine WEEKLY=no TESTS='tests/engine/test_[a-l]*.py'
-          - test-engine WEEKLY=no TESTS='tests/engine/test_[!a-l]*.py'
+          - test-engine TESTS='tests/engine/test_[a-l]*.py'
+          - test-engine TESTS='tests/engine/test_[!a-l]*.py'
           - test-engine WEEKLY=no TESTS='tests/cluster tests/browser tests/toolchain'
           - test-runners WEEKLY=no
           - servers tutorial test-newest
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     permissions:
       contents: read
     steps:

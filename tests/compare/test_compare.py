@@ -1,5 +1,7 @@
 import shutil
 
+import pytest
+
 from dev.workspace import ROOT
 from tests.compare import differences, inputs, journeys, recorder, recording
 
@@ -57,6 +59,7 @@ def test_a_secret_in_a_request_becomes_a_digest_of_its_value():
     assert first != second
 
 
+@pytest.mark.weekly
 def test_a_key_of_a_body_that_the_server_tolerates_is_a_difference(tmp_path):
     changed = tmp_path / "changed"
     shutil.copytree(ROOT / "pic", changed / "pic")

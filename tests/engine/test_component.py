@@ -90,6 +90,7 @@ def test_two_components_coexist_and_the_first_keeps_a_host_that_both_want(public
     assert public.records == ["www"]
 
 
+@pytest.mark.weekly
 def test_an_ingress_that_moves_to_another_component_keeps_its_login(public):
     wiki, shop = 'ingress("wiki", "wiki")', 'ingress("shop", "shop")'
     protected, opened = 'ingress("web", "www", login=True)', 'ingress("web", "www")'

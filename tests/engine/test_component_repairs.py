@@ -24,6 +24,7 @@ def project(plane, tools):
         yield project
 
 
+@pytest.mark.weekly
 def test_a_lost_record_is_updated_and_a_failed_delete_of_a_lost_host_ends_the_run(project):
     program = 'expose(ingresses=[ingress("web", "www", login=True)])'
     for _ in range(2):
@@ -44,6 +45,7 @@ def test_a_lost_record_is_updated_and_a_failed_delete_of_a_lost_host_ends_the_ru
     assert (project.up("--continue-on-error").code, project.published) == (0, {"www": "login"})
 
 
+@pytest.mark.weekly
 def test_a_block_that_a_cli_of_another_name_has_skipped_is_still_due(project, tmp_path):
     (cli := tmp_path / "p").symlink_to(project.workspace.tools.pulumi)
     block = {"pangolin.ingress.k8s.io/block-access": "true"}

@@ -3,6 +3,8 @@
 import json
 from contextlib import ExitStack
 
+import pytest
+
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Pangolin
 from dev.pihole import Fault
@@ -36,6 +38,7 @@ def check_failing_destroy(stage: Stage) -> None:
     assert in_state(stage)[0] == "pulumi:pulumi:Stack"
 
 
+@pytest.mark.weekly
 def test_a_pihole_that_refuses_keeps_the_register_until_it_is_given_up(registry: Registry) -> None:
     stage = registry.stage
     registry.register("web", "www")

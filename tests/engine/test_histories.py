@@ -90,6 +90,7 @@ def test_a_host_with_additions_is_closed_and_opens_again_also_after_a_kill(plane
         assert after(Apply("red/a"), Kill(0), Up(), Up()) == before, replaying.account(world)
 
 
+@pytest.mark.weekly
 def test_a_block_that_a_refresh_has_put_into_the_state_stays(plane, tools):
     with open_site("pic up", plane, tools) as site:
         world = World(site)

@@ -158,6 +158,7 @@ def test_one_run_heals_what_a_killed_run_leaves_and_no_host_is_open_or_lost(
     assert hit, "at least one run was killed before it was done"
 
 
+@pytest.mark.weekly
 def test_no_killed_run_opens_or_loses_a_credential_a_port_a_private_or_a_taken_over_host(
     public: PublicStage,
 ) -> None:

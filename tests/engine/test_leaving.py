@@ -60,6 +60,7 @@ def test_a_destroy_leaves_a_host_with_another_nice_id(public, way):
     assert (done.code, public.resources, public.reach("wiki")) == (0, kept, "login")
 
 
+@pytest.mark.weekly
 def test_a_watcher_leaves_that_host_and_leaves_all_others_when_it_ends(public):
     stage = public.stage
     with watching(stage) as watcher:

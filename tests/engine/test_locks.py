@@ -117,6 +117,7 @@ def test_the_lock_of_a_killed_pic_goes_and_one_without_a_record_stays(busy_stage
     assert (names(busy_stage), busy_stage.run_records) == ([], ())
 
 
+@pytest.mark.weekly
 def test_a_live_lock_stays_after_a_step_of_the_clock(busy_stage: Stage) -> None:
     with stopped_run(busy_stage, pulumi(busy_stage)):
         [name] = names(busy_stage)

@@ -9,6 +9,8 @@ import re
 import signal
 from dataclasses import replace
 
+import pytest
+
 from dev.controlplane import ControlPlane
 from dev.faults import Fault
 from dev.pihole import QUICK, PiHole
@@ -115,6 +117,7 @@ def _a_target_can_be_removed_once_no_ingress_wants_it(registry: Registry) -> Non
     assert len(stage.identities()) == 2
 
 
+@pytest.mark.weekly
 def test_a_new_pi_hole_gets_every_record_and_a_copy_of_the_stack_empties_the_old_one(
     registry: Registry, plane: ControlPlane, tools: Toolchain
 ) -> None:
@@ -177,6 +180,7 @@ def stop(registry: Registry, number: signal.Signals) -> None:
         process.communicate(timeout=60)
 
 
+@pytest.mark.weekly
 def test_without_markers_only_our_records_are_changed_and_deleted(
     plane: ControlPlane, tools: Toolchain
 ) -> None:

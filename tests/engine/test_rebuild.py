@@ -133,7 +133,7 @@ def deploy(stage, way):
         weekly("pulumi", "register"),
         weekly("pulumi", "state"),
         weekly("pic", "register and state"),
-        ("pulumi", "register and state"),
+        weekly("pulumi", "register and state"),
     ],
 )
 def test_every_host_and_record_survives_a_move_to_an_empty_cluster(tools, way, restored):

@@ -7,6 +7,7 @@ import signal
 from dataclasses import replace
 from pathlib import Path
 
+import pytest
 import yaml
 
 from tests.engine.answers import succeeded
@@ -34,6 +35,7 @@ def test_a_lost_state_is_recovered_without_a_change_and_with_a_warning_about_an_
     assert (stage.identities(), stage.events()) == (before, events)
 
 
+@pytest.mark.weekly
 def test_the_next_run_repairs_what_a_killed_run_leaves(stage: Stage) -> None:
     words = [f"h{number}" for number in range(60)]
     for start in range(0, 60, 6):

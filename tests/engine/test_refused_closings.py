@@ -2,6 +2,8 @@
 
 import re
 
+import pytest
+
 from tests.engine.component_project import open_project
 from tests.support.facts import mentions
 
@@ -41,6 +43,7 @@ def test_pic_and_plain_pulumi_close_hosts_while_a_wrong_class_would_remove_all(r
     assert (registry.ours, len(stage.objects())) == ([], 0)
 
 
+@pytest.mark.weekly
 def test_a_component_closes_a_host_and_then_fails(plane, tools):
     expose = "expose(opts=ResourceOptions(depends_on=[web]))"
     with open_project(plane, tools, ("pangolin-api", "pihole")) as project:

@@ -1,5 +1,7 @@
 """Tests that no verb shows a plan as a fact, where a server rejects the change."""
 
+import pytest
+
 from dev.pangolin_api import Fault, Pangolin
 from dev.pihole import Fault as PiHoleFault
 from pic.planning.sources.annotations import PREFIX
@@ -105,6 +107,7 @@ def test_what_pangolin_rejects_is_failed_until_it_succeeds(plane, tools):
         assert access(stage, "shop") == ("blocked", "blocked")
 
 
+@pytest.mark.weekly
 def test_a_record_that_pihole_rejects_is_failed_until_the_stack_is_destroyed(registry):
     stage = registry.stage
     registry.register("web", "www")
@@ -122,6 +125,7 @@ def test_a_record_that_pihole_rejects_is_failed_until_the_stack_is_destroyed(reg
     assert register(stage) == {}
 
 
+@pytest.mark.weekly
 def test_a_plain_pulumi_up_leaves_no_old_reason_for_the_next_change(stage):
     stage.ingress("web", "www")
     with denied(stage, "www"):

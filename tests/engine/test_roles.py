@@ -133,6 +133,7 @@ def test_a_register_that_pic_may_not_list_stays_as_it_is_in_every_run(stage, gra
     assert any(stage.host("new") in it["data"] for it in stage.cluster.all("ConfigMap", stage.name))
 
 
+@pytest.mark.weekly
 def test_the_doctor_misses_each_verb_of_the_account_up(stage, granting):
     account = granting([])
     settings = Settings(namespaces=(stage.name,), tunnel_namespace=stage.name)

@@ -12,6 +12,7 @@ from tests.engine.stage import MERGE, SECONDS, Stage
 from tests.engine.watcher import watching
 from tests.support.facts import mentions
 from tests.support.waiting import until
+from tests.support.weekly import weekly
 
 WORDS = ["h0", "h1", "h2"]
 
@@ -56,7 +57,7 @@ def up(stage: Stage) -> str:
     return run.out
 
 
-@pytest.mark.parametrize("first", ["apply", "delete"])
+@pytest.mark.parametrize("first", ["apply", weekly("delete")])
 def test_hosts_move_to_routes_and_back_as_the_same_objects(stage: Stage, first: str) -> None:
     with_gateway(stage)
     # With a reference, Kubernetes itself would delete the object together with its only owner.

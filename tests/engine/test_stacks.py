@@ -61,6 +61,7 @@ def race(one, other, owners):
     assert ([it.pic("up").code for it in (other, one)], owners()) == ([0, 0], [owner])
 
 
+@pytest.mark.weekly
 def test_two_stacks_that_create_one_object_at_once_settle_on_one(plane, tools, stage):
     with open_stage(plane, tools) as other:
         race(stage, other, lambda: [it.name for it in (stage, other) if it.objects()])
@@ -142,7 +143,11 @@ def test_a_namespace_moves_between_two_watchers_before_any_resync(pair, record_p
 
 @pytest.mark.parametrize(
     ("pair", "has_register"),
-    [("pangolin", False), ("pangolin-api", False), ("pangolin-api", True)],
+    [
+        pytest.param("pangolin", False, marks=pytest.mark.weekly),
+        pytest.param("pangolin-api", False, marks=pytest.mark.weekly),
+        ("pangolin-api", True),
+    ],
     indirect=["pair"],
 )
 def test_the_hosts_of_an_abandoned_stack_are_adopted_or_destroyed(pair, has_register):

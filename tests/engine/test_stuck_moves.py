@@ -88,7 +88,7 @@ def test_a_denied_delete_fails_the_move_alone_and_the_next_run_finishes_it(name,
         assert (hosts(stage), hosts(stage, other)) == (set(), {"www", "new"})
 
 
-@pytest.mark.parametrize("name", ["pulumi up", weekly("watcher")])
+@pytest.mark.parametrize("name", [weekly("pulumi up"), weekly("watcher")])
 def test_a_finalizer_is_named_and_the_move_ends_without_a_second_object(name, plane, tools):
     with way(name, plane, tools) as (stage, other, deploy):
         stage.ingress("web", "www")

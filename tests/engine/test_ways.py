@@ -63,6 +63,7 @@ def way(request, plane, tools):
 
 
 @pytest.mark.parametrize("way", ["component"], indirect=True)
+@pytest.mark.weekly
 def test_a_password_from_the_dashboard_is_replaced_and_a_skipped_host_stays_unconfirmed(way):
     secret(way.stage, "first-word")
     way.ask("www", LOCKED)
@@ -126,6 +127,7 @@ def test_a_withheld_list_stops_no_other_host_and_fails_what_it_leaves_open(way):
 
 
 @pytest.mark.parametrize("way", ["component"], indirect=True)
+@pytest.mark.weekly
 def test_the_register_moves_with_the_hosts_that_are_gone(way):
     way.ask("www", {"sso": "true"})
     way.ask("blog")

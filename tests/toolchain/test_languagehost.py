@@ -198,6 +198,7 @@ def test_an_installation_refuses_a_link(host: Host, tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.weekly
 def test_an_installation_takes_the_environment_of_pic_init(host: Host, tmp_path: Path) -> None:
     list(environment_folder.create(tmp_path))
     (tmp_path / "requirements.txt").write_text("--no-index\npulumi\n")

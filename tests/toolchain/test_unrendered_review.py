@@ -14,6 +14,7 @@ from tests.support.flux import kustomization, release
 from tests.support.helm import helm
 from tests.support.installed import required
 from tests.support.reviews import thing
+from tests.support.weekly import weekly
 
 SEED, REPOSITORIES, EDITS = 69, 4, 15
 SSO = f"{PREFIX}sso"
@@ -147,6 +148,7 @@ COMMANDS = {
     "prints no Application": f"{HELM} --values deploy/chart/prod.yaml",
     "renders the base of an overlay": f'{HELM}; echo ---; "$KUSTOMIZE" build deploy/web/base',
 }
+FIRST_COMMAND, *OTHER_COMMANDS = COMMANDS
 
 
 def argo_files(chosen):
@@ -208,7 +210,7 @@ def hosts_of_argo(folder):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("command", COMMANDS)
+@pytest.mark.parametrize("command", [FIRST_COMMAND, *map(weekly, OTHER_COMMANDS)])
 def test_no_host_that_argo_cd_changes_reads_as_no_changes(tmp_path, capsys, monkeypatch, command):
     luck = random.Random(f"{SEED} {command}")  # noqa: S311 - it only chooses edits
     repo = Repository(tmp_path, capsys)

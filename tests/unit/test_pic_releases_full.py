@@ -15,12 +15,14 @@ from tests.support.api import ingress
 from tests.support.fakes import FakeEngine, run_pic, use_engine
 from tests.support.json_keys import keys
 from tests.support.released import Recording, effect, register_values, released
+from tests.support.weekly import weekly
 
 FOLDERS = sorted(path.parent for path in ROOT.glob("tests/releases/*/full-*/world.json"))
 SINCE_0_3 = [it for it in FOLDERS if it.parent.name not in ("5202fa0c", "e820930e")]
 SINCE_0_4 = [it for it in SINCE_0_3 if it.parent.name != "514e0de6"]
 # The move of an operator's object replaces it whole, and so needs no record.
 WITH_LAST_MOVE = [it for it in SINCE_0_3 if it.name == "full-pangolin-api"]
+BETWEEN = ("e820930e", "514e0de6", "30c9d64d")
 SOURCES = pytest.mark.parametrize("source", [(), ("--snapshot", "old.json")], ids=["live", "file"])
 
 
@@ -94,6 +96,12 @@ def test_there_is_nothing_to_do_and_nothing_new_is_held(world, pic, source):
 
 @pytest.mark.slow
 @SOURCES
+@pytest.mark.parametrize(
+    "world",
+    [weekly(folder) if folder.parent.name in BETWEEN else folder for folder in FOLDERS],
+    ids=name_of,
+    indirect=True,
+)
 def test_each_waiting_digest_acknowledges_its_change_and_no_other(world, pic, source):
     old = world.json("diff.json")
     # A review for each digest would take long, so only one of each verdict is given alone.

@@ -15,6 +15,7 @@ def play(month, days):
     assert sum(approvals for _, approvals, *_ in days.values()) <= 5
 
 
+@pytest.mark.weekly
 def test_a_home_lab_behind_traefik(tmp_path):
     lab = HomeLab(Site(tmp_path))
     new = App("tools", "new", "traefik", filter="authelia", sibling="/api")
