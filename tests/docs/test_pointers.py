@@ -6,6 +6,7 @@ import subprocess
 import pytest
 
 from dev.workspace import ROOT
+from pic.cli.manual.help_topics import MOVED
 from pic.model.reasons import Reason
 from tests.support.pages import exists
 
@@ -17,6 +18,16 @@ SECTION = r"^pic/.*\" ?([a-z-]+)(#[a-z][a-z-]+[a-z])[.)]?\""
 NO_PAGES = {"notices", "REASON", "PAGE", "TOPIC", "for", "comment", *Reason}
 # These keep what releases have written, or name old topics on purpose.
 OLD = (":!tests", ":!pic/cli/manual/help_topics.py")
+
+
+def test_a_pointer_in_a_message_of_several_lines_opens_a_page():
+    sources = (path.read_text() for path in (ROOT / "pic").rglob("*.py"))
+    joined = re.sub(r'"\n +f?"', "", "".join(sources))
+
+    topics = {name + anchor for name, anchor in re.findall(TOPIC, joined) if name not in NO_PAGES}
+
+    assert len(topics) > 5
+    assert {topic for topic in topics if not exists(MOVED.get(topic, topic))} == set()
 
 
 def test_each_pointer_leads_to_a_page_and_a_section_of_today():

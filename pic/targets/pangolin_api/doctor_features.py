@@ -187,5 +187,6 @@ def _make_port_reminder(raw: RawSnapshot, settings: Settings) -> Iterator[Findin
         PORTS,
         "pic cannot see whether Pangolin has flags.allow_raw_resources: true,"
         f" and whether Traefik's static configuration has the entry points {points}"
-        f" ({wording.format_command('help')} ports)",
+        f" ({wording.format_command('help')}"
+        " ports)",
     )
