@@ -169,7 +169,7 @@ clean: ## Removes what the targets have created in the checkout
 ##@ More tests (tests/README.md)
 
 tutorial: toolchain ## Types the commands of the tutorial and the guides
-	@$(PY) -m pytest -q tests/installed
+	@$(PY) -m pytest -q $(if $(filter no,$(WEEKLY)),-m "not weekly" )tests/installed
 
 cases: setup ## Plans the inputs that other tools got wrong
 	@$(PY) -m pytest -q tests/cases

@@ -40,7 +40,7 @@ def list_commands(arguments):
     environment = {"PATH": os.environ["PATH"]}
     printed = subprocess.check_output(command, cwd=ROOT, env=environment, text=True)
     commands, files = set(), []
-    for line in printed.replace(" and not weekly", "").splitlines():
+    for line in printed.replace(" and not weekly", "").replace(' -m "not weekly"', "").splitlines():
         if "--dist loadgroup" in line:
             for place in line.rpartition('"')[2].split():
                 files += ROOT.glob(place if place.endswith(".py") else f"{place}/**/test_*.py")

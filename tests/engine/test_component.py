@@ -144,6 +144,7 @@ def test_the_ingresses_and_routes_of_a_config_group_and_of_a_chart_are_exposed(p
     assert len(project.published) == 4
 
 
+@pytest.mark.weekly
 def test_a_block_that_was_lifted_by_hand_comes_back_although_no_list_shows_it(public):
     block = {"pangolin.ingress.k8s.io/block-access": "true"}
     public.write(f'expose(ingresses=[ingress("web", "www", annotations={block})])')

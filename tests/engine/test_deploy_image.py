@@ -146,6 +146,7 @@ def test_a_login_to_pulumi_cloud_can_store_its_token(stage: Stage, tmp_path: Pat
     assert url in Path(environment["PULUMI_CREDENTIALS_PATH"], "credentials.json").read_text()
 
 
+@pytest.mark.weekly
 def test_the_commands_of_the_operator_expose_a_host_without_a_passphrase(
     stage: Stage, tmp_path: Path
 ) -> None:

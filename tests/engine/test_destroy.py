@@ -100,6 +100,7 @@ def test_an_object_that_is_not_deleted_stops_no_other_and_a_plain_destroy_can_fi
     assert [reason for _, reason, _ in stage.events()] == ["Created"] * 2 + ["Deleted"] * 2
 
 
+@pytest.mark.weekly
 def test_a_damaged_state_gets_a_remedy_that_works_and_a_destroy_needs_no_state(
     stage: Stage,
 ) -> None:

@@ -1,5 +1,7 @@
 """Tests a watcher while its CRD is deleted, and while etcd and the API server restart."""
 
+import pytest
+
 from tests.engine.stage import Stage
 from tests.engine.watcher import watching
 from tests.support.waiting import until
@@ -24,6 +26,7 @@ def until_remembered(stage: Stage) -> None:
     until(lambda: stage.remembered == sorted(stage.identities()), "the run is over", SECONDS)
 
 
+@pytest.mark.weekly
 def test_a_watcher_survives_the_loss_of_its_crd_of_etcd_and_of_the_api_server(other_stage):
     stage = other_stage
     stage.ingress("one", "one")

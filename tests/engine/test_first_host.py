@@ -4,6 +4,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from dev import toolchain
 from dev.controlplane import ControlPlane
 from dev.pangolin_api import Pangolin
@@ -15,6 +17,7 @@ from pic.engine.outcome.events import describe_counts
 EXAMPLE = ROOT / "dev" / "examples" / "01-one-host"
 
 
+@pytest.mark.weekly
 def test_init_diff_and_up_reach_a_host_and_a_passphrase_stays(tmp_path: Path) -> None:
     tools, root = toolchain.resolve(echo=lambda _: None), tmp_path / "project"
     root.mkdir()

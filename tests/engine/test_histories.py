@@ -47,7 +47,7 @@ def test_a_history_breaks_no_invariant(plane, tools, way, seed):
     ("way", "then"),
     [
         pytest.param("pic up", [Lose("state"), Up()], id="pic up without state"),
-        pytest.param("pulumi up", [Up(), Up(full=True)], id="pulumi up with state"),
+        weekly("pulumi up", [Up(), Up(full=True)], id="pulumi up with state"),
         weekly("component", [Lose("state"), Up()], id="component without state"),
     ],
 )

@@ -112,6 +112,7 @@ def test_a_lost_state_and_a_deleted_secret_are_a_warning(stage, pangolin):
     assert passwords(pangolin) == 1
 
 
+@pytest.mark.weekly
 def test_a_host_becomes_private_and_public_again_beside_a_port(stage, pangolin):
     host, port = f"www.{BASE}", "tcp:15432"
     stage.settings(portPolicy={stage.name: [port]})
@@ -162,6 +163,7 @@ def test_a_host_whose_public_resource_cannot_be_deleted_fails_closed_and_may_sta
     assert pangolin.reach(f"www.{BASE}") == "open"
 
 
+@pytest.mark.weekly
 def test_the_provider_of_a_component_reaches_the_cluster_by_a_secret_kubeconfig(plane, tools):
     program = f"""
         own = k8s.Provider("own", kubeconfig=pulumi.Output.secret(open("own.yaml").read()))

@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from pic.engine.program import ONLY_DESTROY
 from tests.engine.stage import Stage
 from tests.support.facts import mentions
@@ -30,6 +32,7 @@ def has_namespace(stage: Stage) -> bool:
     return any("deletionTimestamp" not in it["metadata"] for it in wanted)
 
 
+@pytest.mark.weekly
 def test_no_verb_runs_until_a_namespace_of_the_user_has_left_the_state(stage: Stage) -> None:
     program = stage.workspace.path / "__main__.py"
     rewrite(program, program.read_text() + NAMESPACE + OUTPUT)

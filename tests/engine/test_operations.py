@@ -60,6 +60,7 @@ def test_a_failed_adoption_is_tried_again(stage: Stage) -> None:
     assert (stage.pic("up").code, stage.remembered) == (0, [stage.host("www")])
 
 
+@pytest.mark.weekly
 def test_a_stack_outlives_a_proxy_a_kill_damage_a_lost_passphrase_and_a_rename(
     stage: Stage, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -34,6 +34,7 @@ def two(way="remote", *, login=True, more=""):
     return TWO.format(way=way, login=login, more=more)
 
 
+@pytest.mark.weekly
 def test_two_components_of_the_package_hold_a_dropped_login_and_leave_nothing_behind(public):
     public.write(two())
     shown = public.preview()

@@ -54,6 +54,7 @@ def test_a_plain_pulumi_up_registers_and_imports_and_pic_up_deletes_what_the_sta
     assert (registry.remembered, list(stage.identities())) == ([f"{www}/A"], [www])
 
 
+@pytest.mark.weekly
 def test_one_target_fails_without_the_other_and_can_be_removed_once_it_is_empty(
     registry: Registry,
 ) -> None:

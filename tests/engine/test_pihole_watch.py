@@ -1,5 +1,7 @@
 """The watcher with a Pi-hole: it reads Pi-hole itself, and runs only if something differs."""
 
+import pytest
+
 from dev.pihole import PiHole
 from tests.engine.records import Registry
 from tests.engine.stage import SECONDS
@@ -19,6 +21,7 @@ def until_read(pihole: PiHole, times: int) -> None:
     until(lambda: sessions(pihole) >= expected, f"Pi-hole is read {times} times", SECONDS)
 
 
+@pytest.mark.weekly
 def test_the_watcher_stays_small_and_runs_only_if_a_record_or_an_annotation_differs(
     registry: Registry,
 ) -> None:

@@ -18,7 +18,6 @@ from tests.engine.stage import open_stage
 from tests.support.facts import mentions
 from tests.support.hand_made import HandMade
 from tests.support.pangolin_client import client_of
-from tests.support.weekly import weekly
 
 NAME, STACK_ID = "shop", "0123456789abcdef"
 APPS = [f"{way}{number}" for number in range(10) for way in ("own", "controller", "route")]
@@ -130,12 +129,13 @@ def deploy(stage, way):
     ("way", "restored"),
     [
         ("pic", "nothing"),
-        weekly("pulumi", "register"),
-        weekly("pulumi", "state"),
-        weekly("pic", "register and state"),
-        weekly("pulumi", "register and state"),
+        ("pulumi", "register"),
+        ("pulumi", "state"),
+        ("pic", "register and state"),
+        ("pulumi", "register and state"),
     ],
 )
+@pytest.mark.weekly
 def test_every_host_and_record_survives_a_move_to_an_empty_cluster(tools, way, restored):
     with Pangolin() as pangolin, PiHole(records=MANUAL) as pihole:
         pangolin.store.domain("home", f"{NAME}.example")

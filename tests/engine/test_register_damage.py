@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 from pic.model.names import make_register_name
 from pic.model.register import choose_bucket
 from tests.engine.policies import without_config_maps
@@ -52,6 +54,7 @@ def check_repaired(stage: Stage, warning: str = "") -> None:
     assert [(it["namespace"], it["login"]) for it in entries] == [(stage.name, True)] * 2
 
 
+@pytest.mark.weekly
 def test_no_damage_to_register_or_state_gives_a_host_away_or_a_login_up(stage: Stage) -> None:
     other = stage.add_namespace()
     stage.ingress("web", "www", annotations=LOGIN)

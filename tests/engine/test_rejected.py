@@ -38,6 +38,7 @@ def has_note(stage):
     return stage.cluster.has("ConfigMap", stage.name, f"pic-{stage.name}-failed")
 
 
+@pytest.mark.weekly
 def test_a_host_whose_login_is_rejected_is_public_and_failed_until_it_succeeds(stage):
     host = stage.host("www")
     stage.ingress("web", "www")

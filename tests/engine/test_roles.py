@@ -100,6 +100,7 @@ def test_without_the_verb_for_the_register_pic_says_that_it_remembers_nothing(st
     assert mentions(notice["message"], "ConfigMaps", stage.name, "docs/permissions.md")
 
 
+@pytest.mark.weekly
 def test_a_register_that_pic_may_not_list_stays_as_it_is_in_every_run(stage, granting):
     login, block = ({f"pangolin.ingress.k8s.io/{it}": "true"} for it in ("sso", "block-access"))
     stage.ingress("web", "www")
@@ -151,6 +152,7 @@ def test_the_doctor_misses_each_verb_of_the_account_up(stage, granting):
     assert mention_each(denied, *([it] for it in permissions))
 
 
+@pytest.mark.weekly
 def test_a_missing_verb_for_writing_is_named_and_stops_only_what_needs_it(stage, granting):
     stage.settings(maxRemovals=100)
     turns = count()

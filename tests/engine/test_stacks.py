@@ -114,6 +114,7 @@ def pair(request, plane, tools):
 
 
 @pytest.mark.parametrize("pair", ["pangolin-api"], indirect=True)
+@pytest.mark.weekly
 def test_a_namespace_moves_between_two_watchers_before_any_resync(pair, record_property):
     old, new, live = pair
     moving, host = old.add_namespace(), old.host("shop")
@@ -144,12 +145,13 @@ def test_a_namespace_moves_between_two_watchers_before_any_resync(pair, record_p
 @pytest.mark.parametrize(
     ("pair", "has_register"),
     [
-        pytest.param("pangolin", False, marks=pytest.mark.weekly),
-        pytest.param("pangolin-api", False, marks=pytest.mark.weekly),
+        ("pangolin", False),
+        ("pangolin-api", False),
         ("pangolin-api", True),
     ],
     indirect=["pair"],
 )
+@pytest.mark.weekly
 def test_the_hosts_of_an_abandoned_stack_are_adopted_or_destroyed(pair, has_register):
     old, new, live = pair
     rest, wanted = old.add_namespace(), old.host("www")

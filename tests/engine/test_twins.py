@@ -28,6 +28,7 @@ def names(registry: Registry) -> list[str]:
     return [line.split()[1].removesuffix(".lan") for line in registry.ours]
 
 
+@pytest.mark.weekly
 def test_stacks_with_a_copied_id_leave_each_others_records(
     registry: Registry, twin: Registry
 ) -> None:

@@ -196,6 +196,7 @@ def only_reading(cluster: ControlPlane) -> Path:
     return cluster.kubeconfig_for("system:serviceaccount:default:reader")
 
 
+@pytest.mark.weekly
 def test_the_printed_commands_move_the_hosts_and_visitors_notice_only_what_was_named(
     server, cluster, shell
 ):

@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 from dev.pangolin_api import Pangolin
 from tests.engine.published import public_stage
 from tests.engine.stage import SECONDS
@@ -15,6 +17,7 @@ def about(watcher, host):
     return [it for it in map(json.loads, watcher.lines) if host in str(it)]
 
 
+@pytest.mark.weekly
 def test_the_log_has_one_record_for_each_event(plane, tools):
     with Pangolin() as pangolin, public_stage(plane, tools, pangolin) as public:
         stage = public.stage

@@ -2,7 +2,10 @@
 
 import json
 
+import pytest
 
+
+@pytest.mark.weekly
 def test_no_pass_builds_a_venv(stage):
     # The stage runs pic from its .venv, so the project names another one, which is not there.
     project, venv = stage.workspace.path / "Pulumi.yaml", stage.workspace.path / "absent"

@@ -80,6 +80,7 @@ def the_object(project):
     return live["metadata"]
 
 
+@pytest.mark.weekly
 def test_the_life_of_a_host_in_the_example(project):
     where = project.workspace.run(".venv/bin/python", "-c", "import pic; print(pic.__file__)")
     assert "site-packages" in where.stdout
