@@ -23,12 +23,12 @@ DENY_WRITES = {f"{PREFIX}rules": "- deny method POST,PUT"}
 DELETED_INGRESSES = ("closed", "closed-link", "closed-blocked", "reopened", "left")
 
 
-def _deploy(stage: Stage, code: int) -> None:
+def deploy(stage: Stage, code: int) -> None:
     run = stage.pic("up")
     assert run.code == code, run
 
 
-def _open_in_dashboard(old: World, word: str) -> HandMade:
+def open_in_dashboard(old: World, word: str) -> HandMade:
     """Return the resource of a host, for edits over HTTP, since only those are recorded."""
     reader = client_of(old.pangolin).reader
     (row,) = (row for row in reader.fetch_resources() if row.host == old.stage.host(word))
@@ -54,17 +54,17 @@ def expose_hosts(old: World) -> None:
     spec = stage.ingress("nas", "nas")["spec"]
     spec["rules"][0]["http"]["paths"][0]["backend"]["service"]["name"] = "nas"
     stage.cluster.patch("Ingress", stage.name, "nas", {"spec": spec})
-    _deploy(stage, 0)
+    deploy(stage, 0)
 
 
 def edit_in_dashboard(old: World) -> None:
     for word in ("closed", "closed-blocked", "reopened", "imported", "old-name"):
-        resource = _open_in_dashboard(old, word)
+        resource = open_in_dashboard(old, word)
         resource.send("POST", "/password", password="made by hand")  # noqa: S106 - of a test
     for word in ("closed-link", "now-private"):
-        _open_in_dashboard(old, word).send("POST", "/access-token")
-    _open_in_dashboard(old, "closed-blocked").send("POST", "", blockAccess=True)
-    _open_in_dashboard(old, "left").send("POST", "", niceId="taken-back")
+        open_in_dashboard(old, word).send("POST", "/access-token")
+    open_in_dashboard(old, "closed-blocked").send("POST", "", blockAccess=True)
+    open_in_dashboard(old, "left").send("POST", "", niceId="taken-back")
 
 
 def close_hosts(old: World) -> None:
@@ -76,7 +76,7 @@ def close_hosts(old: World) -> None:
     stage.ingress("now-private", "now-private", annotations=private)
     fewer_methods = {f"{PREFIX}rules": "- deny method POST"}
     stage.ingress("fewer-methods", "fewer-methods", annotations=fewer_methods)
-    _deploy(stage, 8)
+    deploy(stage, 8)
 
 
 def reopen_and_take_over(old: World) -> None:
@@ -88,7 +88,7 @@ def reopen_and_take_over(old: World) -> None:
     HandMade.of(old.pangolin, "fewer-paths", targets, sso=True)
     stage.ingress("fewer-paths", "fewer-paths", paths=["/wiki"], annotations=LOGIN)
     stage.settings(takeOver=[stage.host("fewer-paths")])
-    _deploy(stage, 8)
+    deploy(stage, 8)
 
 
 if __name__ == "__main__":

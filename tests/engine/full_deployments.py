@@ -89,9 +89,15 @@ class _History:
     def ask(self, word: str, options: dict[str, str], namespace: str = "") -> None:
         annotations = {f"{PREFIX}{key}": value for key, value in options.items()}
         has_record = word in ("web", "admin", "moved", "removed", "outside")
-        self.stage.ingress(
+        spec = self.stage.ingress(
             word, word, namespace=namespace, annotations=annotations | (DNS if has_record else {})
-        )
+        )["spec"]
+        # From 0.6.0 on, a new public host is held if it shares a backend with one of these hosts,
+        # which have a password from the dashboard.
+        if word in ("taken", "guarded", "remembered"):
+            self.stage.cluster.apply("Service", self.home, word, {"ports": [{"port": 80}]})
+            spec["rules"][0]["http"]["paths"][0]["backend"]["service"]["name"] = word
+            self.stage.cluster.patch("Ingress", self.home, word, {"spec": spec})
 
     def ports(self, namespace: str, ports: str) -> None:
         spec = {"ports": [{"name": "sql", "port": 5432}]}

@@ -22,7 +22,7 @@ SINCE_0_3 = [it for it in FOLDERS if it.parent.name not in ("5202fa0c", "e820930
 SINCE_0_4 = [it for it in SINCE_0_3 if it.parent.name != "514e0de6"]
 # The move of an operator's object replaces it whole, and so needs no record.
 WITH_LAST_MOVE = [it for it in SINCE_0_3 if it.name == "full-pangolin-api"]
-BETWEEN = ("e820930e", "514e0de6", "30c9d64d")
+BETWEEN = ("e820930e", "514e0de6", "30c9d64d", "932fe3fa")
 SOURCES = pytest.mark.parametrize("source", [(), ("--snapshot", "old.json")], ids=["live", "file"])
 
 
