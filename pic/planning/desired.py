@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import NamedTuple
 
+from pic.model.access_control.coverage import Coverage, measure_coverage
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Problem, Ref, Stop
@@ -66,10 +67,16 @@ class ProtectionRequest(NamedTuple):
 
     Attributes:
         cause: The clause after "because", in case pic has to block or refuse the host.
+        coverage: How much of the host the source wants protected.
     """
 
     source: Ref
     cause: str
+    coverage: Coverage = Coverage.WHOLE
+
+    def is_met_by(self, policy: AccessPolicy) -> bool:
+        """Say whether a policy protects enough. If not, pic refuses or blocks the host."""
+        return measure_coverage(policy) >= self.coverage
 
 
 @dataclass(frozen=True, slots=True)

@@ -297,7 +297,7 @@ def has_only_denials(rules: Iterable[AccessRule]) -> bool:
 def lets_everyone_in(rules: tuple[AccessRule, ...]) -> bool:
     """Say whether some rules let about every visitor skip the login."""
     allowing = [rule for rule in select_reachable_rules(rules) if rule.action == ALLOW]
-    return any(rule.concerns_everyone for rule in allowing) or _is_vast(allowing)
+    return any(rule.concerns_everyone for rule in allowing) or is_vast(allowing)
 
 
 def is_exhaustive(rules: tuple[AccessRule, ...]) -> bool:
@@ -337,10 +337,10 @@ def _is_allow_list(rules: tuple[AccessRule, ...]) -> bool:
     if not is_exhaustive(rules):
         return False
     opening = [rule for rule in rules if rule.action != DENY]
-    return all(rule.names_visitors for rule in opening) and not _is_vast(opening)
+    return all(rule.names_visitors for rule in opening) and not is_vast(opening)
 
 
-def _is_vast(rules: Iterable[AccessRule]) -> bool:
+def is_vast(rules: Iterable[AccessRule]) -> bool:
     """Say whether the address ranges of some rules are too large to keep strangers out.
 
     That is so if together they name an eighth of an IP version or more, as `0.0.0.0/1` does, or if

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 
 from pic.model import names
 from pic.model.access_control.access import ALLOW
+from pic.model.access_control.coverage import is_open
 from pic.model.access_control.policy import MEMBERS, OPEN, SECRETS, AccessPolicy, Part
 from pic.model.access_control.widening import (
     LOGIN,
@@ -26,7 +27,6 @@ from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import effective_access
-from pic.planning.hosts.protection_requests import is_open
 from pic.planning.ownership import hand_made
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources.keys import IMPLY_SSO, PASSING, VISIBILITY

@@ -10,6 +10,7 @@ and needs no approval to end.
 from collections.abc import Sequence
 from dataclasses import replace
 
+from pic.model.access_control.coverage import Coverage, is_open, measure_coverage
 from pic.model.access_control.policy import OPEN, UNSEEN_LOGIN, AccessPolicy, Part
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Notice, Reason
@@ -20,7 +21,7 @@ from pic.planning.guard.holds import Hold, PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import GuardedChange, HostSubject, collect_subject_ids
 from pic.planning.hosts import effective_access
-from pic.planning.hosts.protection_requests import find_request, is_open
+from pic.planning.hosts.protection_requests import find_request
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import selection
@@ -109,7 +110,7 @@ class TemporaryBlocks:
         if not (request or resource.held or resource.requires_login):
             return
         policy = _predict_unblocked_access(resource, host)
-        if request and _is_open_by_pic(policy):
+        if request and _lacks_protection(policy, request):
             self._block_for_request(host, request, planned)
         elif resource.requires_login and not (planned and planned.requires_login):
             self._block_for_dropped_requirement(host, policy)
@@ -140,7 +141,7 @@ class TemporaryBlocks:
     ) -> None:
         """Block an open host, and say why: in its held change if that is the cause."""
         is_held = host.id in self._held_hosts
-        if planned and is_held and not is_open(_predict_unblocked_access(planned, host)):
+        if planned and is_held and request.is_met_by(_predict_unblocked_access(planned, host)):
             self._withhold_host(host, "Without this change everyone would get in")
         else:
             self._withhold_host(host)
@@ -221,18 +222,19 @@ def _predict_unblocked_access(resource: Resource, host: HostSubject) -> AccessPo
             # A failed read shows nothing new, so the host counts as protected as it was.
             if host.entry.withheld:
                 return OPEN
-            return replace(policy, blocked=False, unseen_login=not is_open(host.entry.policy))
+            was_protected = measure_coverage(host.entry.policy) is not Coverage.NONE
+            return replace(policy, blocked=False, unseen_login=was_protected)
         if live.policy.shared:
             # The shared policy decides, whatever login and rules pic declares.
             policy = replace(live.policy, enabled=policy.enabled)
     return replace(policy, blocked=False)
 
 
-def _is_open_by_pic(policy: AccessPolicy) -> bool:
-    """Say whether a host is open, unless a rule from the dashboard skips a login that it has.
+def _lacks_protection(policy: AccessPolicy, request: ProtectionRequest) -> bool:
+    """Say whether a request is unmet, unless a rule from the dashboard skips the host's login.
 
     An administrator has then decided so. pic leaves that rule in place, and reports it.
     """
     if policy.has_login and Part.RULES not in policy.managed:
         return False
-    return is_open(policy)
+    return not request.is_met_by(policy)

@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.model.access_control.access import ALLOW, CREDENTIALS, DENY, AccessRule
+from pic.model.access_control.coverage import misses_login
 from pic.model.access_control.policy import (
     LOGINS,
     MEMBERS,
@@ -38,7 +39,6 @@ from pic.planning.desired import Desired
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import Difference, GuardedChange, HostSubject
 from pic.planning.hosts import effective_access, protections
-from pic.planning.hosts.protection_requests import is_open
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import change_reasons
 from pic.planning.ownership.plan_request import PlanRequest
@@ -212,8 +212,7 @@ class _WidenedHost:
     @property
     def _lacks_required_login(self) -> bool:
         """Whether an approval would end in a block, and not in a public host."""
-        would_login_protect = not is_open(replace(self.wanted, sso=True))
-        return self.resource.requires_login and is_open(self.wanted) and would_login_protect
+        return self.resource.requires_login and misses_login(self.wanted)
 
     def find_changes(self, before: AccessPolicy) -> Iterator[GuardedChange]:
         """Yield the changes to hold, given the access that the host has before the run.

@@ -4,15 +4,11 @@ A new host that would be public in spite of such a request is refused. The guard
 `require-login` is such a request, and sets nothing itself: its login may come from the dashboard.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
-from pic.model.access_control.policy import (
-    UNSEEN_LOGIN,
-    AccessLevel,
-    AccessPolicy,
-    lets_everyone_in,
-)
+from pic.model.access_control.coverage import Coverage, is_open, measure_coverage
+from pic.model.access_control.policy import UNSEEN_LOGIN, AccessPolicy
 from pic.model.ingress import Ingress
 from pic.model.notices import Problem, Reason
 from pic.planning.desired import ProtectionRequest
@@ -24,44 +20,41 @@ from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
 from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
 
 
-def is_open(policy: AccessPolicy) -> bool:
-    """Say whether a host is public, or its rules let about everyone skip its login."""
-    if policy.level is AccessLevel.LOGIN_OR_RULE:
-        return lets_everyone_in(policy.rules)
-    return policy.level is AccessLevel.PUBLIC
-
-
 def find_request(
     sources: Iterable[tuple[Ingress, IngressOptions]], *, has_dashboard: bool
 ) -> ProtectionRequest | None:
-    """Return the request of the first source that keeps strangers out; None if none does.
+    """Return the first request with the most coverage; None if no source keeps strangers out.
 
     Args:
         sources: The sources of one host, each with its parsed annotations.
         has_dashboard: Whether a login from Pangolin's dashboard counts. pic sees none through an
             operator.
     """
-    for source, options in sources:
-        if options is NO_OPTIONS:
-            continue
-        if cause := _describe_request(source, options, has_dashboard=has_dashboard):
-            return ProtectionRequest(source.about, cause)
-    return None
+    requests = (
+        request
+        for source, options in sources
+        if options is not NO_OPTIONS
+        for request in _list_requests(source, options, has_dashboard=has_dashboard)
+        if request.coverage is not Coverage.NONE
+    )
+    return max(requests, key=lambda request: request.coverage, default=None)
 
 
-def _describe_request(source: Ingress, options: IngressOptions, *, has_dashboard: bool) -> str:
-    """Return the cause of a block, in case the host lacks the protection; "" for no request."""
+def _list_requests(
+    source: Ingress, options: IngressOptions, *, has_dashboard: bool
+) -> Iterator[ProtectionRequest]:
+    """Yield each way in which a source asks for protection, the most telling one first."""
     title = unclear_protection.describe_source(source)
     names_login = options.sso or access_merge.has_other_login(options)
     rules_alone = AccessPolicy(rules=options.access.rules or ())
-    would_login_protect = not is_open(replace(rules_alone, sso=True))
-    may_mean_login = names_login or options.protection_unreadable
-    if (may_mean_login and would_login_protect) or not is_open(rules_alone):
-        return (
+    coverage_with_login = measure_coverage(replace(rules_alone, sso=True))
+    if names_login or options.protection_unreadable or not is_open(rules_alone):
+        cause = (
             f"{title} asks for a protection that pic cannot deploy yet. Correct what the other"
             " warnings name"
         )
-    if options.require_login and would_login_protect:
+        yield ProtectionRequest(source.about, cause, coverage_with_login)
+    elif options.require_login:
         advice = (
             f"Add {PREFIX}sso or {PREFIX}password-secret-ref. For an existing host, a password from"
             " Pangolin's dashboard counts too. To rename such a host, change its domain there"
@@ -71,8 +64,9 @@ def _describe_request(source: Ingress, options: IngressOptions, *, has_dashboard
                 f"With an operator, a login from the dashboard does not count. Add {PREFIX}sso, or"
                 f" use the Integration API for {PREFIX}password-secret-ref"
             )
-        return f"{title} has {PREFIX}{REQUIRE_LOGIN}, and visitors would meet no login. {advice}"
-    return unclear_protection.describe_unapplied_key(source, options)
+        cause = f"{title} has {PREFIX}{REQUIRE_LOGIN}, and visitors would meet no login. {advice}"
+        yield ProtectionRequest(source.about, cause, coverage_with_login)
+    yield from unclear_protection.list_unapplied_requests(source, options)
 
 
 def assume_login(merged: MergedHost, notices: NoticeLog) -> MergedHost:
@@ -97,7 +91,7 @@ def refuse_new_open_host(
     request = merged.protection_request
     if claimed.live or inventory.get_own_objects(claimed.host):
         return merged
-    if request is None or merged.resource is None or not is_open(merged.resource.spec.policy):
+    if request is None or merged.resource is None or request.is_met_by(merged.resource.spec.policy):
         return merged
     message = f"{claimed.host} is not exposed, because {request.cause}"
     problem = Problem(Reason.PROTECTION_MISSING, message, claimed.host)

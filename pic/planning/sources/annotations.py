@@ -15,7 +15,7 @@ from pic.core import lists
 from pic.core.text import describe_unfilled
 from pic.model import names
 from pic.model.access_control.access import NO_ACCESS, Access, Rewrite
-from pic.model.access_control.policy import AccessLevel, make_declared_policy
+from pic.model.access_control.policy import AccessLevel, AccessPolicy, make_declared_policy
 from pic.model.backends import ALLOWED_SCHEMES, SCHEME_ALIASES, HealthCheck, RewriteType
 from pic.model.ingress import Ingress
 from pic.model.notices import Misplaced, Problem, Reason
@@ -145,15 +145,16 @@ class IngressOptions:
         return bool(self.domain or self.subdomain)
 
     @property
-    def restricts(self) -> bool:
-        """Whether the annotations keep some visitors out.
-
-        That is so if the access policy that they declare is anything but public.
-        """
-        policy = make_declared_policy(
+    def policy(self) -> AccessPolicy:
+        """The access that the annotations ask for. A required login counts as SSO."""
+        return make_declared_policy(
             self.access, sso=self.sso or self.require_login, blocked=self.block_access
         )
-        return policy.level is not AccessLevel.PUBLIC
+
+    @property
+    def restricts(self) -> bool:
+        """Whether the annotations ask for any access but public."""
+        return self.policy.level is not AccessLevel.PUBLIC
 
 
 NO_OPTIONS = IngressOptions()

@@ -16,7 +16,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
-from pic.model.access_control.policy import is_bypassed
+from pic.model.access_control.coverage import measure_coverage
 from pic.model.published import PublicResource
 from pic.targets.pangolin_api.client import (
     credentials,
@@ -453,7 +453,7 @@ class ResourceUpdate:
         wanted = self._wanted
         if live.unread or live.policy is not None:
             return ""  # pic does not know that the host is public.
-        if not is_bypassed(live.in_force, wanted.declared):
+        if measure_coverage(live.in_force) >= measure_coverage(wanted.declared):
             return ""
         with contextlib.suppress(PangolinError):
             # The login may have arrived in spite of the error.
