@@ -4,6 +4,7 @@ An unreadable value never makes a host more open. An unreadable sso or block-acc
 host. Any other unreadable value leaves the hosts of the Ingress as they are. `keys` lists them.
 """
 
+import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from difflib import get_close_matches
@@ -74,6 +75,13 @@ _CREDENTIAL_OR_PRIVATE_KEYS = frozenset({*SECRET_REFS.values(), VISIBILITY})
 RESTRICTING = PROTECTING.union(WHO_PASSES)
 # The similarity of a name with two typos, such as `blok-acess`, to the right one.
 _TWO_TYPOS_SIMILARITY = 0.85
+# Words about who gets in. `access` and `secret` are none, as in `enable-access-log`.
+_PROTECTING_WORDS = re.compile(
+    r"allow|auth(?!ors?\b)|block|credential|deni|deny|emails|login|pass(w|code|phrase)|permit|"
+    r"pincode|protect|restrict|whitelist"
+)
+# The first action of a list of rules, after the punctuation and the comments of YAML.
+_FIRST_ACTION = re.compile(r"""([-\s\["']|#.*\n)*(allow|deny|pass)\b""", re.IGNORECASE)
 
 # How much of a key, and how many keys, a message shows.
 MOST_SHOWN = 120
@@ -229,6 +237,33 @@ def asks_for_protection(key: str, value: str | None) -> bool:
     return _is_risky_typo(alike) or (name in PROTECTING and _may_mean_on(alike))
 
 
+def is_bare_protection(source: Ingress, key: str) -> bool:
+    """Say whether an annotation would add a protection if it had pic's prefix.
+
+    Other tools have `visibility` and `rules` too, so these count only with a value of pic's.
+    """
+    value = source.annotations[key]
+    full_key = f"{PREFIX}{key}"
+    # If the full key says the same, the protection is in place.
+    if key not in RESTRICTING or (full_key, value) in source.annotations.items():
+        return False
+    if key == VISIBILITY:
+        return (value or "").strip().lower() == "private"
+    if key == "rules":
+        return _FIRST_ACTION.match(value or "") is not None
+    return asks_for_protection(full_key, value)
+
+
+def suggest_name(name: str) -> str:
+    """Return the annotation whose name is closest to an unknown one; "" if none is close."""
+    return next(iter(get_close_matches(name[:MOST_SHOWN], NAMES, n=1)), "")
+
+
+def sounds_like_protection(name: str) -> bool:
+    """Say whether an unknown name, such as `allowed-emails`, is a guess at a protection of pic."""
+    return bool(_PROTECTING_WORDS.search(name.lower())) and suggest_name(name) in RESTRICTING
+
+
 def is_unknown(key: str) -> bool:
     """Say whether a key has pic's prefix, but is no annotation that pic knows.
 
@@ -367,10 +402,9 @@ class _Reader:
             )
             self.problems.append(Problem(Reason.UNKNOWN_ANNOTATION, message))
         for name in (full_name[:MOST_SHOWN] for full_name in unknown[:MOST_KEYS]):
-            near = get_close_matches(name, NAMES, n=1)
             hint = f"after that prefix, pic knows {', '.join(NAMES)}"
-            if near:
-                hint = f"did you mean {PREFIX}{near[0]}?"
+            if near := suggest_name(name):
+                hint = f"did you mean {PREFIX}{near}?"
             message = f"{PREFIX}{name} is not a known annotation; {hint}"
             if resembles_protection(f"{PREFIX}{name}", self.values.get(name)):
                 problem = Problem(Reason.UNKNOWN_ANNOTATION, f"{message} Until then {HOLDS}")

@@ -16,6 +16,7 @@ from pic.model.notices import Misplaced
 from pic.planning.sources.annotations import (
     FALSE,
     LOOK_ALIKES,
+    sounds_like_protection,
 )
 from pic.planning.sources.foreign import balancers, clouds, nginx, peers, proxies
 from pic.planning.sources.foreign.table import AnnotationEffect, AnnotationRow, Controller, Topic
@@ -95,6 +96,7 @@ _PROTECTING_TERMS = re.compile(
 # Below a prefix that names Pangolin, its own terms for access protect too.
 _PANGOLIN_ACCESS_TERMS = re.compile(
     r"(?<!disable-)\b(sso|roles?|users?|rules?|pin(code)?|policy)\b"
+    r"|\ballow(ed)?-(addresses|cidrs?|countries|emails?|groups?|ips?|networks?|ranges?)\b"
 )
 # Tools that write blueprints take any prefix, but these names are theirs alone.
 _BLUEPRINT_NAMES = re.compile(r"auth-(sso(-roles|-users|-idp)?|whitelist-users)")
@@ -351,7 +353,8 @@ def _guess_row(key: str) -> _Match | None:
             return UNKNOWN_TOOL, AnnotationRow(key, Topic.LOGIN, _GUESSED)
         return None
     protects = _PROTECTING_TERMS.search(name) or (
-        is_for_pangolin and _PANGOLIN_ACCESS_TERMS.search(name)
+        is_for_pangolin
+        and (_PANGOLIN_ACCESS_TERMS.search(name) or sounds_like_protection(key.partition("/")[2]))
     )
     if controller is None:
         return (peers.UNLISTED, AnnotationRow(key, Topic.LOGIN, _GUESSED)) if protects else None
