@@ -134,7 +134,8 @@ def _project_annotation(key: str, value: object) -> object:
     if annotations.LOOK_ALIKES.resolve_typo(key):
         # A null stays one of the values that do not plainly say false.
         return "null" if value is None else _keep_scalar(value)
-    if key.startswith(annotations.PREFIX) or requests.guess_annotation_name(key) is not None:
+    is_for_pic = key.startswith(annotations.PREFIX) or annotations.is_meant_for_pic(key)
+    if is_for_pic or requests.guess_annotation_name(key) is not None:
         return foreign.make_stored_value(key, value) or ""
     return foreign.make_stored_value(key, value)
 

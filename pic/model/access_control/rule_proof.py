@@ -46,6 +46,25 @@ def admits_no_more(old: Rules, new: Rules, *, may_have_login: bool) -> bool:
     return True
 
 
+def list_new_allow_rules(old: Rules, new: Rules) -> list[AccessRule]:
+    """Return the `allow` rules of `new` that fit more than any of `old`. Shadowed ones are none."""
+    allowed_before = list_deciding_allow_rules(old)
+    return [
+        rule
+        for rule in list_deciding_allow_rules(new)
+        if not any(_includes(former, rule) for former in allowed_before)
+    ]
+
+
+def list_deciding_allow_rules(rules: Rules) -> list[AccessRule]:
+    """Return the `allow` rules that a request can get to."""
+    return [
+        rule
+        for position, rule in enumerate(rules)
+        if rule.action == ALLOW and _find_last_position(rules, rule) == position
+    ]
+
+
 def _list_decisions(rules: Rules, other: Rules) -> list[_Decision]:
     """Return the decisions of a list that a request can get to."""
     decisions = []

@@ -2,15 +2,16 @@
 
 The register has the annotations with which each host's access was last deployed. A widening is
 explicit if an owner's Ingress or route has since added or changed the annotation that asks for
-it, and nothing else may have caused it. docs/held-changes.md has the table.
+it, and nothing else may have caused it. Any other widening gets an objection, which its hold shows.
+docs/held-changes.md has the table.
 """
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
 
+from pic.core import wording
 from pic.model import names
-from pic.model.access_control.access import ALLOW
-from pic.model.access_control.coverage import is_open
 from pic.model.access_control.policy import MEMBERS, OPEN, SECRETS, AccessPolicy, Part
 from pic.model.access_control.widening import (
     LOGIN,
@@ -19,17 +20,39 @@ from pic.model.access_control.widening import (
     find_widenings_to_approve,
 )
 from pic.model.ingress import Ingress
+from pic.model.notices import Verdict
+from pic.model.plan import LiveResource, Resource
 from pic.model.register import AccessAnnotations
 from pic.planning.desired import Desired
-from pic.planning.guard import access_annotations
+from pic.planning.guard import access_annotations, hold_marks, plain_meaning, protection_wishes
 from pic.planning.guard.access_annotations import BLOCK, IMPLIED, OFF, ON, SSO
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
-from pic.planning.guard.subjects import HostSubject
+from pic.planning.guard.subjects import GuardedChange, HostSubject, collect_subject_ids
 from pic.planning.hosts import effective_access
 from pic.planning.ownership import hand_made
 from pic.planning.ownership.plan_request import PlanRequest
-from pic.planning.sources.keys import IMPLY_SSO, PASSING, VISIBILITY
+from pic.planning.sources.foreign import backends
+from pic.planning.sources.keys import IMPLY_SSO, PASSING, REQUIRE_LOGIN, VISIBILITY
+
+if TYPE_CHECKING:
+    from pic.planning.guard.proxies.sharing import SharedHostGuard
+
+# The register does not keep why it lacks them, and each run must give the same reason.
+_NO_BASELINE = (
+    "pic has no earlier annotations to compare with, as after a move, a return, a take-over, a"
+    " conflict with the dashboard or a lost register"
+)
+# The changes that are no widening by an annotation, and so get no objection of their own.
+_OUT_OF_SCOPE = {
+    Verdict.WEAKENED: "a take-over, or the loss of a filter of an ingress controller or Gateway",
+    Verdict.MOVED: "a move to another namespace",
+    Verdict.REMOVED: "a deletion",
+    Verdict.OUTSIDE: "a deletion",
+    Verdict.RETARGETED: "a change of backends or addresses",
+    Verdict.SHADOWING: "the use of a server's name",
+    Verdict.SHARED: "the routes and filters of an ingress controller or Gateway",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,12 +71,16 @@ class _Edit:
         """Say whether an annotation has become false. A new source may have had that for long."""
         return self.old is not None and self.old.get(name) != OFF and self.new.get(name) == OFF
 
+    def deletes(self, name: str) -> bool:
+        """Say whether an annotation has gone that was not switched off."""
+        return (self.old or {}).get(name, OFF) != OFF and name not in self.new
+
     @property
     def may_widen_by_accident(self) -> bool:
         """Whether a protecting annotation has gone, or a Gateway or a guest has changed any."""
         old = self.old or {}
         if self.is_by_owner or not self.new:
-            return any(value != OFF and name not in self.new for name, value in old.items())
+            return any(map(self.deletes, old))
         return old != self.new
 
     def asks_for(self, widening: Widening) -> bool:
@@ -75,7 +102,7 @@ class ExplicitEdits:
     """Compares the annotations of a plan's hosts with the annotations in the register.
 
     Args:
-        losing_filters: The hosts that lose a filter of their proxy.
+        proxies: Knows the hosts that lead to a proxy; None in a stack without such hosts.
     """
 
     def __init__(
@@ -83,38 +110,80 @@ class ExplicitEdits:
         request: PlanRequest,
         hosts: HostSubjects,
         desired: Desired,
-        losing_filters: Collection[str] = (),
+        proxies: "SharedHostGuard | None" = None,
     ) -> None:
-        self._memory = request.memory
+        self._request = request
         self._hosts = hosts
         self._desired = desired
-        self._losing_filters = losing_filters
+        self._proxies = proxies
+        self._losing_filters = proxies.losing_filters if proxies else set()
         # Unlike the sources of claims, these lack the annotations that a route inherits.
-        self._sources = request.snapshot.index_sources()
+        self._sources = backends.with_protections(request.snapshot).index_sources()
         self._gateways = {
             str(gateway.source.about): gateway.source
             for gateway in request.snapshot.gateways
             if not gateway.parent
         }
 
-    def is_explicit(self, name: str) -> bool:
-        """Say whether a host has widenings, and all of them are explicit."""
+    def with_objections(self, widenings: Sequence[GuardedChange]) -> list[GuardedChange]:
+        """Return the widenings of a run, each with its `objection`. Explicit ones have none.
+
+        An objection to one widening applies to all widenings of its host.
+        """
+        objections = {name: self._find_objection(name) for name in collect_subject_ids(widenings)}
+        losing_login = [change.subject for change in widenings if change.ends_login]
+        for host in losing_login:
+            if hold_marks.MANY_LOGINS in host.entry.held:
+                objections[host.id] = hold_marks.MANY_LOGINS_OBJECTION
+        counted = [host.id for host in losing_login if not objections[host.id]]
+        if len(counted) > hold_marks.MOST_LOGINS:
+            objections |= dict.fromkeys(counted, hold_marks.MANY_LOGINS_OBJECTION)
+        return [replace(change, objection=objections[change.subject.id]) for change in widenings]
+
+    def _find_objection(self, name: str) -> str:
+        """Return why not all widenings of a host are explicit; "" if they are."""
         host = self._hosts.known.get(name)
         if host is None or host.planned is None or host.live is None:
-            return False
-        if name in self._losing_filters or host.live.read_failure or host.find_foreign_secrets():
-            return False
+            return "the host is new or returns, and so was not merely edited"
+        if obstacle := self._find_obstacle(host, host.planned, host.live):
+            return obstacle
         edits = self._list_edits(host)
-        before = host.approved
-        wanted = effective_access.compute_policy_after(host.planned, host.live)
+        before, wanted = host.compare_access(host.planned)
         found = find_widenings_to_approve(before, wanted)
+        if not (edits and found):
+            return _NO_BASELINE
         for widening in found:
-            if not _may_be_asked_for(widening, before, wanted):
-                return False
-            others = [edit for edit in edits if not edit.asks_for(widening)]
-            if len(others) == len(edits) or any(edit.may_widen_by_accident for edit in others):
-                return False
-        return bool(found)
+            objection = plain_meaning.describe_excess(widening, before, wanted)
+            objection = objection or _describe_accident(widening, edits)
+            if not objection and widening.token == LOGIN:
+                objection = self._find_wish(host.planned, wanted, edits)
+            if objection:
+                return objection
+        return ""
+
+    def _find_obstacle(self, host: HostSubject, planned: Resource, live: LiveResource) -> str:
+        """Return why no edit of a host's annotations counts now; "" if one may."""
+        if host.id in self._losing_filters:
+            return "the host also loses a filter of its ingress controller or Gateway"
+        if live.read_failure:
+            return plain_meaning.UNREAD
+        if host.find_foreign_secrets():
+            return "the host would use a Secret of another namespace"
+        if self._defeats_dashboard(host, planned, live):
+            return "something from Pangolin's dashboard would be lost or bypassed"
+        if host.id not in self._desired.readable_sources:
+            return "an Ingress or route of the host has an error"
+        return ""
+
+    def _find_wish(self, planned: Resource, wanted: AccessPolicy, edits: Sequence[_Edit]) -> str:
+        """Return what else asks to protect a host that would lose its login; "" for nothing."""
+        return protection_wishes.find_wish(
+            planned,
+            self._list_sources(planned.host),
+            wanted,
+            self._proxies.find_virtual_host(planned) if self._proxies else None,
+            drops_requirement=any(edit.deletes(REQUIRE_LOGIN) for edit in edits),
+        )
 
     def find_baseline(self, name: str) -> AccessAnnotations:
         """Return the annotations with which a host's access was last deployed.
@@ -125,24 +194,28 @@ class ExplicitEdits:
         host = self._hosts.known.get(name)
         if host is None or host.planned is None or host.live is None:
             return {}
-        entry = host.entry
-        returns = entry.gone or host.is_closed or host.is_awaited
+        returns = host.entry.gone or host.is_closed or host.is_awaited
         if returns or host.live.offered or host.is_moving or host.find_planned_move():
             return {}
-        # pic writes the register first, so an edit that has failed to arrive must count again.
-        is_retry = bool(entry.former_annotations) and not host.is_confirmed
-        baseline = entry.former_annotations if is_retry else entry.annotations
-        by_hand = hand_made.find_access(host.live, self._memory)
-        login = hand_made.find_login(host.live, self._memory)
-        if is_retry and any(values.get(SSO) in (ON, IMPLIED) for values in baseline.values()):
-            login = replace(login, sso=False)
-        if host.live.policy.unseen_login:
-            login = replace(login, unseen_login=True)
-        is_replaced = effective_access.is_replaced(host.planned, host.live)
-        if is_replaced and hand_made.describe_settings(host.live, self._memory):
+        if self._defeats_dashboard(host, host.planned, host.live):
             return {}
-        wanted = effective_access.compute_policy_after(host.planned, host.live)
-        return {} if _overrides_dashboard(host.approved, wanted, by_hand, login) else baseline
+        return _get_retried_annotations(host) or host.entry.annotations
+
+    def _defeats_dashboard(self, host: HostSubject, planned: Resource, live: LiveResource) -> bool:
+        """Say whether a planned host loses or bypasses something from Pangolin's dashboard."""
+        memory = self._request.memory
+        is_replaced = effective_access.is_replaced(planned, live)
+        if is_replaced and hand_made.describe_settings(live, memory):
+            return True
+        login = hand_made.find_login(live, memory)
+        retried = _get_retried_annotations(host)
+        if any(values.get(SSO) in (ON, IMPLIED) for values in retried.values()):
+            login = replace(login, sso=False)
+        if live.policy.unseen_login:
+            login = replace(login, unseen_login=True)
+        wanted = effective_access.compute_policy_after(planned, live)
+        by_hand = hand_made.find_access(live, memory)
+        return _overrides_dashboard(host.approved, wanted, by_hand, login)
 
     def build_register_annotations(self, builder: PlanBuilder) -> dict[str, AccessAnnotations]:
         """Return the annotations for the register, by host. They stay until they are deployed."""
@@ -202,32 +275,29 @@ class ExplicitEdits:
         ]
 
 
-def _may_be_asked_for(widening: Widening, before: AccessPolicy, wanted: AccessPolicy) -> bool:
-    """Say whether a widening goes no further than the plain meaning of its annotation."""
-    # Under a shared policy, pic writes nothing but the block.
-    if (before.shared and widening.part is not Part.BLOCKED) or before.get_unread_reason(
-        widening.part
-    ):
-        return False
-    served = replace(wanted, blocked=False, enabled=True)
-    if widening.token == LOGIN:
-        return before.sso and not replace(before, sso=False).has_login
-    if widening.part is Part.PRIVATE:
-        return wanted.has_login and not is_open(served)
-    if widening.part is Part.RULES:
-        if _has_allow_rule(wanted):
-            # An allow list that replaces a login and lacks its `deny` rules is a mistake.
-            reference = replace(before, blocked=False, enabled=True)
-        else:
-            reference = replace(served, rules=before.rules)
-        return not is_open(served) or is_open(reference)
-    if widening.part is Part.SSO:
-        return not any(map(wanted.get_unread_reason, MEMBERS))
-    return True
+def with_objection_sentence(held: GuardedChange) -> GuardedChange:
+    """Return a held change whose reason ends with why `pic:autoApprove` does not approve it."""
+    objection = held.objection or f"it never approves {_OUT_OF_SCOPE[held.verdict]}"
+    sentence = f"{wording.name_setting('autoApprove')} does not apply, because {objection}"
+    return replace(held, reason=f"{held.reason}. {sentence}")
 
 
-def _has_allow_rule(policy: AccessPolicy) -> bool:
-    return any(rule.action == ALLOW for rule in policy.rules)
+def _get_retried_annotations(host: HostSubject) -> AccessAnnotations:
+    """Return the annotations before an explicit edit that may not have arrived; else nothing."""
+    # pic writes the register first, so an edit that has failed to arrive must count again.
+    return {} if host.is_confirmed else host.entry.former_annotations
+
+
+def _describe_accident(widening: Widening, edits: Sequence[_Edit]) -> str:
+    """Return why a widening may be an accident; "" if only a deliberate edit has caused it."""
+    others = [edit for edit in edits if not edit.asks_for(widening)]
+    if len(others) == len(edits):
+        if widening.token == LOGIN:
+            return f'the owner has not changed {SSO} to "{OFF}" in this edit'
+        return "the owner has not added or changed an annotation for each widening of the host"
+    if any(edit.may_widen_by_accident for edit in others):
+        return "another Ingress, route or Gateway of the host has changed its access, or has gone"
+    return ""
 
 
 def _overrides_dashboard(
@@ -249,5 +319,5 @@ def _overrides_dashboard(
         return True
     adds_whitelist = before.emails is None and Part.EMAILS in widened
     adds_method = adds_whitelist or not widened.isdisjoint((Part.SSO, *SECRETS))
-    skips_login = Part.RULES in widened and _has_allow_rule(wanted)
+    skips_login = Part.RULES in widened and plain_meaning.has_allow_rule(wanted)
     return login.has_login and (adds_method or skips_login)

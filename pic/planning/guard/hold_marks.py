@@ -4,6 +4,8 @@ A limit counts the changes of one run. Without a mark, the approval of one chang
 hosts, would bring the others under the limit. A mark has the verdict and the setting of its limit,
 such as `weakened:5`, so that it ends when someone raises that setting.
 
+The mark `MANY_LOGINS` is for the fixed limit of `pic:autoApprove` on hosts that lose their login.
+
 The mark `INFERRED` is for a host or record that pic knows only by its marker. Its owner is then a
 guess. Once pic has declared it, the register and the state have it, and would otherwise make that
 guess a fact.
@@ -19,8 +21,11 @@ from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
 from pic.planning.guard.subjects import GuardedChange
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
-from pic.settings.parse import Settings, Tenants
+from pic.settings.parse import AutoApprove, Settings, Tenants
 
+MOST_LOGINS = 5
+MANY_LOGINS = "logins"
+MANY_LOGINS_OBJECTION = f"more than {MOST_LOGINS} hosts were to lose their login in one run"
 _NUMBER = re.compile(r"\d+(?:\.\d+)?(?:e-\d+)?")
 
 
@@ -73,9 +78,18 @@ def compute_next_marks(
         # No limit holds a change at a proxy, which has `tokens`, or the deletion of a closed host.
         if mark and not (change.passes_in_time or change.tokens or change.closes):
             marks.setdefault(change.subject.id, set()).add(mark)
+        if _exceeds_login_limit(change, request.settings):
+            marks.setdefault(change.subject.id, set()).add(MANY_LOGINS)
     for name in _find_inferred_ids(builder, hosts, records):
         marks.setdefault(name, set()).add(INFERRED)
     return {name: tuple(sorted(marks[name])) for name in marks}
+
+
+def _exceeds_login_limit(held: GuardedChange, settings: Settings) -> bool:
+    """Say whether the limit of `pic:autoApprove` holds the loss of a login, or has held it."""
+    if not held.ends_login or held.objection != MANY_LOGINS_OBJECTION:
+        return False
+    return settings.auto_approve is AutoApprove.EXPLICIT or MANY_LOGINS in held.subject.entry.held
 
 
 def _find_inferred_ids(

@@ -30,7 +30,7 @@ from pic.planning.guard import (
 from pic.planning.guard.approvals import SETTING, Approvals
 from pic.planning.guard.deletions import Deletions
 from pic.planning.guard.digests import Digests
-from pic.planning.guard.explicit_edits import ExplicitEdits
+from pic.planning.guard.explicit_edits import ExplicitEdits, with_objection_sentence
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
 from pic.planning.guard.subjects import REMOVALS, GuardedChange, RecordSubject, collect_subject_ids
@@ -42,6 +42,7 @@ from pic.planning.ownership import hand_made
 from pic.planning.ownership.inventory import Inventory, make_live_form
 from pic.planning.ownership.next_register import RegisterBuilder
 from pic.planning.ownership.plan_request import PlanRequest
+from pic.settings.parse import AutoApprove
 
 if TYPE_CHECKING:
     from pic.planning.guard.proxies.sharing import SharedHostGuard
@@ -121,8 +122,7 @@ class _Guard:
         )
         self._digests = Digests(request, routes_at_proxy, next_entries={})
         self._approvals = Approvals(request, self._digests, desired)
-        losing_filters = self._shared_host_guard.losing_filters if self._shared_host_guard else ()
-        self._edits = ExplicitEdits(request, self._hosts, desired, losing_filters)
+        self._edits = ExplicitEdits(request, self._hosts, desired, self._shared_host_guard)
 
     def decide_approvals(self) -> _Decision:
         """Return the changes that need an approval, divided into approved and held ones.
@@ -233,10 +233,15 @@ class _Guard:
         """
         request = self._request
         of_hosts = Verdicts(
-            request, self._hosts, self._desired, approved_moves, self._edits.is_explicit
+            request, self._hosts, self._desired, approved_moves, self._edits.with_objections
         )
         of_records = Verdicts(
-            request, self._records, self._desired, approved_moves, hosts_survive=of_hosts.any_stays
+            request,
+            self._records,
+            self._desired,
+            approved_moves,
+            self._edits.with_objections,
+            hosts_survive=of_hosts.any_stays,
         )
         changes = of_hosts.changes + of_records.changes
         if self._shared_host_guard:
@@ -420,6 +425,8 @@ class _Guard:
             from pic.planning.guard.rename_advice import advise_renames  # noqa: PLC0415 - keeps the watcher small
 
             held_changes = advise_renames(held_changes, request, self._desired, builder)
+        if request.settings.auto_approve is AutoApprove.EXPLICIT:
+            held_changes = list(map(with_objection_sentence, held_changes))
         for change in held_changes:
             notices.put(_make_hold_notice(change))
         widened_hosts.report_unapproved(

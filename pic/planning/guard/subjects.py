@@ -8,7 +8,7 @@ must stay.
 """
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from operator import attrgetter
 
 from pic.model.access_control.policy import AccessPolicy, Part
@@ -101,6 +101,15 @@ class HostSubject:
             for credential in self.credentials_to_clear:
                 policy = policy.with_part(Part(credential), None)
         return policy
+
+    def compare_access(self, resource: Resource) -> tuple[AccessPolicy, AccessPolicy]:
+        """Return the host's approved access, and the access that a planned resource gives it."""
+        before = self.approved
+        wanted = effective_access.compute_policy_after(resource, self.current)
+        # A host that was deployed with `require-login` counts as having had a login.
+        if self.entry.requires_login and not (resource.requires_login or resource.held):
+            before = replace(before, unseen_login=not wanted.has_login)
+        return before, wanted
 
     @property
     def namespace(self) -> str:
@@ -402,6 +411,7 @@ class GuardedChange:
         is_withheld: Whether the host is blocked or unpublished during the hold.
         opens: Whether the change would make the host public.
         member_lists: The roles, users or addresses before and after, if it only adds to those.
+        objection: Why `pic:autoApprove` does not approve a widening, as a clause.
     """
 
     verdict: Verdict
@@ -427,6 +437,12 @@ class GuardedChange:
     is_withheld: bool = False
     opens: bool = False
     member_lists: tuple[str, ...] = ()
+    objection: str = ""
+
+    @property
+    def ends_login(self) -> bool:
+        """Whether the host loses its last login method."""
+        return self.ends_login_or_block and Part.SSO in self.parts
 
     @property
     def is_about_access(self) -> bool:

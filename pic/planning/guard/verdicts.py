@@ -50,8 +50,8 @@ class Verdicts:
             `hosts_survive` is true, since the refusal would stop the changes of those hosts.
         any_stays: Whether the stack has subjects before and after a run that is not refused.
         unapproved_widenings: The widenings that the limit lets through without an approval.
-        auto_approved: The widenings that `pic:autoApprove` lets through. `is_explicit` says for
-            which hosts it may.
+        auto_approved: The widenings that `pic:autoApprove` lets through. These are the ones to
+            which the argument `with_objections` gives no objection.
         changes: The changes that need an approval.
     """
 
@@ -60,12 +60,12 @@ class Verdicts:
         request: PlanRequest,
         subjects: HostSubjects | RecordSubjects,
         desired: Desired,
-        approved_moves: Collection[str] = (),
-        is_explicit: Callable[[str], bool] = lambda _host: False,
+        approved_moves: Collection[str],
+        with_objections: Callable[[list[GuardedChange]], list[GuardedChange]],
         *,
         hosts_survive: bool = False,
     ) -> None:
-        self._is_explicit = is_explicit
+        self._with_objections = with_objections
         self._request = request
         self._desired = desired
         self._subjects = subjects
@@ -275,10 +275,10 @@ class Verdicts:
         )
         if not changes:
             return []
-        explicit = set(filter(self._is_explicit, collect_subject_ids(changes)))
+        changes = self._with_objections(changes)
         if self._request.settings.auto_approve is AutoApprove.EXPLICIT:
-            self.auto_approved = [change for change in changes if change.subject.id in explicit]
-            changes = [change for change in changes if change.subject.id not in explicit]
+            self.auto_approved = [change for change in changes if not change.objection]
+            changes = [change for change in changes if change.objection]
         # The limit is a share of the protected hosts: those that the policy without any protection,
         # `OPEN`, would widen.
         protected_count = sum(
@@ -297,9 +297,7 @@ class Verdicts:
             " pic would deploy this edit"
         )
         return [
-            replace(change, reason=f"{change.reason}. {hint}")
-            if change.subject.id in explicit
-            else change
+            change if change.objection else replace(change, reason=f"{change.reason}. {hint}")
             for change in held
         ]
 

@@ -83,13 +83,9 @@ def find_widening_changes(
         host = hosts.find_with_history(resource)
         if host is None:
             continue
-        before = host.approved
-        wanted = effective_access.compute_policy_after(resource, host.current)
+        before, wanted = host.compare_access(resource)
         if name in moving:
             before = replace(before, private=wanted.private)
-        # A host that was deployed with `require-login` counts as having had a login.
-        if host.entry.requires_login and not (resource.requires_login or resource.held):
-            before = replace(before, unseen_login=not wanted.has_login)
         if find_widenings_to_approve(before, wanted):
             # A move's approval covers the login and the block, and an older CRD cannot keep them.
             guards_login_and_block = name not in moving and request.snapshot.schema.protection
@@ -150,7 +146,7 @@ def _with_default_login_reason(
     It is the cause if the host loses a login that came from this setting, which is now off.
     """
     default_has_ended = host.entry.login_by_default and not request.settings.default_login
-    if not (default_has_ended and change.ends_login_or_block and Part.SSO in change.parts):
+    if not (default_has_ended and change.ends_login):
         return change
     cause = f"the login came from {wording.name_setting('defaultLogin')}, which is now off"
     return replace(change, reason=f"{cause}, and {change.reason}")

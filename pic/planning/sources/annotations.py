@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from difflib import get_close_matches
 from enum import StrEnum
-from functools import partial
+from functools import lru_cache, partial
 from typing import TypeVar
 
 from pic.core import lists
@@ -272,6 +272,17 @@ def is_unknown(key: str) -> bool:
     """
     name = key.removeprefix(PREFIX)
     return name != key and name not in NAMES and key not in peers.KEYS
+
+
+@lru_cache(maxsize=4096)  # each annotation of each object comes here, and few keys are distinct
+def is_meant_for_pic(key: str) -> bool:
+    """Say whether a key is unknown, but has pic's prefix or one that looks like it."""
+    if key.startswith(PREFIX) or key in peers.KEYS:
+        return is_unknown(key)
+    prefix, slash, _ = key.rpartition("/")
+    if slash:
+        return LOOK_ALIKES.is_near(prefix)
+    return key.lower().startswith(PREFIX.removesuffix("/"))
 
 
 def resembles_protection(key: str, value: str | None) -> bool:

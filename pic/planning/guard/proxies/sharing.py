@@ -78,6 +78,10 @@ class SharedHostGuard:
         found = (*self.changes, *self.offers)
         return {change.subject.id for change in found if change.verdict is Verdict.WEAKENED}
 
+    def find_virtual_host(self, resource: Resource) -> VirtualHost | None:
+        """Return what a host's proxy serves; None if the host leads to no proxy."""
+        return self._virtual_hosts.find_virtual_host(resource)
+
     def list_served_routes(self, resource: Resource) -> list[str]:
         """Return the routes that a visitor of a host reaches at its proxy, with their paths."""
         virtual_host = self._virtual_hosts.find_virtual_host(resource)

@@ -159,12 +159,17 @@ def list_known_protections(options: IngressOptions) -> list[Misplaced]:
 
 
 def keeps_strangers_out(options: IngressOptions) -> bool:
-    """Say whether one of a source's lost protections is a login or an allow list, or may be one.
+    """Say whether one of a source's lost protections may be a login or an allow list."""
+    return any(map(may_keep_strangers_out, list_known_protections(options)))
+
+
+def may_keep_strangers_out(protection: Misplaced) -> bool:
+    """Say whether a protection is a login or an allow list, and not one for a public host.
 
     In doubt it is, as with a Middleware of Traefik or a policy of a Gateway.
     """
-    matches = (find_row(protection.key) for protection in list_known_protections(options))
-    return any(match is None or match[1].topic not in _OF_PUBLIC_HOSTS for match in matches)
+    match = find_row(protection.key)
+    return match is None or match[1].topic not in _OF_PUBLIC_HOSTS
 
 
 def make_unprotected_warning(

@@ -1,0 +1,87 @@
+"""Finds what else asks to protect a host whose source says `sso: "false"`. No I/O.
+
+Whoever replaces SSO with another protection writes `sso: "false"` too. If that protection has no
+effect, for example because its name is guessed, the host must not lose its login unasked.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from pic.model.access_control.access import DENY
+from pic.model.access_control.coverage import is_open
+from pic.model.access_control.policy import AccessPolicy, select_reachable_rules
+from pic.model.ingress import Ingress
+from pic.model.notices import Misplaced
+from pic.model.plan import Resource
+from pic.model.proxies import FilterKind
+from pic.planning.sources import annotations
+from pic.planning.sources.foreign import foreign_annotations, lost_annotations
+from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
+
+if TYPE_CHECKING:
+    from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
+
+_MIDDLEWARE_KEYS = (foreign_annotations.MIDDLEWARES, foreign_annotations.SERVICE_MIDDLEWARES)
+
+
+def find_wish(
+    planned: Resource,
+    sources: Sequence[Ingress],
+    wanted: AccessPolicy,
+    virtual_host: "VirtualHost | None",
+    *,
+    drops_requirement: bool,
+) -> str:
+    """Return a clause that names a wish for protection; "" if there is none. It ignores `sso`.
+
+    Args:
+        planned: The host that would lose its login.
+        sources: Its Ingresses, routes and Gateways.
+        wanted: The access that it would get.
+        virtual_host: What its proxy serves; None if it leads to no proxy.
+        drops_requirement: Whether the same edit deletes `require-login`.
+    """
+    if planned.requires_login:
+        return f"{PREFIX}{REQUIRE_LOGIN} still asks for a login"
+    if drops_requirement:
+        return f'{PREFIX}{REQUIRE_LOGIN} was deleted, and not set to "false"'
+    for source in sources:
+        keys = (*_find_unapplied_keys(source), *_find_foreign_protections(source, virtual_host))
+        if keys:
+            shown = replace(keys[0], key=keys[0].key[: annotations.MOST_SHOWN])
+            return f"{source.about.title} may ask for protection with {shown}"
+    if is_open(replace(wanted, blocked=False, enabled=True)):
+        for rule in select_reachable_rules(wanted.rules):
+            if rule.action != DENY:
+                return f"the rule {rule} singles out some requests, but the host would be public"
+    return ""
+
+
+def _find_unapplied_keys(source: Ingress) -> Iterator[Misplaced]:
+    """Yield the keys that seem meant for pic, but are unknown, lack its prefix or are misplaced."""
+    for key in sorted(source.annotations):
+        if annotations.is_meant_for_pic(key) or annotations.is_bare_protection(source, key):
+            yield Misplaced(key)
+    yield from source.misplaced
+
+
+def _find_foreign_protections(
+    source: Ingress, virtual_host: "VirtualHost | None"
+) -> Iterator[Misplaced]:
+    """Yield the annotations and policies of other tools that may keep strangers out."""
+    foreign = foreign_annotations.read(source.annotations)
+    every = (*foreign, *lost_annotations.find_implied_protections(source, foreign))
+    # Behind Traefik, pic has read the Middlewares, and so knows if they only set headers.
+    has_harmless_proxy = virtual_host is not None and not virtual_host.filters
+    for protection in lost_annotations.select_unreplaced_protections(
+        every, annotations.NO_OPTIONS, {}
+    ):
+        is_harmless = has_harmless_proxy and protection.key in _MIDDLEWARE_KEYS
+        if not is_harmless and lost_annotations.may_keep_strangers_out(protection):
+            yield protection
+    if virtual_host is None:
+        # Pangolin's requests go past the Gateway, and so past its policies.
+        for proxy_filter in source.filters:
+            if proxy_filter.kind is not FilterKind.HARMLESS:
+                yield Misplaced(proxy_filter.name)
