@@ -768,6 +768,13 @@ class Reason(StrEnum):
         "Use the same list everywhere. Or keep one list as it is, and leave only `deny` rules in"
         " the others.",
     )
+    RULE_DOUBTFUL = _declare_normal(
+        "RuleDoubtful",
+        "A rule probably lets in more visitors than you mean. `allow country NL` lets every"
+        " stranger in that country skip the login, and `deny path /admin*` does not refuse"
+        " `/admin/users`. pic deploys the rule as it is written.",
+        "Write the rules that the message shows, unless you mean the rule as it is.",
+    )
     RULES_ONLY_ALLOW = _declare_warning(
         "RulesOnlyAllow",
         "The host has no login, and all of its rules are `allow` rules. Pangolin also lets in a"

@@ -1,4 +1,4 @@
-"""Decides when a deployment shows the doubts about whether a host works. No I/O.
+"""Decides when a deployment shows the doubts about whether a host works as meant. No I/O.
 
 Many users never read a plan, so a deployment shows the doubts about the hosts and records that it
 creates or changes. That needs no memory of earlier runs.
@@ -16,6 +16,7 @@ _REASONS = frozenset(
         Reason.ADDRESS_GUESS,
         Reason.APP_PROTOCOL_IGNORED,
         Reason.FOREIGN_ANNOTATION,
+        Reason.RULE_DOUBTFUL,
         Reason.SCHEME_GUESS,
     }
 )
@@ -43,14 +44,18 @@ def select_doubts(plan: Plan, details: Iterable[Notice], changes: Changes) -> li
         details: The notices that the plan only sums up.
         changes: The changes that the run makes.
     """
+    changed_hosts = {resource.host for resource in changes.written}
     # A held host keeps its backends, even if the run blocks it.
     planned_hosts = {resource.host for resource in plan.resources if not resource.held}
-    written_hosts = planned_hosts.intersection(resource.host for resource in changes.written)
+    written_hosts = planned_hosts & changed_hosts
     written = (resource for resource in plan.resources if resource.host in written_hosts)
     written_sources = {owner.about for resource in written for owner in resource.owners}
     written_records = {record.host for record in changes.records.written}
 
     def is_due(doubt: Notice) -> bool:
+        # A held host may still get a first login and its rules.
+        if doubt.reason is Reason.RULE_DOUBTFUL:
+            return doubt.host in changed_hosts
         # This covers a DNS record after a change of class, which changes only the host.
         if doubt.host in written_hosts:
             return True

@@ -12,6 +12,7 @@ from pic.model.operators import Schema
 from pic.model.pass_through import Option
 from pic.model.plan import Plan, Resource
 from pic.planning.desired import Desired
+from pic.planning.hosts import rule_doubts
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.hosts.rules import HostRules, ResolvedTunnel
 from pic.planning.notice_log import NoticeLog
@@ -56,6 +57,7 @@ def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan
     skipped_login_notices = list(_check_skipped_logins(plan.resources, desired))
     notices.put(*_check_evadable_rules(plan.resources, desired), *skipped_login_notices)
     notices.put(*_check_allow_only_lists(plan.resources, desired))
+    notices.put(*_check_doubtful_rules(plan.resources, desired))
     hosts_with_skipped_login = {notice.host for notice in skipped_login_notices}
     # pic's own rules get no warning, but may let everyone past the login too.
     held_hosts = {change.host for change in plan.held}
@@ -116,6 +118,15 @@ def _check_allow_only_lists(resources: Sequence[Resource], desired: Desired) -> 
             )
             source = _choose_notice_source(resource, desired)
             yield Notice(Reason.RULES_ONLY_ALLOW, source, message, resource.host)
+
+
+def _check_doubtful_rules(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
+    """Yield a doubt for each rule of an annotation that probably means something else."""
+    for resource in resources:
+        if rules := resource.spec.access.rules:
+            source = _choose_notice_source(resource, desired)
+            for message in rule_doubts.describe_doubts(rules, has_login=resource.policy.has_login):
+                yield Notice(Reason.RULE_DOUBTFUL, source, message, resource.host)
 
 
 def _check_skipped_logins(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:

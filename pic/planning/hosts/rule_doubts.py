@@ -1,0 +1,65 @@
+"""Finds the access rules that probably let in more visitors than their author means. No I/O."""
+
+import re
+from collections.abc import Iterator
+
+from pic.model.access_control import rule_proof
+from pic.model.access_control.access import DENY, AccessRule
+from pic.model.access_control.policy import DENY_EVERY_ADDRESS
+from pic.model.access_control.rule_kinds import Trait
+from pic.model.access_control.rule_lists import Rules
+from pic.planning.sources.annotations import format_first_names
+
+# How globs and regular expressions say "and everything below", as in `/admin*` or `/admin/.*`.
+_OPEN_END = re.compile(r"\(?/?(\.?\*\*?|\.\+)\)?\$?$")
+
+
+def describe_doubts(rules: Rules, *, has_login: bool) -> Iterator[str]:
+    """Yield a message on each doubtful rule of a host, with the rules that were probably meant."""
+    if has_login:
+        yield from _describe_skipped_login(rules)
+    for position, rule in enumerate(rules):
+        meant = _guess_denied_folder(rule)
+        if meant is None:
+            continue
+        with_meant = (*rules[:position], meant, *rules[position:])
+        is_covered = rule_proof.admits_no_more(with_meant, rules, may_have_login=True)
+        if meant not in rules and not is_covered:
+            yield (
+                f"{rule} does not refuse every path below {meant.value.removesuffix('/*')}, because"
+                " a * within a segment ends at the next slash, and a dot is only a dot. To refuse"
+                f" those paths, add {meant}"
+            )
+
+
+def _describe_skipped_login(rules: Rules) -> Iterator[str]:
+    """Yield one message if rules let a country, a region or an ASN skip the login."""
+    skipping = {
+        rule: f"{rule.kind.phrase} {rule.value}"
+        for rule in rule_proof.list_deciding_allow_rules(rules)
+        if rule.kind and rule.kind.looks_at is Trait.ORIGIN
+    }
+    if not skipping:
+        return
+    behind_login = (rule.behind_login if rule in skipping else rule for rule in rules)
+    meant = [str(rule) for rule in behind_login if rule not in DENY_EVERY_ADDRESS]
+    denials = ", ".join(sorted(map(str, DENY_EVERY_ADDRESS)))
+    yield (
+        f"every stranger {format_first_names(list(skipping.values()))} skips the login, because"
+        " that is what allow means. To admit only visitors from there, and ask them to log in,"
+        f" write the rules {format_first_names(meant)}, {denials}"
+    )
+
+
+def _guess_denied_folder(rule: AccessRule) -> AccessRule | None:
+    """Return `deny path /admin/*` for a rule that only looks like it; else None."""
+    if (rule.action, rule.match) != (DENY, "path") or rule.value.endswith("/*"):
+        return None
+    folder = _OPEN_END.sub("", rule.value)
+    # Without a folder, the rule is like `/.*`, which rightly refuses hidden files.
+    if folder == rule.value or not folder.strip("/*"):
+        return None
+    # `/wp-*` stands for several folders, none of which is called `/wp-`.
+    if folder.endswith(("-", "_")):
+        folder += "*"
+    return AccessRule(DENY, "path", f"{folder}/*")
