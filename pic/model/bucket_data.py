@@ -149,6 +149,7 @@ def _serialise_host(entry: HostEntry) -> dict[str, object]:
         proxy=_serialise_proxy(entry.proxy) if entry.proxy else None,
         movedFrom=entry.moved_from,
         secondNameOf=entry.second_name_of,
+        bypassed=entry.bypassed.value,
         formerUid=entry.former_uid,
         access=access.as_stored(entry.access),
         formerMembers=access.as_stored(entry.former_members),

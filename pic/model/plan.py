@@ -348,6 +348,8 @@ class Plan:
         asked: The access as code that the sources of each host ask for, if a change of it waits.
         held_earlier: The held changes with the digests that earlier releases printed for them.
         at_stake: The hosts for which the guard has to know all that their deletion would lose.
+        first_names: The hosts of which a new public host may be a second name. The guard has to
+            know their rules.
         deletion_losses: The settings lost with each port and each switched-off host that the run
             deletes, by host.
         closing: The open hosts that pic closes in place of removing them, unless their deletion is
@@ -372,6 +374,7 @@ class Plan:
     at_stake: frozenset[str] = field(default=frozenset(), compare=False)
     closing: Mapping[str, str] = field(default_factory=dict, compare=False)
     deletion_losses: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
+    first_names: frozenset[str] = field(default=frozenset(), compare=False)
 
     @property
     def hosts(self) -> set[str]:

@@ -52,6 +52,21 @@ class GoneBy(StrEnum):
     RENAMED = "renamed"
 
 
+class Barrier(StrEnum):
+    """What keeps strangers out of a host, and would be bypassed by a second name for it.
+
+    LOGIN: A login from Pangolin's dashboard.
+    ADDRESS_LIST: Rules from there that admit only some addresses.
+    BLOCK: pic's block of a host whose login is gone.
+    UNREAD_RULES: Rules that pic has failed to read.
+    """
+
+    LOGIN = ""
+    ADDRESS_LIST = "rules"
+    BLOCK = "block"
+    UNREAD_RULES = "unread"
+
+
 @dataclass(frozen=True, slots=True)
 class LastMove:
     """The move of a resource in Pangolin to another namespace, which takes several requests.
@@ -93,8 +108,8 @@ class ProxyEntry:
         sources: A mark for each route that has asked for the host, as long as it is served there.
         protected: The marks of the routes that have a login (`guard.proxies.lost_logins`).
         passed: Each filter that is not harmless, also one that is missed or whose route is absent.
-        backends: A mark for each backend of the routes, if the host has a login from Pangolin's
-            dashboard (`guard.second_names`).
+        backends: A mark for each backend of the routes, if the host has a login or an address list
+            from Pangolin's dashboard (`guard.second_names`).
     """
 
     address: str
@@ -134,8 +149,9 @@ class HostEntry(HostOrPort):
             has since vanished from Pangolin. They show whether an annotation is unchanged.
         unmanaged: The protection that others had set when pic last read the host. It also has a
             login or rules of theirs that a hold has copied into `sso` or `access`.
-        second_name_of: The host whose login from the dashboard this unpublished host would bypass.
-            `unmanaged` has that login.
+        second_name_of: The host whose protection this unpublished host would bypass. `unmanaged`
+            has that host's login, or a password that stands for another barrier.
+        bypassed: The kind of that protection.
         withheld: Whether pic keeps the host blocked or unpublished for now, since it cannot write
             this protection, or the one that the sources ask for.
         former_uid: The object that this one replaced in a move. It is ours until it is gone.
@@ -190,6 +206,7 @@ class HostEntry(HostOrPort):
     requires_login: bool = False
     annotations: AccessAnnotations = field(default_factory=dict)
     former_annotations: AccessAnnotations = field(default_factory=dict)
+    bypassed: Barrier = Barrier.LOGIN
 
     @property
     def has_left(self) -> bool:

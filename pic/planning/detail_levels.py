@@ -130,7 +130,8 @@ class _PlannedHosts:
             return DetailLevel.SETTINGS
         # A block or a rule is too important to be taken from memory.
         is_restricted = live.spec.http.block_access or live.spec.access.rules
-        return DetailLevel.RULES if is_restricted else DetailLevel.LIST
+        needs_rules = is_restricted or live.host in self._plan.first_names
+        return DetailLevel.RULES if needs_rules else DetailLevel.LIST
 
     def compute_managed_access(self, live: LiveResource) -> Access:
         """Return the access settings of a host that pic has set, plans, or holds for approval."""

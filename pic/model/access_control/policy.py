@@ -322,7 +322,7 @@ def _classify_login_and_rules(policy: AccessPolicy) -> AccessLevel:
     """
     rules = select_reachable_rules(policy.rules)
     if not policy.has_login:
-        return AccessLevel.RULES_ONLY if _is_allow_list(rules) else AccessLevel.PUBLIC
+        return AccessLevel.RULES_ONLY if is_address_list(rules) else AccessLevel.PUBLIC
     allowing = [rule for rule in rules if rule.action == ALLOW]
     if any(rule.concerns_everyone for rule in allowing):
         return AccessLevel.PUBLIC
@@ -332,8 +332,9 @@ def _classify_login_and_rules(policy: AccessPolicy) -> AccessLevel:
     return AccessLevel.LOGIN_OR_RULE if allowing else AccessLevel.LOGIN
 
 
-def _is_allow_list(rules: tuple[AccessRule, ...]) -> bool:
+def is_address_list(rules: tuple[AccessRule, ...]) -> bool:
     """Say whether rules refuse every visitor whom they do not name by address."""
+    rules = select_reachable_rules(rules)
     if not is_exhaustive(rules):
         return False
     opening = [rule for rule in rules if rule.action != DENY]

@@ -107,7 +107,7 @@ class _Guard:
 
     def __init__(self, request: PlanRequest, desired: Desired, notices: NoticeLog) -> None:
         self._inventory = Inventory(request.snapshot.live, request.memory)
-        request = _with_renamed_hosts(request, desired, self._inventory)
+        request, self._first_names = _with_renamed_hosts(request, desired, self._inventory)
         self._request = request
         self._desired = desired
         self._notices = notices
@@ -457,6 +457,7 @@ class _Guard:
                 for digest in digests.compute_earlier_formats(change)
             ),
             at_stake=frozenset(decision.deletions.at_stake),
+            first_names=self._first_names,
             closing={} if request.protects_only else decision.deletions.closing,
         )
         self._approvals.report_unused(judged, notices)
@@ -465,20 +466,20 @@ class _Guard:
 
 def _with_renamed_hosts(
     request: PlanRequest, desired: Desired, inventory: Inventory
-) -> PlanRequest:
+) -> tuple[PlanRequest, frozenset[str]]:
     """Return a request in whose memory each renamed host has the history of its old name.
 
     If an Ingress changes wiki.example.com to docs.example.com, the guard can then notice that the
-    new name lacks the login of the old one. The same goes for a second name of a host that has a
-    login from Pangolin's dashboard.
+    new name lacks the login of the old one. The same goes for a second name of a host that is
+    protected in Pangolin's dashboard. The second result is `Plan.first_names`.
     """
     removed = request.memory.register.hosts.keys() - {
         resource.host for resource in desired.resources
     }
     if all(resource.adopts for resource in desired.resources):
-        return request
+        return request, frozenset()
     if not removed and not request.snapshot.schema.access:
-        return request  # pic sees no dashboard through an operator.
+        return request, frozenset()  # pic sees no dashboard through an operator.
     from pic.planning.guard import renames  # noqa: PLC0415 - keeps the watcher small
 
     if removed:

@@ -5,7 +5,7 @@ entry as its history, the new name is judged like a host that returns, in this r
 ones. The new name may come many runs after the old one has left.
 
 A new public host that is no rename may still be a second name of another host (`second_names`). It
-inherits only that host's login from the dashboard, and only as long as it would be public.
+inherits only a login, and only as long as it would be public.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -17,11 +17,11 @@ from pic.model.access_control.access import Access
 from pic.model.access_control.policy import LOGINS, OPEN, AccessLevel
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
-from pic.model.register import GoneBy, HostEntry, parse_time
+from pic.model.register import Barrier, GoneBy, HostEntry, parse_time
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
 from pic.planning.guard import removals, server_names
-from pic.planning.guard.second_names import DashboardLogin, SecondNames
+from pic.planning.guard.second_names import Bypass, SecondNames
 from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies.virtual_hosts import compute_route_mark
 from pic.planning.ownership import moves
@@ -67,10 +67,13 @@ def with_inherited_entries(
     return _with_entries(request, hosts)
 
 
-def with_bypassed_logins(request: PlanRequest, desired: Desired) -> PlanRequest:
+def with_bypassed_logins(
+    request: PlanRequest, desired: Desired
+) -> tuple[PlanRequest, frozenset[str]]:
     """Return a request in whose memory each new public host has the login that it would bypass.
 
-    The hold stores that entry, so the new host still waits after the other host is removed.
+    The hold stores that entry, so the new host still waits after the other host is removed. The
+    second result has the hosts whose rules the first depends on.
     """
     memory = request.memory
     hosts = dict(memory.register.hosts)
@@ -79,17 +82,19 @@ def with_bypassed_logins(request: PlanRequest, desired: Desired) -> PlanRequest:
         if new.adopts or new.port:
             continue
         last = memory.find_last_entry(new.host)
-        if new.spec.policy.level is not AccessLevel.PUBLIC:
-            if last and last.second_name_of:
-                without_login = last.unmanaged.with_parts_from(OPEN, LOGINS)
-                hosts[new.host] = replace(last, unmanaged=without_login, second_name_of="")
-            continue
+        is_public = new.spec.policy.level is AccessLevel.PUBLIC
+        # A failed read is no lasting reason to wait.
+        was_unread = last is not None and last.bypassed is Barrier.UNREAD_RULES
+        if last and last.second_name_of and (was_unread or not is_public):
+            without_login = last.unmanaged.with_parts_from(OPEN, LOGINS)
+            hosts[new.host] = replace(
+                last, unmanaged=without_login, second_name_of="", bypassed=Barrier.LOGIN
+            )
         waits_already = last is not None and last.unmanaged.has_login
-        if waits_already or not _is_new(new, request):
-            continue
-        if login := second_names.find_bypassed_login(new):
-            hosts[new.host] = _make_second_name_entry(login, new, memory)
-    return _with_entries(request, hosts)
+        is_undecided = was_unread or (not waits_already and _is_new(new, request))
+        if is_public and is_undecided and (bypass := second_names.find_bypass(new)):
+            hosts[new.host] = _make_second_name_entry(bypass, new, memory)
+    return _with_entries(request, hosts), frozenset(second_names.first_names)
 
 
 def _with_entries(request: PlanRequest, hosts: Mapping[str, HostEntry]) -> PlanRequest:
@@ -97,7 +102,7 @@ def _with_entries(request: PlanRequest, hosts: Mapping[str, HostEntry]) -> PlanR
     return replace(request, memory=replace(memory, register=replace(memory.register, hosts=hosts)))
 
 
-def _make_second_name_entry(login: DashboardLogin, new: Resource, memory: Memory) -> HostEntry:
+def _make_second_name_entry(bypass: Bypass, new: Resource, memory: Memory) -> HostEntry:
     """Return a gone entry for a second name, with the login of the other host."""
     # The host's own rules need no second approval, unless they defeat a login of its own.
     rules = None if new.spec.policy.has_login else new.spec.access.rules
@@ -109,8 +114,8 @@ def _make_second_name_entry(login: DashboardLogin, new: Resource, memory: Memory
         tenants=new.tenants,
     )
     entry = _make_inherited_entry(without_login, new, memory)
-    with_login = entry.unmanaged.with_parts_from(login.policy, LOGINS)
-    return replace(entry, unmanaged=with_login, second_name_of=login.host)
+    with_login = entry.unmanaged.with_parts_from(bypass.login, LOGINS)
+    return replace(entry, unmanaged=with_login, second_name_of=bypass.host, bypassed=bypass.barrier)
 
 
 def _find_protected_entries(
@@ -233,4 +238,5 @@ def _make_inherited_entry(old: HostEntry, new: Resource, memory: Memory) -> Host
         proxy=old.proxy,
         requires_login=old.requires_login,
         second_name_of=old.second_name_of,
+        bypassed=old.bypassed,
     )

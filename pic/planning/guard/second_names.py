@@ -1,89 +1,131 @@
-"""Finds the login from Pangolin's dashboard that a new public host would bypass. No I/O.
+"""Finds the protection from Pangolin's dashboard that a new public host would bypass. No I/O.
 
 Suppose that wiki.example.com has a password from the dashboard. A new docs.example.com of its
 namespace is a second name if the two share a source or a backend. Behind a proxy, namespace and
 backend are those of the route. Sources and backends are compared by the short hashes that the
 register stores. Each such mark covers the namespace.
 
-Pangolin's list shows the login methods and the addresses of every host, so each run has read them.
+Pangolin's list shows the login methods and the addresses of every host, but not its rules. So the
+plan names the hosts that have a second name, and the run reads their rules and plans again.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from pic.model.access_control.policy import OPEN, AccessPolicy
+from pic.model.access_control.coverage import misses_login
+from pic.model.access_control.policy import OPEN, AccessPolicy, Part, is_address_list
 from pic.model.names import GATEWAY
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
+from pic.model.register import Barrier
 from pic.planning.desired import Desired
-from pic.planning.hosts import reached
+from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts, compute_route_mark
 from pic.planning.ownership import hand_made, moves
 from pic.planning.ownership.next_register import make_entry_from_live
 from pic.planning.ownership.owner_kinds import USABLE
 from pic.planning.ownership.plan_request import PlanRequest
 
+# The guard holds a second name as a host that would lose a login. This one stands for any barrier
+# that is none, so that all of them give the same single change.
+_STAND_IN_LOGIN = AccessPolicy(password="")
+
 
 @dataclass(frozen=True, slots=True)
-class DashboardLogin:
-    """A live or closed host that has a login from the dashboard.
+class Bypass:
+    """A live or closed host whose protection a second name would bypass.
 
     Attributes:
-        policy: Has only that login.
-        marks: The marks of the host's sources and backends.
-        doubted_namespaces: The host's owners if pic does not know its backends; else empty.
+        login: The login that the second name inherits.
     """
 
     host: str
-    policy: AccessPolicy
-    marks: frozenset[str]
-    doubted_namespaces: frozenset[str]
+    barrier: Barrier
+    login: AccessPolicy = _STAND_IN_LOGIN
 
 
 class SecondNames:
-    """Compares the new hosts of one plan with the hosts that have a login from the dashboard."""
+    """Compares the new hosts of one plan with this stack's hosts, and those that it takes over.
+
+    Attributes:
+        first_names: The hosts of which `find_bypass` has seen a second name.
+    """
 
     def __init__(self, request: PlanRequest, desired: Desired) -> None:
         self._request = request
         self._desired = desired
         self._planned = {resource.host: resource for resource in desired.resources}
+        self._bypasses_by_mark: dict[str, list[Bypass]] = {}
+        self.first_names: set[str] = set()
 
-    def find_bypassed_login(self, new: Resource) -> DashboardLogin | None:
-        """Return the login of the first host, by name, of which `new` is a second name."""
-        if not self._logins:
+    def find_bypass(self, new: Resource) -> Bypass | None:
+        """Return the first protected host, by name, of which `new` is a second name."""
+        if not self._hosts_by_mark:
             return None
         owners = new.tenants or (new.namespace,)
         marks = self._make_source_marks(new) | self._make_backend_marks(new, owners)
-        for login in self._logins:
-            if login.marks & marks or login.doubted_namespaces.intersection(owners):
-                return login
-        return None
+        marks |= _make_namespace_marks(owners)
+        for mark in marks.difference(self._bypasses_by_mark):
+            hosts = self._hosts_by_mark.get(mark, ())
+            self.first_names.update(live.host for live in hosts)
+            self._bypasses_by_mark[mark] = list(filter(None, map(self._find_barrier, hosts)))
+        return min(
+            (bypass for mark in marks for bypass in self._bypasses_by_mark[mark]),
+            key=lambda bypass: (bypass.barrier is Barrier.UNREAD_RULES, bypass.host),
+            default=None,
+        )
 
     @cached_property
     def _virtual_hosts(self) -> VirtualHosts:
         return VirtualHosts(self._request.snapshot, self._request.settings)
 
     @cached_property
-    def _logins(self) -> list[DashboardLogin]:
-        return sorted(self._find_logins(), key=lambda login: login.host)
-
-    def _find_logins(self) -> Iterator[DashboardLogin]:
-        """Yield the logins of this stack's hosts, and of the hosts that it takes over."""
-        memory = self._request.memory
+    def _hosts_by_mark(self) -> dict[str, list[LiveResource]]:
+        hosts: dict[str, list[LiveResource]] = {}
         for live in self._request.snapshot.live:
-            policy = hand_made.find_login(live, memory)
-            if policy == OPEN or memory.classify_owner(live) not in USABLE:
-                continue
-            requested = self._desired.requested_access.get(live.key)
-            if requested and requested.policy.sso:
-                # This SSO becomes pic's own, as in the take-over of an imported host.
-                policy = replace(policy, sso=False)
-            if policy != OPEN:
-                yield self._make_dashboard_login(live, policy)
+            # pic sees no dashboard through an operator, and a port has no protection.
+            is_relevant = live.is_observed and not (live.port or live.is_bare)
+            if is_relevant and self._request.memory.classify_owner(live) in USABLE:
+                for mark in self._make_live_marks(live):
+                    hosts.setdefault(mark, []).append(live)
+        return hosts
 
-    def _make_dashboard_login(self, live: LiveResource, policy: AccessPolicy) -> DashboardLogin:
-        """Return a host's login, with the sources and backends that the host has or is to get."""
+    def _find_barrier(self, live: LiveResource) -> Bypass | None:
+        """Return what keeps strangers out of a host, unless an annotation has set it."""
+        memory = self._request.memory
+        requested = self._desired.requested_access.get(live.key)
+        # What the sources ask for becomes pic's own, as in the take-over of an imported host.
+        asked = requested.policy if requested else OPEN
+        login = hand_made.find_login(live, memory)
+        login = replace(login, sso=login.sso and not asked.sso)
+        if login != OPEN:
+            return Bypass(live.host, Barrier.LOGIN, login)
+        if self._has_lost_login(live):
+            return Bypass(live.host, Barrier.BLOCK)
+        if is_address_list(asked.rules):
+            return None
+        if hand_made.has_address_list(live, memory):
+            return Bypass(live.host, Barrier.ADDRESS_LIST)
+        if live.read_failure and not live.policy.is_read(Part.RULES):
+            return Bypass(live.host, Barrier.UNREAD_RULES)
+        return None
+
+    def _has_lost_login(self, live: LiveResource) -> bool:
+        """Say whether a host's login is gone and pic cannot restore it, so that pic blocks it."""
+        entry = self._request.memory.register.hosts.get(live.host)
+        planned = self._planned.get(live.host)
+        if entry is None:
+            return False
+        needs_login = entry.requires_login
+        policy = live.policy
+        if planned:
+            needs_login |= planned.requires_login or (planned.held and entry.declared.has_login)
+            policy = effective_access.compute_policy_after(planned, live)
+        return needs_login and misses_login(replace(policy, blocked=False, enabled=True))
+
+    def _make_live_marks(self, live: LiveResource) -> set[str]:
+        """Return the marks of the sources and backends that a host has or is to get."""
         entry = self._request.memory.register.hosts.get(live.host) or make_entry_from_live(live)
         owners = entry.tenants or (live.namespace,)
         sources = set()
@@ -100,7 +142,7 @@ class SecondNames:
             backends.update(entry.proxy.backends)
         # The routes of a host behind a proxy may have gone before pic noted their backends.
         doubted = () if backends or planned else owners
-        return DashboardLogin(live.host, policy, frozenset(sources | backends), frozenset(doubted))
+        return sources | backends | _make_namespace_marks(doubted)
 
     def _make_source_marks(self, resource: Resource) -> set[str]:
         """Return the marks of a host's sources, without a Gateway, which all its hosts share."""
@@ -122,3 +164,8 @@ class SecondNames:
             for owner in owners
             for route in routes
         }
+
+
+def _make_namespace_marks(namespaces: Iterable[str]) -> set[str]:
+    """Return the marks that stand for any backend of some namespaces."""
+    return {f"{namespace}/*" for namespace in namespaces}

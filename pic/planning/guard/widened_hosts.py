@@ -34,6 +34,7 @@ from pic.model.ingress import UNLISTED, Ingress, Key
 from pic.model.names import GATEWAY, INGRESS
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import Resource
+from pic.model.register import Barrier, HostEntry
 from pic.model.resource_types import KIND
 from pic.planning.desired import Desired
 from pic.planning.guard.subject_indexes import HostSubjects
@@ -179,12 +180,21 @@ def _with_allow_list_reason(
     return replace(change, reason=reason)
 
 
-def _explain_second_name(change: GuardedChange, other_host: str) -> str:
-    """Return why a new public host waits, which would bypass the login of `other_host`."""
+def _explain_second_name(change: GuardedChange, entry: HostEntry) -> str:
+    """Return why a new public host waits, which would bypass the protection of another host."""
+    other_host = entry.second_name_of
+    barrier = {
+        Barrier.LOGIN: f"without the login that {other_host} got in Pangolin's dashboard",
+        Barrier.ADDRESS_LIST: (
+            f"without the list of addresses that {other_host} got in Pangolin's dashboard"
+        ),
+        Barrier.BLOCK: "which should have a login and had lost it",
+        Barrier.UNREAD_RULES: "whose rules pic has failed to read. Each run tries again",
+    }[entry.bypassed]
     reason = (
-        f"the host may lead to the same application as {other_host}, without the login that"
-        f" {other_host} got in Pangolin's dashboard. To protect the new host, add the annotation"
-        f" {annotations.PREFIX}sso or {annotations.PREFIX}{SECRET_REFS['password']}"
+        f"the host may lead to the same application as {other_host}, {barrier}. To protect the new"
+        f" host, add the annotation {annotations.PREFIX}sso or"
+        f" {annotations.PREFIX}{SECRET_REFS['password']}"
     )
     return reason if change.ends_login_or_block else f"{change.reason}. Besides, {reason}"
 
@@ -241,7 +251,7 @@ class _WidenedHost:
         for change in self._make_changes(stricter):
             reason = f"{change.reason}. {note}" if loses_unmanaged else change.reason
             if other_host:
-                reason = _explain_second_name(change, other_host)
+                reason = _explain_second_name(change, self.host.entry)
             older = older_differences.get(change.ends_login_or_block)
             yield replace(
                 change,

@@ -10,7 +10,7 @@ from typing import Any
 
 from pic.model.access_control import unmanaged
 from pic.model.access_control.access import Access, HeaderNames, list_header_names
-from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part
+from pic.model.access_control.policy import MEMBERS, OPEN, AccessPolicy, Part, is_address_list
 from pic.model.pass_through import HOST_HEADER
 from pic.model.plan import LiveResource
 from pic.model.register import HostEntry
@@ -94,6 +94,13 @@ def find_login(live: LiveResource, memory: Memory) -> AccessPolicy:
         pincode=by_hand.pincode,
         basic_auth=by_hand.basic_auth,
     )
+
+
+def has_address_list(live: LiveResource, memory: Memory) -> bool:
+    """Say whether a resource's rules admit only some addresses, and pic's own rules would not."""
+    if not live.is_observed or not is_address_list(live.policy.rules):
+        return False
+    return live.offered or not is_address_list(_find_or_make_entry(live, memory).own_rules or ())
 
 
 def _find_or_make_entry(live: LiveResource, memory: Memory) -> HostEntry:

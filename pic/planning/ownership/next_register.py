@@ -43,6 +43,7 @@ _UNVERSIONED = (
     "former_members",
     "unmanaged",
     "second_name_of",
+    "bypassed",
     "former_uid",
     "gateways",
     "last_move",
@@ -373,6 +374,7 @@ class RegisterBuilder:
             else _compute_protection_by_others(approved, own=set_by_pic),
             withheld=True,
             second_name_of=last.second_name_of if last else "",
+            bypassed=(last or entry).bypassed,
         )
 
     def _find_role_ids(self, host: str, roles: Sequence[str]) -> tuple[int, ...]:

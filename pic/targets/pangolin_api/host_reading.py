@@ -66,7 +66,7 @@ class ApiHostReader:
             if question.level in _LISTS:
                 lists = _LISTS[question.level]
                 policy = policies.fetch_policy(self._reader, question.row, self._members, lists)
-                return HostReading(question, now, policy)
+                return HostReading(question, now, policy, failure=_find_read_failure(policy))
             live, policy = self._fetch_settings_and_policy(question)
         except GoneError:
             return None
@@ -176,7 +176,7 @@ def _narrow_reading(earlier: HostReading, question: Question) -> HostReading:
             unasked.update(part for part in MEMBERS if getattr(question.managed, part) is None)
     policy = earlier.policy.with_parts_from(policies.build_listed_policy(question.row), unasked)
     if question.level in _LISTS:
-        return HostReading(question, earlier.at, policy)
+        return HostReading(question, earlier.at, policy, failure=_find_read_failure(policy))
     return replace(earlier, question=question, policy=policy)
 
 

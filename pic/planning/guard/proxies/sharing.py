@@ -471,12 +471,15 @@ class SharedHostGuard:
     def _make_backend_marks(
         self, resource: Resource, virtual_host: VirtualHost, before: ProxyEntry | None
     ) -> tuple[str, ...]:
-        """Return the marks of a host's backends, if it has a login from Pangolin's dashboard.
+        """Return the marks of a host's backends, if its protection is from Pangolin's dashboard.
 
         With them, pic recognises a second name of the host after its routes are gone.
         """
         live = self._hosts.find_current_object(resource)
-        if live is None or not hand_made.find_login(live, self._request.memory).has_login:
+        memory = self._request.memory
+        if live is None or not (
+            hand_made.find_login(live, memory).has_login or hand_made.has_address_list(live, memory)
+        ):
             return ()
         sources = self._sources_by_host.get(resource.host, ())
         marks = reached.compute_proxy_backend_marks(virtual_host, sources, self._request.snapshot)
