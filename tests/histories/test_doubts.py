@@ -12,7 +12,7 @@ from tests.support.wording import says
 
 A = host("a")
 DIRECT = ("own", "backends")
-REASONS = ("AddressGuess", "AppProtocolIgnored", "ForeignAnnotation", "SchemeGuess")
+REASONS = ("AddressGuess", "AppProtocolIgnored", "ForeignAnnotation", "RuleDoubtful", "SchemeGuess")
 NGINX = "nginx.ingress.kubernetes.io/"
 REWRITE = {f"{NGINX}rewrite-target": "/app"}
 HARMLESS = {f"{NGINX}proxy-body-size": "1g", f"{NGINX}backend-protocol": "HTTP"}
@@ -195,3 +195,21 @@ def test_backend_scheme_takes_each_word_of_app_protocol(lab):
     for number, scheme in enumerate(SCHEME_ALIASES.values()):
         [target] = lab.server.store.targets_of(lab.ids[host(f"h{number}")])
         assert target["method"] == scheme
+
+
+@pytest.mark.parametrize("way", WAYS)
+@pytest.mark.parametrize("rules", ["allow country NL", "deny path /admin*"])
+def test_only_the_run_that_deploys_a_doubtful_rule_shows_it(lab, way, rules):
+    lab.expose("a", way, sso="true", rules=rules)
+
+    assert [deploy(lab), deploy(lab)] == [["RuleDoubtful"], []]
+
+
+def test_a_held_rule_is_doubted_when_it_is_approved(lab):
+    lab.expose("a", sso="true")
+    deploy(lab)
+    lab.expose("a", sso="true", rules="allow country NL")
+
+    [held] = lab.up().report["held"]
+
+    assert deploy(lab, "--acknowledge", held["digest"]) == ["RuleDoubtful"]

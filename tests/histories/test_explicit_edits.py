@@ -4,12 +4,13 @@ from unittest.mock import Mock
 
 import pytest
 
+from dev.pangolin_api import Visitor
 from tests.histories import dashboard, objects
 from tests.histories.luck import Luck
 from tests.histories.pangolin import ANN
 from tests.histories.steps import Fail, Kill
 from tests.support.facts import mentions
-from tests.support.rebuilding import WAYS, host, new_lab
+from tests.support.rebuilding import WAYS, digest, host, new_lab
 
 HELD = {host("a"): {"weakened"}}
 SSO = {"sso": "true"}
@@ -19,6 +20,11 @@ BOB_ALONE = {"sso_users": "bob@example.com"}
 WITH_ANN = {"sso_users": "ann@example.com, bob@example.com"}
 WEBHOOK = {"rules": "allow path /webhook"}
 PRIVATE = {"visibility": "private"}
+REQUIRED = {"require_login": "true"}
+NGINX = "nginx.ingress.kubernetes.io/"
+MIDDLEWARES = "traefik.ingress.kubernetes.io/router.middlewares"
+OTHERS_DENIED = "deny cidr 0.0.0.0/0, deny cidr ::/0"
+ADMIN_LOGIN = {"rules": "pass path /admin/*, allow path /*"}
 
 
 def only_from(network):
@@ -48,8 +54,16 @@ def read_door(lab):
 
 
 def assert_stays_held(lab, run):
-    assert (run.held, lab.up().held) == (HELD, HELD)
-    assert "autoApprove" not in run.out + run.err
+    """Check that two runs hold the host, and return why the setting does not apply."""
+    again = lab.up()
+    assert (run.held, again.held) == (HELD, HELD)
+    assert "autoApprove has approved" not in run.out + run.err
+    objections = [
+        held["reason"].partition("pic:autoApprove does not apply, because ")[2]
+        for held in (*run.report["held"], *again.report["held"])
+    ]
+    assert all(objections)
+    return objections[0]
 
 
 @pytest.mark.parametrize(
@@ -68,6 +82,14 @@ def assert_stays_held(lab, run):
         (SSO, NO_SSO | only_from("203.0.113.0/24")),
         ({"block_access": "true"}, {"block_access": "false"}),
         (PRIVATE, SSO | {"visibility": "public"}),
+        (SSO, SSO | {"rules": "allow cidr 10.0.0.0/8, allow ip 192.0.2.7"}),
+        (SSO | {"rules": "allow country NL"}, SSO | {"rules": "allow country NL, allow path /x"}),
+        (SSO | only_from("10.0.0.0/8"), SSO | {"rules": f"pass country NL, {OTHERS_DENIED}"}),
+        (SSO | REQUIRED, NO_SSO | {"require_login": "false"}),
+        (SSO, NO_SSO | {"rules": "deny country AQ"}),
+        (SSO, NO_SSO | {"bare": {f"{NGINX}proxy-body-size": "8m", "visibility": "external"}}),
+        (SSO, NO_SSO | {"bare": {f"{NGINX}denylist-source-range": "192.0.2.0/24"}}),
+        (SSO, NO_SSO | PASSWORD | {"colour": "blue"}),
     ],
     ids=str,
 )
@@ -99,6 +121,8 @@ def test_an_explicit_edit_is_deployed_and_reported(lab, old, new):
         (SSO, NO_SSO | {"rules": "allow cidr 203.0.113.0/24"}),
         (PRIVATE, SSO),
         (PRIVATE, NO_SSO | {"visibility": "public"}),
+        (SSO, SSO | ADMIN_LOGIN),
+        (SSO | ADMIN_LOGIN, SSO | {"rules": "allow path /*"}),
     ],
     ids=str,
 )
@@ -201,10 +225,10 @@ def test_an_edit_is_held_without_a_record(lab):
 
 def test_an_edit_is_held_if_a_login_of_the_proxy_goes_with_it(lab):
     lab.site.put("Middleware", "red", "door", {"spec": {"basicAuth": {"secret": "users"}}})
-    middleware = {"traefik.ingress.kubernetes.io/router.middlewares": "red-door@kubernetescrd"}
+    middleware = {MIDDLEWARES: "red-door@kubernetescrd"}
     deploy(lab, SSO | {"bare": middleware}, "controller")
 
-    assert_stays_held(lab, deploy(lab, NO_SSO, "controller"))
+    assert mentions(assert_stays_held(lab, deploy(lab, NO_SSO, "controller")), "filter")
 
 
 def test_an_approved_edit_gets_one_event(lab, monkeypatch):
@@ -258,3 +282,168 @@ def test_the_next_run_finishes_an_edit_that_has_failed(lab, trouble):
     assert (lab.up().code, read_door(lab).sso) == (0, False)
     dashboard.edit(lab.server, "a", "sso", value=True)
     assert_stays_held(lab, lab.up())
+
+
+def admits_stranger(lab, word="a"):
+    return any(
+        route.host == host(word) and route.reach("/", Visitor()) == "open"
+        for route in lab.server.routes
+    )
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "named"),
+    [
+        ({}, {"auth_secret": "door"}, "auth-secret"),
+        ({}, {"password": "door"}, "password"),
+        ({"colour": "blue"}, {"colour": "blue"}, "colour"),
+        ({}, {"email_whitelist": "ann@example.com"}, "email-whitelist"),
+        ({}, {"bare": {"pangolin.io/auth-secret": "door"}}, "pangolin.io/auth-secret"),
+        ({}, {"bare": {"pangolim.ingress.k8s.io/guests": "ann"}}, "guests"),
+        ({}, {"bare": {"sso-roles": "Ops"}}, "sso-roles"),
+        ({}, {"bare": {f"{NGINX}auth-url": "https://auth.example.org/"}}, "auth-url"),
+        ({}, {"bare": {MIDDLEWARES: "red-door@kubernetescrd"}}, MIDDLEWARES),
+        ({}, {"bare": {"example.org/oidc": "true"}}, "example.org/oidc"),
+        ({}, {"rules": "pass cidr 10.0.0.0/8"}, "pass cidr 10.0.0.0/8"),
+        ({}, {"rules": f"pass country NL, {OTHERS_DENIED}"}, "pass country NL"),
+        ({"rules": "allow cidr 10.0.0.0/8"}, {"rules": "allow cidr 10.0.0.0/8"}, "allow cidr"),
+        (REQUIRED, {}, "require-login"),
+        (REQUIRED, REQUIRED, "require-login"),
+    ],
+    ids=str,
+)
+def test_the_login_stays_while_something_else_asks_for_protection(lab, old, new, named):
+    deploy(lab, WITH_ANN | old)
+
+    objection = assert_stays_held(lab, deploy(lab, NO_SSO | new))
+
+    door = read_door(lab)
+    assert (admits_stranger(lab), door.blocked, ANN in door.users) == (False, False, True)
+    assert mentions(objection, named)
+
+
+@pytest.mark.parametrize("way", WAYS)
+@pytest.mark.parametrize("end", ["approval", "correction"])
+def test_a_wish_ends_with_the_digest_or_with_its_annotation(lab, way, end):
+    # With `hold`, this Gateway's unknown software would need an approval of its own.
+    lab.settings["foreignProtection"] = "warn" if way == "gateway" else "hold"
+    deploy(lab, SSO, way)
+    held = deploy(lab, NO_SSO | {"auth_secret": "door"}, way)
+    assert not admits_stranger(lab)
+
+    if end == "approval":
+        run = lab.up("--acknowledge", digest(held, host("a")))
+    else:
+        run = deploy(lab, NO_SSO, way)
+
+    assert (run.code, lab.up().code, admits_stranger(lab)) == (0, 0, True)
+
+
+@pytest.mark.parametrize("place", ["Ingress", "Gateway", "Service", "SecurityPolicy"])
+def test_a_wish_counts_on_each_object_of_the_host(lab, place):
+    way = "backends" if place in ("Gateway", "SecurityPolicy") else "own"
+    deploy(lab, SSO, way)
+    route = {"group": "gateway.networking.k8s.io", "kind": "HTTPRoute", "name": "a"}
+    misplaced = {"metadata": {"annotations": {"pangolin.ingress.k8s.io/sso": "true"}}}
+    wishes = {
+        "Ingress": ("red", "a2", objects.ingress("a2", {"guests": "ann"}, 80)),
+        "Gateway": ("edge", "direct", objects.gateway({"guests": "ann"}, admits=True)),
+        "Service": ("red", "web", objects.backend() | misplaced),
+        "SecurityPolicy": ("red", "door", {"spec": {"targetRefs": [route], "oidc": {"a": "b"}}}),
+    }
+    lab.site.put(place, *wishes[place])
+
+    assert mentions(assert_stays_held(lab, deploy(lab, NO_SSO, way)), place)
+
+
+def test_a_middleware_that_only_compresses_is_no_wish(lab):
+    lab.site.put("Middleware", "red", "zip", {"spec": {"compress": {}}})
+    compressed = {"bare": {MIDDLEWARES: "red-zip@kubernetescrd"}}
+    deploy(lab, SSO | compressed, "controller")
+
+    assert (deploy(lab, NO_SSO | compressed, "controller").code, admits_stranger(lab)) == (0, True)
+
+
+def test_a_misspelt_password_does_not_replace_the_login(lab):
+    deploy(lab, SSO)
+
+    deploy(lab, NO_SSO | {"pasword_secret_ref": "door"})
+
+    assert read_door(lab).sso
+
+
+def test_an_edit_of_rules_does_not_take_a_deleted_requirement_along(lab):
+    deploy(lab, {"rules": "deny country AQ"})
+    deploy(lab, REQUIRED | {"rules": "deny country AQ"})
+
+    assert_stays_held(lab, deploy(lab, {"rules": "deny country BV"}))
+    assert not admits_stranger(lab)
+
+
+@pytest.mark.parametrize("visitors", ["country NL", "region 150", "asn AS64500", "method POST"])
+def test_only_an_address_or_a_path_may_skip_a_login(lab, visitors):
+    deploy(lab, SSO)
+    before = read_door(lab)
+
+    objection = assert_stays_held(lab, deploy(lab, SSO | {"rules": f"allow {visitors}"}))
+
+    assert mentions(objection, f"allow {visitors}", f"pass {visitors}")
+    assert read_door(lab) == before
+
+
+def edit_many(lab, words, annotations, *flags, **settings):
+    for word in words:
+        lab.expose(word, **annotations)
+    return lab.up(*flags, **settings)
+
+
+def list_public(lab):
+    return "".join(word for word in "klmnopqrstuv" if admits_stranger(lab, word))
+
+
+def test_more_than_five_logins_wait_and_do_not_count_later(lab):
+    edit_many(lab, "klmnopqrstu", SSO)
+
+    six = edit_many(lab, "klmnop", NO_SSO)
+    assert (len(six.held), list_public(lab)) == (6, "")
+    assert all(mentions(held["reason"], "more than 5") for held in six.report["held"])
+
+    lab.up("--acknowledge", digest(six, host("k")))
+    edit_many(lab, "l", SSO, autoApprove="none")
+    lab.site.lose_state("prod")
+    assert (len(edit_many(lab, "qrstu", NO_SSO).held), list_public(lab)) == (4, "kqrstu")
+    assert (len(edit_many(lab, "l", NO_SSO).held), list_public(lab)) == (4, "klqrstu")
+
+
+def test_only_logins_that_the_setting_would_remove_count(lab):
+    edit_many(lab, "klmnopq", SSO)
+    lab.expose("p")
+    lab.expose("q", **BOB_ALONE)
+
+    run = edit_many(lab, "klmno", NO_SSO)
+
+    assert (set(run.held), list_public(lab)) == ({host("p")}, "klmno")
+
+
+def test_max_weakened_still_approves_more_than_five(lab):
+    edit_many(lab, "klmnop", SSO)
+
+    assert (edit_many(lab, "klmnop", NO_SSO, maxWeakened=6).code, list_public(lab)) == (0, "klmnop")
+
+
+def test_a_hold_does_not_advise_a_setting_that_would_not_help(lab):
+    lab.settings["autoApprove"] = "none"
+    edit_many(lab, "klmnop", SSO)
+
+    run = edit_many(lab, "klmnop", NO_SSO)
+
+    assert (len(run.held), "autoApprove" in run.out + run.err) == (6, False)
+
+
+def test_a_held_removal_says_why_the_setting_does_not_apply(lab):
+    deploy(lab, SSO)
+    lab.delete("a")
+
+    [held] = lab.up(maxRemovals=0, maxRemovalRatio=0).report["held"]
+
+    assert mentions(held["reason"], "pic:autoApprove does not apply", "deletion")

@@ -15,6 +15,7 @@ OFFICE = "allow cidr 10.0.0.0/8, deny cidr 0.0.0.0/0, deny cidr ::/0"
 COUNTRIES = "pass country NL, deny cidr 0.0.0.0/0, deny cidr ::/0"
 LATE = {"password_secret_ref": "late"}
 REQUIRED = {"require_login": "true"}
+ADMIN_LOGIN = {"rules": "pass path /admin/*, allow path /*"}
 NO_REMOVALS = {"maxRemovals": 0, "maxRemovalRatio": 0}
 
 
@@ -36,10 +37,10 @@ def create_secret(lab):
     lab.site.put("Secret", "red", "late", objects.secret("red", "first"))
 
 
-def observe(lab):
+def observe(lab, path="/"):
     """Return what a stranger meets at the host."""
     routes = [route for route in lab.server.routes if route.host == A]
-    if any(route.reach("/", Visitor()) == "open" for route in routes):
+    if any(route.reach(path, Visitor()) == "open" for route in routes):
         return "public"
     lives = dashboard.lives(lab.server.store, "a")
     if not lives:
@@ -74,6 +75,9 @@ def test_a_late_secret_blocks_a_public_host_until_it_arrives(lab, way):
         ("own", {"bare": {"rules": OFFICE}}),
         ("own", {"blok_acess": "true"}),
         ("gateway", {"login": "true"}),
+        ("own", {"allowed_emails": "ann@example.com"}),
+        ("own", {"bare": {"visibility": "private"}}),
+        ("own", {**LATE, **ADMIN_LOGIN}),
         ("own", {**LATE, "sso": "false", "rules": "allow path /api/*"}),
     ],
 )
@@ -95,6 +99,9 @@ def test_the_block_ends_when_the_source_no_longer_asks(lab, way, annotations):
         {**REQUIRED, "rules": "allow path /*"},
         {"login": "true", "sso": "false"},
         {"colour": "blue"},
+        {"tls_secret_ref": "door"},
+        {"bare": {"visibility": "external", "rules": "team-a"}},
+        {"bare": {"networking.knative.dev/visibility": "cluster-local", "a.example/auth": "true"}},
         {"require_login": "false"},
     ],
 )
@@ -332,7 +339,7 @@ def test_a_login_counts_although_its_ingress_loses_the_host_to_a_route(lab):
     assert mentions(run.out + run.err, "because Ingress red/a asks")
 
 
-@pytest.mark.parametrize("rules", [OFFICE, "pass path /admin/*, allow path /*"])
+@pytest.mark.parametrize("rules", [OFFICE, "allow path /*"])
 def test_a_missing_login_that_causes_no_block_is_reported(lab, rules):
     run = deploy(lab, rules=rules, **REQUIRED)
 
@@ -354,3 +361,69 @@ def test_a_protection_that_pangolin_refuses_blocks_the_host(lab, action, annotat
     assert ([run.code for run in runs], observe(lab)) == ([6, 6], "blocked")
     lab.server.allow(lab.server.key, "home", set(ACTIONS))
     assert (lab.up().code, observe(lab)) == (0, "protected")
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_a_login_for_some_paths_blocks_the_host_until_it_arrives(lab, way):
+    deploy(lab, way)
+
+    deploy(lab, way, **LATE, **ADMIN_LOGIN)
+    assert observe(lab, "/admin/users") == "blocked"
+
+    create_secret(lab)
+    assert (lab.up().code, observe(lab), observe(lab, "/admin/users")) == (0, "public", "protected")
+
+
+def test_a_login_for_some_paths_counts_without_its_prefix(lab):
+    deploy(lab)
+
+    deploy(lab, bare={"sso-roles": "Ops"}, **ADMIN_LOGIN)
+
+    assert observe(lab, "/admin/users") == "blocked"
+
+
+def test_a_new_host_that_requires_a_login_for_some_paths_is_refused(lab):
+    deploy(lab, **REQUIRED, **ADMIN_LOGIN)
+
+    assert observe(lab) == "absent"
+
+
+def test_a_login_for_some_paths_may_come_from_the_dashboard(lab):
+    deploy(lab, **ADMIN_LOGIN)
+    lab.expose("a", **REQUIRED, **ADMIN_LOGIN)
+
+    for has_password in (True, False, True):
+        dashboard.edit(lab.server, "a", "password", has_password)
+        assert (lab.up().code, observe(lab)) == (0, "public" if has_password else "blocked")
+        assert observe(lab, "/admin/users") != "public"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("status", [403, 502])
+def test_a_failed_read_does_not_block_a_login_for_some_paths(lab, status):
+    deploy(lab, **ADMIN_LOGIN)
+    dashboard.edit(lab.server, "a", "password", value=True)
+    deploy(lab, **REQUIRED, **ADMIN_LOGIN)
+
+    for requests in range(12):
+        lab.server.luck = Luck(Fail(after=requests, of="request", status=status))
+        lab.site.up("prod", lab.settings, full=True)
+        assert (observe(lab), observe(lab, "/admin/users")) == ("public", "protected")
+
+
+def test_a_refused_password_for_some_paths_blocks_the_host(lab):
+    deploy(lab)
+    create_secret(lab)
+    lab.server.forbid("setResourcePassword")
+
+    deploy(lab, **LATE, **ADMIN_LOGIN)
+
+    assert observe(lab, "/admin/users") == "blocked"
+
+
+def test_a_login_for_some_paths_is_too_little_for_a_source_that_asks_for_all(lab):
+    deploy(lab, sso="true", **ADMIN_LOGIN)
+
+    run = deploy(lab, sso="true", rules="allow cidr 10.0.0.0/8")
+
+    assert (run.held, observe(lab)) == ({A: {"weakened"}}, "blocked")

@@ -38,10 +38,10 @@ from pic.planning.sources.keys import IMPLY_SSO, PASSING, REQUIRE_LOGIN, VISIBIL
 if TYPE_CHECKING:
     from pic.planning.guard.proxies.sharing import SharedHostGuard
 
-# The register does not keep why it lacks them, and each run must give the same reason.
+# The register does not say why it has no annotations for a host.
 _NO_BASELINE = (
-    "pic has no earlier annotations to compare with, as after a move, a return, a take-over, a"
-    " conflict with the dashboard or a lost register"
+    "pic has no earlier annotations to compare with, as after a move, a rename, a return, a"
+    " take-over, a conflict with the dashboard or a lost register"
 )
 # The changes that are no widening by an annotation, and so get no objection of their own.
 _OUT_OF_SCOPE = {
@@ -142,9 +142,9 @@ class ExplicitEdits:
 
     def _find_objection(self, name: str) -> str:
         """Return why not all widenings of a host are explicit; "" if they are."""
-        host = self._hosts.known.get(name)
+        host = self._hosts.find_with_history(self._hosts.planned[name])
         if host is None or host.planned is None or host.live is None:
-            return "the host is new or returns, and so was not merely edited"
+            return "the host is new" if host and host.entry.second_name_of else _NO_BASELINE
         if obstacle := self._find_obstacle(host, host.planned, host.live):
             return obstacle
         edits = self._list_edits(host)

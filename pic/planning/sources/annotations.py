@@ -77,8 +77,8 @@ RESTRICTING = PROTECTING.union(WHO_PASSES)
 _TWO_TYPOS_SIMILARITY = 0.85
 # Words about who gets in. `access` and `secret` are none, as in `enable-access-log`.
 _PROTECTING_WORDS = re.compile(
-    r"allow|auth(?!ors?\b)|block|credential|deni|deny|emails|login|pass(w|code|phrase)|permit|"
-    r"pincode|protect|restrict|whitelist"
+    r"allow|auth(?!ors?\b)|basic|block|credential|deni|deny|emails|login|pass(?!through)|"
+    r"permit|pincode|protect|restrict|whitelist"
 )
 # The first action of a list of rules, after the punctuation and the comments of YAML.
 _FIRST_ACTION = re.compile(r"""([-\s\["']|#.*\n)*(allow|deny|pass)\b""", re.IGNORECASE)

@@ -96,7 +96,7 @@ _PROTECTING_TERMS = re.compile(
 # Below a prefix that names Pangolin, its own terms for access protect too.
 _PANGOLIN_ACCESS_TERMS = re.compile(
     r"(?<!disable-)\b(sso|roles?|users?|rules?|pin(code)?|policy)\b"
-    r"|\ballow(ed)?-(addresses|cidrs?|countries|emails?|groups?|ips?|networks?|ranges?)\b"
+    r"|\ballow(ed)?-?(addresses|cidrs?|countries|emails?|groups?|ips?|networks?|ranges?)\b"
 )
 # Tools that write blueprints take any prefix, but these names are theirs alone.
 _BLUEPRINT_NAMES = re.compile(r"auth-(sso(-roles|-users|-idp)?|whitelist-users)")

@@ -1,21 +1,24 @@
-"""Tests that a new public host does not bypass the login that another has from the dashboard."""
+"""Tests that a new public host does not bypass another's protection from the dashboard."""
 
 from datetime import timedelta
 
 import pytest
 
+from dev.pangolin_api import Fault
 from pic.model.notices import Verdict
 from pic.settings.parse import Tenants
 from tests.histories import dashboard, objects, replaying
 from tests.histories.steps import Apply, Edit, Watch
 from tests.support import controllers
 from tests.support.api import CORE, ingress, service
+from tests.support.facts import mentions
 from tests.support.pangolin_server import on_each_profile
 from tests.support.publishing import HOST, publishing
 from tests.support.wording import says
 
 NEW = "new.example.com"
 SHOP = service() | {"metadata": {"name": "shop", "namespace": "prod"}}
+OFFICE = ("allow cidr 10.0.0.0/8", "deny cidr 0.0.0.0/0", "deny cidr ::/0")
 WEB, ALIAS = ingress("web", HOST), ingress("alias", NEW)
 
 
@@ -74,8 +77,9 @@ def with_both_names():
         pytest.param([to_shop("web")], id="ingress-of-closed-host"),
     ],
 )
-def test_a_second_name_waits_for_one_approval(publisher, ingresses):
-    protect(publisher)
+@pytest.mark.parametrize(("part", "value"), [("password", True), ("rules", OFFICE)])
+def test_a_second_name_waits_for_one_approval(publisher, ingresses, part, value):
+    protect(publisher, part, value=value)
 
     first, second = (deploy(publisher, *ingresses, tenants=Tenants.ONE)[NEW] for _ in range(2))
 
@@ -94,6 +98,58 @@ def test_an_ordinary_run_sees_the_login(publisher, part, value):
 
     assert NEW in deploy(publisher, WEB, ALIAS)
     assert not is_published(publisher.server)
+
+
+@on_each_profile
+@pytest.mark.parametrize("more", [0, 25], ids=["short", "too-long-for-the-register"])
+def test_an_ordinary_run_reads_the_address_list(publisher, more):
+    addresses = (f"allow ip 192.0.2.{number}" for number in range(more))
+    protect(publisher, "rules", value=(*addresses, *OFFICE))
+
+    first, second = (deploy(publisher, WEB, ALIAS)[NEW] for _ in range(2))
+
+    assert (first, is_published(publisher.server)) == (second, False)
+    assert mentions(first.reason, HOST, "list of addresses")
+
+
+@pytest.mark.parametrize(
+    "rules", [(), ("deny country AQ",), OFFICE[:1], ("pass country NL", *OFFICE)], ids=str
+)
+def test_a_list_that_has_come_to_admit_strangers_holds_nothing(publisher, rules):
+    protect(publisher, "rules", value=OFFICE)
+    deploy(publisher, WEB, ingress("probe", "probe.example.com"))
+    dashboard.edit(publisher.server, HOST, "rules", rules)
+
+    assert (deploy(publisher, WEB, ALIAS), is_published(publisher.server)) == ({}, True)
+
+
+@pytest.mark.parametrize(("rules", "waits"), [(OFFICE, True), (("deny country AQ",), False)])
+def test_a_second_name_waits_until_the_rules_can_be_read(publisher, rules, waits):
+    protect(publisher, "rules", value=rules)
+    publisher.server.inject(Fault("answer", path="/rules", status=400, times=100))
+
+    assert mentions(deploy(publisher, WEB, ALIAS)[NEW].reason, HOST, "failed to read")
+    assert not is_published(publisher.server)
+    publisher.server.heal()
+    for _ in range(2):
+        held = deploy(publisher, WEB, ALIAS)
+        assert (NEW in held, is_published(publisher.server)) == (waits, not waits)
+
+
+@pytest.mark.parametrize("is_blocked_already", [True, False])
+def test_a_second_name_does_not_bypass_the_block_for_a_lost_login(publisher, is_blocked_already):
+    requiring = ingress("web", HOST, require_login="true")
+    protect(publisher)
+    deploy(publisher, requiring)
+    dashboard.edit(publisher.server, HOST, "password", value=False)
+    if is_blocked_already:
+        deploy(publisher, requiring)
+
+    first, second = (deploy(publisher, requiring, ALIAS)[NEW] for _ in range(2))
+
+    assert (first, is_published(publisher.server)) == (second, False)
+    deploy(publisher, requiring, ALIAS, acknowledge=first.digest)
+    assert publisher.server.reach(NEW) == "open"
 
 
 def test_the_login_of_a_shared_policy_counts(publisher):
@@ -139,7 +195,15 @@ def test_a_host_that_bypasses_nothing_is_published(publisher, new):
     assert (deploy(publisher, WEB, new), is_published(publisher.server)) == ({}, True)
 
 
-@pytest.mark.parametrize("login", [{"sso": "true"}, {"whitelist_emails": "ann@example.com"}])
+@pytest.mark.parametrize(
+    "login",
+    [
+        {"sso": "true"},
+        {"whitelist_emails": "ann@example.com"},
+        {"rules": ", ".join(OFFICE)},
+        {"block_access": "true"},
+    ],
+)
 def test_a_login_from_an_annotation_holds_no_second_name(publisher, login):
     deploy(publisher, ingress("web", HOST, **login))
 
@@ -204,16 +268,17 @@ def add_gateway(stack, target):
         ("routes", "stays"),
     ],
 )
-def test_namespace_and_backend_are_those_of_the_route(way, old_route):
+@pytest.mark.parametrize(("part", "value"), [("password", True), ("rules", OFFICE)])
+def test_namespace_and_backend_are_those_of_the_route(way, old_route, part, value):
     with controllers.stack_with_traefik() as stack:
         if way != "controller":
             add_gateway(stack, way)
         expose(stack, way, "blue/stays", "stays.example.com", "web")
         expose(stack, way, "red/web", controllers.HOST, "web")
         assert stack.up() == 0
-        dashboard.edit(stack.server, controllers.HOST, "password", value=True)
+        dashboard.edit(stack.server, controllers.HOST, part, value)
         if old_route == "goes":
-            assert stack.up() == 0
+            assert stack.site.up("prod", stack.settings, full=part == "rules").code == 0
         if old_route != "stays":
             stack.site.delete("Ingress" if way == "controller" else "HTTPRoute", "red", "web")
 

@@ -28,10 +28,14 @@ BARE = {
     "basic-auth-secret-ref": "door",
     "visibility": "private",
 }
+GUESSED = ("allowed-emails", "allowed_ips", "auth-secret", "authSecretRef", "deny-access")
 # pic applies none of these.
 WEAK = [
     *({key: value} for key, value in BARE.items()),
     *({f"{PREFIX}{name}": "true"} for name in ("login", "auth", "password", "basic-auth")),
+    *({f"{PREFIX}{name}": "door"} for name in GUESSED),
+    {"rules": "allow cdir 10.0.0.0/8"},
+    {"rules": "# office\n- [Allow, ip, 192.0.2.7]\n- deny path /*"},
 ]
 SWITCHES = [{key: it} for key in ("sso", "block-access") for it in ("true", "", "maybe", None)]
 
@@ -245,3 +249,24 @@ def test_a_host_with_a_login_is_not_blocked():
     planned = plan(ingress({"sso-roles": "Ops", f"{PREFIX}sso": "true"}, OLD))
 
     assert [resource.policy.level for resource in planned.resources] == ["login"]
+
+
+@pytest.mark.parametrize(
+    "written",
+    [
+        {f"{PREFIX}tls-secret-ref": "door"},
+        {f"{PREFIX}enable-access-log": "true"},
+        {f"{PREFIX}allowed-origins": "*"},
+        {f"{PREFIX}allowed-emails": "ann@example.com", **PUBLIC},
+        {"visibility": "external"},
+        {"rules": "team-a"},
+        {"rules": "passthrough"},
+        {"rules": ""},
+    ],
+    ids=str,
+)
+def test_a_key_that_is_about_something_else_only_warns(written):
+    planned = plan(ingress(written, OLD, NEW))
+
+    assert [resource.policy.level for resource in planned.resources] == ["public", "public"]
+    assert Reason.UNKNOWN_ANNOTATION in {notice.reason for notice in planned.notices}
