@@ -6,7 +6,8 @@ first. A resource is ours if it has the wanted niceId.
 
 import contextlib
 import re
-from collections.abc import Iterator
+import time
+from collections.abc import Callable, Iterator
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
@@ -23,13 +24,16 @@ from pic.targets.pangolin_api.client.errors import (
 )
 from pic.targets.pangolin_api.client.model import BLOCK, ENABLED, Live, Wanted
 from pic.targets.pangolin_api.client.reading import Reader
+from pic.targets.pangolin_api.client.updating import ATTEMPTS, compute_backoff
 
 # A create cannot switch a resource off, so one that has to be off leads nowhere until it is.
 _NOWHERE = "closed.invalid"
 _MISSING_MEMBERS = re.compile(r'at "(role|user|client)Ids"')
 
 
-def create_resource(reader: Reader, wanted: Wanted) -> ResourceId:
+def create_resource(
+    reader: Reader, wanted: Wanted, sleep: Callable[[float], None] = time.sleep
+) -> ResourceId:
     """Publish a host to clients, or take over the resource of a killed run; return its id.
 
     Raises:
@@ -49,7 +53,7 @@ def create_resource(reader: Reader, wanted: Wanted) -> ResourceId:
             kind=FailureClass.INVALID,
         )
     oldest = min(rows, key=lambda row: row.id.number, default=None)
-    resource_id = _send_create(reader, body) if oldest is None else oldest.id
+    resource_id = _create_with_retries(reader, body, sleep) if oldest is None else oldest.id
     try:
         update_resource(reader, _fetch_existing_resource(reader, resource_id, wanted), wanted)
     except UnfinishedError:
@@ -60,6 +64,19 @@ def create_resource(reader: Reader, wanted: Wanted) -> ResourceId:
         if row.id != resource_id:
             delete_resource(reader, row.id)
     return resource_id
+
+
+def _create_with_retries(reader: Reader, body: Raw, sleep: Callable[[float], None]) -> ResourceId:
+    """Create a private resource, and try again while Pangolin is busy rebuilding its clients."""
+    for attempt in range(1, ATTEMPTS):
+        try:
+            return _send_create(reader, body)
+        except PangolinError as error:
+            # Pangolin answers 429 before it writes. After another failure, the resource may exist.
+            if error.kind is not FailureClass.RATE_LIMITED:
+                raise
+            sleep(compute_backoff(reader.connection.timeouts, error, attempt))
+    return _send_create(reader, body)
 
 
 def _send_create(reader: Reader, body: Raw) -> ResourceId:

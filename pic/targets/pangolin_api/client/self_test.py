@@ -470,7 +470,7 @@ class _Private(_TestResource):
         nowhere = Backend(NOWHERE, 80, "http", site=min(newts))
         self._wanted = replace(self._wanted, targets=(nowhere,))
         try:
-            return private_writing.create_resource(self._reader, self._wanted)
+            return private_writing.create_resource(self._reader, self._wanted, self._client.sleep)
         except NoRouteError as error:
             raise _LackingError(
                 "this Pangolin does not support private resources. Update Pangolin"

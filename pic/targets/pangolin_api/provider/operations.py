@@ -130,9 +130,8 @@ def create_resource(link: SharedClient, properties: Raw) -> tuple[ResourceId, Ra
         _remove_other_visibility(link, wanted)
     try:
         if wanted.private:
-            return private_writing.create_resource(client.reader, wanted), resource.build_outputs(
-                properties
-            )
+            resource_id = private_writing.create_resource(client.reader, wanted, client.sleep)
+            return resource_id, resource.build_outputs(properties)
         number = client.create_resource(wanted)
     except UnfinishedError as error:
         raise _make_partial_error(error, properties, before={}, written={}) from error
