@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from functools import cache, lru_cache
 
+from pic.core.json_values import as_str
 from pic.model.ingress import Service, ServicePort
 from pic.model.names import SERVICE
 from pic.model.notices import Misplaced
@@ -34,6 +35,7 @@ CONTROLLERS = (
     proxies.POMERIUM,
     proxies.NGROK,
     proxies.HIGRESS,
+    proxies.CLOUDFLARE_TUNNEL,
     clouds.ALB,
     clouds.GCE,
     clouds.AZURE,
@@ -167,8 +169,8 @@ def make_stored_value(key: str, value: object) -> str | None:
         return stored
     if compute_effect(controller, row, text) is not AnnotationEffect.NONE:
         return "false" if row.topic in (Topic.OPT_OUT, Topic.NO_LOGIN) else "true"
-    if row.topic is Topic.NO_LOGIN:
-        return "true"
+    if key == controller.switch and as_str(value).strip() in controller.public_values:
+        return controller.public_values[0]
     # Some controllers protect every host unless an annotation, their `switch`, turns that off. Any
     # key of such a controller shows that it serves the source, so the key stays.
     return "" if controller.switch else None

@@ -53,7 +53,7 @@ def find_implied_protections(
     pic. That controller is `origin`, or any whose annotations the source has.
 
     Some controllers protect every host unless an annotation, their `switch`, says otherwise. AWS's
-    ALB keeps the host off the internet, and some controllers for Pangolin give it a login.
+    ALB keeps the host off the internet. Pomerium and some controllers for Pangolin give it a login.
 
     Args:
         source: An Ingress, a route or a Service.
@@ -64,18 +64,16 @@ def find_implied_protections(
         if match := find_row(protection.key):
             row = AnnotationRow(str(protection), match[1].topic, match[1].purpose)
             yield ForeignAnnotation(match[0], row, AnnotationEffect.PROTECTS, protection)
-    # A health-check key may be a typo of pic's own, so it does not point to another controller.
+    # A peer's health-check key may be a typo of pic's own, so it does not point to that peer.
     likely_controllers = (
         annotation.controller
         for annotation in foreign
-        if annotation.row.topic is not Topic.HEALTH or annotation.controller is clouds.ALB
+        if annotation.row.topic is not Topic.HEALTH or annotation.controller not in peers.PEERS
     )
     for controller in dict.fromkeys((*likely_controllers, *([origin] if origin else ()))):
         switch_key = controller.switch
-        if (
-            not switch_key
-            or switch_key in source.annotations
-            or source.kind not in controller.kinds
+        if source.kind not in controller.kinds or not controller.protects_by_default(
+            source.annotations
         ):
             continue
         if controller is clouds.ALB:
@@ -89,8 +87,8 @@ def find_implied_protections(
             annotation.controller is controller and annotation.effect is AnnotationEffect.PROTECTS
             for annotation in foreign
         ):
-            # The switch of the controller by dxas90 is `disable-sso`. That of the others is `sso`.
-            login_off_value = "true" if controller is peers.DXAS90 else "false"
+            # A switch without `public_values` is called `sso`.
+            login_off_value = next(iter(controller.public_values), "false")
             row = AnnotationRow(
                 f"the default login of {controller.title}",
                 Topic.LOGIN,

@@ -141,6 +141,7 @@ DXAS90 = Controller(
     """,
     kinds=(HTTP_ROUTE,),
     switch="gateway.pangolin.net/disable-sso",
+    public_values=("true",),
 )
 
 # Stands for a controller that is known only by the names of its annotations.

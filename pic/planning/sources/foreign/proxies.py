@@ -340,6 +340,17 @@ POMERIUM = Controller(
     tls_custom_ca_secret | tuning | checks the certificate of the backend
     tls_skip_verify | detail | does not check the certificate of the backend
     tcp_upstream | ports | tunnels plain TCP
+    udp_upstream | ports | tunnels UDP
+    ssh_upstream | ports | serves SSH
+    upstream_tunnel* | routing | reaches the backend through a reverse tunnel
+    subtle_allow_empty_host | setup | allows a rule for every host
+    mcp_* | headers | handles the tokens of an MCP server or client
+    enable_google_cloud_serverless_authentication | headers | sends a token to the backend
+    allow_spdy | tuning | lets a connection change to SPDY
+    allow_upgrades | tuning | lets a connection change to these protocols
+    circuit_breaker_thresholds | limits | limits connections and requests to the backend
+    outlier_detection | health | avoids pods that fail
+    healthy_panic_threshold | tuning | when unhealthy pods get requests too
     allow_websockets | websocket | WebSockets
     health_checks | health | checks the pods
     load_balancing_policy | tuning | how the pod is chosen
@@ -353,6 +364,9 @@ POMERIUM = Controller(
     retired="""
     allowed_groups | login | lets in these groups after a login (older releases)
     """,
+    # Pomerium refuses every visitor whom no policy allows, and a policy need not be an annotation.
+    switch="ingress.pomerium.io/allow_public_unauthenticated_access",
+    public_values=("true", "True", "TRUE"),  # It reads the value as YAML 1.2.
 )
 
 NGROK = Controller(
@@ -412,6 +426,15 @@ HIGRESS = Controller(
     enable-cors | headers | answers CORS requests
     cors-* | headers | headers of CORS
     canary* | routing | takes a part of the requests of another Ingress
+    use-regex | regex | reads paths as regular expressions
+    full-path-regex | regex | reads paths as regular expressions for the whole path
+    ignore-path-case | regex | matches paths in upper and lower case
+    request-header-control-* | headers | changes headers for the backend
+    response-header-control-* | headers | changes headers of responses
+    match-method | conditions | serves only these methods
+    exact-match-* | conditions | requires a header or a query parameter with this value
+    prefix-match-* | conditions | requires a header or a query parameter with this prefix
+    regex-match-* | conditions | requires a header or a query parameter with this pattern
     destination | routing | backend in place of that of the rule
     default-backend | routing | Service that answers if the backend cannot
     custom-http-errors | routing | errors for which that Service answers
@@ -423,4 +446,38 @@ HIGRESS = Controller(
     affinity* | sticky | leads a visitor to the same pod
     session-cookie-* | sticky | cookie of sticky sessions
     """,
+)
+
+_CLOUDFLARE_PREFIX = "cloudflare-tunnel-ingress-controller.strrl.dev/"
+# Only forks and proposed changes read the keys for Access. Whoever writes one wants a login.
+CLOUDFLARE_TUNNEL = Controller(
+    "cloudflare-tunnel",
+    "Cloudflare Tunnel Ingress Controller",
+    "https://github.com/STRRL/cloudflare-tunnel-ingress-controller",
+    (_CLOUDFLARE_PREFIX,),
+    ("cloudflare-tunnel", "cloudflare-tunnel-*"),
+    """
+    access | login | asks for a login at Cloudflare Access
+    access-session-duration | detail | time for which a login lasts
+    access-* | login | says whom Cloudflare Access lets in
+    cloudflare-access-bypass | setup | makes Cloudflare Access ask for no login
+    cloudflare-access-session-duration | detail | time for which a login lasts
+    cloudflare-access-auto-redirect | detail | skips the choice of an identity provider
+    cloudflare-access-* | login | says whom Cloudflare Access lets in
+    backend-protocol | scheme | protocol of the backend
+    http2-origin | tuning | speaks HTTP/2 to a backend with HTTPS
+    http-host-header | host-header | sets the Host header for the backend
+    origin-server-name | server-name | sets the TLS server name for the backend
+    proxy-ssl-verify | tuning | checks the certificate of the backend
+    no-tls-verify | detail | does not check the certificate of the backend
+    connect-timeout | tuning | time to connect to the backend
+    tls-timeout | tuning | time for the TLS handshake with the backend
+    tcp-keepalive | tuning | time between two probes of a connection
+    keepalive-* | tuning | idle connections to the backend
+    no-happy-eyeballs | tuning | does not fall back between IPv6 and IPv4
+    disable-chunked-encoding | tuning | sends no chunked requests to the backend
+    disable-dns-management | setup | creates no DNS records at Cloudflare
+    """,
+    # Requests from Pangolin's tunnel never pass Cloudflare, whichever proxy they go to.
+    doubtful=(_CLOUDFLARE_PREFIX,),
 )

@@ -290,6 +290,8 @@ class Controller:
         others: More annotations, with their whole key.
         kinds: The kinds whose annotations it reads.
         switch: The annotation without which it protects a host; empty if it does not.
+        public_values: The values of `switch` that end the protection. Empty if any value replaces
+            the default, because the annotation itself then counts as a protection or not.
         doubtful: The prefixes that it does not read in every installation or place.
         retired: Like `table`, with the annotations that only its former releases read.
     """
@@ -303,8 +305,17 @@ class Controller:
     others: str = field(default="", repr=False)
     kinds: tuple[str, ...] = (INGRESS,)
     switch: str = ""
+    public_values: tuple[str, ...] = ()
     doubtful: tuple[str, ...] = ()
     retired: str = field(default="", repr=False)
+
+    def protects_by_default(self, annotations: Mapping[str, str | None]) -> bool:
+        """Say whether the controller has a default protection that these annotations leave on."""
+        if not self.switch:
+            return False
+        if self.public_values:
+            return (annotations.get(self.switch) or "").strip() not in self.public_values
+        return self.switch not in annotations
 
     @property
     def rows(self) -> tuple[AnnotationRow, ...]:
