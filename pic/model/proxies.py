@@ -182,6 +182,7 @@ class IngressRoute:
         entry_points: Empty for all of them.
         parents: The IngressRoutes whose requests it gets, from `spec.parentRefs`.
         annotations: pic's annotations, by key.
+        pic_keys: All its keys that seem meant for pic, also misspelt ones and those for DNS.
     """
 
     namespace: str
@@ -192,3 +193,4 @@ class IngressRoute:
     has_tls: bool = False
     parents: tuple[Reference, ...] = ()
     annotations: tuple[tuple[str, str], ...] = ()
+    pic_keys: tuple[str, ...] = ()

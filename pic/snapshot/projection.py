@@ -626,9 +626,7 @@ PROJECTIONS: Mapping[str, Projection] = {
     ),
     kinds.TLS_POLICY: _keep_object({"spec": _keep_map(_POLICY_REFERENTS)}),
     kinds.MIDDLEWARE: _keep_traefik_object(_MIDDLEWARE),
-    kinds.INGRESS_ROUTE: _keep_traefik_object(
-        _INGRESS_ROUTE, annotations=_keep_texts(_INGRESS_ANNOTATIONS)
-    ),
+    kinds.INGRESS_ROUTE: _keep_traefik_object(_INGRESS_ROUTE, **_OF_SOURCE),
     kinds.TRAEFIK_SERVICE: _keep_traefik_object(_TRAEFIK_SERVICE),
     kinds.INGRESS_CLASS: _with_misplaced_keys(
         _keep_object(

@@ -11,7 +11,7 @@ from pic.model.ingress import ParentRef
 from pic.model.notices import Ref
 from pic.model.unused import Unused
 from pic.planning.sources import annotations
-from pic.settings.kinds import BY_NAME, INGRESS_CLASS, LISTENER_SET, NAMESPACE
+from pic.settings.kinds import BY_NAME, INGRESS_CLASS, INGRESS_ROUTE, LISTENER_SET, NAMESPACE
 from pic.snapshot import misplaced
 from pic.snapshot.loose import (
     get_api_group,
@@ -27,7 +27,7 @@ _PREFIXES = (annotations.PREFIX, names.DNS_PREFIX)
 _SWITCHES = (f"{annotations.PREFIX}enabled", names.DNS_REGISTER)
 _CLASS_KEYS = (annotations.LEGACY_CLASS, "projectcontour.io/ingress.class")
 # The kinds that a run lists for other reasons. It asks for no permission to see more.
-_LISTED = (names.SERVICE, NAMESPACE, INGRESS_CLASS, names.GATEWAY, LISTENER_SET)
+_LISTED = (names.SERVICE, NAMESPACE, INGRESS_CLASS, names.GATEWAY, LISTENER_SET, INGRESS_ROUTE)
 _ROUTES = {
     names.GATEWAY_API: ("GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"),
     "traefik.io": ("IngressRoute", "IngressRouteTCP", "IngressRouteUDP"),

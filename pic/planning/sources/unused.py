@@ -1,6 +1,6 @@
 """Reports the objects that seem to be meant for pic but are not used, and how to correct them."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 
 from pic.core import wording
@@ -31,7 +31,8 @@ from pic.planning.sources.annotations import (
     format_first_names,
     parse_switch,
 )
-from pic.settings.kinds import INGRESS_CLASS
+from pic.planning.sources.foreign import foreign_annotations
+from pic.settings.kinds import INGRESS_CLASS, INGRESS_ROUTE
 from pic.settings.parse import Settings
 
 _DNS = "pihole.io/"
@@ -57,9 +58,8 @@ def report_unused_objects(
 ) -> None:
     """Log a notice for each object that seems meant for pic, but that this stack does not use.
 
-    These are ignored sources, objects of other kinds with pic's annotations or class, misspelt
-    opt-ins, sources that ask for a missing target, and a `pic:gateways` without effect. An object
-    that an earlier notice explains is left out.
+    These are ignored sources, sources that ask for a missing target, and a `pic:gateways` without
+    effect. An object that an earlier notice explains is left out.
 
     Args:
         snapshot: The objects that the run has read.
@@ -75,7 +75,31 @@ def report_unused_objects(
         sources = [source for source in sources if source.route or source.key not in ignored]
     for notice in _check_ignored_sources(sources, ignored, settings):
         log.put_unless_reported(notice, [notice.about])
+    log.put(*_check_missing_targets(sources, settings))
+    if settings.gateways and not settings.reads_kind(HTTP_ROUTE):
+        message = (
+            f"this stack ignores the routes of the Gateways in {wording.name_setting('gateways')}."
+            f" To expose all those routes, add httproute to {wording.name_setting('sources')}."
+            f" Otherwise remove {wording.name_setting('gateways')}"
+        )
+        log.put(Notice(Reason.OBJECT_IGNORED, Ref("Setting", "", "gateways"), message, urgent=True))
+
+
+def report_unread_annotations(
+    snapshot: Snapshot,
+    settings: Settings,
+    ignored: Mapping[Key, Stop],
+    served: Collection[Ref],
+    log: NoticeLog,
+) -> None:
+    """Log the objects of other kinds with pic's annotations or class, and the misspelt opt-ins.
+
+    `served` has the routes that a proxy serves at an exposed host. They are neither unused nor
+    local, and have warnings of their own.
+    """
     for unused in _list_unused_objects(snapshot, settings):
+        if _get_planned_ref(unused) in served:
+            continue
         if why_meant := _explain_meant_for_pic(unused, settings):
             # A protecting annotation on a Service or a Namespace may already have been reported as
             # misplaced, in a notice about the source that it was meant for.
@@ -89,17 +113,23 @@ def report_unused_objects(
                 Reason.OBJECT_IGNORED, unused.about, message, urgent=not may_be_for_other_stack
             )
             log.put_unless_reported(notice, skip_if_reported)
-    log.put(
-        *_check_misspelt_opt_ins(snapshot.ingresses, ignored),
-        *_check_missing_targets(sources, settings),
-    )
-    if settings.gateways and not settings.reads_kind(HTTP_ROUTE):
-        message = (
-            f"this stack ignores the routes of the Gateways in {wording.name_setting('gateways')}."
-            f" To expose all those routes, add httproute to {wording.name_setting('sources')}."
-            f" Otherwise remove {wording.name_setting('gateways')}"
-        )
-        log.put(Notice(Reason.OBJECT_IGNORED, Ref("Setting", "", "gateways"), message, urgent=True))
+    local = [source for source in snapshot.ingresses if source.about not in served]
+    log.put(*_check_misspelt_opt_ins(local, ignored))
+
+
+def list_host_keys(
+    annotations: Mapping[str, str | None], labels: Collection[str]
+) -> tuple[str, ...]:
+    """Return the keys by which an object seems to tell pic something about its hosts, sorted."""
+    keys = set(filter(LOOK_ALIKES.resolve_key, labels))
+    for key in annotations:
+        if key.startswith(PREFIX) or key in NAMES or LOOK_ALIKES.resolve_typo(key):
+            keys.add(key)
+    # Both the prefix and the name may be guessed, as in `pangolin.io/auth-secret`.
+    for key in foreign_annotations.list_protecting_keys(annotations):
+        if LOOK_ALIKES.is_near(key.partition("/")[0]):
+            keys.add(key)
+    return tuple(sorted(keys))
 
 
 def _check_ignored_sources(
@@ -240,7 +270,7 @@ def _list_unused_objects(snapshot: Snapshot, settings: Settings) -> list[Unused]
     in_cluster = () if snapshot.is_chosen else snapshot.unused
     # An object may be in both lists. The copy from the files wins, since it has the line number.
     found = {
-        unused.about: unused
+        _get_planned_ref(unused): unused
         for unused in (*in_cluster, *(snapshot.files.unused if snapshot.files else ()))
     }
     namespaces = ("", *settings.namespaces)
@@ -249,6 +279,14 @@ def _list_unused_objects(snapshot: Snapshot, settings: Settings) -> list[Unused]
         for unused in found.values()
         if not settings.namespaces or unused.about.namespace in namespaces
     ]
+
+
+def _get_planned_ref(unused: Unused) -> Ref:
+    """Return an object's name in a plan. The file of an IngressRoute may name no namespace."""
+    about = unused.about
+    if about.kind == INGRESS_ROUTE and not about.namespace:
+        return Ref(about.kind, "default", about.name)
+    return about
 
 
 def _explain_meant_for_pic(unused: Unused, settings: Settings) -> str:

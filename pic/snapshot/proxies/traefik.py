@@ -3,14 +3,16 @@
 A rule that cannot be parsed gets an unknown filter, so it affects only the hosts that it matches.
 """
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 
 from pic.core.json_values import MalformedError, Raw, as_int, as_map, as_str
 from pic.model.ingress import Middleware
 from pic.model.proxies import Filter, FilterKind, IngressRoute, ProxyRule, Reference, coarsen_ranges
 from pic.model.snapshot import Snapshot
-from pic.planning.sources.annotations import LEGACY_CLASS, PREFIX
+from pic.planning.dns import requests
+from pic.planning.sources.annotations import LEGACY_CLASS, NAMES, PREFIX
+from pic.planning.sources.unused import list_host_keys
 from pic.settings.kinds import INGRESS_ROUTE, MIDDLEWARE, SERVICE, TRAEFIK, TRAEFIK_SERVICE
 from pic.snapshot.loose import get_map, get_maps, get_name, get_str
 from pic.snapshot.object_reader import ObjectReader
@@ -19,6 +21,8 @@ from pic.snapshot.projection import hash_value, project_object
 from pic.snapshot.strict import parse_list, parse_map, parse_maps
 
 _ALLOW_LISTS = ("ipAllowList", "ipWhiteList")
+# Approvals hash these annotations, so a further key would end the approvals of its routes.
+_KNOWN_KEYS = frozenset(PREFIX + name for name in NAMES)
 
 
 def with_traefik_objects(snapshot: Snapshot, reader: ObjectReader) -> Snapshot:
@@ -77,16 +81,16 @@ def parse_ingress_route(body: Raw) -> IngressRoute:
     name = get_name(body)
     title = f"{INGRESS_ROUTE} {namespace}/{name}"
     spec = get_map(body, "spec")
-    annotations = get_map(body, "metadata", "annotations")
+    written = get_map(body, "metadata", "annotations")
+    annotations = {key: as_str(value) for key, value in written.items()}
     route = IngressRoute(
         namespace,
         name,
         tuple(_parse_rule(rule, namespace, title) for rule in get_maps(spec, "routes")),
         class_name=get_str(spec, "ingressClassName") or get_str(annotations, LEGACY_CLASS),
         has_tls=spec.get("tls") is not None,
-        annotations=tuple(
-            (key, as_str(value)) for key, value in annotations.items() if key.startswith(PREFIX)
-        ),
+        annotations=tuple((key, value) for key, value in annotations.items() if key in _KNOWN_KEYS),
+        pic_keys=_list_pic_keys(annotations, get_map(body, "metadata", "labels")),
     )
     try:
         parse_maps(parse_map(body, "spec"), "spec.routes")
@@ -101,6 +105,15 @@ def parse_ingress_route(body: Raw) -> IngressRoute:
         return replace(
             route, rules=tuple(_with_unknown_filter(rule, title, error) for rule in rules)
         )
+
+
+def _list_pic_keys(annotations: Mapping[str, str], labels: Collection[str]) -> tuple[str, ...]:
+    """Return the keys that seem meant for pic, first those for hosts and then those for DNS."""
+    dns_keys = set(filter(requests.guess_annotation_from_label, labels))
+    for key in annotations:
+        if key.startswith(requests.PREFIX) or requests.guess_annotation_name(key):
+            dns_keys.add(key)
+    return (*list_host_keys(annotations, labels), *sorted(dns_keys))
 
 
 def parse_traefik_service(body: Raw) -> tuple[tuple[str, str], ProxyRule]:

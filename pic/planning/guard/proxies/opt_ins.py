@@ -16,6 +16,7 @@ from pic.model.ingress import UNLISTED
 from pic.model.notices import Reason, Ref
 from pic.model.proxies import MatchKind
 from pic.model.reach import PathRoute
+from pic.planning.guard.proxies.ignored_keys import describe_ignored_keys
 from pic.planning.guard.proxies.unapproved import ExposedItem
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.index import Proxy
@@ -86,11 +87,17 @@ class OptIns:
             if not self._opts_in(
                 served, virtual_host.proxy, policy, opts_in_by_namespace=opts_in_by_namespace
             ):
-                yield _make_exposed_item(served, policy, served.shown)
+                description = served.shown
             elif not is_of_owner and self._is_forbidden(served, virtual_host.host):
                 # The route has opted in, but the platform team has not given it this host.
                 refusal = f"which {wording.name_setting('hostPolicy')} does not allow"
-                yield _make_exposed_item(served, policy, f"{served.shown}, {refusal}")
+                description = f"{served.shown}, {refusal}"
+            else:
+                continue
+            yield replace(
+                _make_exposed_item(served, policy, description),
+                ignored_keys_text=describe_ignored_keys(served, virtual_host.host, sources),
+            )
         if self._settings.namespaces:
             setting = wording.name_setting("namespaces")
             description = f"any route for it outside {setting}, which pic does not read"

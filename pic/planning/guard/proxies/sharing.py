@@ -631,9 +631,8 @@ class SharedHostGuard:
         reason = Reason.UNKNOWN_FILTER
         if unapproved.routes or unapproved.on_new_routes:
             reason = Reason.SHARED_UNAPPROVED
-        text = (
-            f"{unapproved.describe_items('also exposes')}. Visitors of {host} get there already,"
-            " and nobody has approved that"
+        text = unapproved.describe_items(
+            "also exposes", f"Visitors of {host} get there already, and nobody has approved that"
         )
         self._notices.put(offers.make_warning(reason, about, host, text, offer))
 

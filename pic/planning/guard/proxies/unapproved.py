@@ -30,12 +30,14 @@ class ExposedItem:
         approvals: The tokens that the register keeps once the item is approved.
         cause: The name of the route or filter, which is the same at every host.
         description: Describes a route in a message.
+        ignored_keys_text: Names pic's annotations that have no effect on the route.
     """
 
     token: str
     approvals: AbstractSet[str]
     cause: str
     description: str = ""
+    ignored_keys_text: str = ""
 
     @classmethod
     def of_filter(cls, route_filter: RouteFilter) -> "ExposedItem":
@@ -108,10 +110,11 @@ class Unapproved:
             route_filter.route.about.namespace in self.owners for route_filter in self.on_new_routes
         )
 
-    def describe_items(self, exposes: str) -> str:
+    def describe_items(self, exposes: str, consequence: str = "") -> str:
         """Return sentences that name the unapproved routes and the unknown filters.
 
         `exposes` is the verb of the first sentence, as in "the Gateway would also expose …".
+        `consequence` is a sentence about them all. The routes' ignored annotations come last.
         """
         sentences = []
         if self.unknown:
@@ -119,7 +122,9 @@ class Unapproved:
         if self.routes:
             routes = " and ".join(route.description for route in self.routes)
             sentences.insert(0, f"the {self.virtual_host.proxy.noun} {exposes} {routes}")
-        return ". ".join(sentences)
+        sentences.append(consequence)
+        sentences += [route.ignored_keys_text for route in self.routes]
+        return ". ".join(filter(None, sentences))
 
     def make_change(self, host: HostSubject, while_held: str) -> GuardedChange:
         """Return the change that exposes these routes and filters.

@@ -61,6 +61,7 @@ class ProxyRoute:
         parents: The IngressRoutes that pass requests on to this route.
         is_default: Whether the route is the default backend of an Ingress.
         port: The port of the Service that a path of an Ingress names.
+        pic_keys: The keys of an IngressRoute that seem meant for pic.
     """
 
     about: Ref
@@ -75,6 +76,7 @@ class ProxyRoute:
     parents: tuple[Ref, ...] = ()
     is_default: bool = False
     port: int | str | None = None
+    pic_keys: tuple[str, ...] = ()
 
     @property
     def is_bare(self) -> bool:
@@ -357,6 +359,7 @@ def _convert_ingress_route(route: IngressRoute) -> Iterator[ProxyRoute]:
                 parents=tuple(
                     Ref(INGRESS_ROUTE, parent.namespace, parent.name) for parent in route.parents
                 ),
+                pic_keys=route.pic_keys,
             )
 
 
