@@ -4,9 +4,12 @@ import json
 
 import pytest
 
+from dev.gateway_api.objects import gateway, route
+from pic.model.notices import Reason
 from pic.planning.sources.annotations import PREFIX
+from pic.report.event_texts import build_warning_texts
 from pic.watch.inputs.store import pack_object
-from tests.support import reviews
+from tests.support import reviews, routes
 from tests.support.controllers import ADDRESS, HOST, PORTS, TRAEFIK, stack_with_traefik
 from tests.support.fakes import run_pic
 from tests.support.wording import says
@@ -165,3 +168,31 @@ def test_files_get_one_warning_in_a_plan_and_in_a_review(capsys, tmp_path, monke
     sides = "--manifests", "branch", "--base", "base"
     _, out, _ = run_pic(capsys, "diff", "--offline", *sides, *flags, "--output", "json")
     assert list_warnings(json.loads(out)) == [warning]
+
+
+def test_an_http_route_that_has_not_opted_in_is_named():
+    world = routes.World(gateways=[routes.THROUGH])
+    admin = routes.with_metadata(route(), name="admin", uid="admin")
+
+    world.see(
+        routes.annotated(gateway(), enabled="false"),
+        routes.annotated(route(), enabled="true"),
+        routes.annotated(admin, sso="true"),
+    )
+
+    (warning,) = (found for found in world.plan.notices if found.reason is Reason.OBJECT_IGNORED)
+    assert says(warning.message, "HTTPRoute apps/admin", SSO, "HTTPRoute apps/web")
+
+
+def test_the_source_gets_the_event_for_an_ingress_route():
+    controller = TRAEFIK | {"service": "edge/traefik:80"}
+    world = routes.World(controllers=[controller], hostPolicy={"apps": [HOST]})
+
+    world.see(
+        reviews.thing("v1", "Service", "edge/traefik", {"ports": PORTS}),
+        reviews.ingress("apps/a", "traefik", uid="1", annotations={ENABLED: "true"}),
+        make_route("apps/app", annotations={REGISTER: "true"}),
+    )
+
+    events = build_warning_texts(world.plan.notices, world.snapshot.ingresses)
+    assert [event.ingress.name for event in events if REGISTER in event.message] == ["a"]

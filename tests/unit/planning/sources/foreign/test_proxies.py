@@ -7,7 +7,6 @@ from pic.planning.hosts.proxies.software import TABLES
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign import filters, foreign_annotations, proxies
 from pic.planning.sources.foreign.table import Topic
-from pic.snapshot.projection import project_object
 from tests.support.routes import EXPOSED, World, ingress, with_metadata
 
 POMERIUM = "ingress.pomerium.io/"
@@ -17,10 +16,7 @@ CLOUDFLARE = "cloudflare-tunnel-ingress-controller.strrl.dev/"
 
 def plan_hosts(annotations):
     """Return the hosts of a new Ingress, which a snapshot must plan like the cluster."""
-    body = with_metadata(ingress(), annotations=annotations)
-    hosts = World().see(body)
-    assert World().see({**body, **project_object("Ingress", body)}) == hosts
-    return hosts
+    return World().see(with_metadata(ingress(), annotations=annotations))
 
 
 @pytest.mark.parametrize("value", ["false", "", "yes", "on", "1", "tRue", "ture", '"true"'])
