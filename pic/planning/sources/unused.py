@@ -29,9 +29,9 @@ from pic.planning.sources.annotations import (
     PREFIX,
     Switch,
     format_first_names,
+    is_meant_for_pic,
     parse_switch,
 )
-from pic.planning.sources.foreign import foreign_annotations
 from pic.settings.kinds import INGRESS_CLASS, INGRESS_ROUTE
 from pic.settings.parse import Settings
 
@@ -123,11 +123,7 @@ def list_host_keys(
     """Return the keys by which an object seems to tell pic something about its hosts, sorted."""
     keys = set(filter(LOOK_ALIKES.resolve_key, labels))
     for key in annotations:
-        if key.startswith(PREFIX) or key in NAMES or LOOK_ALIKES.resolve_typo(key):
-            keys.add(key)
-    # Both the prefix and the name may be guessed, as in `pangolin.io/auth-secret`.
-    for key in foreign_annotations.list_protecting_keys(annotations):
-        if LOOK_ALIKES.is_near(key.partition("/")[0]):
+        if key.startswith(PREFIX) or key in NAMES or is_meant_for_pic(key):
             keys.add(key)
     return tuple(sorted(keys))
 
