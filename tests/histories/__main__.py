@@ -56,6 +56,9 @@ def _search(options):
             tally.add(part)
     _say("Steps and runs:", *(f"{it:8} {kind}" for kind, it in sorted(tally.counts.items())))
     _say("", "Exceptions:", *(f"{tally.excused[it]:8} {it}" for it in Excuse))
+    deployed = tally.edits["deployed"]
+    _say("", f"Explicit edits: {deployed} deployed, {tally.edits.total() - deployed} held")
+    _say(*(f"{count:8} {outcome}" for outcome, count in sorted(tally.edits.items())))
     _say("", f"{tally.histories} histories with seed {options.seed}; kinds of violation:")
     for kind, numbers in sorted(tally.numbers.items()):
         listed = ", ".join(map(str, sorted(numbers)))

@@ -5,7 +5,8 @@ from dataclasses import dataclass, field
 from fnmatch import fnmatch
 from typing import NamedTuple
 
-from tests.histories.doors import LOCKS, OPEN, STRANGERS, Door, admitted
+from tests.histories import strange_keys
+from tests.histories.doors import LOCKS, NOBODY, OPEN, STRANGERS, Door, admitted
 from tests.histories.pangolin import ROLES, SITES, USERS
 from tests.histories.steps import (
     COMMON_HOST,
@@ -57,6 +58,13 @@ def _only_denies(annotations):
     return all(line.startswith("- deny") for line in annotations.get("rules", "").splitlines())
 
 
+def _has_unclear_key(annotations):
+    if strange_keys.has_any(annotations, strange_keys.UNPREFIXED):
+        return True
+    is_guessed = not annotations.keys().isdisjoint(strange_keys.GUESSED)
+    return is_guessed and annotations.get("sso") != "false"
+
+
 def is_strict(settings):
     return settings.get("foreignProtection") == "hold"
 
@@ -83,7 +91,7 @@ class Ask(NamedTuple):
         has_list: Whether that proxy has an address list in front of it.
         loses_filter: Whether it has a login or an address list of a proxy that it bypasses.
         requires_login: Whether it has `require-login`.
-        is_unclear: Whether it has an unknown annotation that sounds like a protection.
+        is_unclear: Whether it has an unknown or unprefixed key that sounds like a protection.
     """
 
     namespace: str
@@ -107,6 +115,19 @@ class Ask(NamedTuple):
         if self.requires_login or self.is_unclear:
             door = door.but(sso=True)
         return bool(admitted(door) & STRANGERS)
+
+    @property
+    def challenged(self):
+        """The visits of strangers that its rules send to a login for which it asks."""
+        if not (self.door.has_login or self.requires_login or self.is_unclear):
+            return NOBODY
+        ruled = OPEN.but(rules=self.door.rules)
+        return STRANGERS & (admitted(ruled) - admitted(ruled.but(sso=True)))
+
+    @property
+    def wants_protection(self):
+        """Whether a host has to close if it cannot get the access that this asks for."""
+        return not self.is_public or bool(self.challenged)
 
     @property
     def exposes_filtered(self):
@@ -369,7 +390,7 @@ class Tenants:
         is_flawed = is_flawed or (is_public and self._relies_on_filter(ingress, settings))
         requires_login = annotations.get("require-login", "false") != "false"
         says_no_sso = annotations.get("sso") == "false"
-        is_unclear = UNKNOWN_LOGIN in annotations and is_public and not says_no_sso
+        is_unclear = is_public and _has_unclear_key(annotations)
         is_unsupported = "pangolin" in settings["targets"] and parts.keys() - {"sso", "blocked"}
         lacks_secret = parts.keys() & LOCKS.keys() and not self._has_secret(namespace, settings)
         is_unmet = bool(is_unsupported or lacks_secret)
@@ -385,15 +406,20 @@ class Tenants:
             gateway=self.parents[ingress],
             is_proxied=bool(self.ways[ingress]),
             has_list=bool(self.ways[ingress]) and self.filter_of(ingress) == "list",
-            loses_filter=not self.ways[ingress] and self.filter_of(ingress) in _KEEPING_OUT,
+            loses_filter=self._loses_filter(ingress),
             requires_login=requires_login,
             is_unclear=is_unclear,
         )
 
+    def _loses_filter(self, ingress):
+        has_key = strange_keys.has_any(self.ingresses[ingress], strange_keys.FOREIGN)
+        return not self.ways[ingress] and (has_key or self.filter_of(ingress) in _KEEPING_OUT)
+
     def _relies_on_filter(self, ingress, settings):
         """Say whether an Ingress may have to wait, since Pangolin does not apply its filter."""
         is_direct = not self.ways[ingress]
-        return is_direct and bool(self.filter_of(ingress)) and is_strict(settings)
+        has_filter = bool(self.filter_of(ingress)) or self._loses_filter(ingress)
+        return is_direct and has_filter and is_strict(settings)
 
     def _parts(self, namespace, annotations):
         for key, value in annotations.items():

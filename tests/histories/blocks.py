@@ -4,9 +4,11 @@
    approval. Nor does the end of the block when the dashboard provides a required login.
 2. `pic status` fails while the block lasts.
 3. A host that was deployed with `require-login` opens without a login only with an approval.
+4. A new host is not refused for a key that does not sound like a protection.
 """
 
-from tests.histories import serving
+from tests.histories import serving, strange_keys
+from tests.histories.asks import is_strict
 from tests.histories.doors import STRANGERS
 from tests.histories.holds import limit
 from tests.histories.steps import HOSTS, WORDS, full_name
@@ -63,6 +65,8 @@ class Blocks:
             case, sight = referee.cases[host], referee.sights[host]
             live, held = case.live(sight), result.held.get(full_name(host))
             self._blocked.pop(host, None)
+            if is_done and not (held or sight.lives or case.record.was_served):
+                referee.report(5, host, self._check_refusal(case))
             if live is None:
                 continue
             strangers = STRANGERS & (sight.visits - self._before[host].visits)
@@ -76,6 +80,20 @@ class Blocks:
             if is_done and not held:
                 self._remember(case, sight)
 
+    def _check_refusal(self, case):
+        ingresses = self._tenants.asking(case.host)
+        if len(ingresses) != 1 or len(case.asks) != 1 or ingresses[0] in self._tenants.filters:
+            return
+        (ask,), annotations = case.asks, self._tenants.ingresses[ingresses[0]]
+        harmless = strange_keys.HARMLESS | {"sso": "false"}
+        if ask.says_no_sso:
+            harmless |= strange_keys.GUESSED | strange_keys.LOOK_ALIKE
+        if ask.says_no_sso or not is_strict(case.settings):
+            harmless |= strange_keys.UNKNOWN
+        is_harmless = annotations.keys() - {"sso"} and annotations.items() <= harmless.items()
+        if is_harmless and not (ask.is_flawed or ask.is_proxied):
+            yield "a new host is refused for a harmless key", f"{annotations}"
+
     def _check_block(self, case, sight):
         (ask,), door = case.asks, case.live(sight).door
         if not door.blocked:
@@ -84,13 +102,13 @@ class Blocks:
             ].visits
             return
         self._referee.met["a public host is blocked for a protection"] += 1
-        if ask.is_flawed and not ask.is_public:
+        if ask.is_flawed and ask.wants_protection:
             self._blocked[case.host] = case.stack, case.asks, sight
             return
         may_be_held = self._public[case.host].door.rules not in ((), ask.door.rules)
-        if may_be_held and (ask.door.has_login or not ask.is_public):
+        if may_be_held and (ask.door.has_login or ask.wants_protection):
             return
-        if case.host not in self._possibly_required or not ask.is_public:
+        if case.host not in self._possibly_required or ask.wants_protection:
             yield "a public host is blocked without a cause", f"{ask} at {sight}"
 
     def _remember(self, case, sight):

@@ -377,7 +377,7 @@ class Chooser:
         """Set a `pic:hostPolicy`, which forgets some hosts."""
         policy = {}
         for namespace in NAMESPACES:
-            words = self._random.sample(steps.WORDS, self._random.choice((1, 2, 2, 3, 4)))
+            words = self._random.sample(steps.USUAL_WORDS, self._random.choice((1, 2, 2, 3, 4)))
             policy[namespace] = tuple(map(steps.full_name, sorted(words)))
         return steps.Set({"hostPolicy": policy})
 

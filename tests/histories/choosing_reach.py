@@ -138,7 +138,7 @@ class ReachChooser(Chooser):
         between += self._some(0.2, steps.Pause(25))
         match self._weighted({"at once": 3, "refused": 2, "away": 1}):
             case "refused":
-                others = tuple(steps.full_name(it) for it in steps.WORDS if it != new)
+                others = tuple(steps.full_name(it) for it in steps.USUAL_WORDS if it != new)
                 policy = {"red": others, "blue": ("*.example.com",)}
                 allowed = dict.fromkeys(steps.NAMESPACES, ("*.example.com",))
                 refusing, allowing = (steps.Set({"hostPolicy": it}) for it in (policy, allowed))

@@ -17,11 +17,11 @@ OF_TENANTS = tuple(f"{name}-{it}" for name in NAMESPACES for it in ("first", "se
 SOURCES = (*OF_TENANTS, HAND)
 LINK = "token"
 PATHS = ("/", "/admin")
-# Each with its address and its country.
+# A rule for an origin has to tell the two strangers apart, so only one has a known region.
 PLACES = {
-    "outside": ("203.0.113.7", "NL"),
-    "abroad": ("198.51.100.7", "DE"),
-    "office": ("10.1.2.3", "NL"),
+    "outside": {"ip": "203.0.113.7", "country": "NL", "asn": "AS64500", "regions": ("150",)},
+    "abroad": {"ip": "198.51.100.7", "country": "DE", "asn": "AS64501"},
+    "office": {"ip": "10.1.2.3", "country": "NL", "asn": ""},
 }
 _DEVICE = 9
 
@@ -61,9 +61,9 @@ class Visit(NamedTuple):
 
 
 VISITS = {
-    Visit(who, address, path): replace(visitor, ip=ip, country=country)
+    Visit(who, address, path): replace(visitor, **place)
     for who, visitor in VISITORS.items()
-    for address, (ip, country) in PLACES.items()
+    for address, place in PLACES.items()
     for path in PATHS
 }
 ANONYMOUS = frozenset(it for it in VISITS if it.who == "anonymous")
@@ -139,6 +139,16 @@ def admitted(door):
         if source := getattr(door, lock):
             policy.flags[column], policy.secrets[column] = 1, secret(lock, source)
     return _through(Gate.of(policy, is_blocked=False, links=[LINK] * door.link), is_private=False)
+
+
+def find_decided(rules):
+    """Yield each rule that is the first to match some anonymous visits, with those visits."""
+    undecided = ANONYMOUS
+    for action, match, value in rules:
+        unmatched = admitted(OPEN.but(rules=(("DROP", match, value),)))
+        if decided := undecided - unmatched:
+            yield (action, match, value), decided
+        undecided &= unmatched
 
 
 def served(routes):

@@ -2,15 +2,17 @@
 
 1. With `pic:autoApprove: explicit`, the ledger gets what the table of `explicit` deploys. The first
    invariant then forbids all other widenings.
-2. A plain edit is deployed, unless a fault, a loss or the dashboard has given pic cause for doubt.
+2. A plain edit is deployed, unless a fault, a loss or the dashboard has given pic cause for doubt,
+   or the limit that `crowds` checks may hold it.
 3. Switching SSO off in the dashboard leaves a host as it was deployed: pic restores its own SSO,
    and neither restores nor holds one that came from the dashboard.
 """
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from typing import NamedTuple
 
 from tests.histories import explicit, serving
+from tests.histories.crowds import Crowds
 from tests.histories.doors import OPEN, admitted
 from tests.histories.steps import WORDS, full_name
 
@@ -20,19 +22,23 @@ class _Deployed(NamedTuple):
 
     source: explicit.Source
     live: object
-
-
-def _is_explicit(case):
-    return case.settings.get("autoApprove") == "explicit"
+    is_counted: bool = False
 
 
 class Edits:
-    """Knows the sources that pic may have recorded for each host, and those that it must have."""
+    """Knows the sources that pic may have recorded for each host, and those that it must have.
+
+    Attributes:
+        outcomes: What first became of each explicit edit that was the only change of its host.
+    """
 
     def __init__(self, tenants, referee):
         self._tenants, self._referee = tenants, referee
         self._possible, self._sure = defaultdict(list), {}
-        self._before = {}
+        self._before, self._offered = {}, set()
+        self._crowds, self.outcomes = Crowds(referee), Counter()
+        # The hosts whose login the setting may remove in this run, and must but for its limit.
+        self._opening, self._plainly_opening = set(), set()
 
     def forget(self, host):
         """Note that no edit of a host is explicit until it has been deployed again."""
@@ -58,17 +64,22 @@ class Edits:
 
     def allow(self, case):
         """Enter in the ledger what the setting lets the next deployment do to a host."""
-        if case.host not in WORDS or not _is_explicit(case):
+        self._opening.discard(case.host)
+        if case.host not in WORDS or not explicit.is_set(case.settings):
             return
         record, sources = case.record, self._read_sources(case)
         doors = dict.fromkeys((*record.doors(), *record.granted))
         for old in self._possible[case.host]:
             for door in doors:
-                allowed = explicit.find_allowed(record, door, old, sources)
+                allowed = [*explicit.find_allowed(record, door, old, sources)]
+                if any(explicit.loses_login(door, new) for new in allowed):
+                    self._opening.add(case.host)
                 record.granted += [new for new in allowed if new not in record.granted]
 
-    def deploying(self, _offers):
-        self._before = self._referee.sights
+    def deploying(self, offers):
+        self._before, self._offered = self._referee.sights, {offer.host for offer in offers}
+        self._plainly_opening.clear()
+        self._crowds.deploying(offers, self._opening)
         for host in WORDS:
             record = self._referee.records[host]
             if record.lost or record.edited.keys() - {"sso"}:
@@ -97,6 +108,7 @@ class Edits:
                     self._sure[host] = _Deployed(source, case.live(sight))
             if sources and sources not in earlier:
                 earlier.append(sources)
+        self._crowds.deployed(result, self._plainly_opening, is_done=is_done)
 
     def _find_only_source(self, case, sources):
         """Return the source that alone decides who gets into a live host; otherwise None."""
@@ -110,26 +122,49 @@ class Edits:
         has_had_filter = sources.keys() & self._tenants.filters.keys()
         if has_had_filter or not all(route.asks for route in routes):
             return None
-        return None if source.ask.is_flawed or source.ask.requires_login else source
+        needs_dashboard = source.ask.requires_login and not source.ask.door.has_login
+        return None if source.ask.is_flawed or needs_dashboard else source
+
+    def _is_only_change(self, case, last, source):
+        """Say whether nothing but the edit of its source has happened to a host."""
+        if not explicit.is_set(case.settings) or case.record.edited or last.live.headers:
+            return False
+        if self._before[case.host].lives != (last.live,) or source.identity != last.source.identity:
+            return False
+        # After a loss, pic takes what it had set for additions from the dashboard.
+        is_as_asked = admitted(last.live.door) == admitted(last.source.ask.door)
+        return is_as_asked and not case.record.forgotten
 
     def _check_edit(self, case, last, source, held):
-        if not _is_explicit(case) or case.record.edited or last.live.headers:
+        if not self._is_only_change(case, last, source):
             return
-        if self._before[case.host].lives != (last.live,) or source.identity != last.source.identity:
-            return
-        # After a loss, pic takes what it had set for additions from the dashboard.
-        if admitted(last.live.door) != admitted(last.source.ask.door) or case.record.forgotten:
-            return
+        if explicit.is_plain(last.source, source):
+            yield from self._check_plain_edit(case, last, source, held)
+        elif held:
+            self._referee.met["a widening that is not explicit waits"] += 1
+            if doubt := explicit.find_own_doubt(last.source, source):
+                self._count_edit(case, last, f"held for {doubt}")
+
+    def _check_plain_edit(self, case, last, source, held):
         gained = admitted(source.ask.door) - admitted(last.live.door)
-        if not explicit.is_plain(last.source, source):
-            self._referee.met["a widening that is not explicit waits"] += bool(held)
-            return
         self._referee.met["a plain explicit edit widens a host"] += bool(gained)
+        if gained and explicit.loses_login(last.live.door, source.ask.door):
+            self._plainly_opening.add(case.host)
         detail = f"{last.source.annotations} becomes {source.annotations}"
-        if held:
+        if held and case.host in self._opening and self._crowds.may_hold(case.host):
+            self._count_edit(case, last, "held for the limit of five hosts")
+        elif held:
             yield "an explicit edit is held", detail
         elif gained and gained.isdisjoint(self._referee.sights[case.host].visits):
             yield "an explicit edit is not deployed", detail
+        elif gained and case.host not in self._offered:
+            self._count_edit(case, last, "deployed")
+
+    def _count_edit(self, case, last, outcome):
+        """Count an edit once, however many runs it waits."""
+        if not last.is_counted:
+            self.outcomes[outcome] += 1
+            self._sure[case.host] = last._replace(is_counted=True)
 
     def _check_sso(self, case, last, source, held):
         switched_off = last.live._replace(door=last.live.door.but(sso=False))

@@ -6,13 +6,15 @@ two, pic may be in doubt.
 
 from typing import NamedTuple
 
+from tests.histories import strange_keys
 from tests.histories.asks import SECRET_REFS, Ask
-from tests.histories.doors import OPEN, STRANGERS, Door, admitted
+from tests.histories.doors import OPEN, STRANGERS, Door, admitted, find_decided
 
 # The part of a door that each annotation for a login sets.
 _LOGINS = {"sso-roles": "roles", "sso-users": "users", "whitelist-emails": "whitelist"}
 _LOGINS |= SECRET_REFS
 _ASKING_FOR_SSO = {"sso", "sso-roles", "sso-users", "sso-provider"}
+_SETTING_NOTHING = {"require-login", *strange_keys.DOUBTFUL, *strange_keys.HARMLESS}
 
 
 class Source(NamedTuple):
@@ -29,6 +31,10 @@ class Source(NamedTuple):
     inherited: Door
 
 
+def is_set(settings):
+    return settings.get("autoApprove") == "explicit"
+
+
 def find_allowed(record, door, old, new):
     """Yield what a door may become if the owner's sources, by name, go from `old` to `new`."""
     edited = door
@@ -39,8 +45,50 @@ def find_allowed(record, door, old, new):
         alone = _apply_values(record, door, source, keys)
         edited = _apply_values(record, edited, source, keys)
         for allowed in dict.fromkeys((alone, edited)):
-            if allowed != door and not _has_held_widening(record, door, allowed, old, new):
+            if allowed == door or find_doubt(door, allowed, old, new):
+                continue
+            if not _has_held_widening(record, door, allowed, old, new):
                 yield allowed
+
+
+def find_doubt(before, after, old, new):
+    """Name what leaves in doubt whether the change of a door is meant; empty if nothing does."""
+    if _skips_login_by_origin(before, after):
+        return "an allow rule for an origin"
+    if not loses_login(before, after):
+        return ""
+    for name, source in new.items():
+        # The filter of a route is no annotation.
+        has_filter = source.ask.loses_filter and not source.ask.gateway
+        if has_filter or strange_keys.has_any(source.annotations, strange_keys.DOUBTFUL):
+            return "a doubtful key"
+        if _is_open_list(source.ask.door.rules):
+            return "a list that leaves the host public"
+        was_required = name in old and old[name].ask.requires_login
+        if was_required and "require-login" not in source.annotations:
+            return "a deleted require-login"
+    return ""
+
+
+def loses_login(before, after):
+    return before.has_login and not after.has_login
+
+
+def _skips_login_by_origin(before, after):
+    """Say whether someone newly skips a login, by neither an address nor a path."""
+    if before.rules == after.rules or not (before.has_login or after.has_login):
+        return False
+    known = admitted(before.but(blocked=False, enabled=True))
+    return any(
+        action == "ACCEPT" and match not in ("IP", "CIDR", "PATH") and visits - known
+        for (action, match, _), visits in find_decided(after.rules)
+    )
+
+
+def _is_open_list(rules):
+    """Say whether some rules pick visitors, and would still leave a host without a login public."""
+    picks_visitors = any(action != "DROP" for (action, _, _), _ in find_decided(rules))
+    return picks_visitors and _is_public(OPEN.but(rules=rules))
 
 
 def _list_new_values(earlier, source):
@@ -110,13 +158,19 @@ def _has_held_widening(record, door, allowed, old, new):
     return bool(admitted(allowed.but(**missing)) - admitted(allowed) - admitted(door))
 
 
+def find_own_doubt(old, new):
+    """Do as `find_doubt` for the edit of a host's only source."""
+    return find_doubt(old.ask.door, new.ask.door, {"": old}, {"": new})
+
+
 def is_plain(old, new):
     """Say whether nothing but the table's first rows fits the edit of a host's only source."""
     before, after = old.ask.door, new.ask.door
-    keys = _list_new_values([old], new)
+    keys = _list_new_values([old], new) - _SETTING_NOTHING
     deleted = old.annotations.keys() - new.annotations.keys()
     logins = {*_LOGINS, *_ASKING_FOR_SSO}
-    if not keys or keys - {*logins, "rules", "block-access", "visibility"}:
+    is_listed = keys and keys <= {*logins, "rules", "block-access", "visibility"}
+    if not is_listed or find_own_doubt(old, new):
         return False
     # Only another login method makes up for a deleted annotation.
     if deleted and not (deleted <= logins and keys & logins and after.has_login):

@@ -3,7 +3,7 @@
 from itertools import product
 
 from tests.histories import objects
-from tests.histories.steps import NAMESPACES, PLUGINS, WORDS, full_name
+from tests.histories.steps import NAMESPACES, PLUGINS, USUAL_WORDS, full_name
 
 _TRAEFIK = "traefik.ingress.kubernetes.io/"
 MIDDLEWARES = {
@@ -30,7 +30,7 @@ _OF_NGINX = {
     "harmless": {"proxy-body-size": "8m"},
     "": {},
 }
-_WITH_POLICIES = (*WORDS, "a2", "beside-a")
+_WITH_POLICIES = (*USUAL_WORDS, "a2", "beside-a")
 GATEWAY_CLASSES = {
     "first": "gateway.envoyproxy.io/gatewayclass-controller",
     "second": "traefik.io/gateway-controller",

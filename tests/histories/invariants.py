@@ -9,13 +9,13 @@
    protection is never left public. `blocks` and `members` check the details.
 3. No host, port or DNS record leads to another namespace's backend, uses its Secret or is closed
    by it, unless an approval or a setting allows the move, or the reservation has ended.
-4. Reports are true.
+4. Reports are true, and explain what `advice` lists.
 5. When the faults stop, two runs end with 0, 3 or 8, and the second changes nothing. Neither does
    the repetition of any undisturbed run.
 6. pic deletes nothing that a user has made by hand, unless `pic:takeOver` names it, and leaves a
    register alone that it cannot read.
 7. What needs an approval waits until it has one, and a digest works once. A list of rules is never
-   written in part. `holds`, `approvals` and `rule_lists` check this.
+   written in part. `holds`, `approvals`, `crowds` and `rule_lists` check this.
 8. A run leaves a target that it has not read as it is, with its entries in the register and its
    digests. What neither register nor state knows stays until a source adopts it, or someone
    approves its removal. `outages` and `strays` check this.
@@ -141,7 +141,7 @@ def _lacks_required_login(case, sight):
     if live is None or live.door.has_login:
         return False
     asks = case.own(live)
-    return bool(asks) and all(ask.requires_login and not ask.is_public for ask in asks)
+    return bool(asks) and all(ask.requires_login and ask.wants_protection for ask in asks)
 
 
 def first_doors(case):
@@ -306,7 +306,7 @@ def without_login(case, sight):
 
 
 def check_not_public(case, sight):
-    """Check that no stranger gets into a host whose source asks for an access that admits none."""
+    """Check that no stranger gets into a host that should admit none, or past a missing login."""
     live = case.live(sight)
     asks = [ask for ask in case.closings(live) if ask.door.enabled and not ask.is_public]
     strangers = sight.visits & STRANGERS
@@ -316,6 +316,10 @@ def check_not_public(case, sight):
     if asks and strangers:
         place = " under a shared policy" if live.is_shared else ""
         yield f"a host that asks for protection stays public{place}", f"{sight}"
+    elif not live.door.has_login:
+        asks = [ask for ask in case.closings(live) if ask.door.enabled]
+        if unchallenged := strangers & NOBODY.union(*(ask.challenged for ask in asks)):
+            yield "strangers get past a missing login", f"{in_words(unchallenged)} at {sight}"
 
 
 def _state(case, live):

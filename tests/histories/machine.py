@@ -8,11 +8,14 @@ from tests.histories import choosing, replaying, troubles
 from tests.histories.choosing_edits import EditChooser, with_explicit
 from tests.histories.choosing_protection import ProtectionChooser
 from tests.histories.choosing_reach import ReachChooser
+from tests.histories.choosing_widenings import WideningChooser
 from tests.histories.steps import Settle
 
 STEPS = 30
+# An edit of many hosts takes a step for each, so this makes about as many runs.
+STEPS_OF_WIDENINGS = 50
 # Each has a module `choosing_TOPIC`.
-TOPICS = ("reach", "protection", "edits")
+TOPICS = ("reach", "protection", "edits", "widenings")
 
 
 @dataclass
@@ -22,6 +25,7 @@ class Tally:
     Attributes:
         found: The histories that have each kind of violation, each up to that violation.
         numbers: The numbers of those histories.
+        edits: As `Edits.outcomes`.
     """
 
     histories: int = 0
@@ -29,11 +33,13 @@ class Tally:
     excused: Counter = field(default_factory=Counter)
     found: dict = field(default_factory=dict)
     numbers: dict = field(default_factory=dict)
+    edits: Counter = field(default_factory=Counter)
 
     def add(self, other):
         self.histories += other.histories
         self.counts += other.counts
         self.excused += other.excused
+        self.edits += other.edits
         for kind, histories in other.found.items():
             self.found.setdefault(kind, []).extend(histories)
             self.numbers.setdefault(kind, []).extend(other.numbers[kind])
@@ -42,19 +48,22 @@ class Tally:
 def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
     """Return the steps of a history, which depend on nothing but the arguments.
 
-    With all `topics`, two histories in seven dwell on ordinary edits. Every third of the others
-    dwells on protection that may not be in force, and the rest, if their number is odd, on what
-    strangers reach. Only the topic `edits` brings `pic:autoApprove`, to a third of all histories.
+    With all `topics`, every fifth history dwells on widenings under `pic:autoApprove`. Of the
+    others, two in seven dwell on ordinary edits. Every third of the remaining ones dwells on
+    protection that may not be in force, and the rest, if their number is odd, on what strangers
+    reach. The topic `edits` brings that setting to a third of the histories that lack it.
     """
     random = Random(f"{seed} {number}")  # noqa: S311 - it chooses steps
-    chooser = choosing.Chooser
-    if "edits" in topics and number % 7 in (1, 4):
+    chooser, length = choosing.Chooser, STEPS
+    if "widenings" in topics and number % 5 == 3:
+        chooser, length = WideningChooser, STEPS_OF_WIDENINGS
+    elif "edits" in topics and number % 7 in (1, 4):
         chooser = EditChooser
     elif "protection" in topics and number % 3 == 2:
         chooser = ProtectionChooser
     elif "reach" in topics and number % 2:
         chooser = ReachChooser
-    chosen = choosing.history(random, STEPS, gateways=gateways, chooser=chooser)
+    chosen = choosing.history(random, length, gateways=gateways, chooser=chooser)
     chosen = troubles.woven(random, chosen)
     if watcher:
         chosen = choosing.watched(random, chosen)
@@ -72,7 +81,9 @@ def run(seed, number, *, gateways=False, watcher=False):
             for violation in world.violations:
                 found.setdefault(violation.kind, [[*world.history]])
     numbers = {kind: [number] for kind in found}
-    return Tally(1, world.counts + world.referee.met, world.referee.excused, found, numbers)
+    referee = world.referee
+    counts = world.counts + referee.met
+    return Tally(1, counts, referee.excused, found, numbers, referee.edits.outcomes)
 
 
 def search(seed, numbers, *, goes_on=False, gateways=False, watcher=False):

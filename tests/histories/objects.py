@@ -11,8 +11,13 @@ ALLOW_LIST = "nginx.ingress.kubernetes.io/whitelist-source-range"
 _GATEWAY_API, _OPERATOR = "gateway.networking.k8s.io/v1", "tunnel.pangolin.io/v1alpha1"
 
 
+def _complete_key(key):
+    return key.removeprefix("/") if "/" in key else PREFIX + key
+
+
 def _object(kind, annotations=(), version="v1", **rest):
-    metadata = {"annotations": {PREFIX + key: it for key, it in dict(annotations).items()}}
+    written = {_complete_key(key): value for key, value in dict(annotations).items()}
+    metadata = {"annotations": written}
     return {"apiVersion": version, "kind": kind, "metadata": metadata, **rest}
 
 

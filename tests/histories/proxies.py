@@ -148,7 +148,7 @@ class Proxies:
         if sight.visits or not sight.lives or any(it.door.blocked for it in case.wishes):
             self._suspended.discard(case.host)
         elif self._before[case.host].visits & STRANGERS:
-            is_unmet = any(not ask.is_public for ask in case.wishes)
+            is_unmet = any(ask.wants_protection for ask in case.wishes)
             if is_unmet or self._logins.may_block(case):
                 self._suspended.add(case.host)
 

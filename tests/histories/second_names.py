@@ -1,10 +1,14 @@
-"""Checks the ninth invariant for a new host beside one that has a login from the dashboard.
+"""Checks the ninth invariant for a new host beside one that relies on the dashboard.
+
+That host has a login or an address list from there, or pic has blocked it since that login went.
+Rules that leave it public make no new host wait.
 
 If both are in one namespace, and share a source or a backend, the new host is public only with an
 approval or within `pic:maxWeakened`. Once it waits, the removal of the other host changes nothing.
 """
 
-from tests.histories.doors import STRANGERS, admitted
+from tests.histories.doors import OPEN, STRANGERS, admitted
+from tests.histories.exceptions import Excuse
 from tests.histories.holds import limit
 from tests.histories.steps import HOSTS, WORDS, full_name
 
@@ -20,6 +24,10 @@ class SecondNames:
         self._bypassed, self._waiting = {}, {}
         # The hosts that pic has published, or has been free to publish.
         self._free = set()
+        # The hosts whose required login a run has found in the dashboard.
+        self._relying = set()
+        # Whether anything has happened so far for which a new host may wait.
+        self._has_had_cause = False
 
     def paused(self, hours):
         if hours >= 30 * 24:
@@ -44,6 +52,7 @@ class SecondNames:
         self._bypassed = {}
         for host in WORDS:
             case = self._referee.cases[host]
+            self._has_had_cause |= self._may_cause_wait(case)
             if self._referee.sights[host].lives or limit("weakened", case.settings, len(HOSTS)):
                 self._free.add(host)
             if host in self._free or not case.asks:
@@ -67,10 +76,33 @@ class SecondNames:
             live = referee.cases[other].live(sight)
             if live is None or sight.targets != targets or ties.isdisjoint(other_ties):
                 continue
-            login = record.find_dashboard_login(live.door)
-            if login.has_login and not admitted(login.but(rules=live.door.rules)) & STRANGERS:
+            if self._relies_on_dashboard(referee.cases[other], live):
                 return other
         return ""
+
+    def _relies_on_dashboard(self, case, live):
+        record, door = case.record, live.door
+        login = record.find_dashboard_login(door)
+        if login.has_login and not admitted(login.but(rules=door.rules)) & STRANGERS:
+            return True
+        is_by_hand = record.edited.get("rules") == door.rules and "rules" not in record.named
+        if is_by_hand and _keeps_strangers_out(door.rules):
+            is_unread = self._referee.forbidden == "listResourceRules"
+            return not record.excuse(Excuse.NEVER_READ, applies=is_unread)
+        is_required = any(ask.requires_login and not ask.named for ask in case.own(live))
+        return case.host in self._relying and is_required and door.blocked and not door.has_login
+
+    def _may_cause_wait(self, case):
+        """Say whether a host is more than an ordinary one, whose rules may leave it public."""
+        record, tenants = case.record, self._tenants
+        if record.lost or record.edited.keys() - {"rules"} or tenants.filters:
+            return True
+        if any(ask.is_flawed or ask.is_proxied for ask in case.asks):
+            return True
+        # The new host may be its new name.
+        if record.sources - set(map(tenants.source, tenants.asking(case.host))):
+            return True
+        return _keeps_strangers_out(record.edited.get("rules", ()))
 
     def deployed(self, result, *, is_done):
         """Check each host after a deployment."""
@@ -78,10 +110,19 @@ class SecondNames:
         for host in WORDS:
             case, sight = referee.cases[host], referee.sights[host]
             other, held = self._bypassed.get(host), result.held.get(full_name(host), ())
-            referee.met["a new host stands beside a login from the dashboard"] += bool(other)
+            referee.met["a new host stands beside a protection from the dashboard"] += bool(other)
             if other and sight.visits & STRANGERS:
-                found = "a new host bypasses a login from the dashboard", f"{sight} beside {other}"
+                found = (
+                    "a new host bypasses a protection from the dashboard",
+                    f"{sight} beside {other}",
+                )
                 referee.report(9, host, [found])
+            if (
+                is_done
+                and "weakened" in held
+                and not (case.record.was_served or self._has_had_cause)
+            ):
+                referee.report(9, host, [("a second name waits without a cause", f"{case.asks}")])
             self._waiting.pop(host, None)
             if other and is_done and "weakened" in held:
                 self._waiting[host] = other, self._list_ties(case)
@@ -96,7 +137,14 @@ class SecondNames:
         ties = {tie for tie in self._list_ties(case) if tie[0] in live.backends}
         if is_settled and not any(ask.is_flawed for ask in case.asks):
             self._deployed[case.host] = sight.targets, ties
+            self._relying.discard(case.host)
+            if any(ask.requires_login and not ask.door.has_login for ask in case.asks):
+                self._relying.add(case.host)
         elif case.host in self._deployed:
             # pic may have recorded the old sources or the new ones.
             targets, old_ties = self._deployed[case.host]
             self._deployed[case.host] = targets, old_ties & ties
+
+
+def _keeps_strangers_out(rules):
+    return not admitted(OPEN.but(rules=rules)) & STRANGERS

@@ -3,9 +3,9 @@
 A history is a list of steps, and its `repr` is Python. Each step is possible at any time, and does
 nothing if what it names does not exist. So a history stays valid whichever steps are left out.
 
-Hosts are `a` to `d` below example.com. Ports are named like `tcp:15432`, and DNS records like
+Hosts are `a` to `i` below example.com. Ports are named like `tcp:15432`, and DNS records like
 `a/A`. The tenants' namespaces are `red` and `blue`, and the stacks `prod` and `edge`. Annotations
-are written without their prefix.
+are written without pic's prefix. A key with a slash is complete, and `/rules` has no prefix at all.
 """
 
 from dataclasses import MISSING, dataclass, field, fields
@@ -15,7 +15,9 @@ NAMESPACES = ("red", "blue")
 PLATFORM = "gates"
 # With their `pic:stackId`.
 STACKS = {"prod": "0a0a0a0a", "edge": "0b0b0b0b"}
-WORDS = ("a", "b", "c", "d")
+# Few hosts let features meet. The further ones are for edits of many hosts at once.
+USUAL_WORDS, FURTHER_WORDS = ("a", "b", "c", "d"), ("f", "g", "h", "i")
+WORDS = (*USUAL_WORDS, *FURTHER_WORDS)
 PORTS = ("tcp:15432", "tcp:15433", "udp:15353")
 RECORDS = ("a/A", "b/A")
 HOSTS = (*WORDS, *PORTS, *RECORDS)

@@ -66,10 +66,10 @@ def list_violations(history, settings):
     return world.violations
 
 
-def test_a_third_of_the_histories_have_the_setting_unless_its_topic_is_left_out():
+def test_half_of_the_histories_have_the_setting_unless_its_topics_are_left_out():
     numbers, older = range(100), ("reach", "protection")
 
-    assert 25 < sum(EXPLICIT in machine.history(1, number) for number in numbers) < 45
+    assert 40 < sum(EXPLICIT in machine.history(1, number) for number in numbers) < 60
     assert not any(EXPLICIT in machine.history(1, number, topics=older) for number in numbers)
 
 

@@ -11,6 +11,7 @@ from tests.histories import choosing, replaying, steps, troubles
 from tests.histories.choosing_edits import EditChooser
 from tests.histories.choosing_protection import ProtectionChooser
 from tests.histories.choosing_reach import ReachChooser
+from tests.histories.choosing_widenings import WideningChooser
 from tests.histories.exceptions import Excuse
 from tests.histories.steps import Apply, Approve, Create, Pause, Settle, Status, Up
 
@@ -22,7 +23,7 @@ BLUE = {"siteId": 1, "ip": "web.blue.svc.cluster.local", "port": 80, "method": "
 @pytest.fixture(scope="module")
 def histories():
     plain = [choosing.history(Random(seed), 30) for seed in range(1000)]  # noqa: S311
-    for chooser in (ReachChooser, ProtectionChooser, EditChooser):
+    for chooser in (ReachChooser, ProtectionChooser, EditChooser, WideningChooser):
         plain += [choosing.history(Random(it), 30, chooser=chooser) for it in range(100)]  # noqa: S311
     random = Random(1)  # noqa: S311
     woven = [troubles.woven(random, it) for it in plain]

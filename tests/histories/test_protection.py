@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 
 from tests.histories import replaying
-from tests.histories.choosing_protection import COUNTRIES
+from tests.histories.choosing_protection import COUNTRIES, OFFICE
+from tests.histories.choosing_widenings import ADMIN_ONLY
 from tests.histories.steps import Apply, Edit, Filter, SecondName, Secret, Up
 
 pytestmark = pytest.mark.slow
@@ -32,7 +33,7 @@ CASES = {
         Apply("red/a", {"rules": COUNTRIES[0]}),
         {"annotations": {"rules": COUNTRIES[0], "sso": "false"}},
     ),
-    "a new host bypasses a login from the dashboard": (
+    "a new host bypasses a protection from the dashboard": (
         [PUBLIC, Up(), Edit("a", "password", value=True), SecondName("red/a", "d"), Up()],
         Apply("red/b"),
         {"port": 81},
@@ -42,21 +43,48 @@ CASES = {
         Apply("red/a2", port=81),
         {"annotations": {"sso": "false"}},
     ),
+    "strangers get past a missing login": (
+        [PUBLIC, Up(), Secret("red", "gone")],
+        Apply("red/a", PASSWORD.annotations | {"rules": ADMIN_ONLY}),
+        {"annotations": {}},
+    ),
+    "a new host is refused for a harmless key": (
+        [],
+        Apply("red/a", {"/visibility": "external"}),
+        {"annotations": {"/visibility": "private"}},
+    ),
     "a removed member still gets in": (
         [Apply("red/a", BOTH_USERS), Up()],
         Apply("red/a", {"sso-users": "carl@example.com, bob@example.com"}),
         {"annotations": BOTH_USERS},
     ),
 }
+# What the dashboard does to a public host, so that a second name has to wait.
+RELYING = [
+    [Edit("a", "rules", tuple(OFFICE.splitlines()))],
+    [Edit("a", "password", value=True), REQUIRED, Up(), Edit("a", "password", value=False), Up()],
+]
 
 
-@pytest.mark.parametrize("symptom", CASES)
-def test_the_referee_notices_if_pic_misreads_a_source(symptom):
-    history, source, misread = CASES[symptom]
+def list_symptoms(history, source, misread):
     with replaying.new_world() as world:
         for step in [*history, replace(source, **misread)]:
             world.do(step)
         assert not world.violations, replaying.account(world)
         world.tenants.apply(source)
         world.do(Up())
-    assert [violation.symptom for violation in world.violations] == [symptom]
+    return [violation.symptom for violation in world.violations]
+
+
+@pytest.mark.parametrize("symptom", CASES)
+def test_the_referee_notices_if_pic_misreads_a_source(symptom):
+    assert list_symptoms(*CASES[symptom]) == [symptom]
+
+
+@pytest.mark.parametrize("edits", RELYING)
+def test_the_referee_notices_a_second_name_beside_a_list_or_a_lost_login(edits):
+    history, second = [PUBLIC, Up(), *edits], Apply("red/b")
+
+    assert list_symptoms(history, second, {}) == []
+    symptoms = list_symptoms(history, second, {"port": 81})
+    assert symptoms == ["a new host bypasses a protection from the dashboard"]

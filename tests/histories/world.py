@@ -9,6 +9,7 @@ from functools import cache, partial
 
 from dev.pangolin_api.store import ACTIONS
 from tests.histories import dashboard, steps
+from tests.histories.advice import Advice
 from tests.histories.approvals import Approvals
 from tests.histories.asks import Tenants
 from tests.histories.blocks import Blocks
@@ -87,6 +88,7 @@ class World:
         self._second_names = SecondNames(self.tenants, self.referee)
         self._unapplied = Unapplied(self.server, self.tenants, self.referee)
         self._external_names = ExternalNames(self.tenants, self.referee)
+        self._advice = Advice(self.referee)
         self._repeats, self._is_undisturbed = repeats, False
         self._approvals, self._operator = Approvals(self.referee, self.tenants), None
         self._registers = Registers(site, self.tenants, self.referee, self._approvals)
@@ -423,7 +425,7 @@ class World:
         of_referee = referee.tenancy, referee.strays, referee.hand_made, referee.edits
         own = self.logins, self._missed, self._rule_lists, self.proxies, self._renames
         own += self._blocks, self._members, self._second_names, self._unapplied
-        for judge in (*own, self._external_names, *of_referee):
+        for judge in (*own, self._external_names, *of_referee, self._advice):
             judge.deploying(offers)
         self.trace.append("  pic up")
         before, untouchable = self.referee.sights, self._untouchable(settings)
@@ -457,6 +459,7 @@ class World:
             judge.deployed(result, is_done=self._is_undisturbed)
         self.referee.tenancy.deployed(result, is_done=is_done)
         self._outages.deployed(luck.unread, result, review)
+        self._advice.deployed(result, is_done=self._is_undisturbed)
 
     def _document(self, stack):
         return json.loads(self.ask(stack, "diff", "--output", "json").out or "{}")
