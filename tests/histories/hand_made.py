@@ -31,6 +31,11 @@ def _items(door):
     return {it for it in found if is_in_force or it[0] not in ("roles", "users")}
 
 
+def _list_stored(live):
+    """Return the locks and list entries of a resource, with members that are not in force."""
+    return _items(live.door.but(sso=True)) - {("sso", True)}
+
+
 def _of_live(live):
     items = _items(live.door) | {("header", it) for it in live.headers}
     return {it for it in items if it[0] not in LOCKS or getattr(live.door, it[0]) == HAND}
@@ -47,6 +52,8 @@ class HandMade:
         self._tenants, self._referee = tenants, referee
         # By the key of a resource: what an edit has added.
         self._added = defaultdict(set)
+        # The same for what it had when register and state were lost, until a source asks for it.
+        self._orphaned = defaultdict(set)
         # By host: what its sources have asked for since the last run that left nothing to do.
         self._asked = defaultdict(set)
         self._approved, self._edited, self.closed = set(), set(), set()
@@ -73,6 +80,8 @@ class HandMade:
         """Note a deployment that gets the digests of some offers."""
         for host in WORDS:
             case, sight = self._referee.cases[host], self._referee.sights[host]
+            for live in sight.lives if case.record.lost == "both" else ():
+                self._orphaned[live.key] |= _list_stored(live)
             for ask in case.wishes:
                 self._asked[host] |= _items(ask.door)
                 # pic falls back on the login for administrators in these cases.
@@ -186,6 +195,8 @@ class HandMade:
         for live in sight.lives:
             self._added[live.key] -= self._asked[case.host]
         self._asked[case.host] = set().union(*(_items(it.door) for it in case.asks))
+        for live in sight.lives:
+            self._orphaned[live.key] -= self._asked[case.host]
         if any(it.door.sso for it in sight.lives) and not self._is_by_hand(sight, "sso"):
             self._asked[case.host].add(("sso", True))
 
@@ -195,5 +206,8 @@ class HandMade:
     def _wrongly_closed(self, case, sight, *, is_done):
         if is_done and sight.visits and case.live(sight):
             yield "a closed host lets visitors in", f"{sight}"
-        if not (case.host in self._edited or self._has_met_fault or case.record.lost):
+        if case.host in self._edited or self._has_met_fault or case.record.lost:
+            return
+        has_orphans = any(_list_stored(live) & self._orphaned[live.key] for live in sight.lives)
+        if not case.record.excuse(Excuse.MEMORY_LOST, applies=has_orphans):
             yield "a host is closed although pic can make it again", f"{sight}"
