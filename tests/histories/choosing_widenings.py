@@ -53,7 +53,7 @@ UNDOUBTED = (
 )
 # `d` is left for second names.
 _INGRESSES = tuple(f"red/{word}" for word in ("a", "b", "c", *FURTHER_WORDS))
-_KINDS = {"widen_several": 130, "widen_alike": 45, "add_doubt": 30, "miss_login": 30}
+_KINDS = {"widen_several": 130, "widen_alike": 85, "add_doubt": 30, "miss_login": 30}
 _KINDS |= {"name_again": 30, "widen": 10}
 
 
@@ -112,7 +112,7 @@ class WideningChooser(EditChooser):
 
     def _widen_alike(self):
         """Give about five hosts the same edit, and another host its own, at once or later."""
-        *alike, other = self._random.sample(_INGRESSES, self._weighted({5: 1, 6: 3, 7: 5}))
+        *alike, other = self._random.sample(_INGRESSES, self._weighted({5: 1, 6: 3, 7: 7}))
         common = (_SSO, _NO_SSO) if self._chance(0.85) else self._choose_edit()
         is_late = self._chance(0.5)
         edits = dict.fromkeys(alike, common)
