@@ -34,7 +34,6 @@ DOUBTED = (
     *((_DEVS, _add_rules(_DEVS, rules)) for rules in _ORIGINS),
     (_PASSWORD, _add_rules(_PASSWORD, _ORIGINS[0])),
     ({"rules": OFFICE}, _add_rules(_SSO, _ORIGINS[0])),
-    (_add_rules(_SSO, f"{_DENIAL}\n{_ORIGINS[0]}"), _add_rules(_SSO, _ORIGINS[0])),
 )
 # The same for an edit that only resembles those, and is deployed.
 UNDOUBTED = (
@@ -50,6 +49,7 @@ UNDOUBTED = (
     (_DEVS, _add_rules(_DEVS, "- allow ip 10.1.2.3")),
     (_add_rules(_DEVS, _ORIGINS[0]), _add_rules(_BOTH_ROLES, _ORIGINS[0])),
     (_add_rules(_SSO, "- allow country DE"), _add_rules(_SSO, f"- allow country DE\n{_NETWORK}")),
+    (_add_rules(_SSO, f"{_DENIAL}\n{_ORIGINS[0]}"), _add_rules(_SSO, _ORIGINS[0])),
 )
 # `d` is left for second names.
 _INGRESSES = tuple(f"red/{word}" for word in ("a", "b", "c", *FURTHER_WORDS))

@@ -75,13 +75,15 @@ def loses_login(before, after):
 
 
 def _skips_login_by_origin(before, after):
-    """Say whether someone newly skips a login, by neither an address nor a path."""
+    """Say whether a new rule lets someone skip a login, by neither an address nor a path."""
     if before.rules == after.rules or not (before.has_login or after.has_login):
         return False
     known = admitted(before.but(blocked=False, enabled=True))
+    old_rules = {rule for rule, _ in find_decided(before.rules)}
     return any(
         action == "ACCEPT" and match not in ("IP", "CIDR", "PATH") and visits - known
-        for (action, match, _), visits in find_decided(after.rules)
+        for (action, match, value), visits in find_decided(after.rules)
+        if (action, match, value) not in old_rules
     )
 
 

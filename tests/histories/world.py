@@ -13,6 +13,7 @@ from tests.histories.advice import Advice
 from tests.histories.approvals import Approvals
 from tests.histories.asks import Tenants
 from tests.histories.blocks import Blocks
+from tests.histories.exceptions import Excuse
 from tests.histories.external_names import ExternalNames
 from tests.histories.invariants import ENDS_WELL
 from tests.histories.logins import Logins
@@ -375,9 +376,20 @@ class World:
         changed = [it for it in HOSTS if self.referee.sights[it] != before[it]]
         if sent := self.server.writes[writes:] or changed:
             self.referee.report(5, "", [("a repeated run still writes", ", ".join(sent))])
-        elif _held_digests(first) != _held_digests(second):
+        elif self._list_other_holds(first, second):
             detail = f"{_held_digests(first)} becomes {_held_digests(second)}"
             self.referee.report(7, "", [("a repeated run holds something else", detail)])
+
+    def _list_other_holds(self, first, second):
+        """Return the hosts and records for which a repeated run shows other digests."""
+        names = {name for name, _, _ in {*_held_digests(first)} ^ {*_held_digests(second)}}
+        for host in HOSTS if self._registers.is_hidden else ():
+            # Without the register, pic cannot record that a block is only temporary.
+            is_blocked = any(live.door.blocked for live in self.referee.sights[host].lives)
+            if is_blocked and full_name(host) in names:
+                self.referee.records[host].excuse(Excuse.MEMORY_LOST)
+                names.remove(full_name(host))
+        return names
 
     def _up(self, step):
         if step.stack not in self._namespaces:
