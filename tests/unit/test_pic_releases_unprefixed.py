@@ -30,9 +30,11 @@ def test_the_recording_has_two_temporary_blocks(world):
     assert stored[EXTERNAL, "withheld"] is stored[PRIVATE, "withheld"] is True
 
 
-def test_both_hosts_stay_blocked(world, capsys):
+def test_only_the_host_with_another_tools_value_opens_again(world, capsys):
     code, out, err = run_pic(capsys, "diff", "--output", "json", **world.variables)
 
     assert code == 0, err
     new = json.loads(out)
-    assert (effect(new), new["held"]) == ({}, [])
+    assert (EXTERNAL in str(effect(new)), PRIVATE in str(effect(new))) == (True, False)
+    assert new["held"] == []
+    assert "blocked → public" in run_pic(capsys, "diff", **world.variables)[1]
