@@ -293,7 +293,9 @@ def _describe_accident(widening: Widening, edits: Sequence[_Edit]) -> str:
     others = [edit for edit in edits if not edit.asks_for(widening)]
     if len(others) == len(edits):
         if widening.token == LOGIN:
-            return f'the owner has not changed {SSO} to "{OFF}" in this edit'
+            return f'the owner has not set {SSO} to "{OFF}", or had done so before this edit'
+        if widening.part is Part.BLOCKED:
+            return f'the owner has not changed {BLOCK} from "{ON}" to "{OFF}"'
         return "the owner has not added or changed an annotation for each widening of the host"
     if any(edit.may_widen_by_accident for edit in others):
         return "another Ingress, route or Gateway of the host has changed its access, or has gone"

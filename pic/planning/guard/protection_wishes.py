@@ -54,7 +54,10 @@ def find_wish(
     if is_open(replace(wanted, blocked=False, enabled=True)):
         for rule in select_reachable_rules(wanted.rules):
             if rule.action != DENY:
-                return f"the rule {rule} singles out some requests, but the host would be public"
+                return (
+                    f"{rule} looks like a restriction, but only a list of addresses that ends with"
+                    " deny cidr 0.0.0.0/0 and deny cidr ::/0 keeps strangers out"
+                )
     return ""
 
 

@@ -196,6 +196,8 @@ def _explain_second_name(change: GuardedChange, entry: HostEntry) -> str:
         f" host, add the annotation {annotations.PREFIX}sso or"
         f" {annotations.PREFIX}{SECRET_REFS['password']}"
     )
+    if entry.bypassed is Barrier.ADDRESS_LIST:
+        reason += f", or repeat the list in {annotations.PREFIX}rules"
     return reason if change.ends_login_or_block else f"{change.reason}. Besides, {reason}"
 
 

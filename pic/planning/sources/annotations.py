@@ -276,13 +276,20 @@ def is_unknown(key: str) -> bool:
 
 @lru_cache(maxsize=4096)  # each annotation of each object comes here, and few keys are distinct
 def is_meant_for_pic(key: str) -> bool:
-    """Say whether a key is unknown, but has pic's prefix or one that looks like it."""
-    if key.startswith(PREFIX) or key in peers.KEYS:
+    """Say whether a key is unknown, but has pic's prefix or one that looks like it.
+
+    A key without any prefix counts if it is a guess at a protection, as `password-secret` is.
+    """
+    if key.startswith(PREFIX) or key in NAMES or key in peers.KEYS:
         return is_unknown(key)
     prefix, slash, _ = key.rpartition("/")
     if slash:
         return LOOK_ALIKES.is_near(prefix)
-    return key.lower().startswith(PREFIX.removesuffix("/"))
+    return (
+        key.lower().startswith(PREFIX.removesuffix("/"))
+        or LOOK_ALIKES.resolve_typo(f"{PREFIX}{key}") in RESTRICTING
+        or _PROTECTING_WORDS.match(key.lower()) is not None
+    )
 
 
 def resembles_protection(key: str, value: str | None) -> bool:

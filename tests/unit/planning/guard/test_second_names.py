@@ -175,6 +175,16 @@ def test_the_name_still_waits_after_the_other_host_is_deleted(publisher):
     assert says(held.reason, HOST, "sso", "password-secret-ref")
 
 
+def test_the_same_list_in_an_annotation_ends_the_wait(publisher):
+    protect(publisher, "rules", value=OFFICE)
+    deploy(publisher, WEB, ALIAS)
+
+    held = deploy(publisher, WEB, ingress("alias", NEW, rules=", ".join(OFFICE)))
+
+    assert (held, is_published(publisher.server)) == ({}, True)
+    assert publisher.server.reach(NEW) != "open"
+
+
 def test_a_login_of_its_own_ends_the_wait(publisher):
     protect(publisher)
     deploy(publisher, WEB, ALIAS)
