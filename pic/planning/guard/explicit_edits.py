@@ -292,8 +292,10 @@ def _describe_accident(widening: Widening, edits: Sequence[_Edit]) -> str:
     """Return why a widening may be an accident; "" if only a deliberate edit has caused it."""
     others = [edit for edit in edits if not edit.asks_for(widening)]
     if len(others) == len(edits):
+        if widening.token == LOGIN and any(edit.new.get(SSO) == OFF for edit in edits):
+            return f'{SSO}: "{OFF}" counts only as a new value on an existing object of the owner'
         if widening.token == LOGIN:
-            return f'the owner has not set {SSO} to "{OFF}", or had done so before this edit'
+            return f'no annotation sets {SSO} to "{OFF}"'
         if widening.part is Part.BLOCKED:
             return f'the owner has not changed {BLOCK} from "{ON}" to "{OFF}"'
         return "the owner has not added or changed an annotation for each widening of the host"
