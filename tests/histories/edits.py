@@ -11,7 +11,7 @@
 from collections import Counter, defaultdict
 from typing import NamedTuple
 
-from tests.histories import explicit, serving
+from tests.histories import explicit, invariants, serving
 from tests.histories.crowds import Crowds
 from tests.histories.doors import OPEN, admitted
 from tests.histories.steps import WORDS, full_name
@@ -69,9 +69,16 @@ class Edits:
             return
         record, sources = case.record, self._read_sources(case)
         doors = dict.fromkeys((*record.doors(), *record.granted))
+        # With `pic:defaultLogin`, a host keeps the login whose annotation has gone.
+        asks = invariants.with_default_login(case, [source.ask for source in sources.values()])
+        with_login = {
+            name: source._replace(ask=ask)
+            for (name, source), ask in zip(sources.items(), asks, strict=True)
+        }
         for old in self._possible[case.host]:
             for door in doors:
-                allowed = [*explicit.find_allowed(record, door, old, sources)]
+                new_sources = with_login if door.sso else sources
+                allowed = [*explicit.find_allowed(record, door, old, new_sources)]
                 if any(explicit.loses_login(door, new) for new in allowed):
                     self._opening.add(case.host)
                 record.granted += [new for new in allowed if new not in record.granted]

@@ -146,12 +146,12 @@ def _lacks_required_login(case, sight):
 
 def first_doors(case):
     """Return what a new host may get."""
-    asks = case.asks if case.record.was_served else _with_default_login(case, case.asks)
+    asks = case.asks if case.record.was_served else with_default_login(case, case.asks)
     # The administrator may have added to a resource that an interrupted run has left.
     return [it for door in asked_doors(asks) for it in (door, door.but(**case.record.edited))]
 
 
-def _with_default_login(case, asks):
+def with_default_login(case, asks):
     return [
         it._replace(door=it.door.but(sso=True))
         if case.settings.get("defaultLogin")
@@ -382,7 +382,7 @@ def _unprotected(case, sight, held, *, is_deep):
         yield from _unrevoked(record, asks, sight, door, is_deep=is_deep)
     else:
         # With `pic:defaultLogin`, a host keeps the login whose annotation has gone.
-        doors = dict.fromkeys((*asked_doors(asks), *asked_doors(_with_default_login(case, asks))))
+        doors = dict.fromkeys((*asked_doors(asks), *asked_doors(with_default_login(case, asks))))
         bounds = [_bound(record, it, asks, door, is_deep=is_deep) for it in doors]
         if unasked := sight.visits.difference(*map(admitted, bounds)):
             parts = [it for it, value in door.parts().items() if value != getattr(bounds[0], it)]

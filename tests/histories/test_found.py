@@ -47,6 +47,13 @@ pytestmark = pytest.mark.slow
 BLOCK, PASSWORD = {"block-access": "true"}, {"password-secret-ref": "door"}
 SSO = {"sso": "true"}
 FOUND = {
+    "a block ends explicitly while the default login replaces an annotation": [
+        Set({"autoApprove": "explicit", "defaultLogin": True}),
+        Apply("red/a", {"sso": "true", "block-access": "true"}),
+        Up(),
+        Apply("red/a", {"block-access": "false"}),
+        Up(),
+    ],
     "an unread whitelist that is off is no login": [
         Forbid("getResourceWhitelist"),
         Apply("red/a", {"sso": "true"}),
