@@ -61,7 +61,10 @@ def test_a_run_sends_few_requests(public: PublicStage) -> None:
 
     stage.ingress("shop", "shop")
     assert requests(public) == [
-        *(*lists, "GET /org/home/site-resources", OPENAPI, LIST),
+        *(*lists, "GET /org/home/site-resources"),
+        # The first host has the same backend, and may have an address list from the dashboard.
+        "GET /resource/1",
+        *(OPENAPI, LIST),
         *("PUT /org/home/resource", "POST /resource/2", LIST, "PUT /resource/2/target"),
     ]
     stage.delete_ingress("shop")
