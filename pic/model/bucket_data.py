@@ -159,6 +159,7 @@ def _serialise_host(entry: HostEntry) -> dict[str, object]:
         closed=entry.closed,
         reopened=entry.reopened,
         annotations=dict(sorted(entry.annotations.items())),
+        formerSources=dict(sorted(entry.former_sources.items())),
         formerAnnotations=dict(sorted(entry.former_annotations.items())),
         since=entry.since,
         serial=entry.serial,

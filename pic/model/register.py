@@ -18,6 +18,7 @@ from typing import NamedTuple
 from pic.model.access_control.access import NO_ACCESS, Access, AccessRule
 from pic.model.access_control.policy import OPEN, AccessPolicy, make_declared_policy
 from pic.model.names import GATEWAY
+from pic.model.notices import Ref, make_digest
 from pic.model.ports import HostOrPort
 from pic.model.published import Known
 
@@ -172,6 +173,8 @@ class HostEntry(HostOrPort):
         annotations: The annotations with which its access was last deployed; empty if unknown.
         former_annotations: The annotations before the last write, if `pic:autoApprove` has approved
             it. They matter only as long as that write is unconfirmed.
+        former_sources: What `annotations` has lost while the host is kept or held. It still shows
+            which source has set which part, but `pic:autoApprove` compares no edit with it.
     """
 
     host: str
@@ -207,6 +210,12 @@ class HostEntry(HostOrPort):
     annotations: AccessAnnotations = field(default_factory=dict)
     former_annotations: AccessAnnotations = field(default_factory=dict)
     bypassed: Barrier = Barrier.LOGIN
+    former_sources: AccessAnnotations = field(default_factory=dict)
+
+    @property
+    def recorded_sources(self) -> AccessAnnotations:
+        """The annotations of each source that the host has its access from; empty if unknown."""
+        return {**self.former_sources, **self.annotations}
 
     @property
     def has_left(self) -> bool:
@@ -403,6 +412,11 @@ class StateMemory:
     carried: Register = field(default_factory=Register)
     moving: frozenset[str] = frozenset()
     of_old_cluster: frozenset[str] = frozenset()
+
+
+def hash_source(source: Ref) -> str:
+    """Return the key of an Ingress, a route or a Gateway in `AccessAnnotations`."""
+    return make_digest(source.title)[:8]
 
 
 @lru_cache(maxsize=16384)  # a run asks several times for each host

@@ -2,13 +2,13 @@
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields
-from typing import NamedTuple
+from typing import NamedTuple, Protocol
 
 from pic.model.access_control.coverage import Coverage, measure_coverage
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Problem, Ref, Stop
-from pic.model.plan import Record, Resource
+from pic.model.plan import LiveResource, Record, Resource
 
 
 class RefusedClaim(NamedTuple):
@@ -79,6 +79,31 @@ class ProtectionRequest(NamedTuple):
         return measure_coverage(policy) >= self.coverage
 
 
+class Narrowed(NamedTuple):
+    """A kept or held host without the visitors whom its sources refuse.
+
+    Attributes:
+        admits_nobody: Whether nobody is left on the whitelist that is its only login. `resource`
+            then still has the old addresses, so the host needs a block.
+    """
+
+    resource: Resource
+    admits_nobody: bool
+
+
+class HostNarrower(Protocol):
+    """Narrows the hosts of one target. It is implemented in `pic.planning.hosts.narrowing`."""
+
+    def narrow_host(
+        self,
+        resource: Resource,
+        live: LiveResource,
+        sources: Sequence[Ingress],
+        protectors: Sequence[Ingress],
+    ) -> Narrowed:
+        """Return a host without the visitors whom its sources refuse."""
+
+
 @dataclass(frozen=True, slots=True)
 class Desired:
     """The resources and DNS records that should exist, with the facts that later steps need.
@@ -107,6 +132,9 @@ class Desired:
         widening_reasons: Which sources no longer ask for the login or the block of a host, by host.
         protection_requests: The hosts that must not be public, each with a source that says so.
         readable_sources: The sources that decide the access of each host, if none has an error.
+        claimants: The sources that each of `resources` is planned from, even if one has an error.
+        unclear_requirements: The hosts whose `require-login` is only invalid or misspelt.
+        narrowers: One for the target of the hosts; empty if there is none, or it has not answered.
     """
 
     resources: tuple[Resource, ...] = ()
@@ -135,6 +163,9 @@ class Desired:
     widening_reasons: Mapping[str, Cause] = field(default_factory=dict)
     protection_requests: Mapping[str, ProtectionRequest] = field(default_factory=dict)
     readable_sources: Mapping[str, Sequence[Key]] = field(default_factory=dict)
+    claimants: Mapping[str, Sequence[Key]] = field(default_factory=dict)
+    unclear_requirements: frozenset[str] = frozenset()
+    narrowers: tuple[HostNarrower, ...] = field(default=(), compare=False, repr=False)
 
     def __or__(self, other: "Desired") -> "Desired":
         """Return the desired state of two targets together.

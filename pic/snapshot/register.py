@@ -330,6 +330,7 @@ def _parse_host_entry(host: str, value: Raw, packed: object) -> Iterator[HostEnt
         requires_login=value.get("requiresLogin") is True,
         reopened=value.get("reopened") is True,
         annotations=_parse_annotations(parse_map(value, "annotations")),
+        former_sources=_parse_annotations(parse_map(value, "formerSources")),
         former_annotations=_parse_annotations(parse_map(value, "formerAnnotations")),
     )
 

@@ -13,9 +13,9 @@ Begin with `judge`, which has the steps in their order:
 - `digests` gives each such change a digest, and `approvals` says which of them the user has
   approved. `joint_changes` finds those that can be approved only together.
 - `holds` undoes the other changes, and `hold_marks` keeps them held in later runs.
-- `added_protection` still deploys new blocks and first logins. `temporary_blocks` blocks a host
-  that would be public although its sources ask for protection.
+- `protectors` finds the sources of each kept or held host, by which `hosts.narrowing` narrows it.
+  `temporary_blocks` blocks a host that would be public although its sources ask for protection.
 
-`refusals` stops a whole run, and `refused_run` reduces such a run to its added protection.
+`refusals` stops a whole run, and `refused_run` keeps all hosts of such a run.
 `register_capacity` leaves out the hosts that do not fit into the register.
 """

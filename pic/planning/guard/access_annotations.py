@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from pic.model.access_control.access import Access
 from pic.model.ingress import Ingress
 from pic.model.notices import make_digest
-from pic.model.register import AccessAnnotations
+from pic.model.register import AccessAnnotations, hash_source
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import IngressOptions, Switch
 from pic.planning.sources.keys import PASSING, PREFIX, REQUIRE_LOGIN, VISIBILITY
@@ -26,12 +26,7 @@ IMPLIED = "implied"
 
 def summarise(sources: Iterable[Ingress]) -> AccessAnnotations:
     """Return the annotations about access of some Ingresses, routes and Gateways."""
-    return {make_source_key(source): _summarise_source(source) for source in sources}
-
-
-def make_source_key(source: Ingress) -> str:
-    """Return the key of a source in a summary."""
-    return _make_short_hash(source.about.title)
+    return {hash_source(source.about): _summarise_source(source) for source in sources}
 
 
 def _summarise_source(source: Ingress) -> dict[str, str]:

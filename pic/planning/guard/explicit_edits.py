@@ -22,7 +22,7 @@ from pic.model.access_control.widening import (
 from pic.model.ingress import Ingress
 from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, Resource
-from pic.model.register import AccessAnnotations
+from pic.model.register import AccessAnnotations, hash_source
 from pic.planning.desired import Desired
 from pic.planning.guard import access_annotations, hold_marks, plain_meaning, protection_wishes
 from pic.planning.guard.access_annotations import BLOCK, IMPLIED, OFF, ON, SSO
@@ -265,7 +265,7 @@ class ExplicitEdits:
         sources = self._list_sources(host.id)
         present = access_annotations.summarise(sources)
         of_owners = {
-            access_annotations.make_source_key(source)
+            hash_source(source.about)
             for source in sources
             if source.kind != names.GATEWAY and source.namespace in host.entry.owners
         }

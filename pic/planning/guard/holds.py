@@ -1,9 +1,9 @@
 """Decides in which form a run declares a host or a DNS record while changes of it are held.
 
 A hold stops only its own change: a held move keeps the namespace, a held retarget the backends, and
-a held widening the protection. A change that keeps visitors out is always deployed. If pic cannot
-write the approved protection, that is no error: the host is withheld, by a block or, if it has no
-live resource, by not publishing it. Pulumi deletes every host that is not declared.
+a held widening the protection. `hosts.narrowing` then takes away what the sources no longer write.
+If pic cannot write the approved protection, that is no error: the host is withheld, by a block or,
+if it has no live resource, by not publishing it. Pulumi deletes every host that is not declared.
 """
 
 from collections.abc import Sequence
@@ -186,11 +186,7 @@ def make_hold(changes: Sequence[GuardedChange]) -> Hold:
         return Hold(None)
     # If any held change is about more than access, the host's move cannot go ahead.
     if host.is_moved_by(resource) and not all(change.is_about_access for change in changes):
-        # If a credential would come from the Secret of another namespace, the planned access
-        # contains it. So none of that access is deployed.
-        if any(change.credentials_from_other_namespace for change in changes):
-            return make_live_form_hold(host)
-        return _make_move_hold(resource, host)
+        return make_live_form_hold(host)
     return _make_partial_hold(resource, host, changes)
 
 
@@ -235,21 +231,6 @@ def _make_partial_hold(
             return Hold(None)
         resource = _with_live_backends(resource, host.live, is_private=wanted.private)
     return _make_widening_hold(resource, host, allowed=allowed, wanted=wanted)
-
-
-def _make_move_hold(resource: Resource, host: HostSubject) -> Hold:
-    """Return a host whose move is held: it keeps its namespace and its live backends.
-
-    If only its object moves and its owners stay the same, the host still gets each planned change
-    of access that keeps visitors out.
-    """
-    # A move is one step. The access of the new namespace must not open the old backend.
-    if host.live is None or moves.changes_owners(host.entry, resource):
-        return make_live_form_hold(host)
-    wanted = effective_access.compute_policy_after(resource, host.current)
-    return _make_widening_hold(
-        make_live_form(host.live), host, allowed=host.approved, wanted=wanted
-    )
 
 
 def _compute_policy_without_credentials(

@@ -19,10 +19,10 @@ from pic.model.plan import LiveResource, Plan, Resource, make_record_id
 from pic.model.register import GoneBy, Register, format_time, parse_time
 from pic.planning.desired import Desired
 from pic.planning.guard import (
-    added_protection,
     deletions,
     hold_marks,
     joint_changes,
+    protectors,
     refused_run,
     removals,
     widened_hosts,
@@ -111,9 +111,9 @@ class _Guard:
         self._request = request
         self._desired = desired
         self._notices = notices
-        self._requested = {resource.host: resource for resource in desired.resources}
-        kept_live = _keep_unmoved_hosts(desired, self._requested, self._inventory, notices)
-        self._hosts = HostSubjects(request, self._inventory, self._requested | kept_live)
+        requested = {resource.host: resource for resource in desired.resources}
+        kept_live = _keep_unmoved_hosts(desired, requested, self._inventory, notices)
+        self._hosts = HostSubjects(request, self._inventory, requested | kept_live)
         records = {make_record_id(record): record for record in desired.records}
         self._records = RecordSubjects(request, records, desired.perhaps_wanted)
         self._shared_host_guard = _make_shared_host_guard(request, self._hosts, desired, notices)
@@ -264,7 +264,7 @@ class _Guard:
     def build_declarations(self, decision: _Decision) -> PlanBuilder:
         """Return the hosts and records to declare: the desired state without the held changes.
 
-        A new block, or a login for a host that had none, is deployed even during a hold.
+        What the annotations take away is gone even during a hold.
         """
         request = self._request
         hosts = self._hosts
@@ -273,10 +273,13 @@ class _Guard:
         builder.hold_changes(decision.held)
         # The run is refused as a whole, so it may deploy nothing but new protection.
         if request.protects_only:
-            refused_run.restrict_to_protection(builder, request, hosts, self._desired)
-        added_protection.protect_kept_hosts(builder, request, hosts, self._requested, self._desired)
+            refused_run.keep_live_forms(builder, request, hosts, self._desired)
+        admitting_nobody = protectors.narrow_waiting_hosts(
+            builder, request, hosts, self._desired, collect_subject_ids(decision.held)
+        )
         builder.block_unfinished_moves(hosts, notices)
-        TemporaryBlocks(builder, request, self._desired, decision.held, notices).add_blocks(hosts)
+        blocks = TemporaryBlocks(builder, request, self._desired, decision.held, notices)
+        blocks.add_blocks(hosts, admitting_nobody)
         if self._shared_host_guard:
             # This records the approved routes of each host behind a proxy, and blocks hosts if
             # needed.
@@ -378,6 +381,7 @@ class _Guard:
                 request, hosts.planned, builder.resources
             ),
             closed=builder.closed,
+            unclear_requirements=self._desired.unclear_requirements,
             annotations=self._edits.build_register_annotations(builder),
             former_annotations={
                 host: self._edits.find_baseline(host)

@@ -1,7 +1,6 @@
-"""Reduces a run that is refused for removing everything to its new blocks and first logins.
+"""Keeps the hosts and records of a run that is refused for removing everything.
 
-Such a run must not keep an owner from blocking a host, or from giving a login to a host without
-one.
+Such a run must not stop an owner from keeping visitors out, so its hosts are narrowed afterwards.
 """
 
 from dataclasses import replace
@@ -9,7 +8,6 @@ from dataclasses import replace
 from pic.model.plan import Plan, Record, make_record_id
 from pic.planning.changes import compute_changes
 from pic.planning.desired import Desired
-from pic.planning.guard import added_protection
 from pic.planning.guard.holds import Hold, PlanBuilder, make_live_form_hold
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
@@ -18,14 +16,13 @@ from pic.planning.ownership.inventory import make_live_form
 from pic.planning.ownership.plan_request import PlanRequest
 
 
-def restrict_to_protection(
+def keep_live_forms(
     builder: PlanBuilder, request: PlanRequest, hosts: HostSubjects, desired: Desired
 ) -> None:
-    """Reduce `builder` to new protection for live hosts, which even a refused run may deploy.
+    """Make `builder` declare each live host and DNS record as it is, and nothing else.
 
-    A live host stays as it is, but may get a block, or a login if it had none. A port is disabled
-    if its Service asks for protection or is switched off. Nothing is created. DNS records stay as
-    they are. `builder.untouched` gets the names whose register entries must not change.
+    A port is disabled if its Service asks for protection or is switched off. `builder.untouched`
+    gets the names whose register entries must not change.
     """
     plan = Plan(tuple(builder.resources.values()))
     register = request.memory.register
@@ -49,7 +46,7 @@ def restrict_to_protection(
             disabled_port = replace(port, spec=replace(port.spec, enabled=False))
             builder.set_host(name, Hold(disabled_port))
         elif name in changed:
-            builder.set_host(name, _make_protection_only_hold(host, builder))
+            builder.set_host(name, _keep_host(host, builder))
             if name in builder.resources:
                 # If someone has renamed the host in Pangolin, the new name stays. Otherwise this
                 # run would publish the old name again.
@@ -62,19 +59,19 @@ def restrict_to_protection(
     builder.untouched.update(register.records)
 
 
-def _make_protection_only_hold(host: HostSubject, builder: PlanBuilder) -> Hold:
-    """Return a live host as it is, with only the block and the first login that were planned.
+def _keep_host(host: HostSubject, builder: PlanBuilder) -> Hold:
+    """Return a live host as it is, but with its planned block.
 
-    Nothing is added if the host is not planned, would move to another namespace, or has to be
-    withheld even in its live form.
+    That block may come from no annotation, but from a hold or from an address list at a proxy.
     """
     kept = make_live_form_hold(host)
     planned = builder.resources.get(host.id)
-    if kept.resource is None or kept.withheld or host.live is None:
+    if kept.resource is None or kept.withheld:
         return kept
-    if planned is None or host.is_moved_by(planned):
+    if planned is None or host.is_moved_by(planned) or not planned.spec.policy.blocked:
         return kept
-    resource = added_protection.with_protection(kept.resource, host.live, planned.spec.policy)
+    spec = kept.resource.spec
+    resource = replace(kept.resource, spec=spec.with_policy(replace(spec.policy, blocked=True)))
     if withheld := builder.withheld.get(host.id):
         return Hold(resource, replace(withheld, resource=resource))
     return Hold(resource)

@@ -7,7 +7,7 @@ The register keeps the access that the host has behind the block. So the block e
 and needs no approval to end.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from pic.model.access_control.coverage import Coverage, is_open, measure_coverage
@@ -16,8 +16,8 @@ from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Notice, Reason
 from pic.model.plan import Resource
 from pic.planning.desired import Desired, ProtectionRequest
-from pic.planning.guard.added_protection import Protectors
 from pic.planning.guard.holds import Hold, PlanBuilder
+from pic.planning.guard.protectors import Protectors
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import GuardedChange, HostSubject, collect_subject_ids
 from pic.planning.hosts import effective_access
@@ -26,7 +26,7 @@ from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import selection
 from pic.planning.sources.annotations import IngressOptions
-from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
+from pic.planning.sources.keys import PASSING, PREFIX, REQUIRE_LOGIN
 
 
 class TemporaryBlocks:
@@ -51,8 +51,11 @@ class TemporaryBlocks:
             change for change in held if Part.SSO in change.parts
         )
 
-    def add_blocks(self, hosts: HostSubjects) -> None:
-        """Block the hosts that need it. Pangolin has no block for a port."""
+    def add_blocks(self, hosts: HostSubjects, admitting_nobody: Collection[str]) -> None:
+        """Block the hosts that need it. Pangolin has no block for a port.
+
+        `admitting_nobody` has the hosts whose only login is a whitelist with no address left.
+        """
         builder = self._builder
         for name, withheld in builder.withheld.items():
             if host := _find_subject(hosts, name):
@@ -65,6 +68,8 @@ class TemporaryBlocks:
             builder.resources[name] = self._keep_login_requirement(host, resource)
             if name not in builder.withheld:
                 self._block_if_unprotected(host, builder.resources[name])
+            if name in admitting_nobody:
+                self._block_for_empty_whitelist(host)
         for resource in builder.resources.values():
             if resource.requires_login and resource.owners and not resource.spec.policy.blocked:
                 self._warn_of_absent_login(resource, _find_subject(hosts, resource.host))
@@ -90,6 +95,17 @@ class TemporaryBlocks:
         if resource.held or host.id in self._hosts_losing_login:
             return replace(resource, requires_login=True)
         return resource
+
+    def _block_for_empty_whitelist(self, host: HostSubject) -> None:
+        """Block a host whose present addresses must all stay out, unless it has a lasting block."""
+        builder = self._builder
+        if host.id in builder.withheld or not builder.resources[host.id].spec.policy.blocked:
+            cause = (
+                f"{PREFIX}{PASSING[Part.EMAILS]} has none of its present addresses any more, and"
+                " the new ones have to wait. Correct or approve what the other warnings name"
+            )
+            self._withhold_host(host)
+            self._warn_of_missing_protection(host, ProtectionRequest(host.about, cause))
 
     def _block_if_unprotected(self, host: HostSubject, resource: Resource) -> None:
         """Block one host if it would be open against the will of its sources."""

@@ -108,6 +108,11 @@ def has_sso(options: Sequence[IngressOptions]) -> bool:
     return True
 
 
+def needs_sso(options: Sequence[IngressOptions], merged: Access) -> bool:
+    """Say whether a host gets `sso`: on request, or since its whitelists share no address."""
+    return has_sso(options) or (merged.emails == () and not any(map(names_credential, options)))
+
+
 def _find_common_stamp(stamps: Sequence[str]) -> str | None:
     """Return the Secret that claims name for a credential; "" if they differ, None if none does."""
     if not stamps:

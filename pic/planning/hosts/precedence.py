@@ -246,7 +246,11 @@ class _Settler:
                 claimed, trusted_entry, memory, self.detached, self.notices
             )
             # A login or a block that an owner asks for counts even if that claim has lost.
-            return tenancy.with_owner_protections(claimed, competing_claims)
+            return tenancy.with_owner_protections(
+                claimed,
+                competing_claims,
+                has_operator=not memory.limits.settings.capabilities.direct,
+            )
         return claimed
 
 

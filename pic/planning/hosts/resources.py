@@ -14,6 +14,7 @@ from pic.planning.hosts.backend_resolver import Resolver, Services
 from pic.planning.hosts.claiming import load_optional_planners
 from pic.planning.hosts.claims import ClaimedHost, Claims, MergedHost
 from pic.planning.hosts.merge import Merger
+from pic.planning.hosts.narrowing import Narrower
 from pic.planning.hosts.precedence import settle_hosts
 from pic.planning.hosts.rules import HostRules, describe_crd
 from pic.planning.notice_log import NoticeLog
@@ -25,6 +26,7 @@ from pic.planning.ownership.inventory import (
 )
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import deletions
+from pic.planning.sources.keys import REQUIRE_LOGIN
 
 
 def build_desired_state(
@@ -47,6 +49,7 @@ def build_desired_state(
         notices,
         snapshot.now,
         describe_crd(on_cluster=bool(snapshot.cluster_id)),
+        narrower=Narrower(request, rules, claims.gateways),
         sees_dashboard=request.knows_logins and snapshot.published is not None,
     )
     hosts = list(_merge_hosts(claims, request, merger))
@@ -73,6 +76,7 @@ def build_desired_state(
     refusals = group_refusals_by_source((*collected.refused_hosts, *without_resource))
     return replace(
         collected,
+        narrowers=(merger.narrower,),
         removal_reasons=change_reasons.explain_host_removals(
             request, inventory, collected, refusals
         ),
@@ -113,6 +117,12 @@ def _merge_hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterat
 
         merger = replace(merger, exposure=ProxyExposure(request, notices))
     yield from map(merger.merge_claims, won)
+
+
+def _has_unclear_requirement(claimed: ClaimedHost) -> bool:
+    """Say whether a host requires a login only because `require-login` is invalid or misspelt."""
+    requiring = [options for options in claimed.options if options.require_login]
+    return bool(requiring) and all(REQUIRE_LOGIN in options.unclear for options in requiring)
 
 
 def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
@@ -181,6 +191,14 @@ def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
             for claimed in claimed_hosts
             if not claimed.has_error
         },
+        claimants={
+            merged.claimed.host: [claim.ingress.key for claim in merged.claimed.claims]
+            for merged in hosts
+            if merged.resource
+        },
+        unclear_requirements=frozenset(
+            claimed.host for claimed in claimed_hosts if _has_unclear_requirement(claimed)
+        ),
         requested_access={
             merged.claimed.live.key: merged.requested
             for merged in hosts

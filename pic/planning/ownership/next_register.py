@@ -54,6 +54,7 @@ _UNVERSIONED = (
     "reopened",
     "annotations",
     "former_annotations",
+    "former_sources",
 )
 # Returns the fields of an entry whose change raises its serial.
 _CONTENT_GETTERS = {
@@ -110,6 +111,7 @@ class RegisterBuilder:
         default_logins: The hosts whose login came from `pic:defaultLogin`.
         closed: The entry of each closed host, which does not follow from its declaration.
         annotations: The field of that name of each entry, by host, like `former_annotations`.
+        unclear_requirements: As in `Desired`.
     """
 
     memory: Memory
@@ -135,6 +137,7 @@ class RegisterBuilder:
     closed: Mapping[str, HostEntry] = field(default_factory=dict)
     annotations: Mapping[str, AccessAnnotations] = field(default_factory=dict)
     former_annotations: Mapping[str, AccessAnnotations] = field(default_factory=dict)
+    unclear_requirements: Collection[str] = ()
 
     def build(
         self,
@@ -231,6 +234,12 @@ class RegisterBuilder:
         # among the protection that others have set.
         if spec.enabled is False and self.memory.keeps_hashes:
             set_by_others = replace(set_by_others, enabled=False)
+        # The end of a requirement needs an approval, so a mistake must not begin one.
+        requires_login = resource.requires_login
+        if host in self.unclear_requirements:
+            requires_login = registered is not None and registered.requires_login
+        annotations = self.annotations.get(host, {})
+        recorded = old.recorded_sources if old else {}
         entry = HostEntry(
             host=host,
             namespace=resource.namespace,
@@ -254,9 +263,10 @@ class RegisterBuilder:
             login_by_default=sso and host in self.default_logins,
             gateways=old.gateways if old and old.gateways else gateways,
             last_move=moves.find_move_to_record(resource, lives, self.memory),
-            requires_login=resource.requires_login,
+            requires_login=requires_login,
             reopened=bool(lives) and self._reopens(host),
-            annotations=self.annotations.get(host, {}),
+            annotations=annotations,
+            former_sources={key: recorded[key] for key in recorded if key not in annotations},
             former_annotations=self.former_annotations.get(host, {}),
         )
         # If both entries have a hash and no placeholder, pic can detect edits of the held host.

@@ -31,6 +31,7 @@ from pic.planning.sources.keys import (
     LOOK_ALIKES,
     MEMBERS,
     NAMES,
+    PASSING,
     PORTS,
     PREFIX,
     REQUIRE_LOGIN,
@@ -123,6 +124,9 @@ class IngressOptions:
         protection_unreadable: The same for any protection, so a live host must not stay open.
         has_rule_conflict: The rules refuse everyone only because those of a route and of its
             Gateway were merged.
+        unclear: The annotations about access that have no valid value, although the source has
+            them, or a misspelt or misplaced key that stands for them.
+        sso_by_mistake: `sso` is true only because of an unclear annotation that implies it.
     """
 
     enabled: Switch = Switch.ABSENT
@@ -144,6 +148,8 @@ class IngressOptions:
     credential_unreadable: bool = field(default=False, compare=False)
     protection_unreadable: bool = field(default=False, compare=False)
     has_rule_conflict: bool = field(default=False, compare=False)
+    unclear: frozenset[str] = field(default=frozenset(), compare=False)
+    sso_by_mistake: bool = field(default=False, compare=False)
     problems: tuple[Problem, ...] = field(default=(), compare=False)
     unusable: Problem | None = field(default=None, compare=False)
 
@@ -331,7 +337,18 @@ def with_misplaced_keys(
         credential_unreadable=options.credential_unreadable
         or not _CREDENTIAL_OR_PRIVATE_KEYS.isdisjoint(meant),
         protection_unreadable=options.protection_unreadable or not RESTRICTING.isdisjoint(meant),
+        unclear=options.unclear | (RESTRICTING & meant) - _list_valid_names(options.access),
     )
+
+
+def _list_valid_names(access: Access) -> set[str]:
+    """Return the annotations that have set the parts of an access."""
+    return {name for part, name in PASSING.items() if getattr(access, part) is not None}
+
+
+def has_access_annotation(source: Ingress) -> bool:
+    """Say whether a source has one of pic's annotations about who gets in."""
+    return any(f"{PREFIX}{name}" in source.annotations for name in RESTRICTING)
 
 
 def find_yaml_problems(ingress: Ingress) -> Iterator[Problem]:
@@ -362,6 +379,7 @@ class _Reader:
         self.problems: list[Problem] = []
         # The problems that keep the source's hosts as they are, by annotation.
         self.unreadable: dict[str, Problem] = {}
+        self.invalid: set[str] = set()
 
     def parse_options(self, namespace: str, inherited: Access) -> IngressOptions:
         """Return the options of all of pic's annotations on the source, with the problems found.
@@ -390,14 +408,36 @@ class _Reader:
         name_errors = [
             problem for name, problem in self.unreadable.items() if name in _HOST_NAME_KEYS
         ]
+        unclear = self.list_unclear_names()
         return replace(
             options,
+            unclear=unclear,
+            sso_by_mistake=options.sso and not self.means_sso(options.access, unclear),
             holds=bool(self.unreadable),
             hosts_unknown=bool(name_errors),
             credential_unreadable=not _CREDENTIAL_OR_PRIVATE_KEYS.isdisjoint(self.unreadable),
             protection_unreadable=not RESTRICTING.isdisjoint(self.unreadable),
             unusable=next(iter([*name_errors, *self.unreadable.values()]), None),
             problems=tuple(self.problems),
+        )
+
+    def list_unclear_names(self) -> frozenset[str]:
+        """Return the annotations about access that are invalid, or only there under a wrong key."""
+        meant = {alike.name for alike in self.look_alikes if _may_mean_on(alike)}
+        others = self.values.keys() - {alike.key.removeprefix(PREFIX) for alike in self.look_alikes}
+        for name in sorted(others.difference(NAMES))[:MOST_KEYS]:
+            if name in self.unreadable or sounds_like_protection(name):
+                meant.add(suggest_name(name))
+        return RESTRICTING.intersection(self.invalid | meant.difference(self.values))
+
+    def means_sso(self, access: Access, unclear: frozenset[str]) -> bool:
+        """Say whether `sso` is on, misspelt or invalid, or a valid annotation implies it."""
+        switch = parse_switch(self.values, "sso", null=Switch.UNREADABLE)
+        return (
+            switch in (Switch.ON, Switch.UNREADABLE)
+            or any(alike.name == "sso" and _may_mean_on(alike) for alike in self.look_alikes)
+            or bool(access.private)
+            or any(name in self.values and name not in unclear for name in IMPLY_SSO)
         )
 
     def report_unknown_keys(self) -> None:
@@ -451,6 +491,7 @@ class _Reader:
         )
         problem = Problem(Reason.INVALID_ANNOTATION, message, annotation=f"{PREFIX}{name}")
         self.problems.append(problem)
+        self.invalid.add(name)
         if effect is HOLDS:
             self.unreadable[name] = problem
 

@@ -11,6 +11,7 @@ from pic.model.access_control.secrets import KEYS, LABEL, Secret, Stamp
 from pic.model.ingress import Ingress
 from pic.model.names import STACK_ID_LABEL
 from pic.model.notices import Problem, Reason
+from pic.model.register import hash_source
 from pic.model.snapshot import Snapshot
 from pic.planning.notice_log import NoticeLog
 from pic.planning.sources import annotations, selection
@@ -55,13 +56,23 @@ def _select_sources(snapshot: Snapshot, settings: Settings) -> Iterator[Ingress]
     for selected in exposed:
         yield selected.ingress
     # An Ingress that has lost its class can still give a password to the host that it had.
-    our_live_hosts = (
+    our_live_hosts = [
         live for live in snapshot.live if live.labels.get(STACK_ID_LABEL) == settings.stack_id
-    )
+    ]
     owners = {owner.about for live in our_live_hosts for owner in live.sources}
+    # A live host names only the oldest of its Ingresses, and the register has the others.
+    registers = (snapshot.registers or {}).values()
+    recorded = {
+        key
+        for register in registers
+        for live in our_live_hosts
+        if with_credentials and live.host in register.hosts
+        for key in register.hosts[live.host].recorded_sources
+    }
     for source in with_credentials:
+        has_host = source.about in owners or hash_source(source.about) in recorded
         opts_in = selection.find_controller(source, settings) and selection.opts_in(source)
-        if opts_in or ((source.route or source.about in owners) and not selection.opts_out(source)):
+        if opts_in or ((source.route or has_host) and not selection.opts_out(source)):
             yield source
     yield from (gateway.source for gateway in snapshot.gateways if not gateway.parent)
 

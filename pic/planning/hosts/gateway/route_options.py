@@ -21,6 +21,7 @@ from pic.planning.hosts.gateway.attachment import (
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import PREFIX, IngressOptions
 from pic.planning.sources.foreign import foreign_annotations, lost_annotations
+from pic.planning.sources.keys import REQUIRE_LOGIN
 from pic.planning.sources.selection import (
     parse_options,
 )
@@ -60,6 +61,7 @@ def merge_route_options(
         refuses_everyone(options.access.rules or ()) for options in (own, inherited)
     )
     own = replace(own, access=replace(own.access, rules=_merge_inherited_rules(own, inherited)))
+    has_valid_requirement = inherited.require_login and REQUIRE_LOGIN not in inherited.unclear
     # Take the stricter side of each protection. What is unreadable on either side stays so.
     stricter = replace(
         own,
@@ -70,6 +72,7 @@ def merge_route_options(
         access=access_merge.merge_access(
             [Claim("", route, options) for options in (own, inherited)]
         ),
+        unclear=own.unclear - {REQUIRE_LOGIN} if has_valid_requirement else own.unclear,
         unusable=own.unusable or inherited.unusable,
         credential_unreadable=own.credential_unreadable or inherited.credential_unreadable,
         protection_unreadable=own.protection_unreadable or inherited.protection_unreadable,

@@ -75,7 +75,9 @@ def with_tenants(
     return replace(claimed, claims=tuple(claims), tenants=tuple(sorted(tenants)))
 
 
-def with_owner_protections(claimed: ClaimedHost, claims: Sequence[Claim]) -> ClaimedHost:
+def with_owner_protections(
+    claimed: ClaimedHost, claims: Sequence[Claim], *, has_operator: bool
+) -> ClaimedHost:
     """Return a claimed host plus any block or login that a losing claim of an owner asks for.
 
     A host has one resource, in one namespace. An owner's claim loses if it needs that resource in
@@ -97,11 +99,17 @@ def with_owner_protections(claimed: ClaimedHost, claims: Sequence[Claim]) -> Cla
         options = replace(options, block_access=True)
     if any(losing.require_login for losing in losing_options):
         options = replace(options, require_login=True)
-    if any(map(_has_login, losing_options)) and not any(map(_has_login, claimed.options)):
+    # With the Integration API, a mistake gets the temporary block in place of SSO.
+    asks_for_login = _has_login if has_operator else _names_valid_login
+    if any(map(asks_for_login, losing_options)) and not any(map(_has_login, claimed.options)):
         options = replace(options, sso=True)
     return replace(
         claimed, claims=(replace(first, options=options), *others), losing_claims=losing_claims
     )
+
+
+def _names_valid_login(options: IngressOptions) -> bool:
+    return (options.sso and not options.sso_by_mistake) or access_merge.has_other_login(options)
 
 
 def _has_login(options: IngressOptions) -> bool:

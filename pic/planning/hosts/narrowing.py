@@ -1,0 +1,299 @@
+"""Takes from a kept or held host each way in that its sources no longer write. No I/O.
+
+Each access annotation is judged alone. If it is valid or absent, what it takes away is gone,
+whatever else is wrong with the host. If it is unclear, or its source is deleted or unread, its part
+stays as it is. No other code changes the access of a host that is declared in its live form, except
+to block it.
+
+The result never admits anyone new, and never lacks a login that the host had. It leaves alone the
+parts from Pangolin's dashboard for which there is no annotation.
+"""
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
+from functools import cached_property
+from typing import Any
+
+from pic.model import names
+from pic.model.access_control.access import DENY, NO_ACCESS, Access
+from pic.model.access_control.policy import (
+    LOGINS,
+    MEMBERS,
+    OPTIONAL,
+    SECRETS,
+    AccessPolicy,
+    Part,
+    make_declared_policy,
+)
+from pic.model.access_control.widening import restrict_policy
+from pic.model.ingress import Ingress, Key
+from pic.model.plan import LiveResource, Resource
+from pic.model.register import HostEntry
+from pic.planning.desired import Narrowed
+from pic.planning.hosts import access_merge, effective_access, logins, written_access
+from pic.planning.hosts.claims import Claim, ClaimedHost
+from pic.planning.hosts.rules import HostRules
+from pic.planning.hosts.written_access import WrittenAccess, list_named_methods
+from pic.planning.ownership.next_register import make_entry_from_live
+from pic.planning.ownership.plan_request import PlanRequest
+from pic.planning.sources.annotations import IngressOptions
+from pic.planning.sources.keys import PASSING
+
+# The parts of a policy that belong to each login method.
+_METHOD_PARTS = {
+    Part.SSO: (Part.SSO, *MEMBERS),
+    **{method: (method,) for method in (Part.EMAILS, *SECRETS)},
+}
+
+
+class Narrower:
+    """Narrows the hosts of one plan.
+
+    Args:
+        gateways: The Gateways through which a namespace claims a host, by namespace and host.
+    """
+
+    def __init__(
+        self, request: PlanRequest, rules: HostRules, gateways: Mapping[Key, Collection[str]]
+    ) -> None:
+        self._request = request
+        self._rules = rules
+        self._claimed_gateways = gateways
+
+    def narrow_host(
+        self,
+        resource: Resource,
+        live: LiveResource,
+        sources: Sequence[Ingress],
+        protectors: Sequence[Ingress],
+    ) -> Narrowed:
+        """Return a host without the visitors whom its sources refuse.
+
+        Args:
+            resource: The host as it would be declared.
+            live: The host as its target has it.
+            sources: The Ingresses, routes and Gateways that decide who gets in.
+            protectors: Those that may block the host, or give it a first login.
+        """
+        entry = self._request.memory.find_entry(live.host) or make_entry_from_live(live)
+        before = effective_access.compute_policy_after(resource, live)
+        written = self._read_sources(sources, entry)
+        protecting = [
+            claim for source in protectors for claim in self._read_sources([source], entry).separate
+        ]
+        wanted = before
+        if any(claim.options.block_access for claim in protecting):
+            wanted = replace(wanted, blocked=True)
+        # If login and rules come from a policy that is `shared` in Pangolin, pic can only block.
+        if not before.shared:
+            if not before.has_login:
+                wanted = self._add_first_login(wanted, written, protecting, entry)
+            if self._request.snapshot.schema.access:
+                unseen = written_access.find_unseen_annotations(entry, sources)
+                wanted = self._narrow_login(wanted, written, unseen, entry)
+                wanted = self._narrow_rules(wanted, written, unseen, entry)
+        after = restrict_policy(before, wanted)
+        # Pangolin cannot store an empty whitelist, and without it the host would have no login.
+        admits_nobody = (
+            after.emails == ()
+            and Part.EMAILS in after.managed
+            and not replace(after, emails=None).has_login
+        )
+        if admits_nobody:
+            after = after.with_parts_from(before, [Part.EMAILS])
+        if after != before:
+            resource = replace(resource, spec=resource.spec.with_policy(after))
+        return Narrowed(resource, admits_nobody)
+
+    def narrow_claimed_host(
+        self, resource: Resource, live: LiveResource, claimed: ClaimedHost
+    ) -> Resource:
+        """Return a kept host as its claims narrow it.
+
+        The guard narrows every host once it knows the holds. But it also hashes the planned host
+        into digests, which must be the same before and after the run that narrows the host.
+        """
+        entry = self._request.memory.find_entry(live.host)
+        gateways = self._claimed_gateways.get((resource.namespace, claimed.host))
+        gateways = gateways or (entry.gateways if entry else ())
+        sources = self._look_up_sources(claimed.claims)
+        sources += (
+            gateway.source
+            for gateway in self._request.snapshot.gateways
+            if not gateway.parent
+            and str(gateway.source.about) in set(gateways) - claimed.refused_gateways
+        )
+        protectors = [*sources, *self._look_up_sources(claimed.losing_claims)]
+        return self.narrow_host(resource, live, sources, protectors).resource
+
+    def _look_up_sources(self, claims: Iterable[Claim]) -> list[Ingress]:
+        """Return the readable sources of some claims, without the annotations that they inherit."""
+        keys = dict.fromkeys(claim.ingress.key for claim in claims)
+        return [self._sources[key] for key in keys if key in self._sources]
+
+    @cached_property
+    def _sources(self) -> Mapping[Key, Ingress]:
+        return self._request.snapshot.index_sources()
+
+    def _read_sources(self, sources: Sequence[Ingress], entry: HostEntry) -> WrittenAccess:
+        request = self._request
+        return written_access.read_sources(sources, entry, request.snapshot, request.settings)
+
+    def _add_first_login(
+        self,
+        policy: AccessPolicy,
+        written: WrittenAccess,
+        protecting: Sequence[Claim],
+        entry: HostEntry,
+    ) -> AccessPolicy:
+        """Return a policy with the login that the sources share, or else with that of any one."""
+        if not self._request.snapshot.schema.access:
+            # An operator has only SSO, so that stands in for a protection that pic cannot read.
+            options = [claim.options for claim in protecting]
+            has_sso = any(asked.sso or asked.protection_unreadable for asked in options)
+            return replace(policy, sso=has_sso)
+        alone = (_without_foreign_ways_in(claim, entry) for claim in protecting)
+        credentials_first = sorted(alone, key=lambda claim: not claim.options.access.credentials)
+        for claims in (written.separate, *([claim] for claim in credentials_first)):
+            # A mistake gets the temporary block, since the end of SSO would need an approval.
+            meant = claims if entry.sso else list(map(_without_accidental_sso, claims))
+            access = self._merge_access(meant, entry)
+            sso = access_merge.needs_sso([claim.options for claim in meant], access)
+            login = make_declared_policy(access.in_force, sso=sso, blocked=False)
+            if login.has_login:
+                return policy.with_parts_from(login, LOGINS & login.managed)
+        return policy
+
+    def _narrow_login(
+        self, policy: AccessPolicy, written: WrittenAccess, unseen: frozenset[str], entry: HostEntry
+    ) -> AccessPolicy:
+        """Return a policy with the methods, members and credentials that the sources still name.
+
+        The lists may also have new names, which `restrict_policy` leaves out.
+        """
+        own_parts = self._list_own_parts(policy, entry)
+        present = _list_methods(policy) & own_parts
+        claims = written.separate
+        if self._request.settings.default_login and not any(
+            logins.decides_login(claim.options) for claim in claims
+        ):
+            claims = [replace(claim, options=replace(claim.options, sso=True)) for claim in claims]
+        # A source that names none of the present methods asks for a change that needs an approval.
+        claims = [claim for claim in claims if list_named_methods(claim.options, policy) & present]
+        claims = [_fill_unclear_parts(claim, claims, policy, unseen) for claim in claims]
+        shared = _list_methods(access_merge.merge_policy(claims)) & present
+        for method in present:
+            naming = [
+                claim for claim in claims if method in list_named_methods(claim.options, policy)
+            ]
+            if claims and method not in shared and (shared or not naming):
+                for part in own_parts.intersection(_METHOD_PARTS[method]):
+                    policy = policy.with_part(part, getattr(AccessPolicy(), part))
+            elif naming:
+                # While the sources share no method, each method follows the sources that name it.
+                deciding = claims if shared else naming
+                policy = self._narrow_method(policy, method, deciding, entry)
+        return policy
+
+    def _narrow_method(
+        self, policy: AccessPolicy, method: Part, claims: Sequence[Claim], entry: HostEntry
+    ) -> AccessPolicy:
+        """Return a policy in which a method that stays has the values that some claims ask for."""
+        asked = access_merge.merge_access(claims)
+        usable = self._merge_access(claims, entry)
+        own_parts = self._list_own_parts(policy, entry)
+        for part in MEMBERS if method is Part.SSO else (method,):
+            value = getattr(usable, part)
+            if value is not None and (value != getattr(policy, part) or part in own_parts):
+                policy = policy.with_part(part, value)
+            elif part in MEMBERS and part in own_parts and getattr(asked, part) is None:
+                policy = policy.with_part(part, ())
+        return policy
+
+    def _narrow_rules(
+        self, policy: AccessPolicy, written: WrittenAccess, unseen: frozenset[str], entry: HostEntry
+    ) -> AccessPolicy:
+        """Return a policy with the written rules. `restrict_policy` undoes that if any is wider."""
+        claims = [_without_absent_login(claim, policy) for claim in written.combined]
+        if not claims or policy.private or access_merge.has_rule_conflict(claims):
+            return policy
+        rules = access_merge.merge_access(claims).rules
+        if rules is None and Part.RULES not in self._list_own_parts(policy, entry):
+            return policy
+        if rules and self._rules.without_unknown_parts(Access(rules=rules)).rules is None:
+            return policy
+        unclear = unseen.union(*(claim.options.unclear for claim in written.separate))
+        exceptions = {rule for rule in policy.rules if rule.action != DENY}
+        if PASSING[Part.RULES] in unclear and not (rules and exceptions.issubset(rules)):
+            return policy  # The missing rules may be in the list that pic cannot read.
+        return policy.with_part(Part.RULES, rules or ())
+
+    def _merge_access(self, claims: Sequence[Claim], entry: HostEntry) -> Access:
+        """Return the access that claims ask for together, with None where pic cannot set it."""
+        access = access_merge.without_unshared_credentials(access_merge.merge_access(claims))
+        deployed = entry.former_members.with_defaults(entry.access)
+        access, _ = self._rules.drop_unknown_members(
+            self._rules.normalise_users(access), deployed, entry.host
+        )
+        return self._rules.without_unknown_parts(access)
+
+    def _list_own_parts(self, policy: AccessPolicy, entry: HostEntry) -> set[Part]:
+        """Return the parts that pic has set, including those that a failed write was to remove."""
+        own = entry.access.with_defaults(self._request.memory.find_access_to_clear(entry.host))
+        parts = {part for part in OPTIONAL if getattr(own, part) is not None}
+        return parts | {Part.SSO} | {part for part in policy.managed if getattr(policy, part)}
+
+
+def _list_methods(policy: AccessPolicy) -> set[Part]:
+    """Return the login methods of a policy."""
+    methods = set(policy.credentials)
+    if policy.sso:
+        methods.add(Part.SSO)
+    if policy.emails is not None:
+        methods.add(Part.EMAILS)
+    return methods
+
+
+def _fill_unclear_parts(
+    claim: Claim, claims: Sequence[Claim], policy: AccessPolicy, unseen: frozenset[str]
+) -> Claim:
+    """Return a claim that asks for the host's present value wherever pic cannot read its own."""
+    options = claim.options
+    values: dict[str, Any] = {}
+    for part in (*MEMBERS, Part.EMAILS, *SECRETS):
+        is_unseen = PASSING[part] in unseen and getattr(options.access, part) is None
+        if is_unseen or PASSING[part] in options.unclear:
+            # Where another source has a valid value, this one must not contradict it.
+            valid = (getattr(other.options.access, part) for other in claims)
+            values[part] = next(filter(None, valid), getattr(policy, part) or None)
+    keeps_sso = Part.SSO in list_named_methods(options, policy) or Part.SSO in unseen
+    access = replace(options.access, **values)
+    return replace(claim, options=replace(options, sso=keeps_sso and policy.sso, access=access))
+
+
+def _without_accidental_sso(claim: Claim) -> Claim:
+    if not claim.options.sso_by_mistake:
+        return claim
+    return replace(claim, options=replace(claim.options, sso=False))
+
+
+def _without_foreign_ways_in(claim: Claim, entry: HostEntry) -> Claim:
+    """Return a claim without members and credentials, unless it is known to belong to the host."""
+    source = claim.ingress
+    if source.kind == names.GATEWAY or source.namespace in (entry.tenants or (entry.namespace,)):
+        return claim
+    return replace(claim, options=replace(claim.options, access=NO_ACCESS))
+
+
+def _without_absent_login(claim: Claim, policy: AccessPolicy) -> Claim:
+    """Return a claim with only its rules, if the host has none of the login methods that it names.
+
+    The login of one source turns each `allow` of another into `pass`. That has to wait with it.
+    """
+    options = claim.options
+    if options.require_login or list_named_methods(options, policy) & _list_methods(policy):
+        return claim
+    rules_alone = IngressOptions(
+        access=Access(rules=options.access.rules), has_rule_conflict=options.has_rule_conflict
+    )
+    return replace(claim, options=rules_alone)
