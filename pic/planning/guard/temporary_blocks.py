@@ -70,7 +70,10 @@ class TemporaryBlocks:
                 self._block_if_unprotected(host, builder.resources[name])
             if name in admitting_nobody:
                 self._block_for_empty_whitelist(host)
-        for resource in builder.resources.values():
+        self._warn_of_absent_logins(hosts)
+
+    def _warn_of_absent_logins(self, hosts: HostSubjects) -> None:
+        for resource in self._builder.resources.values():
             if resource.requires_login and resource.owners and not resource.spec.policy.blocked:
                 self._warn_of_absent_login(resource, _find_subject(hosts, resource.host))
 

@@ -9,7 +9,7 @@ The result never admits anyone new, and never lacks a login that the host had. I
 parts from Pangolin's dashboard for which there is no annotation.
 """
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 from typing import Any
@@ -30,8 +30,8 @@ from pic.model.ingress import Ingress, Key
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
 from pic.planning.desired import Narrowed
-from pic.planning.hosts import access_merge, effective_access, logins, written_access
-from pic.planning.hosts.claims import Claim, ClaimedHost
+from pic.planning.hosts import access_merge, effective_access, logins, target_limits, written_access
+from pic.planning.hosts.claims import Claim, ClaimedHost, Claims
 from pic.planning.hosts.rules import HostRules
 from pic.planning.hosts.written_access import WrittenAccess, list_named_methods
 from pic.planning.ownership.next_register import make_entry_from_live
@@ -47,18 +47,17 @@ _METHOD_PARTS = {
 
 
 class Narrower:
-    """Narrows the hosts of one plan.
+    """Narrows the hosts of one plan."""
 
-    Args:
-        gateways: The Gateways through which a namespace claims a host, by namespace and host.
-    """
-
-    def __init__(
-        self, request: PlanRequest, rules: HostRules, gateways: Mapping[Key, Collection[str]]
-    ) -> None:
+    def __init__(self, request: PlanRequest, rules: HostRules, claims: Claims) -> None:
         self._request = request
         self._rules = rules
-        self._claimed_gateways = gateways
+        self._claimed_gateways = claims.gateways
+        # Planning has warned that an operator cannot protect these hosts, and they get a block.
+        unsupported = target_limits.find_unsupported_protections(
+            claims.of_hosts, request.snapshot.schema
+        )
+        self._unsupported_hosts = {claim.host for claim, _ in unsupported}
 
     def narrow_host(
         self,
@@ -148,10 +147,7 @@ class Narrower:
     ) -> AccessPolicy:
         """Return a policy with the login that the sources share, or else with that of any one."""
         if not self._request.snapshot.schema.access:
-            # An operator has only SSO, so that stands in for a protection that pic cannot read.
-            options = [claim.options for claim in protecting]
-            has_sso = any(asked.sso or asked.protection_unreadable for asked in options)
-            return replace(policy, sso=has_sso)
+            return replace(policy, sso=any(map(self._needs_operator_sso, protecting)))
         alone = (_without_foreign_ways_in(claim, entry) for claim in protecting)
         credentials_first = sorted(alone, key=lambda claim: not claim.options.access.credentials)
         for claims in (written.separate, *([claim] for claim in credentials_first)):
@@ -163,6 +159,13 @@ class Narrower:
             if login.has_login:
                 return policy.with_parts_from(login, LOGINS & login.managed)
         return policy
+
+    def _needs_operator_sso(self, claim: Claim) -> bool:
+        """Say whether a claim gets SSO from an operator, where that stands in for other logins."""
+        options = claim.options
+        if options.sso or options.protection_unreadable:
+            return True
+        return access_merge.has_other_login(options) and claim.host not in self._unsupported_hosts
 
     def _narrow_login(
         self, policy: AccessPolicy, written: WrittenAccess, unseen: frozenset[str], entry: HostEntry

@@ -49,7 +49,7 @@ def build_desired_state(
         notices,
         snapshot.now,
         describe_crd(on_cluster=bool(snapshot.cluster_id)),
-        narrower=Narrower(request, rules, claims.gateways),
+        narrower=Narrower(request, rules, claims),
         sees_dashboard=request.knows_logins and snapshot.published is not None,
     )
     hosts = list(_merge_hosts(claims, request, merger))
