@@ -159,7 +159,8 @@ class _PlannedHosts:
         # the engine updates the host, and would undo an edit that pic has not read.
         if planned.held or entry.held:
             return False
-        if planned.host in self._always_read:
+        # Only the live list shows what has become of a member whose name has vanished.
+        if planned.host in self._always_read or entry.former_members != NO_ACCESS:
             return False
         policy = live.policy
         # A policy that several resources share in Pangolin, or a part that pic has failed to read,

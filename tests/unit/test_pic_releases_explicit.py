@@ -152,5 +152,8 @@ def test_a_run_changes_no_host_and_keeps_the_register_and_the_output_held(
             if not key.startswith("__") and value != []:
                 assert declared[host][key] == value, (host, key)
     register = [bucket["object"] for bucket in engine.declared.register]
-    assert register_values(world.recorded["objects"]["ConfigMap"]) <= register_values(register)
+    changed = register_values(world.recorded["objects"]["ConfigMap"]) - register_values(register)
+    # Release 0.6.0 took the renamed role for an edit of the backends, and marked the hash.
+    corrected = {("renamed-role", "form"), ("renamed-role", "serial")}
+    assert {(label(path[0]), path[1]) for path, _ in changed} <= corrected
     assert engine.declared.outputs["held"] == state.outputs["held"]

@@ -13,6 +13,7 @@ from pic.planning.desired import Desired, RefusedClaim, group_refusals_by_source
 from pic.planning.hosts.backend_resolver import Resolver, Services
 from pic.planning.hosts.claiming import load_optional_planners
 from pic.planning.hosts.claims import ClaimedHost, Claims, MergedHost
+from pic.planning.hosts.member_lists import with_former_members
 from pic.planning.hosts.merge import Merger
 from pic.planning.hosts.narrowing import Narrower
 from pic.planning.hosts.precedence import settle_hosts
@@ -116,7 +117,8 @@ def _merge_hosts(claims: Claims, request: PlanRequest, merger: Merger) -> Iterat
         from pic.planning.hosts.proxies.exposure import ProxyExposure  # noqa: PLC0415 - keeps the watcher small
 
         merger = replace(merger, exposure=ProxyExposure(request, notices))
-    yield from map(merger.merge_claims, won)
+    for merged in map(merger.merge_claims, won):
+        yield with_former_members(merged, merger.rules, merger.inventory)
 
 
 def _has_unclear_requirement(claimed: ClaimedHost) -> bool:

@@ -4,7 +4,7 @@ from abc import ABC, abstractmethod
 from dataclasses import dataclass, replace
 from typing import ClassVar
 
-from pic.model.access_control.access import Access
+from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.notices import Problem
 from pic.model.operators import Organization
 from pic.model.pass_through import SSO_PROVIDER
@@ -30,6 +30,35 @@ class ResolvedTunnel:
     organization: Organization | None = None
     waiting: str = ""
     doubt: Problem | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class MemberHistory:
+    """The roles and users that a host has had.
+
+    Attributes:
+        asked: The names by which its sources asked for the deployed members.
+        deployed: The members in the register. A renamed role has its new name.
+        live: The members in the target; the deployed ones where pic has not read them.
+    """
+
+    asked: Access = NO_ACCESS
+    deployed: Access = NO_ACCESS
+    live: Access = NO_ACCESS
+
+
+@dataclass(frozen=True, slots=True)
+class ResolvedMembers:
+    """The access to deploy for sources that may name unknown roles or users.
+
+    Attributes:
+        problems: A warning for each list with an unknown name.
+        unchanged: The lists of `MemberHistory.asked` that keep their members despite such a name.
+    """
+
+    access: Access
+    problems: tuple[Problem, ...] = ()
+    unchanged: Access = NO_ACCESS
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,15 +181,10 @@ class HostRules(ABC):
         del access, host
         return None
 
-    def drop_unknown_members(
-        self, access: Access, deployed: Access, host: str
-    ) -> tuple[Access, list[Problem]]:
-        """Return a live host's access without the unknown names of edited lists, and why.
-
-        `deployed` has the roles and users as pic last set them. By default no name is unknown.
-        """
-        del deployed, host
-        return access, []
+    def resolve_members(self, access: Access, history: MemberHistory, host: str) -> ResolvedMembers:
+        """Return the roles and users of an existing host. By default no name is unknown."""
+        del history, host
+        return ResolvedMembers(access)
 
     def without_unknown_parts(self, access: Access) -> Access:
         """Return `access` without the roles, users, rules or identity provider that pic cannot set.

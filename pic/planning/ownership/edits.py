@@ -42,7 +42,10 @@ def has_edited_backends(live: LiveResource, entry: HostEntry) -> bool:
     # Each combination has one possible declaration for each live health check.
     check_combinations = product(*map(_list_possible_declarations, live_checks))
     backend_lists = without_default_priority, live_backends
-    for candidates, declared_checks in product(backend_lists, check_combinations):
+    # The hash has the names of the roles, and the entry follows a role that has been renamed since.
+    former_roles = entry.former_members.roles or entry.access.roles
+    accesses = {entry.access, replace(entry.access, roles=former_roles)}
+    for candidates, declared_checks, access in product(backend_lists, check_combinations, accesses):
         declared_by_live_check = dict(zip(live_checks, declared_checks, strict=True))
         backends = [
             replace(
@@ -50,7 +53,7 @@ def has_edited_backends(live: LiveResource, entry: HostEntry) -> bool:
             )
             for backend in candidates
         ]
-        spec = replace(live.spec, targets=tuple(backends), access=entry.access)
+        spec = replace(live.spec, targets=tuple(backends), access=access)
         if serialise.hash_spec(spec) == deployed_hash:
             return False
     return True

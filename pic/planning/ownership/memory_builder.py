@@ -262,7 +262,7 @@ def _drop_undone_logins(register: Register, snapshot: Snapshot, ownership: Owner
 def _with_former_members(register: Register, snapshot: Snapshot) -> Register:
     """Return a register that notes each list of roles or users of which a name has vanished.
 
-    The entry of a kept host follows the live names. Without this note, the next run would take a
+    The entry of a host follows the live names. Without this note, the next run would take a
     role that was renamed in Pangolin for one that was replaced in the annotation.
     """
     members = snapshot.published.members if snapshot.published else None

@@ -13,7 +13,6 @@ from operator import attrgetter
 
 from pic.model import serialise
 from pic.model.access_control import unmanaged
-from pic.model.access_control.access import NO_ACCESS
 from pic.model.access_control.policy import OPEN, AccessPolicy, make_declared_policy
 from pic.model.names import GATEWAY
 from pic.model.plan import LiveResource, Plan, Record, Resource, make_record_id
@@ -229,6 +228,10 @@ class RegisterBuilder:
             source = old.source
         gateways = tuple(sorted(self.gateways.get((resource.namespace, host), ())))
         moved_from = self.moved_from.get(host, "")
+        former_members = resource.former_members
+        # A hold may keep a list that no source has at the moment.
+        if registered and (resource.held or host in self.held):
+            former_members = registered.former_members
         set_by_others = resource.unmanaged
         # `keeps_hashes` is true only with the Integration API. There, a disabled host is noted
         # among the protection that others have set.
@@ -255,7 +258,7 @@ class RegisterBuilder:
             # After a failed move, the host is still in the namespace that it was to leave.
             moved_from="" if moved_from == resource.namespace else moved_from,
             role_ids=self._find_role_ids(host, spec.access.roles or ()),
-            former_members=old.former_members if old else NO_ACCESS,
+            former_members=former_members,
             unmanaged=set_by_others,
             former_uid=_find_former_uid(resource, registered, lives),
             shared=resource.shared,

@@ -7,10 +7,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
-from pic.model.access_control.access import Access
+from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.notices import Problem, Reason
 from pic.model.pass_through import SSO_PROVIDER
 from pic.model.published import Detail, Members, Published
+from pic.planning.hosts.rules import MemberHistory, ResolvedMembers
 from pic.planning.sources.access_values import ADMIN
 from pic.targets.pangolin_api.client.responses import format_action_label
 
@@ -37,37 +38,68 @@ def find_access_problem(access: Access, published: Published | None, host: str) 
     return Problem(Reason.INVALID_ANNOTATION, text, host) if text else None
 
 
-def drop_unknown_members(
-    access: Access, deployed: Access, published: Published | None, host: str
-) -> tuple[Access, list[Problem]]:
-    """Return the access without the unknown roles and users, and a problem for each such list.
+def resolve_members(
+    access: Access, history: MemberHistory, published: Published | None, host: str
+) -> ResolvedMembers:
+    """Return the access to deploy, and a problem for each list with an unknown role or user.
 
-    A list keeps its unknown names if pic could not list the members, or if it is still the one in
-    `deployed`, as after the renaming of a role. `find_access_problem` then reports it, and the live
-    list stays.
+    An unchanged list keeps its members, as after the renaming of a role. An edited one loses the
+    unknown names. If pic could not list the members, `find_access_problem` reports that.
     """
     if published is None or published.members is None:
-        return access, []
+        return ResolvedMembers(access)
     members = published.members
     problems = []
-    for part, find_id in (("roles", find_role_id), ("users", find_user_id)):
+    unchanged = NO_ACCESS
+    for part in ("roles", "users"):
         names = getattr(access, part) or ()
-        unknown = tuple(name for name in names if find_id(members, name) is None)
+        unknown = _select_unknown_names(names, part, members)
         if not unknown or part in members.unread:
             continue
-        known = tuple(name for name in names if name not in unknown)
+        admitted = set(names).difference(unknown)
         meant = set(unknown) if part == "roles" else _guess_users(unknown, members)
-        if _is_unchanged(set(getattr(deployed, part) or ()), set(known), meant):
-            continue
+        asked_before = getattr(history.asked, part) or ()
+        outcome = f"pic applies the list without {_format_names(unknown)}"
+        if _is_unchanged(set(asked_before), admitted, meant):
+            unchanged = _with_list(unchanged, part, asked_before)
+            if staying := _find_staying_members(history, part, members) - admitted:
+                admitted |= staying
+                outcome = (
+                    f"Until you edit the list, pic leaves {_format_names(sorted(staying))} on it"
+                )
         why = next(
             _describe_unusable_names(_with_list(Access(), part, unknown), members, published.org)
         )
-        message = f"{why}. pic applies the list without {', '.join(unknown[:_MOST_NAMES])}"
-        if len(unknown) > _MOST_NAMES:
-            message += f" and {len(unknown) - _MOST_NAMES} more"
-        problems.append(Problem(Reason.INVALID_ANNOTATION, message, host))
-        access = _with_list(access, part, known)
-    return access, problems
+        problems.append(Problem(Reason.INVALID_ANNOTATION, f"{why}. {outcome}", host))
+        access = _with_list(access, part, tuple(sorted(admitted)))
+    return ResolvedMembers(access, tuple(problems), unchanged)
+
+
+def _select_unknown_names(names: Sequence[str], part: str, members: Members) -> tuple[str, ...]:
+    """Return the names in a list of `roles` or `users` that fit no member, or several."""
+    if part == "roles":
+        return tuple(name for name in names if find_role_id(members, name) is None)
+    return tuple(name for name in names if find_user_id(members, name) is None)
+
+
+def _find_staying_members(history: MemberHistory, part: str, members: Members) -> set[str]:
+    """Return the present names of the roles or users that pic has deployed."""
+    deployed = getattr(history.deployed, part) or ()
+    live = set(getattr(history.live, part) or ())
+    vanished = set(_select_unknown_names(deployed, part, members)) - live
+    staying = set(deployed) - vanished
+    # The register has no ids of users, so only the live list shows a new address. If more names
+    # have appeared there than have vanished, someone has added one, and pic cannot tell which.
+    appeared = live.difference(deployed)
+    if len(appeared) <= len(vanished):
+        staying |= appeared
+    # A user without a name has left the organisation, and Pangolin refuses a list with that id.
+    return {name for name in staying if part == "roles" or not name.startswith(_BY_ID)}
+
+
+def _format_names(names: Sequence[str]) -> str:
+    text = ", ".join(names[:_MOST_NAMES])
+    return f"{text} and {len(names) - _MOST_NAMES} more" if len(names) > _MOST_NAMES else text
 
 
 def _is_unchanged(deployed: set[str], known: set[str], unknown: set[str]) -> bool:

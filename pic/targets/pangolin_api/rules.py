@@ -21,7 +21,14 @@ from pic.model.published import PublicResource, Published, Site
 from pic.model.resource_id import ResourceId
 from pic.model.snapshot import Snapshot
 from pic.model.spec import TunnelRef, parse_site_list
-from pic.planning.hosts.rules import Applicant, DomainPlacement, HostRules, ResolvedTunnel
+from pic.planning.hosts.rules import (
+    Applicant,
+    DomainPlacement,
+    HostRules,
+    MemberHistory,
+    ResolvedMembers,
+    ResolvedTunnel,
+)
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.owner_kinds import OwnerKind
 from pic.targets.pangolin_api import members
@@ -277,11 +284,9 @@ class ApiRules(HostRules):
         problem = members.find_access_problem(access, self._published, host)
         return problem or members.find_provider_problem(access, self._published, host)
 
-    def drop_unknown_members(
-        self, access: Access, deployed: Access, host: str
-    ) -> tuple[Access, list[Problem]]:
-        """Return a live host's access without the unknown names of edited lists, and why."""
-        return members.drop_unknown_members(access, deployed, self._published, host)
+    def resolve_members(self, access: Access, history: MemberHistory, host: str) -> ResolvedMembers:
+        """Return the roles and users of an existing host, and warn of unknown names."""
+        return members.resolve_members(access, history, self._published, host)
 
     def normalise_users(self, access: Access) -> Access:
         """Return the access with each user spelt as pic reads it back from Pangolin."""

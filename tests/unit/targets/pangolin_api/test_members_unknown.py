@@ -96,8 +96,9 @@ def test_a_user_with_a_new_address_stays_while_the_annotation_is_unchanged(publi
     rename(publisher.server.store.users, "email", ANN, "anne@example.com")
 
     for _ in range(3):
-        publisher.deploy()
+        [warning] = publisher.deploy().plan.notices
 
+    assert says(warning.message, "Ann@example.com", "anne@example.com")
     assert admitted(publisher) == {"anne@example.com", BOB}
 
 
