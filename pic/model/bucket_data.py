@@ -46,8 +46,14 @@ def serialise(bucket: Bucket, entries: Iterable[AnyEntry]) -> dict[str, str]:
     lists_json = encode_value(lists).encode()
     if not lists or len(lists_json) > MOST_UNPACKED:
         return readable
+    # The notes on the last write have rules too. Without them, pic asks for an approval.
     without_lists = (
-        replace(entry, access=replace(entry.access, emails=None, rules=None))
+        replace(
+            entry,
+            access=replace(entry.access, emails=None, rules=None),
+            dropped_denials=(),
+            rules_while_open=None,
+        )
         if isinstance(entry, HostEntry) and entry.host in lists
         else entry
         for entry in entries
@@ -161,11 +167,18 @@ def _serialise_host(entry: HostEntry) -> dict[str, object]:
         annotations=dict(sorted(entry.annotations.items())),
         formerSources=dict(sorted(entry.former_sources.items())),
         formerAnnotations=dict(sorted(entry.former_annotations.items())),
+        dropped=_serialise_rules(entry.dropped_denials or None),
+        whileOpen=_serialise_rules(entry.rules_while_open),
         since=entry.since,
         serial=entry.serial,
         gone=entry.gone,
         goneBy=entry.gone_by,
     )
+
+
+def _serialise_rules(rules: tuple[access.AccessRule, ...] | None) -> dict[str, object]:
+    """Return rules in a stored form that tells an empty list from None."""
+    return {} if rules is None else {"rules": [rule.written for rule in rules]}
 
 
 def _serialise_proxy(proxy: ProxyEntry) -> dict[str, object]:

@@ -172,7 +172,10 @@ class HostEntry(HostOrPort):
         requires_login: Whether it was deployed with the annotation `require-login`.
         annotations: The annotations with which its access was last deployed; empty if unknown.
         former_annotations: The annotations before the last write, if `pic:autoApprove` has approved
-            it. They matter only as long as that write is unconfirmed.
+            it. They matter only as long as that write is unconfirmed, like the next two fields.
+        dropped_denials: The live `deny` rules that the last write was to remove.
+        rules_while_open: pic's rules before the last write, if that was to give a public host its
+            first password or allow list; else None.
         former_sources: What `annotations` has lost while the host is kept or held. It still shows
             which source has set which part, but `pic:autoApprove` compares no edit with it.
     """
@@ -210,6 +213,8 @@ class HostEntry(HostOrPort):
     annotations: AccessAnnotations = field(default_factory=dict)
     former_annotations: AccessAnnotations = field(default_factory=dict)
     bypassed: Barrier = Barrier.LOGIN
+    dropped_denials: tuple[AccessRule, ...] = ()
+    rules_while_open: tuple[AccessRule, ...] | None = None
     former_sources: AccessAnnotations = field(default_factory=dict)
 
     @property

@@ -332,6 +332,8 @@ def _parse_host_entry(host: str, value: Raw, packed: object) -> Iterator[HostEnt
         annotations=_parse_annotations(parse_map(value, "annotations")),
         former_sources=_parse_annotations(parse_map(value, "formerSources")),
         former_annotations=_parse_annotations(parse_map(value, "formerAnnotations")),
+        dropped_denials=access.from_json(parse_map(value, "dropped")).rules or (),
+        rules_while_open=access.from_json(parse_map(value, "whileOpen")).rules,
     )
 
 

@@ -20,7 +20,7 @@ from pic.model.ports import Port
 from pic.model.register import HostEntry, RecordEntry
 from pic.model.resource_types import KIND
 from pic.planning.hosts import effective_access, protections
-from pic.planning.ownership import moves
+from pic.planning.ownership import moves, write_notes
 from pic.planning.ownership.next_register import format_tunnel
 
 # The old and the new value of a change, as a report shows them.
@@ -92,8 +92,11 @@ class HostSubject:
         It combines the access that the register says pic has set with that of the live objects.
         During a move, it leaves out the credentials that an unconfirmed write was meant to remove.
         """
+        entry = self.entry
+        if self.live and self.planned and not self.is_confirmed:
+            entry = write_notes.without_withdrawn_protection(entry, self.live, self.planned)
         policy = effective_access.compute_approved_policy(
-            self.entry, self.objects, is_confirmed=self.is_confirmed
+            entry, self.objects, is_confirmed=self.is_confirmed
         )
         # If a hold kept these credentials, the old namespace's password would open the new backend.
         # Release 0.2.0 recorded a move only in `moved_from`, which `is_moving` does not read.

@@ -103,11 +103,14 @@ def compute_approved_policy(
         widest = widest.with_part(
             part, tuple(sorted({*getattr(set_by_pic, part), *(getattr(in_force, part) or ())}))
         )
-    # After an unconfirmed write, a live `deny` rule may be left over, and not added on purpose.
     if Part.RULES in set_by_pic.managed and is_confirmed:
         # A denial from the dashboard counts only as long as the dashboard has it.
         own_rules = [rule for rule in entry.own_rules or () if rule in set_by_pic.rules]
         widest = replace(widest, rules=_with_denials(own_rules, in_force.rules))
+    elif Part.RULES in set_by_pic.managed:
+        # A `deny` that the unconfirmed write was to remove is left over, and not added on purpose.
+        live_rules = [rule for rule in in_force.rules if rule not in entry.dropped_denials]
+        widest = replace(widest, rules=_with_denials(set_by_pic.rules, live_rules))
     # `offered` means that someone else made the resource, and `pic:takeOver` names its host.
     return _compute_takeover_policy(in_force, widest) if objects[0].offered else widest
 

@@ -7,6 +7,8 @@ deployed without the name.
 from dataclasses import replace
 
 from pic.model.access_control.access import NO_ACCESS, Access
+from pic.model.plan import LiveResource
+from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge
 from pic.planning.hosts.claims import ClaimedHost, MergedHost
 from pic.planning.hosts.rules import HostRules, MemberHistory, ResolvedMembers
@@ -60,6 +62,11 @@ def _find_history(claimed: ClaimedHost, inventory: Inventory) -> MemberHistory |
     # A host that has lost a name is not new, even if someone has deleted its resource.
     if live is None and entry.former_members == NO_ACCESS:
         return None
+    return make_history(entry, live)
+
+
+def make_history(entry: HostEntry, live: LiveResource | None) -> MemberHistory:
+    """Return the lists of a host that has an entry in the register."""
     return MemberHistory(
         asked=entry.former_members.with_defaults(entry.access),
         deployed=entry.access,

@@ -10,7 +10,7 @@ parts from Pangolin's dashboard for which there is no annotation.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import Any
 
@@ -30,7 +30,14 @@ from pic.model.ingress import Ingress, Key
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
 from pic.planning.desired import Narrowed
-from pic.planning.hosts import access_merge, effective_access, logins, target_limits, written_access
+from pic.planning.hosts import (
+    access_merge,
+    effective_access,
+    logins,
+    member_lists,
+    target_limits,
+    written_access,
+)
 from pic.planning.hosts.claims import Claim, ClaimedHost, Claims
 from pic.planning.hosts.rules import HostRules
 from pic.planning.hosts.written_access import WrittenAccess, list_named_methods
@@ -44,6 +51,16 @@ _METHOD_PARTS = {
     Part.SSO: (Part.SSO, *MEMBERS),
     **{method: (method,) for method in (Part.EMAILS, *SECRETS)},
 }
+
+
+@dataclass(frozen=True, slots=True)
+class _Host:
+    """A host to narrow. `unseen` has the annotations of its deleted or unread sources."""
+
+    live: LiveResource
+    entry: HostEntry
+    written: WrittenAccess
+    unseen: frozenset[str]
 
 
 class Narrower:
@@ -76,7 +93,8 @@ class Narrower:
         """
         entry = self._request.memory.find_entry(live.host) or make_entry_from_live(live)
         before = effective_access.compute_policy_after(resource, live)
-        written = self._read_sources(sources, entry)
+        unseen = written_access.find_unseen_annotations(entry, sources)
+        host = _Host(live, entry, self._read_sources(sources, entry), unseen)
         protecting = [
             claim for source in protectors for claim in self._read_sources([source], entry).separate
         ]
@@ -86,11 +104,9 @@ class Narrower:
         # If login and rules come from a policy that is `shared` in Pangolin, pic can only block.
         if not before.shared:
             if not before.has_login:
-                wanted = self._add_first_login(wanted, written, protecting, entry)
+                wanted = self._add_first_login(wanted, protecting, host)
             if self._request.snapshot.schema.access:
-                unseen = written_access.find_unseen_annotations(entry, sources)
-                wanted = self._narrow_login(wanted, written, unseen, entry)
-                wanted = self._narrow_rules(wanted, written, unseen, entry)
+                wanted = self._narrow_rules(self._narrow_login(wanted, host), host)
         after = restrict_policy(before, wanted)
         # Pangolin cannot store an empty whitelist, and without it the host would have no login.
         admits_nobody = (
@@ -141,19 +157,18 @@ class Narrower:
     def _add_first_login(
         self,
         policy: AccessPolicy,
-        written: WrittenAccess,
         protecting: Sequence[Claim],
-        entry: HostEntry,
+        host: _Host,
     ) -> AccessPolicy:
         """Return a policy with the login that the sources share, or else with that of any one."""
         if not self._request.snapshot.schema.access:
             return replace(policy, sso=any(map(self._needs_operator_sso, protecting)))
-        alone = (_without_foreign_ways_in(claim, entry) for claim in protecting)
+        alone = (_without_foreign_ways_in(claim, host.entry) for claim in protecting)
         credentials_first = sorted(alone, key=lambda claim: not claim.options.access.credentials)
-        for claims in (written.separate, *([claim] for claim in credentials_first)):
+        for claims in (host.written.separate, *([claim] for claim in credentials_first)):
             # A mistake gets the temporary block, since the end of SSO would need an approval.
-            meant = claims if entry.sso else list(map(_without_accidental_sso, claims))
-            access = self._merge_access(meant, entry)
+            meant = claims if host.entry.sso else list(map(_without_accidental_sso, claims))
+            access = self._merge_access(meant, host)
             sso = access_merge.needs_sso([claim.options for claim in meant], access)
             login = make_declared_policy(access.in_force, sso=sso, blocked=False)
             if login.has_login:
@@ -167,23 +182,21 @@ class Narrower:
             return True
         return access_merge.has_other_login(options) and claim.host not in self._unsupported_hosts
 
-    def _narrow_login(
-        self, policy: AccessPolicy, written: WrittenAccess, unseen: frozenset[str], entry: HostEntry
-    ) -> AccessPolicy:
+    def _narrow_login(self, policy: AccessPolicy, host: _Host) -> AccessPolicy:
         """Return a policy with the methods, members and credentials that the sources still name.
 
         The lists may also have new names, which `restrict_policy` leaves out.
         """
-        own_parts = self._list_own_parts(policy, entry)
+        own_parts = self._list_own_parts(policy, host)
         present = _list_methods(policy) & own_parts
-        claims = written.separate
+        claims = host.written.separate
         if self._request.settings.default_login and not any(
             logins.decides_login(claim.options) for claim in claims
         ):
             claims = [replace(claim, options=replace(claim.options, sso=True)) for claim in claims]
         # A source that names none of the present methods asks for a change that needs an approval.
         claims = [claim for claim in claims if list_named_methods(claim.options, policy) & present]
-        claims = [_fill_unclear_parts(claim, claims, policy, unseen) for claim in claims]
+        claims = [_fill_unclear_parts(claim, claims, policy, host.unseen) for claim in claims]
         shared = _list_methods(access_merge.merge_policy(claims)) & present
         for method in present:
             naming = [
@@ -195,16 +208,16 @@ class Narrower:
             elif naming:
                 # While the sources share no method, each method follows the sources that name it.
                 deciding = claims if shared else naming
-                policy = self._narrow_method(policy, method, deciding, entry)
+                policy = self._narrow_method(policy, method, deciding, host)
         return policy
 
     def _narrow_method(
-        self, policy: AccessPolicy, method: Part, claims: Sequence[Claim], entry: HostEntry
+        self, policy: AccessPolicy, method: Part, claims: Sequence[Claim], host: _Host
     ) -> AccessPolicy:
         """Return a policy in which a method that stays has the values that some claims ask for."""
         asked = access_merge.merge_access(claims)
-        usable = self._merge_access(claims, entry)
-        own_parts = self._list_own_parts(policy, entry)
+        usable = self._merge_access(claims, host)
+        own_parts = self._list_own_parts(policy, host)
         for part in MEMBERS if method is Part.SSO else (method,):
             value = getattr(usable, part)
             if value is not None and (value != getattr(policy, part) or part in own_parts):
@@ -213,36 +226,36 @@ class Narrower:
                 policy = policy.with_part(part, ())
         return policy
 
-    def _narrow_rules(
-        self, policy: AccessPolicy, written: WrittenAccess, unseen: frozenset[str], entry: HostEntry
-    ) -> AccessPolicy:
+    def _narrow_rules(self, policy: AccessPolicy, host: _Host) -> AccessPolicy:
         """Return a policy with the written rules. `restrict_policy` undoes that if any is wider."""
-        claims = [_without_absent_login(claim, policy) for claim in written.combined]
+        claims = [_without_absent_login(claim, policy) for claim in host.written.combined]
         if not claims or policy.private or access_merge.has_rule_conflict(claims):
             return policy
         rules = access_merge.merge_access(claims).rules
-        if rules is None and Part.RULES not in self._list_own_parts(policy, entry):
+        if rules is None and Part.RULES not in self._list_own_parts(policy, host):
             return policy
         if rules and self._rules.without_unknown_parts(Access(rules=rules)).rules is None:
             return policy
-        unclear = unseen.union(*(claim.options.unclear for claim in written.separate))
+        unclear = host.unseen.union(*(claim.options.unclear for claim in host.written.separate))
         exceptions = {rule for rule in policy.rules if rule.action != DENY}
         if PASSING[Part.RULES] in unclear and not (rules and exceptions.issubset(rules)):
             return policy  # The missing rules may be in the list that pic cannot read.
         return policy.with_part(Part.RULES, rules or ())
 
-    def _merge_access(self, claims: Sequence[Claim], entry: HostEntry) -> Access:
+    def _merge_access(self, claims: Sequence[Claim], host: _Host) -> Access:
         """Return the access that claims ask for together, with None where pic cannot set it."""
         access = access_merge.without_unshared_credentials(access_merge.merge_access(claims))
-        deployed = entry.former_members.with_defaults(entry.access)
-        access, _ = self._rules.drop_unknown_members(
-            self._rules.normalise_users(access), deployed, entry.host
+        history = member_lists.make_history(host.entry, host.live)
+        resolved = self._rules.resolve_members(
+            self._rules.normalise_users(access), history, host.entry.host
         )
-        return self._rules.without_unknown_parts(access)
+        return self._rules.without_unknown_parts(resolved.access)
 
-    def _list_own_parts(self, policy: AccessPolicy, entry: HostEntry) -> set[Part]:
+    def _list_own_parts(self, policy: AccessPolicy, host: _Host) -> set[Part]:
         """Return the parts that pic has set, including those that a failed write was to remove."""
-        own = entry.access.with_defaults(self._request.memory.find_access_to_clear(entry.host))
+        own = host.entry.access.with_defaults(
+            self._request.memory.find_access_to_clear(host.entry.host)
+        )
         parts = {part for part in OPTIONAL if getattr(own, part) is not None}
         return parts | {Part.SSO} | {part for part in policy.managed if getattr(policy, part)}
 

@@ -29,7 +29,7 @@ from pic.model.register import (
     RegisterStatus,
     choose_bucket,
 )
-from pic.planning.ownership import edits, moves
+from pic.planning.ownership import edits, moves, write_notes
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.other_stacks import Entry
@@ -54,6 +54,8 @@ _UNVERSIONED = (
     "annotations",
     "former_annotations",
     "former_sources",
+    "dropped_denials",
+    "rules_while_open",
 )
 # Returns the fields of an entry whose change raises its serial.
 _CONTENT_GETTERS = {
@@ -165,7 +167,9 @@ class RegisterBuilder:
             planned[host] = self._make_withheld_entry(withheld, is_live=host in resources)
         planned.update(self.closed)
         hosts = {
-            host: _without_needless_change(self._with_hold_marks(host, entry), previous.get(host))
+            host: self._without_needless_change(
+                self._with_hold_marks(host, entry), previous.get(host)
+            )
             for host, entry in self._merge_entries(previous, planned, reasons)
         }
         next_records = self._merge_entries(
@@ -181,6 +185,33 @@ class RegisterBuilder:
         if self.keeps_records:
             record_entries = {**stored.records, **carried.records}
         return self._divide_into_buckets(hosts, record_entries)
+
+    def _without_needless_change(self, new: HostEntry, old: HostEntry | None) -> HostEntry:
+        """Return the new entry, or the old one if the new only clears the notes on the last write.
+
+        Those matter only until that write is finished. Clearing them is not worth a deployment.
+        """
+        if old is None:
+            return new
+        if old.rules_while_open is not None:
+            # This note must not pass on to a write that repairs or renews the protection.
+            lives = self.inventory.get_own_objects(old.host)
+            is_protected = bool(lives) and not write_notes.is_seen_unprotected(lives[0])
+            if not (is_protected and self.memory.is_confirmed(old.host)):
+                return new
+        elif not (old.last_move or old.reopened or old.former_annotations or old.dropped_denials):
+            return new
+        # An entry of an earlier release gains its annotations, and otherwise stays as stored.
+        old = replace(old, annotations=old.annotations or new.annotations)
+        cleared = replace(
+            old,
+            last_move=None,
+            reopened=False,
+            former_annotations={},
+            dropped_denials=(),
+            rules_while_open=None,
+        )
+        return old if new == cleared else new
 
     def _with_hold_marks(self, name: str, entry: Entry) -> Entry:
         """Return an entry whose field `held` has this run's marks for a host or record.
@@ -272,6 +303,9 @@ class RegisterBuilder:
             former_sources={key: recorded[key] for key in recorded if key not in annotations},
             former_annotations=self.former_annotations.get(host, {}),
         )
+        if registered and lives and lives[0].is_observed:
+            is_confirmed = self.memory.is_confirmed(host)
+            entry = write_notes.with_notes(entry, registered, lives[0], is_confirmed=is_confirmed)
         # If both entries have a hash and no placeholder, pic can detect edits of the held host.
         if old and all(
             serialise.parse_deployed_hash(version.spec_hash) for version in (old, entry)
@@ -568,19 +602,6 @@ class RegisterBuilder:
             or memory.remembers_protection(entry)
             or memory.remembers_approvals(entry)
         }
-
-
-def _without_needless_change(new: HostEntry, old: HostEntry | None) -> HostEntry:
-    """Return the new entry, or the old one if the new only clears the notes on the last write.
-
-    Those matter only until that write is finished. Clearing them is not worth a deployment.
-    """
-    if old is None or not (old.last_move or old.reopened or old.former_annotations):
-        return new
-    # An entry of an earlier release gains its annotations, and otherwise stays as it was stored.
-    old = replace(old, annotations=old.annotations or new.annotations)
-    cleared = replace(old, last_move=None, reopened=False, former_annotations={})
-    return old if new == cleared else new
 
 
 def _find_former_uid(

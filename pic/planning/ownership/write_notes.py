@@ -1,0 +1,86 @@
+"""Notes in a host's entry what the host was like before a write, in case that fails. No I/O.
+
+pic writes the register first. Without these notes, it could not tell a leftover `deny` from one
+that someone has added since, nor a refused password from one that the host has lost.
+"""
+
+from dataclasses import replace
+from typing import Any
+
+from pic.model.access_control.access import CREDENTIALS, DENY, AccessRule
+from pic.model.access_control.coverage import is_open
+from pic.model.access_control.policy import AccessPolicy, Part
+from pic.model.plan import LiveResource, Resource
+from pic.model.register import HostEntry
+
+
+def with_notes(
+    entry: HostEntry, old: HostEntry, live: LiveResource, *, is_confirmed: bool
+) -> HostEntry:
+    """Return a planned entry with its notes. `is_confirmed` is about the write of `old`."""
+    dropped = _list_dropped_denials(entry, old, live, is_confirmed=is_confirmed)
+    open_rules = _find_rules_while_open(entry, old, live, is_confirmed=is_confirmed)
+    if not dropped and open_rules is None:
+        return entry
+    return replace(entry, dropped_denials=dropped, rules_while_open=open_rules)
+
+
+def _list_dropped_denials(
+    entry: HostEntry, old: HostEntry, live: LiveResource, *, is_confirmed: bool
+) -> tuple[AccessRule, ...]:
+    """Return the live `deny` rules that the guard lets this write remove."""
+    planned = entry.access.rules
+    if not planned or live.policy.shared:
+        return ()
+    rules = live.policy.rules
+    if not (is_confirmed or live.policy.is_read(Part.RULES)):
+        rules += old.dropped_denials
+    denials = (rule for rule in rules if rule.action == DENY and rule not in planned)
+    return tuple(dict.fromkeys(denials))
+
+
+def _find_rules_while_open(
+    entry: HostEntry, old: HostEntry, live: LiveResource, *, is_confirmed: bool
+) -> tuple[AccessRule, ...] | None:
+    """Return pic's rules of a public host that gets its first password or allow list; else None."""
+    if not (entry.access.credentials or entry.access.rules) or entry.sso:
+        return None
+    if entry.key != old.key or _is_unprotected(entry.declared) or not is_seen_unprotected(live):
+        return None
+    if _is_unprotected(old.policy):
+        return old.own_rules or ()
+    return None if is_confirmed else old.rules_while_open
+
+
+def without_withdrawn_protection(
+    entry: HostEntry, live: LiveResource, planned: Resource
+) -> HostEntry:
+    """Return an unconfirmed entry without a first protection that was refused and then withdrawn.
+
+    The host never had that password or allow list, so pic's block ends without an approval.
+    """
+    if entry.rules_while_open is None or not is_seen_unprotected(live):
+        return entry
+    # A host that the provider has blocked counts as disabled by pic.
+    is_shut_by_provider = not (live.policy.enabled or live.is_disabled_by_others)
+    if not (is_shut_by_provider or entry.has_temporary_block(is_confirmed=False)):
+        return entry
+    # While the request stands, the entry shows which rules a user has approved with it.
+    if not _is_unprotected(planned.spec.policy):
+        return entry
+    no_credentials: dict[str, Any] = dict.fromkeys(CREDENTIALS)
+    entry = replace(entry, access=replace(entry.access, **no_credentials))
+    if _is_unprotected(entry.declared):
+        return entry
+    return replace(entry, access=replace(entry.access, rules=entry.rules_while_open))
+
+
+def is_seen_unprotected(live: LiveResource) -> bool:
+    """Say whether pic has read that a live host has neither a login nor an allow list."""
+    is_unsure = live.access.why or live.read_failure or live.ambiguity or live.policy.shared
+    return not is_unsure and _is_unprotected(live.policy)
+
+
+def _is_unprotected(policy: AccessPolicy) -> bool:
+    """Say whether a policy has neither a login nor an allow list, whether or not it is blocked."""
+    return not policy.has_login and is_open(replace(policy, blocked=False, enabled=True))
