@@ -1,0 +1,195 @@
+"""Each edit that shuts a visitor out takes effect in one run, in each state of its host."""
+
+import re
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+import pytest
+
+from tests.histories import dashboard, objects
+from tests.support.controllers import MIDDLEWARES, NGINX
+from tests.support.narrowing import (
+    NO_REMOVALS,
+    NOBODY_ELSE,
+    OFFICE,
+    PASSWORD,
+    TEAM,
+    UNRELATED_MISTAKE,
+    VPN,
+    new_host,
+)
+
+
+class Edit(NamedTuple):
+    before: dict
+    change: dict
+    out: str
+    stays: str = ""
+
+
+WHITELIST = {"whitelist_emails": "eve@example.org, joe@example.org"}
+BASIC_AUTH = {"basic_auth_secret_ref": "door"}
+DENIAL = {"rules": "deny path /admin/*"}
+OFFICE_ONLY = {"rules": f"{OFFICE}, {NOBODY_ELSE}"}
+EDITS = {
+    "user": Edit(TEAM, {"sso_users": "bob@example.com"}, "ann", "bob"),
+    "role": Edit(TEAM, {"sso_roles": "Ops"}, "dev", "ops"),
+    "all users": Edit(TEAM, {"sso_users": None}, "ann", "ops"),
+    "address": Edit(WHITELIST, {"whitelist_emails": "joe@example.org"}, "eve", "joe"),
+    "method": Edit(
+        PASSWORD | {"pincode_secret_ref": "door"}, {"pincode_secret_ref": None}, "pin", "password"
+    ),
+    "rotation": Edit(PASSWORD, {}, "password", "new-password"),
+    "other Secret": Edit(PASSWORD, {"password_secret_ref": "door2"}, "password", "new-password"),
+    "denial": Edit({}, DENIAL, "stranger/admin/x", "stranger"),
+    "denial behind a login": Edit(TEAM, DENIAL, "ann/admin/x", "ann"),
+    "range": Edit({"rules": f"{OFFICE}, {VPN}, {NOBODY_ELSE}"}, OFFICE_ONLY, "vpn", "office"),
+    "exception": Edit(TEAM | {"rules": f"{OFFICE}, {VPN}"}, {"rules": OFFICE}, "vpn", "office"),
+    "all rules": Edit(
+        TEAM | {"rules": "allow path /api/*"}, {"rules": None}, "stranger/api/x", "bob"
+    ),
+    "first SSO": Edit({}, {"sso_roles": "Ops"}, "stranger", "ops"),
+    "first password": Edit({}, PASSWORD, "stranger", "password"),
+    "first list": Edit({}, OFFICE_ONLY, "stranger", "office"),
+    "block": Edit(TEAM, {"block_access": "true"}, "ann"),
+}
+
+
+@dataclass(frozen=True)
+class State:
+    """What is wrong with the host or held. `fits` selects the edits that may not wait then."""
+
+    way: str = "own"
+    extra: dict = field(default_factory=dict)
+    spec: dict = field(default_factory=dict)
+    settings: dict = field(default_factory=dict)
+    event: Callable = lambda _host: None
+    fits: Callable = lambda _edit: True
+    code: int = 0
+
+
+def has_login(edit):
+    return bool(edit.before.keys() - {"rules"})
+
+
+def leaves_rules(edit):
+    return has_login(edit) and "rules" not in edit.change
+
+
+def has_only_members(edit):
+    return edit.before == TEAM and leaves_rules(edit)
+
+
+def make_rules(name="a", port=80):
+    return {"rules": objects.ingress(name, {}, port)["spec"]["rules"]}
+
+
+def delete(kind, namespace, name):
+    return lambda host: host.site.delete(kind, namespace, name)
+
+
+def add_sibling(**annotations):
+    return lambda host: host.apply_sibling(**annotations)
+
+
+def share_at_traefik(host):
+    host.way = "controller"
+    host.apply_sibling("blue", "traefik")
+
+
+def move_to_gateway(host):
+    host.lab.delete("a")
+    host.way = "gateway"
+
+
+STATES = {
+    "exposed": State(),
+    "state lost": State(event=lambda host: host.site.lose_state("prod")),
+    "rival in another namespace": State(event=add_sibling(namespace="blue")),
+    "renamed role": State(
+        event=lambda host: dashboard.rename_role(host.server),
+        extra=UNRELATED_MISTAKE,
+        fits=lambda edit: "sso_roles" in edit.before.keys() - edit.change,
+    ),
+    "held method": State(extra=BASIC_AUTH, fits=has_login, code=8),
+    "held rule": State(extra={"rules": "allow ip 198.51.100.9"}, fits=leaves_rules, code=8),
+    "held backend": State(spec=make_rules(port=81), settings={"maxRetargeted": 0}, code=8),
+    "held sharing": State(event=share_at_traefik, code=8),
+    "held move": State(
+        event=move_to_gateway, settings={"hostPolicy": None, "controllers": None}, code=8
+    ),
+    "lost class": State(spec={"ingressClassName": "typo"}, settings=NO_REMOVALS, code=8),
+    "lost name": State(spec=make_rules("b"), settings=NO_REMOVALS, code=8),
+    "route with a lost name": State(
+        "gateway", spec={"hostnames": ["b.example.com"]}, settings=NO_REMOVALS, code=8
+    ),
+    "lost permission": State(
+        settings=NO_REMOVALS | {"hostPolicy": {"blue": ["*.example.com"]}}, code=8
+    ),
+    "refused run": State(settings={"ingressClasses": ["typo"]}, code=3),
+    "missing Service": State(event=delete("Service", "red", "web")),
+    "unknown site": State(extra={"tunnel_name": "nowhere"}),
+    "path with another login": State(
+        event=add_sibling(**{f"{NGINX}auth-url": "https://id.example.org"})
+    ),
+    "impossible visibility": State("gateway", {"visibility": "private"}, fits=has_only_members),
+    "invalid health check": State(extra=UNRELATED_MISTAKE),
+    "invalid subdomain": State(extra={"subdomain": "-"}),
+    "invalid sibling": State(event=add_sibling(backend_scheme="htps")),
+    "invalid rule": State(extra={"rules": "deny contry AQ"}, fits=leaves_rules),
+    "invalid Gateway": State(
+        "backends", event=lambda host: host.annotate_gateways(sso_provider=""), fits=has_login
+    ),
+    "misspelt protection": State(extra={"sso_role": "Ops"}, fits=has_login),
+    "late Secret": State(extra={"basic_auth_secret_ref": "late"}, fits=has_login),
+    "no common method": State(event=add_sibling(**BASIC_AUTH), fits=has_login),
+    "missing Middleware": State("controller", {MIDDLEWARES: "red-gone@kubernetescrd"}),
+    "Gateway without Service": State("gateway", event=delete("Service", "edge", "proxy")),
+    "deleted Gateway": State("gateway", event=lambda host: host.delete_gateways()),
+}
+
+
+def try_edit(state, edit, *, together):
+    """Return what went wrong; "" if the visitor is out, and the others still get in."""
+    with new_host() as host:
+        host.way = state.way
+        host.deploy(**edit.before)
+        assert host.admits(edit.out)
+        host.extra, host.spec = state.extra, state.spec
+        host.lab.settings |= state.settings
+        state.event(host)
+        if not together:
+            host.deploy(**edit.before)
+        if not edit.change:
+            host.rotate_password()
+        run = host.deploy(**edit.before | edit.change)
+        if host.admits(edit.out):
+            return f"{edit.out} gets in"
+        if edit.stays and not host.admits(edit.stays):
+            return f"{edit.stays} is locked out"
+        if run.code not in (0, state.code):
+            return f"exit code {run.code}"
+        if run.code and _list_digests(run) != _list_digests(host.lab.up()):
+            return "the next run has other digests"
+        return ""
+
+
+def _list_digests(run):
+    return re.findall(r"--acknowledge ([0-9a-f,]+)", run.out + run.err)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "together", [False, pytest.param(True, marks=pytest.mark.weekly)], ids=["apart", "together"]
+)
+@pytest.mark.parametrize("state", STATES.values(), ids=STATES)
+def test_what_an_edit_takes_away_is_gone_after_one_run(state, together):
+    faults = {
+        name: try_edit(state, edit, together=together)
+        for name, edit in EDITS.items()
+        if state.fits(edit)
+    }
+
+    assert faults
+    assert {name: fault for name, fault in faults.items() if fault} == {}
