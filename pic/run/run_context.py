@@ -217,7 +217,7 @@ def with_state_memory(context: RunContext, memory: StateMemory) -> RunContext:
 def replan_protection_only(context: RunContext) -> RunContext:
     """Return a run that the guard has refused, planned again so that it only adds protection.
 
-    The new plan only blocks hosts, or gives a login to hosts that have none.
+    The new plan keeps every host, without the visitors whom its sources refuse.
     """
     # No approved change is deployed, so no digest may be used up.
     settings = replace(context.settings, acknowledge="")

@@ -32,7 +32,7 @@ class StackConfig:
         label: The value of the stack label.
         remarks: Notices about the settings themselves.
         sources: The only Ingresses and HTTPRoutes that count; None for all.
-        protects_only: Whether to plan only new blocks and first logins, as a refused run does.
+        protects_only: Whether to plan only what keeps visitors out, as a refused run does.
     """
 
     settings: Settings

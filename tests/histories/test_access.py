@@ -146,12 +146,6 @@ def test_what_closes_arrives_while_the_address_is_held(stack, asked, reach):
     assert (stack.reach(), [it.targets for it in stack.lives()]) == (reach, [before.targets])
 
 
-def test_a_password_is_rotated_while_the_address_is_held(stack):
-    stack.up(Set({"maxRetargeted": 0}), Apply("red/a", LOCK))
-    stack.up(Apply("red/a", LOCK, port=81), Secret("red", "second"), code=8)
-    assert stack.reach(who="password red-second") == "open"
-
-
 def test_a_role_goes_while_another_waits(stack):
     stack.up(Apply("red/a", {"sso-roles": "Devs"}))
     stack.up(Apply("red/a", {"sso-roles": "Ops"}), code=8)

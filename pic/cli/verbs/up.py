@@ -31,7 +31,7 @@ def add(verbs: common.Verbs) -> None:
         "pic holds a change that would drop a login, move a host to another namespace, or remove"
         " too many hosts. That host stays as it is, all other hosts are deployed, and pic exits"
         f" with code 8. To approve a held change, run {pic} up again with --acknowledge and its"
-        " digest. If a run would remove every host, pic deploys only new blocks and first logins,"
+        " digest. If a run would remove every host, pic deploys only what keeps visitors out,"
         " and exits with code 3.\n\n"
         "At a terminal, pic shows the changes, offers to approve each held change, and asks before"
         " it deploys. It asks nothing with --yes, --report, --log-format or --log-only, with the"

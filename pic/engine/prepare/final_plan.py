@@ -56,7 +56,7 @@ class FinalPlan:
             only if `protects_only` is true.
         state: The state that the plan was made with; an empty state without `has_state`.
         is_refused: Whether the guard refuses the requested changes as a whole.
-        protects_only: Whether a refused run still blocks hosts, or gives them their first login.
+        protects_only: Whether a refused run still deploys changes that keep visitors out.
             Any other refused plan is only for previews.
     """
 
@@ -126,7 +126,7 @@ class FinalPlan:
 def _plan_protection_only(
     context: RunContext, state: StackState | None, mode: RunMode
 ) -> RunContext | None:
-    """Return the context with only the new blocks and first logins; None if there are none."""
+    """Return the context with only the changes that keep visitors out; None if there are none."""
     protecting = _fit_to_state(replan_protection_only(context), state, mode)
     if state and mode is RunMode.PIC:
         # In the other modes the program fails, after which the engine deletes nothing.

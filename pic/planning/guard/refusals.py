@@ -47,7 +47,7 @@ def check_run(
         changes: The changes that the run would make.
         settings: Has the limits and the digests that the run was given.
         approval: Returns the command that approves a digest.
-        closed: The hosts that the run has given a block or a login in spite of the refusal.
+        closed: The hosts that the run has narrowed in spite of the refusal.
 
     Raises:
         RefusedError: The guard refuses. The message has every reason, its numbers and the next
@@ -75,7 +75,7 @@ def list_refusals(changes: Changes, settings: Settings) -> list[Refusal]:
 
 
 def may_add_protection(changes: Changes, settings: Settings) -> bool:
-    """Say whether a refused run may still add blocks and logins.
+    """Say whether a refused run may still deploy what keeps visitors out.
 
     It may if the only reason for the refusal is that it would remove all hosts or all records.
     """
@@ -135,7 +135,7 @@ def _format_approvable_refusals(
 ) -> str:
     """Return the text of some refusals that an approval lifts, which ends with its command.
 
-    `newly_protected` names the hosts that got a block or a login in spite of the refusal.
+    `newly_protected` names the hosts that were narrowed in spite of the refusal.
     """
     lines = list(reasons)
     if settings.acknowledge:

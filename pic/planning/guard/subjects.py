@@ -194,7 +194,7 @@ class HostSubject:
                 new_owner = " and ".join(planned.tenants)
                 reason = f"the routes of {new_owner} ask for the host through {source}"
         elif self.live:
-            # The owners' block or first login is deployed during the hold. The move is measured
+            # What the owners take away is gone during the hold. The move is measured
             # from there, so that the next run finds the same digest.
             old_access = restrict_policy(old_access, new_access)
         difference = (

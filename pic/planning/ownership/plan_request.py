@@ -15,7 +15,7 @@ class PlanRequest:
         stack: The value of the stack label of new objects, before it is shortened to fit a label:
             `<project>.<stack>`.
         memory: The completed register, which says which live objects are ours.
-        protects_only: Whether the run is refused, so that it may only add blocks and first logins.
+        protects_only: Whether the run is refused, so that it may only keep visitors out.
         knows_logins: Whether the snapshot has the logins that hosts would keep. Only then can
             `require-login` or the filters of a proxy refuse a host.
     """
