@@ -5,10 +5,9 @@ from dataclasses import dataclass, replace
 from pic.model.files import FilesRead, Unrendered
 from pic.model.notices import Notice
 from pic.model.plan import OutsideExposure
-from pic.model.snapshot import Snapshot
-from pic.planning.changes import Changes
 from pic.planning.decision_log import DecisionLog, FullDecisionLog
 from pic.planning.guard import refusals as guard
+from pic.planning.guard.withdrawal import is_withdrawn_by_one_source
 from pic.planning.sources.files import make_unreviewed_warning
 from pic.report.plans import review as reviews
 from pic.report.plans.review import Review, StackRef
@@ -107,20 +106,26 @@ def _prepare_for_review(context: RunContext, *, has_branch: bool) -> RunContext:
     """Return a context with the notices about its settings, and marked for the guard."""
     changes = context.changes
     # The guard refuses changes that are marked with `no_host_survives`.
-    if has_branch and _deletes_all_sources(context.snapshot, changes):
+    if has_branch and _deletes_all_sources(context):
         changes = replace(changes, no_host_survives=True)
     plan = stack_config.with_remarks(context.plan, context.config.remarks)
     return replace(context, plan=plan, changes=changes)
 
 
-def _deletes_all_sources(snapshot: Snapshot, changes: Changes) -> bool:
+def _deletes_all_sources(context: RunContext) -> bool:
     """Say whether no host is planned, and the branch deletes the Ingresses of a removed host.
 
     Kubernetes would then delete the hosts by itself, and a deployment would accept that. A review
-    refuses it, because the branch may have lost its files by mistake.
+    refuses it, because the branch may have lost its files by mistake, unless it deletes only one.
     """
+    snapshot = context.snapshot
+    changes = context.changes
+    if changes.planned_count:
+        return False
+    if is_withdrawn_by_one_source(changes.removed, snapshot, context.memory, ignored=()):
+        return False
     existing_uids = {ingress.uid for ingress in snapshot.ingresses}
-    return not changes.planned_count and any(
+    return any(
         # None of the Ingresses that own this removed host exists any more.
         existing_uids.isdisjoint(owner.uid for owner in live.owners)
         for live in changes.removed

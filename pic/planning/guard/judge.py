@@ -8,8 +8,9 @@ If two namespaces ask for one host, planning offers a digest that moves it. Each
 approved is in `Desired.approved_moves` before the guard runs.
 """
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import TYPE_CHECKING
 
 from pic.model.access_control import unmanaged
@@ -17,12 +18,14 @@ from pic.model.access_control.policy import OPEN
 from pic.model.notices import NO_STOP, Held, Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Plan, Resource, make_record_id
 from pic.model.register import GoneBy, Register, format_time, parse_time
+from pic.planning.changes import compute_changes
 from pic.planning.desired import Desired
 from pic.planning.guard import (
     deletions,
     hold_marks,
     joint_changes,
     protectors,
+    refusals,
     refused_run,
     removals,
     widened_hosts,
@@ -52,7 +55,23 @@ _TOGETHER = ". Its digest counts only together with those of the host's other he
 
 def judge_desired_state(request: PlanRequest, desired: Desired, notices: NoticeLog) -> Plan:
     """Return the plan: the desired state without the held changes, and with the next register."""
-    guard = _Guard(request, desired, notices)
+    keeps_refusal = partial(_has_digest_of_refusal, request, desired)
+    return _run_guard(_Guard(request, desired, notices, keeps_refusal))
+
+
+def _has_digest_of_refusal(request: PlanRequest, desired: Desired) -> bool:
+    """Say whether the user has approved the refusal that earlier releases gave a withdrawal.
+
+    That digest brings the refusal back and lifts it, so it still overrides the limit on removals.
+    """
+    if not request.settings.acknowledge:
+        return False
+    plan = _run_guard(_Guard(request, desired, NoticeLog(), keeps_refusal=lambda: True))
+    run = compute_changes(request.snapshot, plan, request.stack, request.memory)
+    return refusals.is_approved(run, request.settings)
+
+
+def _run_guard(guard: "_Guard") -> Plan:
     decision = guard.decide_approvals()
     builder = guard.build_declarations(decision)
     register = guard.build_next_register(decision, builder)
@@ -103,9 +122,19 @@ class _Decision:
 
 
 class _Guard:
-    """The steps of `judge_desired_state`, and the state that they share."""
+    """The steps of `judge_desired_state`, and the state that they share.
 
-    def __init__(self, request: PlanRequest, desired: Desired, notices: NoticeLog) -> None:
+    `keeps_refusal` says whether to refuse even a run in which one source withdraws everything.
+    """
+
+    def __init__(
+        self,
+        request: PlanRequest,
+        desired: Desired,
+        notices: NoticeLog,
+        keeps_refusal: Callable[[], bool],
+    ) -> None:
+        self._keeps_refusal = keeps_refusal
         self._inventory = Inventory(request.snapshot.live, request.memory)
         request, self._first_names = _with_renamed_hosts(request, desired, self._inventory)
         self._request = request
@@ -232,17 +261,9 @@ class _Guard:
         `approved_moves` has the ids of the hosts and records whose move is approved.
         """
         request = self._request
-        of_hosts = Verdicts(
-            request, self._hosts, self._desired, approved_moves, self._edits.with_objections
-        )
-        of_records = Verdicts(
-            request,
-            self._records,
-            self._desired,
-            approved_moves,
-            self._edits.with_objections,
-            hosts_survive=of_hosts.any_stays,
-        )
+        of_hosts, of_records = self._make_verdicts(approved_moves, is_withdrawn=False)
+        if self._is_withdrawn(of_hosts, of_records):
+            of_hosts, of_records = self._make_verdicts(approved_moves, is_withdrawn=True)
         changes = of_hosts.changes + of_records.changes
         if self._shared_host_guard:
             # Behind a proxy, a change that exposes further routes needs an approval.
@@ -260,6 +281,35 @@ class _Guard:
             changes=changes,
         )
         return _Findings(of_hosts, of_records, host_deletions)
+
+    def _make_verdicts(
+        self, approved_moves: Collection[str], *, is_withdrawn: bool
+    ) -> tuple[Verdicts, Verdicts]:
+        """Return the verdicts on the hosts, and those on the DNS records."""
+        common = self._desired, approved_moves, self._edits.with_objections
+        of_hosts = Verdicts(self._request, self._hosts, *common, is_withdrawn=is_withdrawn)
+        of_records = Verdicts(
+            self._request,
+            self._records,
+            *common,
+            hosts_survive=of_hosts.any_stays,
+            is_withdrawn=is_withdrawn,
+        )
+        return of_hosts, of_records
+
+    def _is_withdrawn(self, of_hosts: Verdicts, of_records: Verdicts) -> bool:
+        """Say whether all hosts or all records go only because their single source wants that."""
+        removed = of_hosts.list_unexplained_removals() + of_records.list_unexplained_removals()
+        if not removed:
+            return False
+        from pic.planning.guard.withdrawal import is_withdrawn_by_one_source  # noqa: PLC0415 - keeps the watcher small
+
+        request = self._request
+        if is_withdrawn_by_one_source(
+            removed, request.snapshot, request.memory, self._desired.ignored
+        ):
+            return not self._keeps_refusal()
+        return False
 
     def build_declarations(self, decision: _Decision) -> PlanBuilder:
         """Return the hosts and records to declare: the desired state without the held changes.

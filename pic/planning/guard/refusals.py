@@ -70,8 +70,8 @@ def list_refusals(changes: Changes, settings: Settings) -> list[Refusal]:
         *_check_stack_identity(changes),
         *_check_total_removal(changes),
     ]
-    is_approved = _is_approved(changes, settings)
-    return [refusal for refusal in refusals if not (is_approved and refusal.acknowledgeable)]
+    is_lifted = is_approved(changes, settings)
+    return [refusal for refusal in refusals if not (is_lifted and refusal.acknowledgeable)]
 
 
 def may_add_protection(changes: Changes, settings: Settings) -> bool:
@@ -112,7 +112,7 @@ def check_unplanned_removals(
     # An approval to remove everything must not lift this refusal too. These two flags are part of
     # the digest, so clearing them gives this refusal a digest of its own.
     changes = replace(changes, no_host_survives=False, no_record_survives=False)
-    if not _is_approved(changes, settings):
+    if not is_approved(changes, settings):
         # The next run needs the digests that this run was given, and the new one.
         needed_digests = [digest for digest in (settings.acknowledge, changes.digest) if digest]
         remedy = Approve(",".join(needed_digests))
@@ -120,7 +120,7 @@ def check_unplanned_removals(
         raise RefusedError(text, digest=changes.digest, remedy=remedy)
 
 
-def _is_approved(changes: Changes, settings: Settings) -> bool:
+def is_approved(changes: Changes, settings: Settings) -> bool:
     """Say whether `pic:acknowledge` has the digest of the run.
 
     That digest lifts each refusal that can be approved at all. The format of the releases before

@@ -11,6 +11,7 @@ from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Ignored
 from pic.model.plan import LiveRecord, LiveResource, Record, Resource, make_record_id
 from pic.model.register import GoneBy, HostEntry, RecordEntry
+from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
 from pic.planning.guard.subjects import (
     HostSubject,
@@ -300,17 +301,7 @@ class HostSubjects:
             return False
         if not _collect_source_uids(live).isdisjoint(self._existing_uids):
             return False
-        return all(self._has_listed(owner.kind) for owner in live.owners)
-
-    def _has_listed(self, kind: str) -> bool:
-        """Say whether the run has listed the sources of a kind, such as HTTPRoute.
-
-        Only then does a source that is missing from the snapshot count as deleted.
-        """
-        # Without any Gateway, the API server may just not serve the Gateway API at the moment.
-        if kind not in (names.INGRESS, names.SERVICE) and not self._snapshot.gateways:
-            return False
-        return self._settings.reads_kind(kind)
+        return all(has_listed(owner.kind, self._snapshot, self._settings) for owner in live.owners)
 
 
 class RecordSubjects:
@@ -433,6 +424,17 @@ class RecordSubjects:
         return RecordSubject(
             id=name, entry=entry, live=live, planned=planned, is_awaited=is_awaited
         )
+
+
+def has_listed(kind: str, snapshot: Snapshot, settings: Settings) -> bool:
+    """Say whether the run has listed the sources of a kind, such as HTTPRoute.
+
+    Only then does a source that is missing from the snapshot count as deleted.
+    """
+    # Without any Gateway, the API server may just not serve the Gateway API at the moment.
+    if kind not in (names.INGRESS, names.SERVICE) and not snapshot.gateways:
+        return False
+    return settings.reads_kind(kind)
 
 
 def is_outside_namespaces(namespace: str | None, settings: Settings) -> bool:

@@ -14,7 +14,7 @@ from pic.core import wording
 from pic.model.access_control.policy import OPEN, Part
 from pic.model.access_control.widening import find_widenings
 from pic.model.notices import Verdict
-from pic.model.plan import LiveRecord, Plan, Record
+from pic.model.plan import LiveRecord, LiveResource, Plan, Record
 from pic.planning.changes import compute_changes
 from pic.planning.desired import Desired
 from pic.planning.guard import hold_marks, removals, server_names, widened_hosts
@@ -45,8 +45,9 @@ class Verdicts:
     Attributes:
         removed: The subjects that pic would remove. A subject that its owner has given up is among
             them, unless its id is in the argument `approved_moves`.
-        nothing_survives: Whether every live subject would be removed, and none of their sources
-            gets another. Such a run is refused. For DNS records, it is false if the argument
+        removes_all: Whether every live subject would be removed, with no sign that this is
+            intended. The argument `is_withdrawn` is such a sign (`withdrawal`).
+        nothing_survives: Whether that refuses the run. For DNS records, it is false if the argument
             `hosts_survive` is true, since the refusal would stop the changes of those hosts.
         any_stays: Whether the stack has subjects before and after a run that is not refused.
         unapproved_widenings: The widenings that the limit lets through without an approval.
@@ -64,6 +65,7 @@ class Verdicts:
         with_objections: Callable[[list[GuardedChange]], list[GuardedChange]],
         *,
         hosts_survive: bool = False,
+        is_withdrawn: bool = False,
     ) -> None:
         self._with_objections = with_objections
         self._request = request
@@ -79,9 +81,9 @@ class Verdicts:
         staying = subjects.planned.keys() - given_up.difference(approved_moves)
         self.removed: list[Subject] = list(subjects.find_removed(staying))
         self._hosts_survive = hosts_survive
-        self._removes_all = self._removes_everything(staying)
-        self.nothing_survives = self._removes_all
-        if self._removes_all and hosts_survive:
+        self.removes_all = not is_withdrawn and self._removes_everything(staying)
+        self.nothing_survives = self.removes_all
+        if self.removes_all and hosts_survive:
             # Release 0.5.0 refused such a run. Its digest brings that refusal back, and lifts it.
             self.nothing_survives = self._has_digest_of_refusal()
         self.any_stays = bool(subjects.live_ids and staying) and not self.nothing_survives
@@ -122,6 +124,16 @@ class Verdicts:
         if subjects.any_source_stays(surviving):
             return False
         return not self._are_dropped_by_program()
+
+    def list_unexplained_removals(self) -> list[LiveResource | LiveRecord]:
+        """Return the hosts or records because of which `removes_all` is true; else none."""
+        if not self.removes_all:
+            return []
+        return [
+            subject.live
+            for subject in self.removed
+            if subject.live and not (subject.is_closed or self.is_exempt(subject))
+        ]
 
     def _has_digest_of_refusal(self) -> bool:
         """Say whether the user has approved the removal of all DNS records as a whole run."""
@@ -385,7 +397,7 @@ class Verdicts:
                 yield make_removal(Verdict.OUTSIDE, subject, reason)
             elif not self.is_exempt(subject):
                 not_exempt[subject.id] = subject
-        if self._removes_all and len(not_exempt) > 1:
+        if self.removes_all and len(not_exempt) > 1:
             held = (
                 make_removal(Verdict.REMOVED, record, _ALL_RECORDS)
                 for record in not_exempt.values()

@@ -1,0 +1,131 @@
+"""Says whether a single Ingress or route has withdrawn everything that a run would remove.
+
+A wrong setting or cluster also leaves a plan without hosts or DNS records. So pic must know the
+source, and must have read that it is deleted or no longer asks for them.
+"""
+
+from collections.abc import Collection, Iterator
+from typing import NamedTuple
+
+from pic.core import lists
+from pic.model import names
+from pic.model.ingress import Ingress, Key
+from pic.model.notices import Ref
+from pic.model.plan import LiveRecord, LiveResource, make_record_id
+from pic.model.register import AnyEntry
+from pic.model.snapshot import Snapshot
+from pic.planning.dns.requests import HOSTS, REGISTER
+from pic.planning.guard.subject_indexes import has_listed, is_outside_namespaces
+from pic.planning.hosts.proxies.virtual_hosts import compute_route_mark
+from pic.planning.ownership.memory import Memory
+from pic.planning.sources import annotations
+from pic.planning.sources.annotations import Switch
+
+
+class _Source(NamedTuple):
+    """A source as pic remembers it. Behind a Gateway, the register has its mark but no name."""
+
+    kind: str
+    namespace: str
+    mark: str
+
+
+_UNKNOWN = _Source("", "", "")
+
+
+def is_withdrawn_by_one_source(
+    removed: Collection[LiveResource | LiveRecord],
+    snapshot: Snapshot,
+    memory: Memory,
+    ignored: Collection[Key],
+) -> bool:
+    """Say whether hosts and records all come from one source that no longer wants any of them.
+
+    `ignored` has the sources that get no host at all, for example because of their class.
+    """
+    sources = {source for live in removed for source in _find_sources(live, memory)}
+    if len(sources) != 1:
+        return False
+    [source] = sources
+    if not _is_read(source, snapshot, memory):
+        return False
+    for present in (*snapshot.ingresses, *snapshot.unchosen):
+        if _make_source(present.about) == source and not present.going:
+            return not any(_may_want(present, live, ignored) for live in removed)
+    return True
+
+
+def _find_sources(live: LiveResource | LiveRecord, memory: Memory) -> set[_Source]:
+    """Return the sources of a host or record, with `_UNKNOWN` for any that pic cannot name.
+
+    Only this cluster's register and owner references count. Pulumi's state would name the source
+    in a wrong cluster too, where its absence proves nothing.
+    """
+    name = make_record_id(live) if isinstance(live, LiveRecord) else live.host
+    if memory.is_awaited(name):
+        return {_UNKNOWN}
+    if isinstance(live, LiveResource):
+        return set(_find_host_sources(live, memory)) or {_UNKNOWN}
+    entry = memory.stored.records.get(name)
+    return {_parse_source(entry) if entry else _UNKNOWN}
+
+
+def _find_host_sources(live: LiveResource, memory: Memory) -> Iterator[_Source]:
+    """Yield the sources of a host. A Gateway is no source, so its routes take its place."""
+    yield from (_make_source(owner.about) for owner in live.owners if owner.kind != names.GATEWAY)
+    entry = memory.stored.hosts.get(live.host)
+    if entry is None:
+        return
+    first = _parse_source(entry)
+    marks = set(entry.proxy.sources if entry.proxy else ())
+    if first.kind == names.GATEWAY:
+        for namespace in entry.tenants:
+            yield from (_Source(names.HTTP_ROUTE, namespace, mark) for mark in marks)
+        return
+    yield first
+    # An entry names one source. Its annotations have the marks of all, and of their Gateways.
+    gateways = (gateway.partition("/") for gateway in entry.gateways)
+    marks.update(entry.annotations)
+    marks -= {compute_route_mark(Ref(names.GATEWAY, place, name)) for place, _, name in gateways}
+    if marks - {first.mark}:
+        yield _UNKNOWN
+
+
+def _parse_source(entry: AnyEntry) -> _Source:
+    kind, _, name = entry.source.partition("/")
+    return _make_source(Ref(kind, entry.namespace, name)) if name else _UNKNOWN
+
+
+def _make_source(about: Ref) -> _Source:
+    return _Source(about.kind, about.namespace, compute_route_mark(about))
+
+
+def _is_read(source: _Source, snapshot: Snapshot, memory: Memory) -> bool:
+    """Say whether a source is an Ingress or route that the snapshot has unless it is deleted."""
+    settings = memory.limits.settings
+    if source.kind not in names.SOURCE_KINDS or not has_listed(source.kind, snapshot, settings):
+        return False
+    if is_outside_namespaces(source.namespace, settings):
+        return False
+    unreadable = (Ref(each.kind, each.namespace, each.name) for each in snapshot.all_unreadable)
+    return source not in map(_make_source, unreadable)
+
+
+def _may_want(source: Ingress, live: LiveResource | LiveRecord, ignored: Collection[Key]) -> bool:
+    """Say whether a source might still get a host or record with another class or setting."""
+    if isinstance(live, LiveResource):
+        is_renamed = annotations.read(source.annotations).renames_hosts and bool(source.rules)
+        return source.key in ignored or is_renamed or _may_name(source, live.host)
+    if annotations.parse_switch(source.annotations, REGISTER) not in (Switch.ON, Switch.UNREADABLE):
+        return False
+    listed = source.annotations.get(HOSTS)
+    if listed is None:
+        return _may_name(source, live.host)
+    return live.host in map(names.normalise_or_keep, lists.split_items(listed))
+
+
+def _may_name(source: Ingress, host: str) -> bool:
+    """Say whether the rules of a source have a host, or leave its name to a Gateway's listener."""
+    if source.route and (not source.hosts or any("*" in name for name in source.hosts)):
+        return True
+    return host in map(names.normalise_or_keep, source.hosts)
