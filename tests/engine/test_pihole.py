@@ -5,7 +5,6 @@ The demo of Pi-hole shows the usual life of a stack.
 
 import json
 import os
-import re
 import signal
 from dataclasses import replace
 
@@ -107,10 +106,7 @@ def _a_target_can_be_removed_once_no_ingress_wants_it(registry: Registry) -> Non
     stage = registry.stage
     stage.ingress("web", "docs", "bad")
 
-    held = stage.pic("up")
-    assert (held.code, registry.ours) == (8, registry.lines("bad", "shop"))
-    digest = re.findall(r"--acknowledge ([0-9a-f]{16})", held.out + held.err)[-1]
-    emptied = stage.pic("up", "--acknowledge", digest)
+    emptied = stage.pic("up")
     registry.targets("pangolin")
 
     assert (emptied.code, stage.pic("up").code) == (0, 0)

@@ -35,8 +35,10 @@ def hold(lab):
 
 
 def refuse(lab):
-    """Leave a run that would remove the only live host, and create another one."""
+    """Leave a run that would remove both live hosts, and create another one."""
+    lab.expose("b")
     lab.up()
+    lab.delete("b")
     lab.delete("c", "blue")
     lab.expose("a")
 

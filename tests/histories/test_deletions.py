@@ -343,9 +343,8 @@ def test_a_closed_host_counts_towards_the_limit_once(lab):
 
 def test_a_closed_host_does_not_count_as_surviving(lab):
     closed(lab)
-    lab.delete("c", "blue")
 
-    run = lab.up()
+    run = lab.up(ingressClasses=["typo"])
 
     assert run.code == 3
     assert mentions(run.err, f"The only live host would be removed: {host('c')}.")
@@ -376,20 +375,22 @@ def test_a_refused_run_closes_nothing_and_its_digest_deletes_nothing_made_by_han
         assert lab.up().code == 3
         return json.loads(lab.pic("diff", "--output", "json").out)["digest"]
 
+    def reopen_and_deselect():
+        lab.settings["ingressClasses"] = ["pangolin"]
+        lab.expose("a")
+        lab.up()
+        lab.settings["ingressClasses"] = ["typo"]
+
     first = refusal()
     assert visits(lab)
     run = lab.up("--acknowledge", first)
     assert (run.code, list(lab.ids), visits(lab)) == (8, [A], set())
     assert lab.up().held == {A: {"removed"}}
 
-    lab.expose("a")
-    lab.up()
-    lab.delete("a")
+    reopen_and_deselect()
     second = refusal()
     lab.up("--acknowledge", second)
-    lab.expose("a")
-    lab.up()
-    lab.delete("a")
+    reopen_and_deselect()
     assert refusal() not in (first, second)
 
 

@@ -3,6 +3,7 @@
 import pytest
 
 from tests.histories import dashboard, objects
+from tests.histories.watching import Watcher
 from tests.support.rebuilding import NEW_CLUSTER, WAYS, host, new_lab
 
 REFUSED, HELD = 3, 8
@@ -55,6 +56,16 @@ def test_its_deletion_stops_no_later_record(lab, way):
 
     assert lab.up().code == 0
     assert [line.split()[1] for line in lab.lines] == list(map(host, "bcdefgh"))
+
+
+def test_a_watcher_deploys_its_deletion(lab):
+    deploy(lab)
+    watcher = Watcher(lab.site, "prod", lab.settings, lab.up)
+    lab.delete("a")
+
+    watcher.work("none")
+
+    assert (lab.ids, lab.lines) == ({}, [])
 
 
 def test_it_can_drop_its_hosts(lab):

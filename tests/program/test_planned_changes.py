@@ -7,7 +7,7 @@ import pytest
 from pic.backend import processes
 from pic.report.layout import blocks
 from pic.report.plans.engine_plan import OF_WHOLE_RUN, PLANNED, REFUSED
-from tests.support.api import fill_cluster, ingress, live_object
+from tests.support.api import deselected_ingress, fill_cluster, ingress, live_object
 from tests.support.wording import says
 
 A, B, Z = "a.example.com", "b.example.com", "z.example.com"
@@ -48,7 +48,7 @@ def test_a_run_that_may_skip_steps_says_what_the_plan_is_for(api, run, monkeypat
 
 @pytest.mark.parametrize("preview", [False, True])
 def test_refused_changes_are_not_called_planned(api, run, state_engine, preview):
-    fill_cluster(api, [], live_object(A))
+    fill_cluster(api, [deselected_ingress(A)], live_object(A))
     state_engine.keys = [("prod", f"pic-{A}")]
 
     [(_, plan)] = run(preview=preview).plans
@@ -71,7 +71,7 @@ def test_many_new_hosts_hide_no_lost_login_and_no_removal(api, run, state_engine
 
 @pytest.mark.parametrize("flags", ["--stack acme/prod", "-s acme/prod", "--stack=acme/prod"])
 def test_an_approval_names_the_stack_if_the_user_has(api, run, monkeypatch, flags):
-    fill_cluster(api, [], live_object(A))
+    fill_cluster(api, [deselected_ingress(A)], live_object(A))
     monkeypatch.setattr(processes, "read_cli_arguments", lambda: ("up", *flags.split()))
 
     assert "pulumi up --stack acme/prod" in str(run().error)

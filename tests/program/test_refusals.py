@@ -10,7 +10,15 @@ from pic.cluster.listing import CRD, IDENTITY, NETWORKING
 from pic.engine import program
 from pic.report.plans.text import SHOWN_NOTICES
 from tests.support import engine
-from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object, mistyped
+from tests.support.api import (
+    CLUSTER,
+    Api,
+    deselected_ingress,
+    fill_cluster,
+    ingress,
+    live_object,
+    mistyped,
+)
 from tests.support.engine import HOOKS
 from tests.support.programs import BOUND, RunProgram, StateEngine
 from tests.support.wording import says
@@ -22,7 +30,7 @@ A, B = "a.example.com", "b.example.com"
 
 
 def test_a_refused_run_registers_nothing(api: Api, run: RunProgram) -> None:
-    fill_cluster(api, [], live_object(A))
+    fill_cluster(api, [deselected_ingress(A)], live_object(A))
 
     registered = run()
 
@@ -47,7 +55,8 @@ def test_a_preview_of_a_refused_run_declares_everything_and_warns(
     api: Api, run: RunProgram, state_engine: StateEngine
 ) -> None:
     hosts = [f"h{number}.example.com" for number in range(6)]
-    fill_cluster(api, [ingress("other", A)], *(live_object(host) for host in hosts))
+    ingresses = [ingress("other", A), deselected_ingress(*hosts)]
+    fill_cluster(api, ingresses, *(live_object(host) for host in hosts))
     state_engine.keys = [("prod", f"pic-{host}") for host in hosts]
 
     registered = run(preview=True)
@@ -74,7 +83,7 @@ def test_what_is_held_is_one_warning_and_the_rest_is_declared(api: Api, run: Run
 
 
 def test_an_acknowledged_run_goes_through(api: Api, run: RunProgram) -> None:
-    fill_cluster(api, [], live_object(A))
+    fill_cluster(api, [deselected_ingress(A)], live_object(A))
     digest = str(run().error).rpartition("PIC_ACKNOWLEDGE=")[2].split()[0]
 
     registered = run(PIC_ACKNOWLEDGE=digest)

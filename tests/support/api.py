@@ -260,6 +260,13 @@ def tunnel(namespace: str = "prod", name: str = "default") -> dict[str, Any]:
     return {"metadata": {"name": name, "namespace": namespace}, "status": {"status": "Ready"}}
 
 
+def deselected_ingress(*hosts: str) -> dict[str, Any]:
+    """Return the Ingress `web` with another class, which may not take the last hosts away."""
+    body = ingress("web", *hosts)
+    body["spec"]["ingressClassName"] = "nginx"
+    return body
+
+
 def live_object(host: str, namespace: str = "prod", name: str = "") -> dict[str, Any]:
     """Return a live PangolinResource of ours, as the Ingress `web` asks for it."""
     subdomain, _, domain = host.partition(".")

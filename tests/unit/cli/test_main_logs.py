@@ -10,7 +10,7 @@ import pytest
 from pic.cli import main
 from pic.engine.outcome.events import Outcome
 from pic.settings.stack_file import StackFile
-from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
+from tests.support.api import CLUSTER, Api, deselected_ingress, fill_cluster, ingress, live_object
 from tests.support.command_line import digest_in
 from tests.support.deployed import urn
 from tests.support.deploying import CREATED, CREATING, NAME, OLD, Capture, UseEngine
@@ -172,7 +172,7 @@ def test_a_refusal_has_its_digest_as_a_field(
 
 
 def test_a_diff_that_would_be_refused_ends_with_the_reason(capsys: Capture, api: Api) -> None:
-    fill_cluster(api, [], live_object(OLD))
+    fill_cluster(api, [deselected_ingress(OLD)], live_object(OLD))
 
     code, out, err = run_pic(capsys, "diff", "--quiet", "--log-format", "json", "--output", "json")
 

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from pic.report.advice import pages
-from tests.support.api import Api, fill_cluster, ingress, live_object
+from tests.support.api import Api, deselected_ingress, fill_cluster, ingress, live_object
 from tests.support.command_line import complains, lines_with
 from tests.support.deploying import OLD, Capture, UseEngine
 from tests.support.fakes import FakeEngine, run_pic
@@ -23,7 +23,7 @@ def page_of(code: int) -> str:
 def test_a_refusal_leads_to_the_page_on_refusals(
     root: Path, capsys: Capture, engines: UseEngine, api: Api
 ) -> None:
-    fill_cluster(api, [], live_object(OLD))
+    fill_cluster(api, [deselected_ingress(OLD)], live_object(OLD))
     engines(FakeEngine(root, None))
 
     code, _, err = run_pic(capsys, "up", "--verbose")

@@ -189,13 +189,27 @@ def test_up_does_not_ask_the_forge_if_nothing_is_held(
 
 @pytest.mark.usefixtures("weakened")
 def test_a_branch_that_deletes_everything_is_refused_with_a_report(
-    forge: FakeForge, root: Path
+    forge: FakeForge, root: Path, api: Api
 ) -> None:
+    shop = ingress("web", "shop.example.com", namespace="team")
+    live = live_object("app.example.com"), live_object("shop.example.com", "team")
+    fill_cluster(api, [ingress("web", "app.example.com"), shop], *live)
+    Path("deploy/shop.json").write_text(json.dumps(shop))
+    commit(root, "deploy")
     shutil.rmtree("deploy")
     commit(root, "deploy")
 
     assert (job(forge, "snapshot"), job(forge, "diff")) == (0, 3)
     assert says(forge.files["comment.md"].decode(), "app.example.com", "--acknowledge")
+
+
+@pytest.mark.usefixtures("weakened")
+def test_a_branch_may_delete_the_only_ingress(forge: FakeForge, root: Path) -> None:
+    shutil.rmtree("deploy")
+    commit(root, "deploy")
+
+    assert (job(forge, "snapshot"), job(forge, "diff")) == (0, 0)
+    assert b"`app.example.com`" in forge.files["comment.md"]
 
 
 @pytest.mark.usefixtures("weakened")

@@ -15,7 +15,7 @@ from pic.engine.outcome.events import DeployResult, Outcome
 from pic.engine.prepare.final_plan import FinalPlan
 from pic.report.layout import blocks
 from pic.run.run_context import RunContext
-from tests.support.api import Api, fill_cluster, ingress, live_object
+from tests.support.api import Api, deselected_ingress, fill_cluster, ingress, live_object
 from tests.support.deployed import urn
 from tests.support.deploying import CREATED, CREATING, OLD, Capture, UseEngine
 from tests.support.fakes import HOST, FakeEngine, Terminal, outputs_of, run_pic, unchanged_context
@@ -138,7 +138,7 @@ def test_without_a_change_there_is_no_question(
 def test_what_the_guard_refuses_is_refused_without_a_question(
     root: Path, capsys: Capture, engines: UseEngine, api: Api, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    fill_cluster(api, [], live_object(OLD))
+    fill_cluster(api, [deselected_ingress(OLD)], live_object(OLD))
     at_terminal(monkeypatch, "n\n")
     engines(FakeEngine(root, None))
 

@@ -16,7 +16,7 @@ from pic.core import logs
 from pic.core.errors import EngineError
 from pic.engine.outcome.events import DeployResult, Outcome
 from pic.settings.stack_file import StackFile
-from tests.support.api import CLUSTER, Api, fill_cluster, ingress, live_object
+from tests.support.api import CLUSTER, Api, deselected_ingress, fill_cluster, ingress, live_object
 from tests.support.command_line import OS_ERRORS, complains, digest_in, lines_with, prints
 from tests.support.deployed import urn
 from tests.support.deploying import CREATED, CREATING, NAME, OLD, Capture, UseEngine
@@ -153,7 +153,7 @@ def test_failed_resources_are_reported_with_their_class(
 def test_a_refusal_is_reported_and_its_digest_allows_the_changes(
     root: Path, capsys: Capture, engines: UseEngine, api: Api
 ) -> None:
-    fill_cluster(api, [], live_object(OLD))
+    fill_cluster(api, [deselected_ingress(OLD)], live_object(OLD))
     engines(FakeEngine(root, None, None, Outcome(), Outcome({"delete": [urn(OLD)]})))
 
     answer = run_pic(capsys, "up", "--report", "report.json")
@@ -177,7 +177,7 @@ def test_a_refusal_is_reported_and_its_digest_allows_the_changes(
 def test_used_digests_in_other_places_do_not_hide_an_approval(
     api: Api, root: Path, capsys: Capture, engines: UseEngine, place: str
 ) -> None:
-    fill_cluster(api, [], live_object(OLD))
+    fill_cluster(api, [deselected_ingress(OLD)], live_object(OLD))
     engines(FakeEngine(root, None, None, Outcome(), Outcome({"delete": [urn(OLD)]})))
     given = {"setting": "aa", "variable": "bb", "flag": "cc"}
     given[place] = digest_in(run_pic(capsys, "up")[2])

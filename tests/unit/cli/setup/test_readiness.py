@@ -6,7 +6,16 @@ import pytest
 
 from pic.cluster.listing import NETWORKING, PANGOLIN
 from pic.cluster.review_access import CRDS, REVIEWS_PATH
-from tests.support.api import STACK_ID, Answer, fill_cluster, ingress, live_object, serving, tunnel
+from tests.support.api import (
+    STACK_ID,
+    Answer,
+    deselected_ingress,
+    fill_cluster,
+    ingress,
+    live_object,
+    serving,
+    tunnel,
+)
 from tests.support.fakes import ENVIRONMENT, run_pic
 from tests.support.wording import says
 
@@ -60,7 +69,7 @@ def test_a_second_folder_with_the_same_stack_name_is_not_ready_until_it_has_the_
 
 
 def test_a_run_that_needs_an_approval_stops_no_script(api, examine):
-    api.set_objects(f"{NETWORKING}/ingresses")
+    api.set_objects(f"{NETWORKING}/ingresses", deselected_ingress(HOST))
 
     code, said, (refusal,) = examine(*SAME_STACK)
 

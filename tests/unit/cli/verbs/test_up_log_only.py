@@ -7,7 +7,7 @@ import pytest
 from pic.engine.outcome.events import Outcome
 from pic.run import watched_run
 from pic.watch.runner import run_report
-from tests.support.api import fill_cluster, ingress, live_object
+from tests.support.api import deselected_ingress, fill_cluster, ingress, live_object
 from tests.support.deployed import urn
 from tests.support.deploying import CREATING, OLD
 from tests.support.events import failure_event, message_event
@@ -68,7 +68,7 @@ def test_only_the_report_repeats_the_hosts_that_failed(root, capsys, engines):
 
 
 def test_a_refusal_is_one_record_of_one_line(root, capsys, engines, api):
-    fill_cluster(api, [], live_object(OLD))
+    fill_cluster(api, [deselected_ingress(OLD)], live_object(OLD))
     engines(FakeEngine(root, {}))
 
     code, (refusal,) = up(capsys)

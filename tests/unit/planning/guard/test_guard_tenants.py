@@ -97,7 +97,9 @@ def test_a_host_that_goes_is_reserved_also_if_the_register_did_not_know_it(
 
 
 def test_the_only_host_does_not_go_because_another_namespace_claims_it() -> None:
-    planned = plan(cluster([ATTACKER], [live(A, sso=True, owned=False)], [OWNED]))
+    deselected = replace(ingress(A), class_name="nginx")
+
+    planned = plan(cluster([deselected, ATTACKER], [live(A, sso=True, owned=False)], [OWNED]))
 
     assert (planned.no_host_survives, unworded(planned.held)) == (True, (MOVE,))
     assert says(sentences(planned.held), "evil/web")
@@ -205,8 +207,8 @@ def test_a_plan_in_which_no_live_host_survives_is_marked_and_holds_no_removal() 
     hosts = [f"h{at}.example.com" for at in range(5)]
     world = cluster(
         [ingress("new.example.com")],
-        [live(host, owned=False, ingress_name="old") for host in hosts],
-        [entry(host, source="old") for host in hosts],
+        [live(host, owned=False, ingress_name=host) for host in hosts],
+        [entry(host, source=host) for host in hosts],
     )
 
     planned = plan(world)

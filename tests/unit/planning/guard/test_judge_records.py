@@ -129,7 +129,7 @@ def test_a_preview_environment_removes_its_records_freely() -> None:
 
 def test_the_last_records_go_with_their_preview_environment() -> None:
     preview = settings(ephemeral=("pr-*",))
-    entries = [remembered(A, "pr-1"), remembered(B)]
+    entries = [remembered(A, "pr-1"), remembered(B, source="")]
 
     planned = plan(world([], live(A), entries[:1]), preview)
 
@@ -167,7 +167,7 @@ def test_records_of_a_namespace_that_is_not_listed_stay() -> None:
 
 
 def test_a_plan_in_which_no_record_survives_is_marked_and_holds_nothing() -> None:
-    entries = [remembered(host) for host in HOSTS]
+    entries = [remembered(host, source=f"Ingress/{host}") for host in HOSTS]
     others = [requesting("new.lan", name="other")]
 
     planned = plan(world(others, live(*HOSTS), entries), settings())

@@ -15,7 +15,8 @@ from tests.support.memories import OURS, entry, register
 from tests.support.tenants import RECENTLY, SINCE, STACK, cluster, ingress, live, plan, settled
 
 A, B, IP = "a.example.com", "b.example.com", "192.0.2.1"
-RECORD = RecordEntry("dns.example.com/A", IP, "prod", "Ingress/dns", SINCE, 1)
+# Its source is unknown, so a run that removes it as the last record is refused.
+RECORD = RecordEntry("dns.example.com/A", IP, "prod", "", SINCE, 1)
 GONE = entry(A, sso=True, gone=RECENTLY, gone_by=GoneBy.PIC)
 
 
@@ -79,7 +80,8 @@ def test_the_digest_does_not_fit_a_record_that_was_created_again():
 
 
 def test_the_digest_does_not_fit_a_host_that_was_created_again():
-    world = cluster([], [live(A, owned=False)], [entry(A)], records=[])
+    deselected = replace(ingress(A), class_name="nginx")
+    world = cluster([deselected], [live(A, owned=False)], [entry(A)], records=[])
     again = replace(world, live=(replace(world.live[0], uid="another"),))
     digest = run(world)[1].digest
 

@@ -14,7 +14,7 @@ from pic.model.notices import Reason, Verdict
 from pic.settings.parse import TargetName
 from pic.targets import registry as targets
 from pic.targets.pangolin_api.target import PangolinApi
-from tests.support.api import ingress, live_object
+from tests.support.api import deselected_ingress, ingress, live_object
 from tests.support.pangolin_api import Caller
 from tests.support.pangolin_client import fails, wanted
 from tests.support.publishing import HOST, LABEL, RESOURCES, Publisher, publishing
@@ -75,7 +75,7 @@ def test_a_login_of_pangolin_stays_until_its_loss_is_acknowledged(publisher: Pub
 
 
 def test_a_host_that_no_ingress_asks_for_is_a_removal(publisher: Publisher) -> None:
-    publisher.api.set_objects(INGRESSES)
+    publisher.api.set_objects(INGRESSES, deselected_ingress(HOST))
     made = publisher.read_context(targets=BOTH)
 
     assert [it.host for it in made.changes.removed] == [HOST]

@@ -11,7 +11,7 @@ from pic.model.notices import Reason, Verdict
 from pic.model.register import Register
 from pic.run.run_context import RunContext
 from pic.targets.pangolin_api.client import naming
-from tests.support.api import STACK_ID, ingress
+from tests.support.api import STACK_ID, deselected_ingress, ingress
 from tests.support.publishing import HOST, LISTS, Publisher, publishing
 from tests.support.wording import says
 
@@ -98,7 +98,7 @@ def test_a_removed_host_is_gone_and_the_register_reserves_it(publisher: Publishe
 
 def test_the_last_host_is_not_removed_without_a_word(publisher: Publisher) -> None:
     publisher.deploy()
-    publisher.ingresses()
+    publisher.ingresses(deselected_ingress(HOST))
 
     assert publisher.read_context().changes.no_host_survives
 
