@@ -45,6 +45,16 @@ def test_a_folder_that_the_branch_deletes(repo, base):
     assert "needs an approval" in repo.report(base=base)["caveat"]
 
 
+def test_the_deletion_of_the_only_ingress_needs_no_approval(repo):
+    repo.git("rm", "-r", "deploy")
+    repo.write("deploy/shop.yaml", ingress("shop"))
+    repo.commit()
+    repo.git("rm", "-r", "deploy")
+
+    assert repo.changes(base="HEAD") == {"removed": ["shop"]}
+    assert "needs an approval" not in repo.report(base="HEAD")["caveat"]
+
+
 def test_a_repeated_flag_adds_its_paths(repo):
     repo.write("deploy/admin.yaml", ingress("admin"))
 
