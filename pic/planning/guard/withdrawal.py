@@ -85,7 +85,7 @@ def _find_host_sources(live: LiveResource, memory: Memory) -> Iterator[_Source]:
     yield first
     # An entry names one source. Its annotations have the marks of all, and of their Gateways.
     gateways = (gateway.partition("/") for gateway in entry.gateways)
-    marks.update(entry.annotations)
+    marks.update(entry.recorded_sources)
     marks -= {compute_route_mark(Ref(names.GATEWAY, place, name)) for place, _, name in gateways}
     if marks - {first.mark}:
         yield _UNKNOWN

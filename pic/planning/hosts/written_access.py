@@ -12,6 +12,7 @@ from pic.model import names
 from pic.model.access_control.access import Access
 from pic.model.access_control.policy import SECRETS, AccessPolicy, Part
 from pic.model.ingress import Ingress
+from pic.model.notices import Ref
 from pic.model.register import HostEntry, hash_source
 from pic.model.snapshot import Snapshot
 from pic.planning.hosts.claims import Claim
@@ -109,12 +110,21 @@ def find_unseen_annotations(entry: HostEntry, sources: Iterable[Ingress]) -> fro
     `sources` are the Ingresses, routes and Gateways that pic has read.
     """
     read = {hash_source(source.about): source for source in sources}
+    claimants = {key for key, source in read.items() if source.kind != names.GATEWAY}
+    gateways = set(map(_hash_gateway, entry.gateways))
     recorded = entry.recorded_sources
     if not recorded:
         # Without a record, anything may have come from a missing Gateway or route.
-        gateways = {str(source.about) for source in read.values() if source.kind == names.GATEWAY}
-        is_complete = gateways.issuperset(entry.gateways) and len(read) > len(gateways)
+        is_complete = claimants and gateways.issubset(read)
         return frozenset() if is_complete else frozenset((Part.SSO, *PASSING.values()))
+    missing = recorded.keys() - read
+    if claimants and claimants.isdisjoint(recorded):
+        missing &= gateways  # New sources have replaced all the old ones, as after a rename.
     seen = {pair for key in recorded.keys() & read for pair in recorded[key].items()}
-    unseen = {pair for key in recorded.keys() - read for pair in recorded[key].items()}
+    unseen = {pair for key in missing for pair in recorded[key].items()}
     return frozenset(name for name, value in unseen - seen if value != "false")
+
+
+def _hash_gateway(name: str) -> str:
+    namespace, _, own_name = name.partition("/")
+    return hash_source(Ref(names.GATEWAY, namespace, own_name))
