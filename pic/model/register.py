@@ -420,7 +420,7 @@ class StateMemory:
 
 
 def hash_source(source: Ref) -> str:
-    """Return the key of an Ingress, a route or a Gateway in `AccessAnnotations`."""
+    """Return the short hash by which the register, which has little room, remembers a source."""
     return make_digest(source.title)[:8]
 
 

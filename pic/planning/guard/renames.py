@@ -17,13 +17,12 @@ from pic.model.access_control.access import Access
 from pic.model.access_control.policy import LOGINS, OPEN, AccessLevel
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
-from pic.model.register import Barrier, GoneBy, HostEntry, parse_time
+from pic.model.register import Barrier, GoneBy, HostEntry, hash_source, parse_time
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
 from pic.planning.guard import removals, server_names
 from pic.planning.guard.second_names import Bypass, SecondNames
 from pic.planning.hosts import effective_access, reached
-from pic.planning.hosts.proxies.virtual_hosts import compute_route_mark
 from pic.planning.ownership import moves
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
@@ -188,11 +187,11 @@ def _has_source(new: Resource, routes: Sequence[Ref], old: HostEntry) -> bool:
     """Say whether a source of the removed host `old` asks for the host `new`, with the same owners.
 
     `routes` are the sources of `new` if it is behind a proxy. The register knows those of `old`
-    only by short hashes, which `compute_route_mark` makes.
+    only by short hashes, which `hash_source` makes.
     """
     if moves.is_move(old, new):
         return False
-    if old.proxy and any(compute_route_mark(route) in old.proxy.sources for route in routes):
+    if old.proxy and any(hash_source(route) in old.proxy.sources for route in routes):
         return True
     # Behind a Gateway, `source` is the Gateway, which all of its hosts share.
     return not old.tenants and any(owner.entry == old.source for owner in new.owners)

@@ -18,10 +18,10 @@ from pic.model.access_control.policy import OPEN, AccessPolicy, Part, is_address
 from pic.model.names import GATEWAY
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
-from pic.model.register import Barrier
+from pic.model.register import Barrier, hash_source
 from pic.planning.desired import Desired
 from pic.planning.hosts import effective_access, reached
-from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts, compute_route_mark
+from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
 from pic.planning.ownership import hand_made, moves
 from pic.planning.ownership.next_register import make_entry_from_live
 from pic.planning.ownership.owner_kinds import USABLE
@@ -132,7 +132,7 @@ class SecondNames:
         backends = self._make_backend_marks(live, owners)
         kind, _, name = entry.source.partition("/")
         if name:
-            sources.add(compute_route_mark(Ref(kind, entry.namespace, name)))
+            sources.add(hash_source(Ref(kind, entry.namespace, name)))
         planned = self._planned.get(live.host)
         if planned and not moves.is_move(entry, planned):
             sources |= self._make_source_marks(planned)
@@ -148,7 +148,7 @@ class SecondNames:
         """Return the marks of a host's sources, without a Gateway, which all its hosts share."""
         sources = [owner.about for owner in resource.owners if owner.kind != GATEWAY]
         sources += self._desired.behind_proxy.get(resource.host, ())
-        return set(map(compute_route_mark, sources))
+        return set(map(hash_source, sources))
 
     def _make_backend_marks(
         self, host: Resource | LiveResource, owners: tuple[str, ...]

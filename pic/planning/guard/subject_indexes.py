@@ -10,7 +10,7 @@ from pic.model.access_control.policy import AccessPolicy
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Ignored
 from pic.model.plan import LiveRecord, LiveResource, Record, Resource, make_record_id
-from pic.model.register import GoneBy, HostEntry, RecordEntry
+from pic.model.register import GoneBy, HostEntry, RecordEntry, hash_source
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
 from pic.planning.guard.subjects import (
@@ -480,13 +480,11 @@ def _has_asked(source: Ingress, entry: HostEntry) -> bool:
     """Say whether the register entry of a host names a source as one that has asked for it.
 
     An entry names one source, such as `Ingress/web`. For a host behind a proxy, it also has a short
-    hash (`compute_route_mark`) of each source.
+    hash (`hash_source`) of each source.
     """
-    from pic.planning.hosts.proxies.virtual_hosts import compute_route_mark  # noqa: PLC0415 - keeps the watcher small
-
     if source.owner.entry == entry.source:
         return True
-    return entry.proxy is not None and compute_route_mark(source.about) in entry.proxy.sources
+    return entry.proxy is not None and hash_source(source.about) in entry.proxy.sources
 
 
 def _collect_source_uids(live: LiveResource) -> set[str]:

@@ -12,11 +12,10 @@ from pic.model import names
 from pic.model.ingress import Ingress, Key
 from pic.model.notices import Ref
 from pic.model.plan import LiveRecord, LiveResource, make_record_id
-from pic.model.register import AnyEntry
+from pic.model.register import AnyEntry, hash_source
 from pic.model.snapshot import Snapshot
 from pic.planning.dns.requests import HOSTS, REGISTER
 from pic.planning.guard.subject_indexes import has_listed, is_outside_namespaces
-from pic.planning.hosts.proxies.virtual_hosts import compute_route_mark
 from pic.planning.ownership.memory import Memory
 from pic.planning.sources import annotations
 from pic.planning.sources.annotations import Switch
@@ -86,7 +85,7 @@ def _find_host_sources(live: LiveResource, memory: Memory) -> Iterator[_Source]:
     # An entry names one source. Its annotations have the marks of all, and of their Gateways.
     gateways = (gateway.partition("/") for gateway in entry.gateways)
     marks.update(entry.recorded_sources)
-    marks -= {compute_route_mark(Ref(names.GATEWAY, place, name)) for place, _, name in gateways}
+    marks -= {hash_source(Ref(names.GATEWAY, place, name)) for place, _, name in gateways}
     if marks - {first.mark}:
         yield _UNKNOWN
 
@@ -97,7 +96,7 @@ def _parse_source(entry: AnyEntry) -> _Source:
 
 
 def _make_source(about: Ref) -> _Source:
-    return _Source(about.kind, about.namespace, compute_route_mark(about))
+    return _Source(about.kind, about.namespace, hash_source(about))
 
 
 def _is_read(source: _Source, snapshot: Snapshot, memory: Memory) -> bool:

@@ -13,8 +13,9 @@ the protected `/admin`.
 from collections.abc import Collection, Iterable
 
 from pic.model.notices import make_digest
+from pic.model.register import hash_source
 from pic.planning.hosts.proxies.routes import ProxyRoute
-from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost, compute_route_mark
+from pic.planning.hosts.proxies.virtual_hosts import RouteFilter, VirtualHost
 
 HOST_MARK = "*"
 
@@ -76,7 +77,7 @@ class RouteMarks:
 
 def _make_route_marks(route: ProxyRoute, host: str) -> set[str]:
     """Return the marks of a route. A wildcard route or a default backend has none for the host."""
-    marks = {compute_route_mark(route.about), *_make_path_marks(route)}
+    marks = {hash_source(route.about), *_make_path_marks(route)}
     if route.host == host:
         marks.add(HOST_MARK)
     return marks

@@ -15,7 +15,7 @@ from dataclasses import replace
 from pic.model.access_control.policy import OPEN, AccessPolicy, Part
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import LiveResource, Resource
-from pic.model.register import HostEntry, ProxyEntry
+from pic.model.register import HostEntry, ProxyEntry, hash_source
 from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.holds import PlanBuilder
@@ -32,7 +32,6 @@ from pic.planning.hosts.proxies.virtual_hosts import (
     RouteFilter,
     VirtualHost,
     VirtualHosts,
-    compute_route_mark,
 )
 from pic.planning.notice_log import NoticeLog, ReachedThrough
 from pic.planning.ownership import hand_made, moves
@@ -512,7 +511,7 @@ class SharedHostGuard:
                 public.update(ExposedItem.of_filter(route_filter).approvals)
         # Note the kinds that pic may not list, so that their routes do not look new later.
         public.update(self._opt_ins.unlisted)
-        sources = {compute_route_mark(source) for source in self._find_claiming_sources(resource)}
+        sources = {hash_source(source) for source in self._find_claiming_sources(resource)}
         if before and resource.held:
             # A route that is detached or deleted for a while is not new when it returns.
             public.update(before.public)
@@ -701,4 +700,4 @@ def _is_on_new_route(route_filter: RouteFilter, before: ProxyEntry | None) -> bo
         return False
     # If strangers already passed this filter at these paths, the route has only been renamed.
     was_passed = ExposedItem.of_filter(route_filter).approvals <= set(before.public)
-    return not was_passed and compute_route_mark(route.about) not in before.public
+    return not was_passed and hash_source(route.about) not in before.public

@@ -12,6 +12,7 @@ from pic.model.notices import Reason, Ref, Stop, make_digest
 from pic.model.plan import LiveResource, Resource
 from pic.model.problems import HostProblem, Link, ReadyState
 from pic.model.proxies import Filter, FilterKind, MatchKind, PathMatch, ProxyRule
+from pic.model.register import hash_source
 from pic.model.snapshot import Snapshot
 from pic.planning.hosts.proxies import strangers
 from pic.planning.hosts.proxies.assignment import RouteAssignment, ServedBy, is_own_route
@@ -63,12 +64,7 @@ class ServedObject:
     @cached_property
     def mark(self) -> str:
         """The short hash by which the register remembers the object."""
-        return compute_route_mark(self.about)
-
-
-def compute_route_mark(route: Ref) -> str:
-    """Return the short hash by which the register, which has little room, remembers a route."""
-    return make_digest(route.title)[:8]
+        return hash_source(self.about)
 
 
 def make_route_token(route: Ref, *parts: str) -> str:
