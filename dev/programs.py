@@ -7,12 +7,13 @@ import string
 import subprocess
 import tarfile
 import tempfile
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from dev.toolchain import conda
 from dev.toolchain.context import Context
 from dev.toolchain.errors import ToolchainError
+from dev.toolchain.versions import parse_version
 
 
 @dataclass(frozen=True)
@@ -21,15 +22,22 @@ class Program:
 
     Attributes:
         without: What happens to the tests without it.
+        version_argument: Makes it print its version. With None, one on PATH never counts.
     """
 
     name: str
     package: str
     without: str
+    version_argument: str | None = field(default="--version", kw_only=True)
 
     def find(self, context: Context) -> Path | None:
-        """Return the program on PATH, or else the installed one, if any."""
-        return context.which(self.name) or self._installed(context)
+        """Return the installed program, or else one on PATH that the tests support, if any."""
+        if installed := self._installed(context):
+            return installed
+        on_path = context.which(self.name)
+        if on_path and self._is_supported(context, on_path):
+            return on_path
+        return None
 
     def fetch(self, context: Context) -> None:
         """Install the program if it is missing, or print why that failed."""
@@ -39,6 +47,13 @@ class Program:
             self._install(context)
         except (ToolchainError, OSError, subprocess.SubprocessError) as error:
             context.echo(f"servers: no {self.name}, so {self.without}: {error}")
+
+    def _is_supported(self, context: Context, path: Path) -> bool:
+        """Say whether a program has the pinned major and minor version, if one is pinned."""
+        if self.version_argument is None:
+            return False
+        pinned = parse_version(self.package.partition("=")[2])
+        return not pinned or context.read_version(path, self.version_argument) == pinned
 
     def _installed(self, context: Context) -> Path | None:
         folder = conda.installed(context, [self.package])
@@ -139,18 +154,24 @@ def _run(context: Context, folder: str, *command: str) -> None:
 
 
 _SKIPPED = "its tests are skipped, or fail in make ci"
-helm = Program("helm", "kubernetes-helm=4.2.0", "the tests of the chart are skipped")
-helm3 = MajorVersion("helm3", "kubernetes-helm=3.19.0", _SKIPPED)
+helm = Program(
+    "helm",
+    "kubernetes-helm=4.2.0",
+    "the tests of the chart are skipped",
+    version_argument="version",
+)
+helm3 = MajorVersion("helm3", "kubernetes-helm=3.19.0", _SKIPPED, version_argument="version")
 actionlint = Program("actionlint", "actionlint=1.7.12", _SKIPPED)
-kustomize = Program("kustomize", "kustomize=5.8.1", _SKIPPED)
+kustomize = Program("kustomize", "kustomize=5.8.1", _SKIPPED, version_argument="version")
 flux = Program("flux", "flux=2.8.8", _SKIPPED)
 garage = Program("garage", "garage=2.2.0", _SKIPPED)
 gitea = Program("gitea", "gitea=1.25.5", _SKIPPED)
-traefik = Program("traefik", "traefik=3.7.1", _SKIPPED)
+traefik = Program("traefik", "traefik=3.7.1", _SKIPPED, version_argument="version")
 # The prometheus of conda-forge lacks it.
 promtool = DebianProgram("promtool", "prometheus", _SKIPPED)
 lua = DebianProgram("lua5.1", "lua5.1", _SKIPPED)
-act = Program("act", "act=0.2.87", _SKIPPED)
+# Each start of act looks up the outbound address, so it runs only in a network namespace.
+act = Program("act", "act=0.2.87", _SKIPPED, version_argument=None)
 # gitlab-ci-local crashes on Node 20, and copies files with rsync.
 node = MajorVersion("node24", "nodejs=24.16.0", _SKIPPED)
 rsync = Program("rsync", "rsync=3.4.4", _SKIPPED)

@@ -2,11 +2,13 @@
 
 import os
 import shutil
+import subprocess
 import sys
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from dev.toolchain import versions
 from dev.toolchain.model import Echo
 
 CHECKOUT = Path(__file__).parents[2]
@@ -57,6 +59,21 @@ class Context:
         """Find a program on PATH."""
         path = shutil.which(program, path=self.environ.get("PATH", os.defpath))
         return Path(path).absolute() if path else None
+
+    def read_version(self, program: Path, argument: str = "--version") -> tuple[int, ...]:
+        """Return the major and minor version that a program prints; empty if it prints none."""
+        try:
+            printed = subprocess.check_output(
+                [program, argument],
+                env=self.environ,
+                stdin=subprocess.DEVNULL,
+                stderr=subprocess.DEVNULL,
+                text=True,
+                timeout=60,
+            )
+        except (OSError, subprocess.SubprocessError):
+            return ()
+        return versions.parse_version(printed)
 
     @property
     def _home(self) -> Path:

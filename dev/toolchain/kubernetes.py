@@ -42,11 +42,16 @@ def on_path(context: Context) -> ControlPlaneBinaries:
     """Use the programs on PATH.
 
     Raises:
-        ToolchainError: One is missing.
+        ToolchainError: One is missing, or the tests do not support this Kubernetes.
     """
     if missing := [name for name in _PROGRAMS if context.which(name) is None]:
         raise ToolchainError(f"no {', '.join(missing)} on PATH")
-    return ControlPlaneBinaries(*((str(context.which(name)),) for name in _PROGRAMS))
+    binaries = ControlPlaneBinaries(*((str(context.which(name)),) for name in _PROGRAMS))
+    oldest, newest = versions.PACKAGED_KUBERNETES, versions.KUBERNETES
+    version = context.read_version(Path(binaries.apiserver[0]))
+    if not versions.parse_version(oldest) <= version <= versions.parse_version(newest):
+        raise ToolchainError(f"kube-apiserver on PATH has no version from {oldest} to {newest}")
+    return binaries
 
 
 def installed(context: Context) -> ControlPlaneBinaries | None:

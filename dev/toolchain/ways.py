@@ -1,7 +1,6 @@
 """Implements the three ways to get a Pulumi engine; each reports what it lacks."""
 
 import os
-import re
 import shutil
 import subprocess
 from enum import Enum
@@ -41,7 +40,7 @@ def on_path(context: Context) -> Engine:
     if cli is None:
         raise ToolchainError("no pulumi on PATH")
     version = _version(context, cli)
-    if _numbers(version) < versions.PULUMI_MINIMUM:
+    if versions.parse_version(version) < versions.PULUMI_MINIMUM:
         minimum = ".".join(map(str, versions.PULUMI_MINIMUM))
         raise ToolchainError(
             f"pulumi on PATH has {f'version {version}' if version else 'no version'}, "
@@ -69,11 +68,6 @@ def _version(context: Context, cli: Path) -> str:
     except (OSError, subprocess.SubprocessError) as error:
         raise ToolchainError(f"{cli} does not answer: {error}") from error
     return answer.stdout.strip()
-
-
-def _numbers(version: str) -> tuple[int, ...]:
-    match = re.match(r"v?(\d+)\.(\d+)", version)
-    return tuple(map(int, match.groups())) if match else (0,)
 
 
 def _with_language_host(cli: Path) -> Path:

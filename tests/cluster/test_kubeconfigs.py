@@ -11,6 +11,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from dev import toolchain
 from pic.cluster import connection
 from pic.core.errors import ClusterError
 from pic.settings.parse import Settings
@@ -153,6 +154,11 @@ def world(servers):
     return servers
 
 
+@pytest.fixture(scope="module")
+def binaries():
+    return toolchain.resolve_controlplane(echo=lambda _: None)
+
+
 def environment_of(world, cluster, user, variables=None):
     """Write a kubeconfig, and return the variables of a program that uses it."""
 
@@ -189,13 +195,15 @@ def watched(transport):
 
 @pytest.mark.filterwarnings("ignore::urllib3.exceptions.InsecureRequestWarning")
 @pytest.mark.parametrize("name", CASES)
-def test_kubectl_and_pic_are_the_same_user_or_both_refuse(world, name, monkeypatch) -> None:
+def test_kubectl_and_pic_are_the_same_user_or_both_refuse(
+    world, binaries, name, monkeypatch
+) -> None:
     cluster, user, expected, *variables = CASES[name]
     environment = environment_of(world, cluster, user, *variables)
     monkeypatch.setattr(os, "isatty", lambda _: False)
 
     kubectl = subprocess.run(
-        ["kubectl", "get", "--raw", "/whoami"],
+        [*binaries.kubectl, "get", "--raw", "/whoami"],
         env=environment,
         stdin=subprocess.DEVNULL,
         capture_output=True,

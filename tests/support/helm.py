@@ -21,7 +21,7 @@ Object = dict[str, Any]
 
 needs_helm = pytest.mark.skipif(
     _PROGRAM is None and not os.environ.get("PIC_NEEDS_PROGRAMS"),
-    reason="needs helm: put it on PATH, or run `make servers` with micromamba",
+    reason=f"needs {programs.helm.package}: run `make servers` with micromamba",
 )
 
 

@@ -19,7 +19,7 @@ def required(program: Program) -> Path:
     path = program.find(Context())
     if path is None:
         end = pytest.fail if os.environ.get("PIC_NEEDS_PROGRAMS") else pytest.skip
-        end(f"no {program.name}: put it on PATH, or run `make servers` with micromamba")
+        end(f"no {program.name} of {program.package}: run `make servers` with micromamba")
     return path
 
 

@@ -4,6 +4,7 @@ from pathlib import Path
 
 import pytest
 
+from dev.toolchain import versions
 from dev.toolchain.choice import resolve_controlplane, resolve_engine
 from dev.toolchain.context import Context
 from dev.toolchain.errors import ToolchainError
@@ -210,12 +211,23 @@ def test_incomplete_envtest_binaries_are_an_error_that_names_the_missing_ones(
 
 def test_programs_on_path_come_before_an_installation(machine: Machine) -> None:
     machine.conda()
-    paths = [machine.program(name, "") for name in PROGRAMS]
+    paths = [machine.program(name, f"echo Kubernetes v{versions.KUBERNETES}") for name in PROGRAMS]
 
     binaries = resolve_controlplane(context=machine.context())
 
     assert binaries == ControlPlaneBinaries(*((str(path),) for path in paths))
     assert not (machine.root / "installs").exists()
+
+
+@pytest.mark.parametrize("version", ["v1.9.0", "v1.99.0", "unknown"])
+def test_an_unsupported_kubernetes_on_path_is_passed_over(machine: Machine, version: str) -> None:
+    machine.conda()
+    for name in PROGRAMS:
+        machine.program(name, f"echo Kubernetes {version}")
+
+    binaries = resolve_controlplane(context=machine.context())
+
+    assert binaries.kubectl[0].startswith(str(machine.root / "cache"))
 
 
 @pytest.mark.parametrize("installer", ["micromamba", "mamba", "conda"])

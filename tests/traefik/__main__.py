@@ -45,7 +45,7 @@ def _main():
     options = _options()
     traefik = programs.traefik.find(Context())
     if traefik is None:
-        sys.exit("no traefik: put it on PATH, or run `make servers` with micromamba")
+        sys.exit(f"no {programs.traefik.package}: run `make servers` with micromamba")
     with new_stage(traefik) as stage:
         total = _search(stage, options)
     _say(f"# Hosts: {', '.join(f'{count} {fate}' for fate, count in total.hosts.most_common())}")

@@ -130,7 +130,11 @@ def test_a_tool_that_does_not_end_is_ended_with_its_children(programs: Path) -> 
         pytest.fail("the child of the tool still runs")
 
 
-def test_a_tool_that_cannot_be_started_is_an_error(programs: Path) -> None:
+def test_a_tool_that_cannot_be_started_is_an_error(
+    programs: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    # The search would go on to a kustomize of the machine.
+    monkeypatch.setenv("PATH", str(programs))
     (programs / "kustomize").write_text("")
     (programs / "kustomize").chmod(0o755)
     render = Rendering(Tool.KUSTOMIZE, find=lambda name: name)
