@@ -140,9 +140,7 @@ def run(options: Options) -> None:
 
 def main(environment: Mapping[str, str] = os.environ) -> int:
     """Run the measurements and return the exit code, which is 0 even if a goal is not met."""
-    return standalone.main(
-        "bench", lambda: run(read_options(environment)), EXPECTED_ERRORS, environment
-    )
+    return standalone.main("bench", lambda: run(read_options(environment)), EXPECTED_ERRORS)
 
 
 if __name__ == "__main__":

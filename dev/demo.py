@@ -10,7 +10,6 @@ import re
 import sys
 import tempfile
 import textwrap
-from collections.abc import Mapping
 from contextlib import ExitStack
 from dataclasses import dataclass
 
@@ -128,9 +127,9 @@ def _unless_found(line: str) -> None:
         print(line, file=sys.stderr, flush=True)
 
 
-def main(environment: Mapping[str, str] = os.environ) -> int:
+def main() -> int:
     """Run the demo and return its exit code."""
-    return standalone.main("demo", run, EXPECTED_ERRORS, environment)
+    return standalone.main("demo", run, EXPECTED_ERRORS)
 
 
 if __name__ == "__main__":

@@ -190,18 +190,3 @@ def test_an_observer_measures_descendants_and_recognizes_the_engine(verb, is_eng
             os.killpg(root.pid, signal.SIGKILL)
 
     assert bool(observer.engine) is is_engine
-
-
-def test_the_bench_refuses_to_run_with_a_kubeconfig(
-    capsys: pytest.CaptureFixture[str],
-) -> None:
-    code = bench.main({"KUBECONFIG": "/home/me/.kube/production"})
-
-    assert (code, capsys.readouterr()) == (
-        2,
-        (
-            "",
-            "bench: KUBECONFIG is set, but the bench only uses a cluster that it starts itself;"
-            " unset KUBECONFIG and run it again\n",
-        ),
-    )

@@ -18,11 +18,10 @@ ROOT = Path(__file__).parents[2]
 
 @contextmanager
 def demo(tmp_path: Path) -> Iterator["subprocess.Popen[str]"]:
-    environment = {key: value for key, value in os.environ.items() if key != "KUBECONFIG"}
     process = subprocess.Popen(
         [sys.executable, "-m", "dev.demo"],
         cwd=ROOT,
-        env={**environment, "TMPDIR": str(tmp_path)},
+        env={**os.environ, "TMPDIR": str(tmp_path)},
         stdout=subprocess.PIPE,
         stderr=subprocess.PIPE,
         text=True,

@@ -14,11 +14,10 @@ from dev.workspace import ROOT
 @pytest.mark.skipif(dnsmasq() is None, reason="no dnsmasq: `make servers` gets it")
 @pytest.mark.weekly
 def test_the_demo_shows_what_it_says_and_leaves_nothing(tmp_path: Path) -> None:
-    environment = {key: value for key, value in os.environ.items() if key != "KUBECONFIG"}
     done = subprocess.run(
         [sys.executable, "-m", "dev.demo_pihole"],
         cwd=ROOT,
-        env={**environment, "TMPDIR": str(tmp_path)},
+        env={**os.environ, "TMPDIR": str(tmp_path)},
         capture_output=True,
         text=True,
         timeout=240,
