@@ -5,7 +5,6 @@ Typeshed says which names of the standard library a system lacks, so the code un
 
 import ast
 import json
-import os
 import shlex
 import shutil
 import subprocess
@@ -52,7 +51,6 @@ class System:
         return subprocess.run(
             [self.python, *words],
             cwd=cwd,
-            env={key: it for key, it in os.environ.items() if not key.startswith("KUBE")},
             stdin=subprocess.DEVNULL,
             capture_output=True,
             text=True,

@@ -62,6 +62,7 @@ def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
     StackFile(tmp_path, "prod").write_settings({"clusterId": CLUSTER, **REMEMBERING})
     (tmp_path / ".kube").mkdir()
     monkeypatch.delenv("HOME", raising=False)
+    monkeypatch.delenv("KUBECONFIG")
     monkeypatch.setenv("USERPROFILE", str(tmp_path))
     with serving() as api:
         fill_cluster(api, [ingress("web", HOST)])
