@@ -15,9 +15,9 @@ HEAVY := engine or cluster or browser
 # The folders that have only such tests. Each worker would import them just to leave them out.
 HEAVY_FOLDERS := tests/engine tests/cluster tests/browser
 TESTS ?= $(HEAVY_FOLDERS) tests/toolchain
-# `make ci` switches these two off, to end within 65 minutes on two slow processors.
+# `make ci` sets these two to `no` and `test-rest`, to end within 65 minutes on two slow processors.
 WEEKLY ?= yes
-COVERAGE = --cov --cov-report=term
+PYTHON_STEP = test-python ARGS="--cov --cov-report=term"
 UNLESS_WEEKLY = $(if $(filter no,$(WEEKLY)), and not weekly)
 HEAVY_SELECTED = ($(HEAVY))$(UNLESS_WEEKLY)
 # Runs the tests that need only Python, once -m has left out HEAVY.
@@ -30,7 +30,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint types types-darwin test expected test-fast test-python test-engine test-all test-newest test-pangolin record-pangolin cases compare histories histories-engine test-traefik test-runners test-node kills sequences chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci clean
+.PHONY: help try setup wheel image tutorial docs-site pictures lock toolchain engine servers practice cluster pihole pangolin kubectl fmt lint types types-darwin test expected test-fast test-python test-rest test-engine test-all test-newest test-pangolin record-pangolin cases compare histories histories-engine test-traefik test-runners test-node kills sequences chaos fuzz bench bench-plan bench-routes bench-component bench-register bench-pihole bench-pangolin bench-page bench-watch bench-audit bench-controller docs demo demo-pangolin demo-pihole ci ci-start ci-rest clean
 
 ##@ Start here
 
@@ -50,10 +50,10 @@ $(VENV)/.ready $(TRY)/.ready $(PUBLISHING)/.ready:
 	@touch $@
 
 test: setup ## Runs the quick tests that need only Python
-	@$(PYTHON_TESTS) -m "not (slow or $(HEAVY))" $(ARGS)
-	@echo "make test-python adds the slow tests, such as the histories."
+	@$(PYTHON_TESTS) --part=quick -m "not ($(HEAVY))" $(ARGS)
+	@echo "make test-python adds most runs against simulated servers, the slow tests, and those of the chart, the manual and the tools."
 	@echo "make test-all adds those, the tests on the real engine, the real API server and a browser, and the tutorial."
-	@echo "It also installs programs such as helm, flux and dnsmasq, without which some tests here are skipped."
+	@echo "It also installs programs such as helm, flux and dnsmasq, without which some tests are skipped."
 
 fmt: setup ## Formats the code
 	@$(VENV)/bin/ruff format .
@@ -77,8 +77,11 @@ help: ## Lists the targets
 
 ##@ After a change
 
-test-python: setup ## Runs the quick and the slow tests that need only Python; ARGS=tests/histories
+test-python: setup ## Runs all tests that need only Python; ARGS=tests/histories
 	@$(PYTHON_TESTS) -m "not ($(HEAVY))$(UNLESS_WEEKLY)" $(ARGS)
+
+test-rest: setup ## Runs those of them that make test leaves out
+	@$(PYTHON_TESTS) --part=rest -m "not ($(HEAVY))$(UNLESS_WEEKLY)" $(ARGS)
 
 expected: setup ## Rewrites the expected wording of messages; ARGS=tests/unit/cli
 	@$(MAKE) --no-print-directory test-python ARGS="--snapshot-update $(ARGS)"
@@ -102,14 +105,22 @@ test-engine: toolchain servers ## Runs the tests on the real engine, API server 
 	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY_SELECTED)" $(TESTS) $(ARGS)
 
 test-all: toolchain servers ## Runs test-python with coverage, and the tests on the real engine; needs Linux and Go
-	@$(MAKE) --no-print-directory test-python ARGS="$(COVERAGE)"
+	@$(MAKE) --no-print-directory $(PYTHON_STEP)
 	@$(MAKE) --no-print-directory test-engine
 	@$(MAKE) --no-print-directory --jobs 3 test-runners tutorial $(if $(filter yes,$(WEEKLY)),test-newest)
 
-# The downloads run beside the build of the engine.
+ci: export PIC_NEEDS_PROGRAMS = 1
 ci: setup ## Runs lint, docs-site and test-all, without coverage, test-newest and the weekly tests
+	@$(MAKE) --no-print-directory ci-start
+	@$(MAKE) --no-print-directory test
+	@$(MAKE) --no-print-directory ci-rest
+
+# The downloads run beside the build of the engine. Some quick tests need ps, which servers installs.
+ci-start: setup ## Runs the steps of ci before make test
 	@$(MAKE) --no-print-directory --jobs 3 engine lint servers docs-site
-	@PIC_NEEDS_PROGRAMS=1 $(MAKE) --no-print-directory test-all COVERAGE= WEEKLY=no
+
+ci-rest: ## Runs the steps of ci after make test
+	@$(MAKE) --no-print-directory test-all PYTHON_STEP=test-rest WEEKLY=no
 
 ##@ Demos and local servers
 

@@ -21,7 +21,7 @@ from tests.support.installed import MISSING, skip_without
 from tests.support.planted import leaks
 from tests.support.systems import System, simulate
 
-pytest_plugins = ["tests.support.no_cluster", "tests.support.wording"]
+pytest_plugins = ["tests.support.no_cluster", "tests.support.parts", "tests.support.wording"]
 
 # By default, Hypothesis draws other examples in each run, and fails one that takes over 0.2 s.
 settings.register_profile(

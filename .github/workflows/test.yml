@@ -17,7 +17,7 @@ jobs:
       matrix:
         arguments:
           - lint docs-site
-          - servers test-python
+          - servers test test-rest
           - test-engine TESTS='tests/engine/test_[a-l]*.py'
           - test-engine TESTS='tests/engine/test_[!a-l]*.py'
           - test-engine WEEKLY=no TESTS='tests/cluster tests/browser tests/toolchain'
@@ -27,12 +27,16 @@ jobs:
     timeout-minutes: 90
     permissions:
       contents: read
+    env:
+      PIC_NEEDS_PROGRAMS: "1" # As in make ci, a test fails if its program is missing.
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
       - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
         with: {python-version: "3.11"}
-      # Without this, Ubuntu gives the tests of the runners no network namespace, and they are skipped.
+      # Without this, Ubuntu gives the tests of the runners no network namespace.
       - if: startsWith(matrix.arguments, 'test-runners')
         run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
+      # make servers unpacks some packages, and can refresh their lists only as root.
+      - run: sudo apt-get update
       - run: make ${{ matrix.arguments }}

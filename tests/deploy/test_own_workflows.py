@@ -5,6 +5,7 @@ import re
 import shlex
 import subprocess
 
+import pytest
 import yaml
 
 from dev.programs import actionlint
@@ -64,6 +65,28 @@ def test_the_jobs_of_a_pull_request_run_all_that_make_ci_runs():
     assert sorted(files) == sorted(expected_files)
     assert ROOT / "tests/engine/test_driver.py" in files
     assert job["steps"][-1] == {"run": "make ${{ matrix.arguments }}"}
+
+
+def test_the_script_for_a_fresh_machine_has_the_steps_of_make_ci():
+    targets = re.findall(r"^make (.*)", (ROOT / ".ci/run").read_text(), re.MULTILINE)
+
+    assert "test" in targets
+    assert list_commands(" ".join(targets)) == list_commands("ci")
+
+
+def test_make_ci_runs_both_parts_of_the_python_tests_and_not_the_whole_again():
+    commands, _ = list_commands("ci")
+
+    parts = [re.findall(r"--part=(\w+)", command) for command in commands if "worksteal" in command]
+
+    assert sorted(parts) == [["quick"], ["rest"]]
+
+
+@pytest.mark.parametrize("name", ["test.yml", "weekly.yml"])
+def test_a_job_fails_if_a_program_is_missing(name):
+    (job,) = yaml.safe_load((WORKFLOWS / name).read_text())["jobs"].values()
+
+    assert job["env"]["PIC_NEEDS_PROGRAMS"] == "1"
 
 
 def test_a_release_is_published_only_after_the_jobs_of_a_pull_request():
