@@ -129,14 +129,14 @@ class Narrower:
         into digests, which must be the same before and after the run that narrows the host.
         """
         entry = self._request.memory.find_entry(live.host)
-        gateways = self._claimed_gateways.get((resource.namespace, claimed.host))
-        gateways = gateways or (entry.gateways if entry else ())
+        recorded_gateways = set(entry.gateways if entry else ())
+        gateways = self._claimed_gateways.get((resource.namespace, claimed.host), recorded_gateways)
         sources = self._look_up_sources(claimed.claims)
         sources += (
             gateway.source
             for gateway in self._request.snapshot.gateways
             if not gateway.parent
-            and str(gateway.source.about) in set(gateways) - claimed.refused_gateways
+            and str(gateway.source.about) in gateways - claimed.refused_gateways
         )
         protectors = [*sources, *self._look_up_sources(claimed.losing_claims)]
         return self.narrow_host(resource, live, sources, protectors).resource
@@ -288,9 +288,7 @@ def _fill_unclear_parts(
 
 
 def _without_accidental_sso(claim: Claim) -> Claim:
-    if not claim.options.sso_by_mistake:
-        return claim
-    return replace(claim, options=replace(claim.options, sso=False))
+    return replace(claim, options=written_access.without_accidental_sso(claim.options))
 
 
 def _without_foreign_ways_in(claim: Claim, entry: HostEntry) -> Claim:

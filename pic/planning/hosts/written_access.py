@@ -52,13 +52,20 @@ def read_sources(
 
             defaults = route_options.select_gateway_defaults(gateway)
             route = replace(source, annotations={**defaults, **source.annotations})
-            together = route_options.merge_route_options(route, inherited, settings)
+            together = route_options.merge_route_options(
+                route, without_accidental_sso(inherited), settings
+            )
             sides = [selection.parse_options(route, settings, inherited.access), inherited]
-        combined.append(Claim(entry.host, source, together))
+        combined.append(Claim(entry.host, source, without_accidental_sso(together)))
         for options in sides:
             stamped = _stamp_credentials(options, entry.access, snapshot, settings)
             separate.append(Claim(entry.host, source, stamped))
     return WrittenAccess(separate, combined)
+
+
+def without_accidental_sso(options: IngressOptions) -> IngressOptions:
+    """Return options without the SSO that only an unclear annotation implies."""
+    return replace(options, sso=False) if options.sso_by_mistake else options
 
 
 def _pair_with_gateways(sources: Sequence[Ingress]) -> Iterator[tuple[Ingress, Ingress | None]]:
