@@ -79,6 +79,19 @@ class ProtectionRequest(NamedTuple):
         return measure_coverage(policy) >= self.coverage
 
 
+class Claimants(NamedTuple):
+    """The sources that win a host, even if one of them has an error.
+
+    Attributes:
+        home: The namespace that the host's object would have.
+        has_resource: Whether a resource is planned from them, which may be a kept one.
+    """
+
+    keys: tuple[Key, ...]
+    home: str
+    has_resource: bool
+
+
 class Narrowed(NamedTuple):
     """A kept or held host without the visitors whom its sources refuse.
 
@@ -132,7 +145,7 @@ class Desired:
         widening_reasons: Which sources no longer ask for the login or the block of a host, by host.
         protection_requests: The hosts that must not be public, each with a source that says so.
         readable_sources: The sources that decide the access of each host, if none has an error.
-        claimants: The sources that each of `resources` is planned from, even if one has an error.
+        claimants: Who wins each claimed host.
         unclear_requirements: The hosts whose `require-login` is only invalid or misspelt.
         narrowers: One for the target of the hosts; empty if there is none, or it has not answered.
     """
@@ -163,7 +176,7 @@ class Desired:
     widening_reasons: Mapping[str, Cause] = field(default_factory=dict)
     protection_requests: Mapping[str, ProtectionRequest] = field(default_factory=dict)
     readable_sources: Mapping[str, Sequence[Key]] = field(default_factory=dict)
-    claimants: Mapping[str, Sequence[Key]] = field(default_factory=dict)
+    claimants: Mapping[str, Claimants] = field(default_factory=dict)
     unclear_requirements: frozenset[str] = frozenset()
     narrowers: tuple[HostNarrower, ...] = field(default=(), compare=False, repr=False)
 

@@ -91,9 +91,10 @@ class Protectors:
     def find_deciding_sources(self, host: HostSubject) -> list[Ingress]:
         """Return the Ingresses, routes and Gateways whose annotations take access from a host."""
         sources = self._find_claimants(host)
-        planned = host.planned
-        claimed = self._desired.gateways.get((planned.namespace, host.id)) if planned else None
-        gateway_names = claimed if claimed and sources else host.entry.gateways
+        gateway_names: Collection[str] = host.entry.gateways
+        if sources:
+            home = self._desired.claimants[host.id].home
+            gateway_names = self._desired.gateways.get((home, host.id), gateway_names)
         gateways = [self._gateways[name] for name in sorted(self._gateways.keys() & gateway_names)]
         # A source that has left the host still decides if no other source asks for its login.
         has_former_login = host.entry.declared.has_login and not any(
@@ -113,13 +114,15 @@ class Protectors:
 
     def _is_claimed_by_owner(self, host: HostSubject) -> bool:
         """Say whether a host is planned for its owner, and with no Secret of another namespace."""
-        if host.planned is None or host.id not in self._desired.claimants:
+        claimants = self._desired.claimants.get(host.id)
+        if not (host.planned and claimants and claimants.has_resource):
             return False
         return not (host.is_moved_by(host.planned) or host.find_foreign_secrets())
 
     def _find_claimants(self, host: HostSubject) -> list[Ingress]:
         """Return the readable sources that get a host. While it moves, only the owner's count."""
-        claimants = filter(None, map(self._sources.get, self._desired.claimants.get(host.id, ())))
+        winners = self._desired.claimants.get(host.id)
+        claimants = filter(None, map(self._sources.get, winners.keys if winners else ()))
         if self._is_claimed_by_owner(host):
             return list(claimants)
         return [source for source in claimants if source.namespace in host.owners]

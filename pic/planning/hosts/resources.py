@@ -9,7 +9,7 @@ from dataclasses import fields, replace
 
 from pic.model import names
 from pic.model.notices import Reason, Stop
-from pic.planning.desired import Desired, RefusedClaim, group_refusals_by_source
+from pic.planning.desired import Claimants, Desired, RefusedClaim, group_refusals_by_source
 from pic.planning.hosts.backend_resolver import Resolver, Services
 from pic.planning.hosts.claiming import load_optional_planners
 from pic.planning.hosts.claims import ClaimedHost, Claims, MergedHost
@@ -194,9 +194,13 @@ def _collect_results(claims: Claims, hosts: Sequence[MergedHost]) -> Desired:
             if not claimed.has_error
         },
         claimants={
-            merged.claimed.host: [claim.ingress.key for claim in merged.claimed.claims]
+            merged.claimed.host: Claimants(
+                tuple(claim.ingress.key for claim in merged.claimed.claims),
+                merged.claimed.claims[0].ingress.home,
+                has_resource=merged.resource is not None,
+            )
             for merged in hosts
-            if merged.resource
+            if merged.claimed.claims
         },
         unclear_requirements=frozenset(
             claimed.host for claimed in claimed_hosts if _has_unclear_requirement(claimed)
