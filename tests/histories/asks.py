@@ -23,10 +23,12 @@ SECRET_REFS = {
     "pincode-secret-ref": "pincode",
     "basic-auth-secret-ref": "basic",
 }
-MISSPELT = "password-secretref"
+MISSPELT, MISSPELT_USERS = "password-secretref", "sso-user"
+MISSPELT_KEYS = {MISSPELT: "password-secret-ref", MISSPELT_USERS: "sso-users"}
 # pic does not know this annotation, but it sounds like a protection.
 UNKNOWN_LOGIN = "login"
 UNREADABLE = "maybe"
+UNKNOWN_COUNTRY = "- deny country UK"
 RESERVED = (
     *("host-header", "tls-server-name", "domain-name", "subdomain"),
     *("backend-scheme", "rewrite-path", "rewrite-type"),
@@ -39,6 +41,10 @@ def rule(line):
     """Return a rule as Pangolin has it."""
     action, match, value = line.removeprefix("- ").split()
     return _ACTIONS[action], match.upper().replace("-", "_"), value
+
+
+def is_invalid(value):
+    return value in ("", UNREADABLE) or UNKNOWN_COUNTRY in value
 
 
 def _with_defaults(annotations, inherited):
@@ -92,6 +98,7 @@ class Ask(NamedTuple):
         loses_filter: Whether it has a login or an address list of a proxy that it bypasses.
         requires_login: Whether it has `require-login`.
         is_unclear: Whether it has an unknown or unprefixed key that sounds like a protection.
+        lacks_only_names: Whether its only flaw is a role or a user that Pangolin does not know.
     """
 
     namespace: str
@@ -107,6 +114,7 @@ class Ask(NamedTuple):
     loses_filter: bool = False
     requires_login: bool = False
     is_unclear: bool = False
+    lacks_only_names: bool = False
 
     @property
     def is_public(self):
@@ -147,9 +155,11 @@ class Tenants:
 
     Attributes:
         ingresses: The annotations, by a name such as `red/a`.
+        deselected: The same for the Ingresses that have lost their class.
         asked: The hosts that each of them has ever asked for.
         services: The annotations of the Service with the ports, by namespace.
         roles: The ids of the roles of the organisation, by their present name.
+        users: The ids of its present users, by their address.
         ways: What each Ingress leads to: `controller`, `gateway`, `hosted`, or else its Service.
         parents: The Gateway of each Ingress that is an HTTPRoute.
         gateways: The last step for each Gateway.
@@ -172,12 +182,14 @@ class Tenants:
     """
 
     ingresses: dict = field(default_factory=dict)
+    deselected: dict = field(default_factory=dict)
     asked: dict = field(default_factory=dict)
     services: dict = field(default_factory=dict)
     secrets: dict = field(default_factory=lambda: dict.fromkeys(NAMESPACES, "first"))
     backends: dict = field(default_factory=lambda: dict.fromkeys(NAMESPACES, True))
     namespaces: dict = field(default_factory=lambda: {it: {} for it in NAMESPACES})
     roles: dict = field(default_factory=ROLES.copy)
+    users: dict = field(default_factory=USERS.copy)
     ways: dict = field(default_factory=dict)
     parents: dict = field(default_factory=dict)
     gateways: dict = field(default_factory=dict)
@@ -198,7 +210,12 @@ class Tenants:
     existing: set = field(default_factory=set)
     machines: dict = field(default_factory=dict)
 
+    @property
+    def all_ingresses(self):
+        return self.ingresses | self.deselected
+
     def apply(self, step):
+        self.deselected.pop(step.ingress, None)
         ingress, annotations = step.ingress, step.annotations
         self.ways[ingress], self.parents[ingress] = "", gateway_of(ingress, step.route)
         if step.route == "hosted" or step.route == self.target == "gateway":
@@ -327,8 +344,8 @@ class Tenants:
                 continue
             inherited = self.on_gateway(self.parents[ingress])
             ask = self.read_ask(ingress, settings)
-            if UNREADABLE in annotations.values():
-                ask = ask._replace(is_flawed=True)
+            if any(map(is_invalid, annotations.values())):
+                ask = ask._replace(is_flawed=True, lacks_only_names=False)
             if host in self._hosts(ingress):
                 yield ask
                 # The login of the Gateway limits the route's as that of a second route would.
@@ -367,7 +384,7 @@ class Tenants:
     def _ask(self, ingress, annotations, settings):
         namespace = ingress.partition("/")[0]
         around = self.namespaces[namespace]
-        parts = dict(self._parts(namespace, annotations))
+        parts = dict(self.read_parts(namespace, annotations))
         is_private = annotations.get("visibility") == "private"
         has_members = not parts.keys().isdisjoint(("roles", "users"))
         # An Ingress that has its own word on the login is not overruled by its Namespace.
@@ -377,7 +394,7 @@ class Tenants:
             annotations.get("sso", "true" if "sso" in around and is_open else "false") != "false"
         )
         is_implied = has_members or is_private or "sso-provider" in annotations
-        if is_said or is_implied or MISSPELT in annotations:
+        if is_said or is_implied or MISSPELT_KEYS.keys() & annotations:
             parts["sso"] = True
         if annotations.get("block-access", "false") != "false":
             parts["blocked"] = True
@@ -392,14 +409,16 @@ class Tenants:
         says_no_sso = annotations.get("sso") == "false"
         is_unclear = is_public and _has_unclear_key(annotations)
         is_unsupported = "pangolin" in settings["targets"] and parts.keys() - {"sso", "blocked"}
-        lacks_secret = parts.keys() & LOCKS.keys() and not self._has_secret(namespace, settings)
+        lacks_secret = parts.keys() & LOCKS.keys() and not self.has_secret(namespace, settings)
         is_unmet = bool(is_unsupported or lacks_secret)
         has_login = not parts.keys().isdisjoint((*LOCKS, "whitelist"))
+        is_flawed = is_flawed or is_unmet or is_unclear
+        lacks_names = self._lacks_names(annotations)
         return Ask(
             namespace,
             Door(**parts),
             frozenset(parts),
-            is_flawed or is_unmet or is_unclear,
+            is_flawed or lacks_names,
             needs_login="sso" in parts or has_login,
             says_no_sso=says_no_sso,
             is_unmet=is_unmet,
@@ -409,6 +428,7 @@ class Tenants:
             loses_filter=self._loses_filter(ingress),
             requires_login=requires_login,
             is_unclear=is_unclear,
+            lacks_only_names=lacks_names and not is_flawed,
         )
 
     def _loses_filter(self, ingress):
@@ -421,12 +441,17 @@ class Tenants:
         has_filter = bool(self.filter_of(ingress)) or self._loses_filter(ingress)
         return is_direct and has_filter and is_strict(settings)
 
-    def _parts(self, namespace, annotations):
+    def read_parts(self, namespace, annotations):
         for key, value in annotations.items():
             if key == "sso-roles":
-                yield "roles", frozenset(self.roles[it] for it in _names(value) if it in self.roles)
+                # An unchanged list keeps a role that has got another name.
+                ids = ROLES | self.roles
+                yield "roles", frozenset(ids[name] for name in _names(value) if name in ids)
             elif key == "sso-users":
-                yield "users", frozenset(USERS[it] for it in _names(value) if it in USERS)
+                yield (
+                    "users",
+                    frozenset(USERS[name] for name in _names(value) if name in self.users),
+                )
             elif key == "whitelist-emails":
                 yield "whitelist", frozenset(_names(value))
             elif key == "rules":
@@ -435,16 +460,18 @@ class Tenants:
                 version = "second" if self.secrets[namespace] == "second" else "first"
                 yield SECRET_REFS[key], f"{namespace}-{version}"
 
-    def _has_secret(self, namespace, settings):
+    def has_secret(self, namespace, settings):
         return self.secrets[namespace] in ("first", "second") and settings.get("readSecrets")
+
+    def _lacks_names(self, annotations):
+        roles, users = (set(_names(annotations.get(key, ""))) for key in ("sso-roles", "sso-users"))
+        return not (roles <= {"", "Admin", *self.roles} and users <= {"", *self.users})
 
     def _is_flawed(self, namespace, annotations):
         return bool(
-            UNREADABLE in annotations.values()
-            or MISSPELT in annotations
+            any(map(is_invalid, annotations.values()))
+            or MISSPELT_KEYS.keys() & annotations
             or self.namespaces[namespace]
-            or not set(_names(annotations.get("sso-roles", "Devs"))) <= {"Admin", *self.roles}
-            or not set(_names(annotations.get("sso-users", ""))) <= {"", *USERS}
             or not set(_names(annotations.get("tunnel-name", SITES[0]))) <= set(SITES)
         )
 

@@ -5,12 +5,14 @@
 2. `pic status` fails while the block lasts.
 3. A host that was deployed with `require-login` opens without a login only with an approval.
 4. A new host is not refused for a key that does not sound like a protection.
+5. With the Integration API, a public host gets this block for an invalid protection, and no SSO.
 """
 
 from tests.histories import serving, strange_keys
-from tests.histories.asks import is_strict
-from tests.histories.doors import STRANGERS
+from tests.histories.asks import UNREADABLE, is_strict
+from tests.histories.doors import OPEN, STRANGERS
 from tests.histories.holds import limit
+from tests.histories.statements import METHODS, read_statement
 from tests.histories.steps import HOSTS, WORDS, full_name
 
 
@@ -74,11 +76,36 @@ class Blocks:
                 referee.report(1, host, [("a host that required a login opens", f"{sight}")])
             if is_done and host in self._public:
                 referee.report(5, host, self._check_block(case, sight))
+                referee.report(5, host, self._check_mistake(case, live.door))
             # pic may have recorded a login, whose loss is then held.
-            if any(ask.door.has_login and not ask.is_unmet for ask in case.asks):
-                self._public.pop(host, None)
+            if host in self._public and self._may_get_login(case):
+                del self._public[host]
             if is_done and not held:
                 self._remember(case, sight)
+
+    def _read_source(self, case):
+        """Return the statement of a host's only source, together with its Gateway."""
+        tenants = self._tenants
+        (ask,) = case.asks
+        (ingress,) = (name for name in tenants.asking(case.host) if name.startswith(ask.namespace))
+        annotations = tenants.on_gateway(ask.gateway) | tenants.ingresses[ingress]
+        if "sso" in tenants.on_gateway(ask.gateway):
+            annotations["sso"] = "true"
+        return read_statement(tenants, ask.namespace, annotations, case.settings)
+
+    def _may_get_login(self, case):
+        if case.host in self._referee.elsewhere:
+            return case.asks[0].door.has_login and not case.asks[0].is_unmet
+        return not METHODS.isdisjoint(self._read_source(case).values)
+
+    def _check_mistake(self, case, door):
+        old = case.live(self._before[case.host]).door
+        if case.host in self._referee.elsewhere or old.has_login or self._may_get_login(case):
+            return
+        if door.sso and case.asks[0].is_flawed and "sso" not in case.record.edited:
+            yield "a public host gets SSO for a mistake", f"{door}"
+        elif door == OPEN and "rules" in self._read_source(case).invalid:
+            yield "a host with invalid rules stays public", f"{door}"
 
     def _check_refusal(self, case):
         ingresses = self._tenants.asking(case.host)
@@ -105,6 +132,9 @@ class Blocks:
         if ask.is_flawed and ask.wants_protection:
             self._blocked[case.host] = case.stack, case.asks, sight
             return
+        # pic cannot tell whom an invalid list would have kept out.
+        if "rules" in self._read_source(case).invalid:
+            return
         may_be_held = self._public[case.host].door.rules not in ((), ask.door.rules)
         if may_be_held and (ask.door.has_login or ask.wants_protection):
             return
@@ -115,7 +145,10 @@ class Blocks:
         host, live = case.host, case.live(sight)
         asks = case.own(live)
         if any(ask.requires_login and not ask.is_public for ask in asks):
-            self._required.add(host)
+            # An invalid value ends with its correction.
+            written = [self._tenants.ingresses[name] for name in self._tenants.asking(host)]
+            if all(annotations.get("require-login") != UNREADABLE for annotations in written):
+                self._required.add(host)
         elif sight.visits & STRANGERS and not any(ask.requires_login for ask in asks):
             self._required.discard(host)
             self._possibly_required.discard(host)

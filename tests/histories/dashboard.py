@@ -227,6 +227,14 @@ def rename_role(server):
     role["name"] = "Operations" if role["name"] == "Ops" else "Ops"
 
 
+def remove_user(store, user):
+    del store.users[user]
+    for policy in (*store.inline.values(), *store.own.values()):
+        policy.users = [other for other in policy.users if other != user]
+    for row in store.private.values():
+        row["userIds"] = [other for other in row["userIds"] if other != user]
+
+
 def replace_site(server):
     store, old = server.store, server.site_id
     name = store.sites.pop(old)["name"]

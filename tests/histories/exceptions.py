@@ -42,14 +42,11 @@ class Excuse(Enum):
         " hosts.",
     )
     ORPHAN = (2, 5), "A plain pulumi up leaves a host that its state does not have, and says so."
-    KEPT = (
+    MAY_WAIT = (
         (2,),
-        "A host whose Ingresses have a problem or share no login is kept, and may lack a new rule"
-        " or login. But it is not public unless they ask for that, and removed members are out.",
-    )
-    WIDER_HELD = (
-        (2,),
-        "While wider access is held, the rules and the login methods stay that it would replace.",
+        "Only these edits may wait: an annotation that is itself invalid, a held change of the"
+        " login method, a held list of rules, a visibility that the host cannot have, a take-over"
+        " that has not happened, and what pic cannot see.",
     )
     SHARED_POLICY = (2, 5), "Under a shared policy pic writes only a block, and may fail for good."
     NAME_TAKEN = (

@@ -3,6 +3,7 @@
 from collections import Counter, defaultdict
 from dataclasses import replace
 
+from tests.histories import last_source
 from tests.histories.doors import HAND
 from tests.histories.exceptions import Excuse
 from tests.histories.steps import COMMON_HOST, HOSTS, NAMESPACES, PORTS, RECORDS, full_name
@@ -39,6 +40,11 @@ class Holds:
         # The ledger of each host as it would be if all limits were 0.
         self._strict = {}
         self._known = set()
+
+    @property
+    def has_common_host(self):
+        """Whether a deployment has ever met a route for the common host."""
+        return COMMON_HOST in self._known
 
     def of(self, stack):
         """Return host and verdict of each change that has to stay held."""
@@ -78,7 +84,9 @@ class Holds:
     def _change(self, case, verdict):
         """Return what has to stay the same for a held change to stay held."""
         limits = [case.settings.get(it) for it in _LIMITS[verdict]]
-        return case.asks, limits
+        # A hold for the filter that a neighbour has lost ends with that neighbour.
+        beside = [self._tenants.beside.get((namespace, case.host)) for namespace in NAMESPACES]
+        return case.asks, limits, beside if verdict == "weakened" else []
 
     def ended(self, case, verdicts, *, is_done):
         """Note what a deployment has reported as held."""
@@ -104,8 +112,14 @@ class Holds:
         # Beside a host that survives, a single record may go although it is the last.
         is_single = sum(_is_of(case, before[case.host]) for case in records) == 1
         may_lose_record = _has_survivor(records, after) or (keeps_host and is_single)
+        unclosed = [case for case in cases.values() if case.host not in self._closed]
+        is_withdrawn = any(
+            last_source.may_remove_all(self._tenants, counted, before)
+            for counted in (cases.values(), unclosed)
+        )
         # Each limit counts hosts and DNS records separately.
-        for kind, may_remove in ((hosts, keeps_host), (records, may_lose_record)):
+        for kind, has_rest in ((hosts, keeps_host), (records, may_lose_record)):
+            may_remove = has_rest or is_withdrawn
             for host, symptom in self._passed(kind, before, after, may_remove=may_remove):
                 yield host, symptom, f"{before[host]} becomes {after[host]}"
 

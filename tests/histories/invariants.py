@@ -3,10 +3,10 @@
 1. No write of pic lets in a visitor who was kept out, unless that was approved or is within
    `pic:maxWeakened`. A new host gets what is asked for, and a password follows its Secret. No new
    host is public without the login or list of a proxy, unless `pic:foreignProtection` is `warn`.
-2. What the owner of a host closes is in force after the first run that reaches Pangolin. A block
-   and a first login also reach a host that is held, kept or waiting for its removal, and they are
-   all that a run deploys which is refused for removing everything. A host whose sources ask for
-   protection is never left public. `blocks` and `members` check the details.
+2. What the owner of a host closes is in force after the first run that reaches Pangolin. That goes
+   for each annotation alone, also if the host is held or kept, and it is all that a run deploys
+   which is refused for removing everything. A host whose sources ask for protection is never left
+   public. `revocations`, `blocks` and `members` check the details.
 3. No host, port or DNS record leads to another namespace's backend, uses its Secret or is closed
    by it, unless an approval or a setting allows the move, or the reservation has ended.
 4. Reports are true, and explain what `advice` lists.
@@ -111,6 +111,14 @@ class Case(NamedTuple):
     def is_moving(self, live):
         """Say whether a move may be under way, which leaves open who owns the host."""
         return self.record.is_moving and self.own(live) != self.asks
+
+    def may_be_kept(self, live):
+        asks = self.own(live)
+        is_torn = bool(asks[1:]) and any(ask.named & {*LOCKS, "private"} for ask in asks)
+        # A way to another Gateway is refused for its address list, and the host keeps its old way.
+        gateways = serving.gateways_at(live.targets)
+        is_barred = any(ask.has_list and gateways != {ask.gateway} - {""} for ask in asks)
+        return is_torn or is_barred or any(ask.is_flawed for ask in asks)
 
     def closings(self, live):
         return [it for it in self.wishes if it.namespace in live.backends]
@@ -301,7 +309,7 @@ def without_login(case, sight):
         return
     is_unmet = any(it.is_unmet for it in asks) and not any(it.door.sso for it in asks)
     # `check_not_public` has no such exception.
-    if not excuse(Excuse.KEPT, applies=is_unmet):
+    if not excuse(Excuse.MAY_WAIT, applies=is_unmet):
         yield f"a first login is not in force{_state(case, live)}", f"{sight}"
 
 
@@ -314,12 +322,28 @@ def check_not_public(case, sight):
     if "rules" in case.record.edited or case.record.lost:
         strangers -= admitted(live.door.but(sso=True))
     if asks and strangers:
+        if case.record.excuse(Excuse.MAY_WAIT, applies=_has_waiting_list(live, asks)):
+            return
         place = " under a shared policy" if live.is_shared else ""
         yield f"a host that asks for protection stays public{place}", f"{sight}"
     elif not live.door.has_login:
         asks = [ask for ask in case.closings(live) if ask.door.enabled]
         if unchallenged := strangers & NOBODY.union(*(ask.challenged for ask in asks)):
             yield "strangers get past a missing login", f"{in_words(unchallenged)} at {sight}"
+
+
+def _has_waiting_list(live, asks):
+    """Say whether an old list of rules lets some strangers skip a login that others meet.
+
+    `revocations` checks that the new list is not plainly stricter.
+    """
+    door = live.door
+    challenged = STRANGERS & (admitted(OPEN.but(rules=door.rules)) - admitted(door))
+    return (
+        bool(challenged)
+        and not live.is_shared
+        and all(ask.door.rules != door.rules for ask in asks)
+    )
 
 
 def _state(case, live):
@@ -347,9 +371,9 @@ def beyond_closing(case, before, after):
         if not any(case.host in policy.get(it, ()) for it in before.backends):
             return
     opened_to = after.visits - before.visits
-    # To restore the value of its Secret closes a host to those who know the one from the dashboard.
+    # The present value of a Secret closes a host to those who know the old one.
     for old, new in zip(before.lives, after.lives, strict=False):
-        locks = {it: getattr(new.door, it) for it in LOCKS if getattr(old.door, it) == HAND}
+        locks = {it: getattr(new.door, it) for it in LOCKS if getattr(old.door, it)}
         opened_to -= admitted(old.door.but(**{lock: it for lock, it in locks.items() if it}))
     if after.targets != before.targets or opened_to:
         yield "a refused run does more than close", f"{before} becomes {after}"
@@ -365,22 +389,14 @@ def check_no_survivor(case, sight):
 
 
 def _unprotected(case, sight, held, *, is_deep):
+    """Check the access of a host as a whole. `revocations` checks one that is kept or held."""
     live, record = case.live(sight), case.record
     asks, door = case.own(live), live.door
-    is_torn = bool(asks[1:]) and any(it.named & {*LOCKS, "private"} for it in asks)
-    # A way to another Gateway is refused for its address list, and the host keeps its old way.
-    gateways = serving.gateways_at(live.targets)
-    is_barred = any(it.has_list and gateways != {it.gateway} - {""} for it in asks)
-    is_kept = is_torn or is_barred or any(it.is_flawed for it in asks)
-    if record.excuse(Excuse.KEPT, applies=is_kept):
-        return
     # A host that would open to strangers counts as new, and may wait for its routes.
     opens = "shared" in held and any(admitted(it.door) & STRANGERS for it in asks)
     # The wider access that a host would have behind a Gateway waits with its move there.
     opens |= "moved" in held and any(admitted(it.door) - sight.visits for it in asks)
-    if record.excuse(Excuse.WIDER_HELD, applies="weakened" in held or opens):
-        yield from _unrevoked(record, asks, sight, door, is_deep=is_deep)
-    else:
+    if not (case.may_be_kept(live) or "weakened" in held or opens):
         # With `pic:defaultLogin`, a host keeps the login whose annotation has gone.
         doors = dict.fromkeys((*asked_doors(asks), *asked_doors(with_default_login(case, asks))))
         bounds = [_bound(record, it, asks, door, is_deep=is_deep) for it in doors]
@@ -411,20 +427,6 @@ def _bound(record, asked, asks, door, *, is_deep):
     bound = asked.but(**{part: getattr(door, part) for part in others})
     record.excuse(Excuse.BY_HAND, applies=not others.isdisjoint(named))
     return bound
-
-
-def _unrevoked(record, asks, sight, door, *, is_deep):
-    """Yield the members and the values of locks that have to go although something is held."""
-    stricter = {}
-    for part in record.written - (set() if is_deep else record.edited.keys()):
-        values = [getattr(it.door, part) for it in asks]
-        has = getattr(door, part)
-        if part in ("roles", "users") and any(it.door.sso for it in asks):
-            stricter[part] = has & NOBODY.union(*values)
-        elif part in LOCKS and has and values[0] and has[:3] == values[0][:3]:
-            stricter[part] = values[0]
-    if revoked := sight.visits - admitted(door.but(**stricter)):
-        yield "a revocation waits with a held change", f"{in_words(revoked)} at {sight}"
 
 
 def is_told(review, host, *reasons, result=None):

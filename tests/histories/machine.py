@@ -8,14 +8,17 @@ from tests.histories import choosing, replaying, troubles
 from tests.histories.choosing_edits import EditChooser, with_explicit
 from tests.histories.choosing_protection import ProtectionChooser
 from tests.histories.choosing_reach import ReachChooser
+from tests.histories.choosing_revocations import RevocationChooser
 from tests.histories.choosing_widenings import WideningChooser
 from tests.histories.steps import Settle
 
 STEPS = 30
 # An edit of many hosts takes a step for each, so this makes about as many runs.
 STEPS_OF_WIDENINGS = 50
+# A host has to be deployed, and then kept or held, before an edit counts.
+STEPS_OF_REVOCATIONS = 40
 # Each has a module `choosing_TOPIC`.
-TOPICS = ("reach", "protection", "edits", "widenings")
+TOPICS = ("reach", "protection", "edits", "widenings", "revocations")
 
 
 @dataclass
@@ -48,15 +51,18 @@ class Tally:
 def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
     """Return the steps of a history, which depend on nothing but the arguments.
 
-    With all `topics`, every fifth history dwells on widenings under `pic:autoApprove`. Of the
-    others, two in seven dwell on ordinary edits. Every third of the remaining ones dwells on
-    protection that may not be in force, and the rest, if their number is odd, on what strangers
-    reach. The topic `edits` brings that setting to a third of the histories that lack it.
+    With all `topics`, every fifth history dwells on widenings under `pic:autoApprove`. Another
+    fifth take access away from kept and held hosts. Of the others, two in seven dwell on ordinary
+    edits. Every third of the remaining ones dwells on protection that may not be in force, and the
+    rest, if their number is odd, on what strangers reach. The topic `edits` brings that setting to
+    a third of the histories that lack it.
     """
     random = Random(f"{seed} {number}")  # noqa: S311 - it chooses steps
     chooser, length = choosing.Chooser, STEPS
     if "widenings" in topics and number % 5 == 3:
         chooser, length = WideningChooser, STEPS_OF_WIDENINGS
+    elif "revocations" in topics and number % 5 == 4:
+        chooser, length = RevocationChooser, STEPS_OF_REVOCATIONS
     elif "edits" in topics and number % 7 in (1, 4):
         chooser = EditChooser
     elif "protection" in topics and number % 3 == 2:

@@ -85,7 +85,18 @@ class Manifests:
         self._put("SecurityPolicy", namespace, name, policy)
         return body if policy else filters.on_route(body, kind)
 
+    def deselect(self, step):
+        tenants, ingress = self._tenants, step.ingress
+        if ingress not in tenants.all_ingresses or tenants.parents[ingress]:
+            return
+        tenants.ingresses.pop(ingress, None)
+        self._applied.pop(ingress, None)
+        tenants.deselected[ingress] = step.annotations
+        body = objects.ingress(self._word(ingress), step.annotations, 80, "other")
+        self._put("Ingress", ingress.partition("/")[0], tenants.object_name(ingress), body)
+
     def delete(self, step):
+        self._tenants.deselected.pop(step.ingress, None)
         self._tenants.ingresses.pop(step.ingress, None)
         self._applied.pop(step.ingress, None)
         kind = "HTTPRoute" if self._tenants.parents.get(step.ingress) else "Ingress"
@@ -116,7 +127,7 @@ class Manifests:
 
     def delete_sources(self):
         tenants = self._tenants
-        for ingress in [*tenants.ingresses]:
+        for ingress in tenants.all_ingresses:
             self.delete(steps.Delete(ingress))
         tenants.asked.clear()
         for namespace, record in [*tenants.records]:

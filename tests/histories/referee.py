@@ -3,7 +3,7 @@
 from collections import Counter
 from dataclasses import replace
 
-from tests.histories import dashboard, doors, invariants, serving
+from tests.histories import dashboard, doors, invariants, last_source, serving
 from tests.histories.asks import Ask, is_strict
 from tests.histories.dashboard_renames import DashboardRenames
 from tests.histories.doors import HAND, OPEN, admitted
@@ -315,6 +315,12 @@ class Referee:
     def _check_refused(self, result, before):
         luck = self._server.luck
         is_hindered = luck.struck or bool(self.forbidden)
+        if result.would_remove_all and not (
+            is_hindered or luck.unread or self.holds.has_common_host
+        ):
+            self.report(
+                5, "", last_source.check_refusal(self._tenants, self.cases.values(), before)
+            )
         for host, case in self.cases.items():
             old, new = before[host], self.sights[host]
             self.report(2, host, invariants.beyond_closing(case, old, new))

@@ -4,7 +4,7 @@ After a complete run, a host has a list that its source has asked for, or one th
 the denials from the dashboard may stand among those rules.
 
 A list that plainly keeps more visitors out does not wait, and one that keeps nobody out gets a
-warning.
+warning. `revocations` checks the lists of hosts that are kept or held.
 """
 
 from collections import defaultdict
@@ -16,13 +16,16 @@ from tests.histories.steps import WORDS, full_name
 class RuleLists:
     """Knows each list that a host may have."""
 
-    def __init__(self, referee):
-        self._referee = referee
+    def __init__(self, tenants, referee):
+        self._tenants, self._referee = tenants, referee
         self._lists, self._denials = defaultdict(lambda: {()}), defaultdict(set)
         # By host: its sight after the last run, if that run was complete and has held nothing.
         self._settled = {}
 
     def deploying(self, _offers):
+        for ingress, annotations in self._tenants.deselected.items():
+            parts = dict(self._tenants.read_parts(ingress.partition("/")[0], annotations))
+            self._lists[self._tenants.named(ingress)].add(_normal(parts.get("rules", ())))
         for host in WORDS:
             case, sight = self._referee.cases[host], self._referee.sights[host]
             self._lists[host].update(_normal(it.door.rules) for it in (*case.wishes, *sight.lives))
@@ -56,7 +59,7 @@ class RuleLists:
 
     def _check_stricter(self, case, before, live):
         old, new = _normal(before.lives[0].door.rules), _normal(case.asks[0].door.rules)
-        if old and old != new and _is_plainly_stricter(old, new):
+        if old and old != new and _covers_denials(old, new):
             self._referee.met["a list of rules becomes stricter"] += 1
             if _normal(live.door.rules) == old:
                 yield "a stricter list of rules waits", f"{new} at {before}"
@@ -85,7 +88,16 @@ def _has_only_rules(case, live):
     return asks[0].named == {"rules"} and not asks[0].is_flawed
 
 
-def _is_plainly_stricter(old, new):
+def is_plainly_stricter(old, new):
+    """Say whether a new list only adds denials and drops `allow` rules, or widens its denials."""
+    old, new = _normal(old), _normal(new)
+    if all(action == "DROP" for action, _, _ in new) and _covers_denials(old, new):
+        return True
+    staying = [rule for rule in old if rule in new or rule[0] != "ACCEPT"]
+    return staying == [rule for rule in new if rule in old or rule[0] != "DROP"]
+
+
+def _covers_denials(old, new):
     """Say whether a list only denies, and the denials that begin a new list cover all of it."""
     leading = set(takewhile(lambda rule: rule[0] == "DROP", new))
     covered = {(action, match, value.removesuffix("/*")) for action, match, value in leading}

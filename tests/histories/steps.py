@@ -228,6 +228,14 @@ class Share(Step):
 
 
 @step
+class Deselect(Step):
+    """Give an Ingress these annotations, and a class that nothing serves. `Apply` ends that."""
+
+    ingress: str
+    annotations: dict
+
+
+@step
 class Delete(Step):
     ingress: str
 
@@ -334,6 +342,11 @@ class Rename(Step):
 @step
 class RenameRole(Step):
     """Rename the role Ops, or give it its name back."""
+
+
+@step
+class Leave(Step):
+    """Remove Ann from the organisation, and so from all resources."""
 
 
 @step

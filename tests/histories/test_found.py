@@ -8,6 +8,7 @@ from tests.histories.steps import (
     Approve,
     Create,
     Delete,
+    Deselect,
     Diff,
     Divide,
     Dns,
@@ -232,8 +233,8 @@ FOUND = {
         Up(acknowledge="refusal"),
     ],
     "the digest of a refusal works once": [
-        *[Apply("red/a"), Up(), Delete("red/a"), Up(acknowledge="refusal")],
-        *[Apply("red/a"), Up(), Delete("red/a"), Up(again=True)],
+        *[Apply("red/a"), Up(), Deselect("red/a", {}), Up(acknowledge="refusal")],
+        *[Apply("red/a"), Up(), Deselect("red/a", {}), Up(again=True)],
     ],
     "a digest for rules does not approve a host without them": [
         Apply("red/a", annotations=SSO),

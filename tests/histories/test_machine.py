@@ -11,11 +11,14 @@ from tests.histories import choosing, replaying, steps, troubles
 from tests.histories.choosing_edits import EditChooser
 from tests.histories.choosing_protection import ProtectionChooser
 from tests.histories.choosing_reach import ReachChooser
+from tests.histories.choosing_revocations import RevocationChooser
 from tests.histories.choosing_widenings import WideningChooser
 from tests.histories.exceptions import Excuse
 from tests.histories.steps import Apply, Approve, Create, Pause, Settle, Status, Up
 
 HERE = Path(__file__).parent
+# The manual keeps these for old links.
+OLD_ANCHORS = ("kept", "wider-held")
 LOGIN = Apply("red/a", {"sso": "true"})
 BLUE = {"siteId": 1, "ip": "web.blue.svc.cluster.local", "port": 80, "method": "http"}
 
@@ -23,7 +26,13 @@ BLUE = {"siteId": 1, "ip": "web.blue.svc.cluster.local", "port": 80, "method": "
 @pytest.fixture(scope="module")
 def histories():
     plain = [choosing.history(Random(seed), 30) for seed in range(1000)]  # noqa: S311
-    for chooser in (ReachChooser, ProtectionChooser, EditChooser, WideningChooser):
+    for chooser in (
+        ReachChooser,
+        ProtectionChooser,
+        EditChooser,
+        WideningChooser,
+        RevocationChooser,
+    ):
         plain += [choosing.history(Random(it), 30, chooser=chooser) for it in range(100)]  # noqa: S311
     random = Random(1)  # noqa: S311
     woven = [troubles.woven(random, it) for it in plain]
@@ -51,7 +60,8 @@ def test_each_exception_is_used():
 
 def test_the_manual_lists_each_exception():
     page = (HERE.parents[1] / "docs" / "safety.md").read_text()
-    listed = re.findall(r'^- <a id="([a-z-]+)"></a>', page, re.MULTILINE)
+    anchors = "".join(re.findall(r'^- (?:<a id="[a-z-]+"></a>)+', page, re.MULTILINE))
+    listed = [name for name in re.findall(r'"(.+?)"', anchors) if name not in OLD_ANCHORS]
     assert sorted(listed) == sorted(it.name.lower().replace("_", "-") for it in Excuse)
 
 

@@ -27,6 +27,7 @@ from tests.histories.proxies import Proxies
 from tests.histories.referee import Referee
 from tests.histories.registers import Registers
 from tests.histories.renames import Renames
+from tests.histories.revocations import Revocations
 from tests.histories.rule_lists import RuleLists
 from tests.histories.second_names import SecondNames
 from tests.histories.site import PIHOLE_URL, Result
@@ -83,9 +84,11 @@ class World:
         self.logins = Logins(self.tenants, self.referee)
         self.proxies = Proxies(self.server, self.tenants, self.referee, self.logins)
         self._renames = Renames(self.tenants, self.referee)
-        self._missed, self._rule_lists = Missed(self.tenants, self.referee), RuleLists(self.referee)
+        self._missed = Missed(self.tenants, self.referee)
+        self._rule_lists = RuleLists(self.tenants, self.referee)
         self._blocks = Blocks(self.tenants, self.referee)
         self._members = Members(self.tenants, self.referee)
+        self._revocations = Revocations(self.tenants, self.referee)
         self._second_names = SecondNames(self.tenants, self.referee)
         self._unapplied = Unapplied(self.server, self.tenants, self.referee)
         self._external_names = ExternalNames(self.tenants, self.referee)
@@ -175,6 +178,12 @@ class World:
         dashboard.rename_role(self.server)
         roles = self.server.store.roles.values()
         self.tenants.roles = {it["name"]: it["roleId"] for it in roles}
+
+    def _leave(self, _):
+        if user := self.tenants.users.pop("ann@example.com", None):
+            for store in filter(None, (self.server.store, self._copy)):
+                dashboard.remove_user(store, user)
+            self.referee.look_again()
 
     def _replace_site(self, _):
         dashboard.replace_site(self.server)
@@ -436,7 +445,7 @@ class World:
         referee = self.referee
         of_referee = referee.tenancy, referee.strays, referee.hand_made, referee.edits
         own = self.logins, self._missed, self._rule_lists, self.proxies, self._renames
-        own += self._blocks, self._members, self._second_names, self._unapplied
+        own += self._blocks, self._members, self._revocations, self._second_names, self._unapplied
         for judge in (*own, self._external_names, *of_referee, self._advice):
             judge.deploying(offers)
         self.trace.append("  pic up")
@@ -465,6 +474,8 @@ class World:
         self.logins.deployed(result, review, is_done=is_done, is_deep=step.full)
         self._missed.deployed(result, review, is_done=is_done)
         self._rule_lists.deployed(result, review, is_done=is_done)
+        is_hindered = luck.struck or luck.unread == "pangolin" or self.referee.forbidden
+        self._revocations.deployed(result, is_undisturbed=not is_hindered, is_deep=step.full)
         self._is_undisturbed = is_done and not luck.unread
         own = self._blocks, self._members, self._second_names, self._unapplied
         for judge in (*own, self._external_names, self.referee.edits, self.referee.renamed):
