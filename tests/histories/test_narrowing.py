@@ -248,12 +248,76 @@ def test_sources_that_split_the_methods_keep_both(host):
     assert host.admitted == {"ops", "password"}
 
 
+def test_a_rotation_arrives_while_the_sources_name_different_secrets(host):
+    host.deploy(**PASSWORD)
+    host.apply_sibling(**OTHER_PASSWORD)
+    host.rotate_password()
+
+    host.lab.up()
+
+    assert host.admitted == {"new-password"}
+
+
+def test_the_mistake_of_a_sibling_takes_no_method_or_rule(host):
+    host.deploy(**ROLE, **PASSWORD, rules=OFFICE)
+
+    host.apply_sibling(sso_roles="")
+    host.lab.up()
+
+    assert host.admitted == {"ops", "password", "office"}
+
+
+def test_a_narrowed_whitelist_keeps_the_digest_of_a_removal(host):
+    host.deploy(whitelist_emails="*@example.org")
+    host.spec = {"ingressClassName": "typo"}
+
+    held = host.deploy(whitelist_emails="joe@example.org")
+
+    assert (host.admitted, digest(host.lab.up(), HOST)) == ({"joe"}, digest(held, HOST))
+
+
+def test_a_refused_run_that_narrows_costs_no_later_approval(host):
+    host.lab.settings["autoApprove"] = "explicit"
+    host.deploy(**TEAM)
+    host.apply(**ROLE)
+    assert host.lab.up(ingressClasses=["typo"]).code == 3
+
+    assert (host.deploy(**ROLE, **PASSWORD).code, host.admitted) == (0, {"ops", "password"})
+
+
+@pytest.mark.parametrize(
+    ("mistake", "reason"),
+    [
+        ({"sso_role": "Ops"}, "UnknownAnnotation"),
+        ({"password_secret_ref": "late"}, "SecretUnusable"),
+    ],
+)
+def test_the_mistake_of_an_ingress_without_its_class_is_named(host, mistake, reason):
+    host.deploy()
+    host.spec = {"ingressClassName": "typo"}
+
+    run = host.deploy(**mistake)
+
+    assert host.admitted == set()
+    assert reason in run.out + run.err
+
+
+def test_a_login_whose_loss_is_held_stops_no_second_name(host):
+    host.deploy(**PASSWORD, require_login="true")
+    host.lab.expose("b")
+
+    run = host.deploy(require_login="true")
+
+    assert [held["host"] for held in run.report["held"]] == [HOST]
+
+
 MISTAKES = [
     {"rules": "deny country UK"},
     {"sso_roles": ""},
     {"require_login": ""},
     {"sso_role": "Ops"},
     {"visibility": ""},
+    {"sso_provider": "nobody"},
     {"whitelist_emails": "eve"},
 ]
 

@@ -434,7 +434,7 @@ def _stop_if_refused(engine_pass: EnginePass, checks: Checks) -> None:
         final.raise_refusal()
     except RefusedError as error:
         if pulumi.runtime.is_dry_run():
-            first = "only close the hosts that it shows, and " if final.protects_only else ""
+            first = "only restrict the hosts that it shows, and " if final.protects_only else ""
             checks.warn(f"`pulumi up` would {first}refuse this:\n{error}")
         elif not final.may_deploy:
             raise

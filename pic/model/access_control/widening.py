@@ -149,7 +149,7 @@ def _find_added_members(before: AccessPolicy, after: AccessPolicy) -> Iterator[W
     for part, noun in _LIST_NOUNS.items():
         admitted_before = _list_admitted(before, part)
         for value in _list_admitted(after, part):
-            if not _is_admitted(value, admitted_before):
+            if not is_admitted(value, admitted_before):
                 yield Widening(part, f"{noun} {value} added", way_in=f"{noun} {value}")
     for part, noun in ((Part.LINKS, "share link"), (Part.CLIENTS, "machine client")):
         if getattr(after, part) > getattr(before, part):
@@ -165,7 +165,7 @@ def _list_admitted(policy: AccessPolicy, part: Part) -> list[str]:
     return sorted(getattr(policy, part) or ()) if is_in_force else []
 
 
-def _is_admitted(value: str, admitted: Collection[str]) -> bool:
+def is_admitted(value: str, admitted: Collection[str]) -> bool:
     """Say whether a role, user or address is admitted; `*@example.com` admits a whole domain."""
     if value in admitted:
         return True
@@ -256,7 +256,7 @@ def _list_admitted_by_both(
             {
                 member
                 for member in (*old, *new)
-                if _is_admitted(member, old) and _is_admitted(member, new)
+                if is_admitted(member, old) and is_admitted(member, new)
             }
         )
     )

@@ -224,6 +224,10 @@ class ExplicitEdits:
             sources = self._list_sources(name)
             if sources and not self._is_waiting(name, builder):
                 recorded[name] = access_annotations.summarise(sources)
+            elif self._request.protects_only and name not in self._hosts.planned:
+                # A refused run is taken for a mistake, so its hosts do not count as having left.
+                entry = self._request.memory.find_entry(name)
+                recorded[name] = entry.annotations if entry else {}
             else:
                 recorded[name] = self.find_baseline(name)
         return recorded

@@ -10,7 +10,6 @@ the same proxy can close the host, but gives it no way in of its own.
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
-from fnmatch import fnmatchcase
 from functools import cached_property
 
 from pic.model import names
@@ -24,6 +23,7 @@ from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
 from pic.planning.guard.subjects import HostSubject
 from pic.planning.hosts import access_merge
+from pic.planning.hosts.written_access import list_parent_gateways
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import annotations, selection
 
@@ -94,7 +94,10 @@ class Protectors:
         gateway_names: Collection[str] = host.entry.gateways
         if sources:
             home = self._desired.claimants[host.id].home
-            gateway_names = self._desired.gateways.get((home, host.id), gateway_names)
+            gateway_names = self._desired.gateways.get((home, host.id)) or {
+                *gateway_names,
+                *list_parent_gateways(sources, self._settings),
+            }
         gateways = [self._gateways[name] for name in sorted(self._gateways.keys() & gateway_names)]
         # A source that has left the host still decides if no other source asks for its login.
         has_former_login = host.entry.declared.has_login and not any(
@@ -215,16 +218,7 @@ class Protectors:
             *host.entry.gateways,
             *(str(owner.about) for owner in owners if owner.kind == names.GATEWAY),
         }
-        for source in self.find_sources(host):
-            if not source.route:
-                continue
-            for parent in source.route.parents:
-                name = f"{parent.namespace}/{parent.name}"
-                is_listed = any(
-                    fnmatchcase(name, listed.gateway) for listed in self._settings.gateways
-                )
-                if is_listed and parent.kind == names.GATEWAY:
-                    named.add(name)
+        named |= list_parent_gateways(self.find_sources(host), self._settings)
         return [self._gateways[name] for name in sorted(named) if name in self._gateways]
 
     @cached_property

@@ -115,7 +115,8 @@ class SecondNames:
         """Say whether a host's login is gone and pic cannot restore it, so that pic blocks it."""
         entry = self._request.memory.register.hosts.get(live.host)
         planned = self._planned.get(live.host)
-        if entry is None:
+        # A withheld host may have a login that only stands in for the lost one.
+        if entry is None or (live.policy.has_login and not entry.withheld):
             return False
         needs_login = entry.requires_login
         policy = live.policy

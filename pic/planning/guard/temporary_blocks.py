@@ -24,7 +24,7 @@ from pic.planning.hosts import effective_access
 from pic.planning.hosts.protection_requests import find_request
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.plan_request import PlanRequest
-from pic.planning.sources import selection
+from pic.planning.sources import credentials, selection
 from pic.planning.sources.annotations import IngressOptions
 from pic.planning.sources.keys import PASSING, PREFIX, REQUIRE_LOGIN
 
@@ -126,6 +126,7 @@ class TemporaryBlocks:
         request = self._desired.protection_requests.get(host.id) if planned else None
         has_dashboard = self._request.snapshot.schema.access
         request = request or find_request(other_sources, has_dashboard=has_dashboard)
+        self._report_mistakes(host, other_sources)
         if not (request or resource.held or resource.requires_login):
             return
         policy = _predict_unblocked_access(resource, host)
@@ -154,6 +155,26 @@ class TemporaryBlocks:
             sources += protectors.find_gateways(host)
         settings = self._request.settings
         return [(source, selection.parse_options(source, settings)) for source in sources]
+
+    def _report_mistakes(
+        self, host: HostSubject, sources: Sequence[tuple[Ingress, IngressOptions]]
+    ) -> None:
+        """Warn of the unusable protections of sources that planning has ignored."""
+        snapshot = self._request.snapshot
+        for source, options in sources:
+            if source.key not in self._desired.ignored:
+                continue
+            problems = [options.unusable if options.protection_unreadable else None]
+            if snapshot.schema.access:
+                problems += (
+                    credentials.check_secret(
+                        credential, name, snapshot.secrets, self._request.settings
+                    )
+                    for credential, name in options.access.credentials.items()
+                )
+            self._notices.add(
+                source, *(replace(problem, host=host.id) for problem in problems if problem)
+            )
 
     def _block_for_request(
         self, host: HostSubject, request: ProtectionRequest, planned: Resource | None

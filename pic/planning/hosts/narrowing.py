@@ -25,6 +25,7 @@ from pic.model.access_control.policy import (
     Part,
     make_declared_policy,
 )
+from pic.model.access_control.secrets import Stamp
 from pic.model.access_control.widening import restrict_policy
 from pic.model.ingress import Ingress, Key
 from pic.model.plan import LiveResource, Resource
@@ -43,8 +44,9 @@ from pic.planning.hosts.rules import HostRules
 from pic.planning.hosts.written_access import WrittenAccess, list_named_methods
 from pic.planning.ownership.next_register import make_entry_from_live
 from pic.planning.ownership.plan_request import PlanRequest
+from pic.planning.sources import annotations
 from pic.planning.sources.annotations import IngressOptions
-from pic.planning.sources.keys import PASSING
+from pic.planning.sources.keys import PASSING, PREFIX
 
 # The parts of a policy that belong to each login method.
 _METHOD_PARTS = {
@@ -129,9 +131,11 @@ class Narrower:
         into digests, which must be the same before and after the run that narrows the host.
         """
         entry = self._request.memory.find_entry(live.host)
-        recorded_gateways = set(entry.gateways if entry else ())
-        gateways = self._claimed_gateways.get((resource.namespace, claimed.host), recorded_gateways)
         sources = self._look_up_sources(claimed.claims)
+        gateways = self._claimed_gateways.get((resource.namespace, claimed.host)) or {
+            *(entry.gateways if entry else ()),
+            *written_access.list_parent_gateways(sources, self._request.settings),
+        }
         sources += (
             gateway.source
             for gateway in self._request.snapshot.gateways
@@ -152,7 +156,14 @@ class Narrower:
 
     def _read_sources(self, sources: Sequence[Ingress], entry: HostEntry) -> WrittenAccess:
         request = self._request
-        return written_access.read_sources(sources, entry, request.snapshot, request.settings)
+        checked = list(map(self._invalidate_unknown_values, sources))
+        return written_access.read_sources(checked, entry, request.snapshot, request.settings)
+
+    def _invalidate_unknown_values(self, source: Ingress) -> Ingress:
+        """Return a source in which a value that the target lacks is empty, and so invalid."""
+        unknown = self._rules.list_unknown_values(annotations.read(source.annotations).access)
+        emptied = {f"{PREFIX}{name}": "" for name in unknown}
+        return replace(source, annotations={**source.annotations, **emptied}) if emptied else source
 
     def _add_first_login(
         self,
@@ -189,14 +200,7 @@ class Narrower:
         """
         own_parts = self._list_own_parts(policy, host)
         present = _list_methods(policy) & own_parts
-        claims = host.written.separate
-        if self._request.settings.default_login and not any(
-            logins.decides_login(claim.options) for claim in claims
-        ):
-            claims = [replace(claim, options=replace(claim.options, sso=True)) for claim in claims]
-        # A source that names none of the present methods asks for a change that needs an approval.
-        claims = [claim for claim in claims if list_named_methods(claim.options, policy) & present]
-        claims = [_fill_unclear_parts(claim, claims, policy, host.unseen) for claim in claims]
+        claims = self._select_login_claims(policy, present, host)
         shared = _list_methods(access_merge.merge_policy(claims)) & present
         for method in present:
             naming = [
@@ -211,6 +215,26 @@ class Narrower:
                 policy = self._narrow_method(policy, method, deciding, host)
         return policy
 
+    def _select_login_claims(
+        self, policy: AccessPolicy, present: set[Part], host: _Host
+    ) -> list[Claim]:
+        """Return the claims with a say in the present login, and fill their unclear parts."""
+        claims = host.written.separate
+        if self._request.settings.default_login and not any(
+            logins.decides_login(claim.options) for claim in claims
+        ):
+            claims = [replace(claim, options=replace(claim.options, sso=True)) for claim in claims]
+        # A source that names none of the present methods asks for a change that needs an approval.
+        claims = [claim for claim in claims if list_named_methods(claim.options, policy) & present]
+        # One that names a method only by mistake must not take the others from a valid source.
+        valid = [
+            claim for claim in claims if written_access.has_valid_login(claim.options)
+        ] or claims
+        unseen = host.unseen.union(
+            *(claim.options.unclear for claim in claims if claim not in valid)
+        )
+        return [_fill_unclear_parts(claim, valid, policy, unseen) for claim in valid]
+
     def _narrow_method(
         self, policy: AccessPolicy, method: Part, claims: Sequence[Claim], host: _Host
     ) -> AccessPolicy:
@@ -220,6 +244,8 @@ class Narrower:
         own_parts = self._list_own_parts(policy, host)
         for part in MEMBERS if method is Part.SSO else (method,):
             value = getattr(usable, part)
+            if value is None and part in SECRETS:
+                value = _find_new_version(getattr(policy, part), part, claims)
             if value is not None and (value != getattr(policy, part) or part in own_parts):
                 policy = policy.with_part(part, value)
             elif part in MEMBERS and part in own_parts and getattr(asked, part) is None:
@@ -233,8 +259,6 @@ class Narrower:
             return policy
         rules = access_merge.merge_access(claims).rules
         if rules is None and Part.RULES not in self._list_own_parts(policy, host):
-            return policy
-        if rules and self._rules.without_unknown_parts(Access(rules=rules)).rules is None:
             return policy
         unclear = host.unseen.union(*(claim.options.unclear for claim in host.written.separate))
         exceptions = {rule for rule in policy.rules if rule.action != DENY}
@@ -268,6 +292,12 @@ def _list_methods(policy: AccessPolicy) -> set[Part]:
     if policy.emails is not None:
         methods.add(Part.EMAILS)
     return methods
+
+
+def _find_new_version(stamp: str, credential: Part, claims: Sequence[Claim]) -> str | None:
+    """Return the present stamp of a deployed Secret, if one of the claims still names it."""
+    named = filter(None, (claim.options.access.credentials.get(credential) for claim in claims))
+    return next((new for new in named if stamp and Stamp.of(new)[:2] == Stamp.of(stamp)[:2]), None)
 
 
 def _fill_unclear_parts(

@@ -204,6 +204,17 @@ class HostRules(ABC):
         is_unknown = self.check_members(Access(users=access.users), "")
         return replace(access, users=None) if is_unknown else access
 
+    def list_unknown_values(self, access: Access) -> list[str]:
+        """Return the annotations whose kind of rule or identity provider the target lacks."""
+        unknown = []
+        if access.rules and self.check_members(Access(rules=access.rules), ""):
+            unknown.append("rules")
+        if access.pass_through.provider and self.check_members(
+            Access(pass_through=access.pass_through), ""
+        ):
+            unknown.append(SSO_PROVIDER.annotation)
+        return unknown
+
     def normalise_users(self, access: Access) -> Access:
         """Return `access` with each user spelt as the target does; unchanged by default."""
         return access

@@ -6,6 +6,7 @@ is invalid or misspelt, or whose Secret is unusable, only counts as unclear.
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from fnmatch import fnmatchcase
 from typing import Any
 
 from pic.model import names
@@ -109,6 +110,25 @@ def list_named_methods(options: IngressOptions, deployed: AccessPolicy) -> set[P
     if options.sso or may_stay_private or not options.unclear.isdisjoint((Part.SSO, *IMPLY_SSO)):
         methods.add(Part.SSO)
     return methods
+
+
+def has_valid_login(options: IngressOptions) -> bool:
+    """Say whether a source names a login method in an annotation that is not unclear."""
+    access = options.access
+    return without_accidental_sso(options).sso or bool(access.emails or access.credentials)
+
+
+def list_parent_gateways(sources: Iterable[Ingress], settings: Settings) -> set[str]:
+    """Return the Gateways in `pic:gateways` that some routes name, as `namespace/name`."""
+    parents = (parent for source in sources if source.route for parent in source.route.parents)
+    named = (
+        f"{parent.namespace}/{parent.name}" for parent in parents if parent.kind == names.GATEWAY
+    )
+    return {
+        name
+        for name in named
+        if any(fnmatchcase(name, listed.gateway) for listed in settings.gateways)
+    }
 
 
 def find_unseen_annotations(entry: HostEntry, sources: Iterable[Ingress]) -> frozenset[str]:

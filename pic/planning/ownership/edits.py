@@ -11,6 +11,7 @@ from typing import Any
 from pic.model import serialise
 from pic.model.access_control.access import Access
 from pic.model.access_control.policy import MEMBERS, Part
+from pic.model.access_control.widening import is_admitted
 from pic.model.backends import HealthCheck
 from pic.model.plan import LiveResource
 from pic.model.register import HostEntry
@@ -75,7 +76,10 @@ def without_added_members(access: Access, deployed: Access) -> Access:
         live_members = getattr(access, part)
         deployed_members = getattr(deployed, part)
         if live_members and deployed_members:
-            still_live = tuple(member for member in live_members if member in deployed_members)
+            # pic itself may narrow `*@example.com` to one address.
+            still_live = tuple(
+                member for member in live_members if is_admitted(member, deployed_members)
+            )
             # If no deployed member is live any more, keep the deployed list. In the register, an
             # empty list would mean that pic does not manage the list.
             lists[part.value] = still_live or deployed_members

@@ -16,6 +16,7 @@ from pic.model.notices import Problem, Reason, make_digest
 from pic.model.register import HostEntry
 from pic.planning.hosts import access_merge, protections
 from pic.planning.hosts.claims import Claim, ClaimedHost
+from pic.planning.hosts.written_access import has_valid_login
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory
 from pic.planning.sources.annotations import IngressOptions
@@ -100,16 +101,12 @@ def with_owner_protections(
     if any(losing.require_login for losing in losing_options):
         options = replace(options, require_login=True)
     # With the Integration API, a mistake gets the temporary block in place of SSO.
-    asks_for_login = _has_login if has_operator else _names_valid_login
+    asks_for_login = _has_login if has_operator else has_valid_login
     if any(map(asks_for_login, losing_options)) and not any(map(_has_login, claimed.options)):
         options = replace(options, sso=True)
     return replace(
         claimed, claims=(replace(first, options=options), *others), losing_claims=losing_claims
     )
-
-
-def _names_valid_login(options: IngressOptions) -> bool:
-    return (options.sso and not options.sso_by_mistake) or access_merge.has_other_login(options)
 
 
 def _has_login(options: IngressOptions) -> bool:
