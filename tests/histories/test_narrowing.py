@@ -318,6 +318,8 @@ MISTAKES = [
     {"sso_role": "Ops"},
     {"visibility": ""},
     {"sso_provider": "nobody"},
+    {"sso_provder": "nobody"},
+    {"pasword_secret_ref": "door"},
     {"whitelist_emails": "eve"},
 ]
 

@@ -45,7 +45,8 @@ def narrow_waiting_hosts(
         if not (resource.held or name in held_hosts) or resource.port or name in builder.withheld:
             continue
         host = hosts.find_live(name)
-        if host is None or host.live is None or host.is_moved_by(resource):
+        # A private host that pic cannot list is kept without being declared (`adopts`).
+        if host is None or host.live is None or host.is_moved_by(resource) or not resource.adopts:
             continue
         sources = protectors.find_deciding_sources(host)
         protecting = protectors.find_protecting_sources(host) if resource.held else []

@@ -203,9 +203,7 @@ class Narrower:
         claims = self._select_login_claims(policy, present, host)
         shared = _list_methods(access_merge.merge_policy(claims)) & present
         for method in present:
-            naming = [
-                claim for claim in claims if method in list_named_methods(claim.options, policy)
-            ]
+            naming = [claim for claim in claims if method in list_named_methods(claim.options)]
             if claims and method not in shared and (shared or not naming):
                 for part in own_parts.intersection(_METHOD_PARTS[method]):
                     policy = policy.with_part(part, getattr(AccessPolicy(), part))
@@ -225,7 +223,7 @@ class Narrower:
         ):
             claims = [replace(claim, options=replace(claim.options, sso=True)) for claim in claims]
         # A source that names none of the present methods asks for a change that needs an approval.
-        claims = [claim for claim in claims if list_named_methods(claim.options, policy) & present]
+        claims = [claim for claim in claims if list_named_methods(claim.options) & present]
         # One that names a method only by mistake must not take the others from a valid source.
         valid = [
             claim for claim in claims if written_access.has_valid_login(claim.options)
@@ -312,7 +310,7 @@ def _fill_unclear_parts(
             # Where another source has a valid value, this one must not contradict it.
             valid = (getattr(other.options.access, part) for other in claims)
             values[part] = next(filter(None, valid), getattr(policy, part) or None)
-    keeps_sso = Part.SSO in list_named_methods(options, policy) or Part.SSO in unseen
+    keeps_sso = Part.SSO in list_named_methods(options) or Part.SSO in unseen
     access = replace(options.access, **values)
     return replace(claim, options=replace(options, sso=keeps_sso and policy.sso, access=access))
 
@@ -335,7 +333,7 @@ def _without_absent_login(claim: Claim, policy: AccessPolicy) -> Claim:
     The login of one source turns each `allow` of another into `pass`. That has to wait with it.
     """
     options = claim.options
-    if options.require_login or list_named_methods(options, policy) & _list_methods(policy):
+    if options.require_login or list_named_methods(options) & _list_methods(policy):
         return claim
     rules_alone = IngressOptions(
         access=Access(rules=options.access.rules), has_rule_conflict=options.has_rule_conflict

@@ -249,7 +249,7 @@ class _Settler:
             return tenancy.with_owner_protections(
                 claimed,
                 competing_claims,
-                has_operator=not memory.limits.settings.capabilities.direct,
+                has_operator=not memory.keeps_hashes,
             )
         return claimed
 

@@ -209,10 +209,10 @@ class HostRules(ABC):
         unknown = []
         if access.rules and self.check_members(Access(rules=access.rules), ""):
             unknown.append("rules")
-        if access.pass_through.provider and self.check_members(
-            Access(pass_through=access.pass_through), ""
-        ):
-            unknown.append(SSO_PROVIDER.annotation)
+        if access.pass_through.provider:
+            problem = self.check_members(Access(pass_through=access.pass_through), "")
+            if problem and not problem.unread:
+                unknown.append(SSO_PROVIDER.annotation)
         return unknown
 
     def normalise_users(self, access: Access) -> Access:

@@ -11,7 +11,7 @@ from typing import Any
 
 from pic.model import names
 from pic.model.access_control.access import Access
-from pic.model.access_control.policy import SECRETS, AccessPolicy, Part
+from pic.model.access_control.policy import SECRETS, Part
 from pic.model.ingress import Ingress
 from pic.model.notices import Ref
 from pic.model.register import HostEntry, hash_source
@@ -19,7 +19,7 @@ from pic.model.snapshot import Snapshot
 from pic.planning.hosts.claims import Claim
 from pic.planning.sources import credentials, selection
 from pic.planning.sources.annotations import NO_OPTIONS, IngressOptions
-from pic.planning.sources.keys import IMPLY_SSO, PASSING, VISIBILITY
+from pic.planning.sources.keys import IMPLY_SSO, PASSING
 from pic.settings.parse import Settings
 
 
@@ -99,15 +99,14 @@ def _stamp_credentials(
     return replace(options, access=replace(options.access, **stamps), unclear=frozenset(unclear))
 
 
-def list_named_methods(options: IngressOptions, deployed: AccessPolicy) -> set[Part]:
+def list_named_methods(options: IngressOptions) -> set[Part]:
     """Return the login methods that a source names, even in an unclear annotation."""
     methods = {
         part
         for part in (Part.EMAILS, *SECRETS)
         if getattr(options.access, part) is not None or PASSING[part] in options.unclear
     }
-    may_stay_private = deployed.private and VISIBILITY in options.unclear
-    if options.sso or may_stay_private or not options.unclear.isdisjoint((Part.SSO, *IMPLY_SSO)):
+    if options.sso or not options.unclear.isdisjoint((Part.SSO, *IMPLY_SSO)):
         methods.add(Part.SSO)
     return methods
 

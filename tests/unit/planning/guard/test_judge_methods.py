@@ -236,17 +236,6 @@ def test_a_held_public_host_gets_its_credential_at_once(world, broken):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("asked", [{"pasword_secret_ref": "door"}, {"visibility": "privat"}])
-def test_a_public_host_whose_protection_cannot_be_read_is_not_said_to_be_open(world, asked):
-    world.ask({})
-
-    context = world.ask(asked)
-
-    assert world.methods() == {"sso"}
-    assert not said(context, Reason.PROTECTION_UNSUPPORTED)
-
-
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "other",
     [{"password_secret_ref": "gate"}, *(METHODS[it] for it in ("sso", "whitelist", "pincode"))],

@@ -122,7 +122,7 @@ def test_enabled_on_a_namespace_holds_unless_it_is_true(value, held):
     ],
     ids=str,
 )
-def test_a_public_host_gets_a_login_for_a_protection_that_cannot_be_read(tmp_path, options):
+def test_a_public_host_is_closed_for_a_protection_that_cannot_be_read(tmp_path, options):
     with publishing(tmp_path) as publisher:
         publisher.ingresses(api.ingress("web", OLD))
         publisher.deploy()
@@ -130,7 +130,7 @@ def test_a_public_host_gets_a_login_for_a_protection_that_cannot_be_read(tmp_pat
 
         publisher.deploy()
 
-        assert [publisher.server.reach(it) for it in (OLD, NEW)] == ["login", "nothing"]
+        assert [publisher.server.reach(it) for it in (OLD, NEW)] == ["blocked", "nothing"]
         assert not publisher.read_context().changes
     by_operator = plan(cluster([ingress(OLD, **options)], [live(OLD)], [entry(OLD)]))
     assert [it.spec.http.sso for it in by_operator.resources] == [True]

@@ -157,7 +157,10 @@ def test_a_pangolin_without_a_rule_gets_no_new_host_and_closes_a_public_one(tmp_
 
         notices = publisher.deploy().plan.notices
 
-        assert [it.reason for it in notices] == [Reason.INVALID_ANNOTATION] * 2
+        assert [it.reason for it in notices] == [
+            *[Reason.INVALID_ANNOTATION] * 2,
+            Reason.PROTECTION_MISSING,
+        ]
         assert says(notices[0].message, "country-is-not", "1.20")
         assert (len(publisher.server.store.resources), rows(publisher)) == (1, {})
-        assert publisher.server.reach(HOST, "/api/x") == "login"
+        assert publisher.server.reach(HOST, "/api/x") == "blocked"

@@ -121,17 +121,6 @@ def test_a_new_host_waits_for_a_name_that_says_no_provider(host: Host, name: str
     assert says(host.notices()[Reason.INVALID_ANNOTATION], name, "Google", "Keycloak")
 
 
-@pytest.mark.parametrize(
-    "mistake", [{"sso_provider": "Nobody"}, {"sso_provider": ""}, {"sso_provder": "Google"}]
-)
-def test_a_public_host_gets_a_login_for_a_mistake(host: Host, mistake: dict[str, str]) -> None:
-    host.up()
-
-    host.up(**mistake)
-
-    assert host.login == (True, None)
-
-
 def test_a_host_keeps_its_provider_while_the_name_says_none(host: Host) -> None:
     host.up(sso_provider="Keycloak")
 
