@@ -127,7 +127,7 @@ def test_a_source_that_has_lost_its_host_can_still_block_it(lab):
     deploy(lab)
     lab.settings |= {"hostPolicy": {"blue": ["*.example.com"]}, **NO_REMOVALS}
 
-    run = deploy(lab, rules=OFFICE)
+    run = deploy(lab, **LATE)
 
     assert (run.held, observe(lab)) == ({A: {"removed"}}, "blocked")
 

@@ -92,6 +92,11 @@ def asks_for_login(options: IngressOptions) -> bool:
     return options.sso or options.require_login or has_other_login(options)
 
 
+def may_name_login(options: IngressOptions) -> bool:
+    """Say whether a source names a login, or has an unreadable protection that may be one."""
+    return options.sso or options.protection_unreadable or has_other_login(options)
+
+
 def has_sso(options: Sequence[IngressOptions]) -> bool:
     """Say whether a host gets the login `sso`, given the options of each of its sources.
 

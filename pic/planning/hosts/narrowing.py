@@ -225,13 +225,13 @@ class Narrower:
         # A source that names none of the present methods asks for a change that needs an approval.
         claims = [claim for claim in claims if list_named_methods(claim.options) & present]
         # One that names a method only by mistake must not take the others from a valid source.
-        valid = [
-            claim for claim in claims if written_access.has_valid_login(claim.options)
-        ] or claims
-        unseen = host.unseen.union(
-            *(claim.options.unclear for claim in claims if claim not in valid)
-        )
-        return [_fill_unclear_parts(claim, valid, policy, unseen) for claim in valid]
+        deciding = [claim for claim in claims if written_access.has_valid_login(claim.options)]
+        deciding = deciding or [
+            claim for claim in claims if access_merge.may_name_login(claim.options)
+        ]
+        others = (claim.options for claim in claims if claim not in deciding)
+        unseen = host.unseen.union(*(options.unclear for options in others))
+        return [_fill_unclear_parts(claim, deciding, policy, unseen) for claim in deciding]
 
     def _narrow_method(
         self, policy: AccessPolicy, method: Part, claims: Sequence[Claim], host: _Host

@@ -19,7 +19,6 @@ from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.hosts.written_access import has_valid_login
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory
-from pic.planning.sources.annotations import IngressOptions
 
 
 def with_tenants(
@@ -101,20 +100,14 @@ def with_owner_protections(
     if any(losing.require_login for losing in losing_options):
         options = replace(options, require_login=True)
     # With the Integration API, a mistake gets the temporary block in place of SSO.
-    asks_for_login = _has_login if has_operator else has_valid_login
-    if any(map(asks_for_login, losing_options)) and not any(map(_has_login, claimed.options)):
+    asks_for_login = access_merge.may_name_login if has_operator else has_valid_login
+    if any(map(asks_for_login, losing_options)) and not any(
+        map(access_merge.may_name_login, claimed.options)
+    ):
         options = replace(options, sso=True)
     return replace(
         claimed, claims=(replace(first, options=options), *others), losing_claims=losing_claims
     )
-
-
-def _has_login(options: IngressOptions) -> bool:
-    """Say whether options ask for any kind of login, or may be meant to.
-
-    An unreadable protecting annotation may have been meant as a login.
-    """
-    return options.sso or options.protection_unreadable or access_merge.has_other_login(options)
 
 
 def _refuse_other_proxies(claimed: ClaimedHost, owner_namespaces: Collection[str]) -> ClaimedHost:

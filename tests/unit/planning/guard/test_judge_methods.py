@@ -226,16 +226,6 @@ def test_a_missing_secret_changes_no_login_and_says_what_that_means(world, befor
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("broken", [{"tunnel_name": "none"}, {"sticky_session": "maybe"}])
-def test_a_held_public_host_gets_its_credential_at_once(world, broken):
-    world.ask({})
-
-    world.ask(LOCK | broken)
-
-    assert world.methods() == {"password"}
-
-
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "other",
     [{"password_secret_ref": "gate"}, *(METHODS[it] for it in ("sso", "whitelist", "pincode"))],

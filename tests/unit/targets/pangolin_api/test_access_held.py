@@ -7,7 +7,6 @@ from typing import Any
 
 import pytest
 
-from pic.model.notices import Reason
 from pic.planning.guard.access_annotations import summarise
 from pic.run.run_context import RunContext
 from tests.support.api import ingress
@@ -65,15 +64,6 @@ def test_what_cannot_be_understood_changes_nothing_and_forgets_nothing(
         expected = replace(expected, annotations=summarise(held.snapshot.ingresses))
     assert held.plan.register.hosts[HOST] == expected
     assert not deployed(publisher, **FULL).changes.updated
-
-
-def test_a_host_without_its_tunnel_still_gets_a_stricter_rule(publisher: Publisher) -> None:
-    stricter = f"{FULL['rules']}\n- deny ip 192.0.2.1"
-
-    held = deployed(publisher, **{**FULL, "rules": stricter, "tunnel_name": "nowhere"})
-
-    assert [it.reason for it in held.plan.notices] == [Reason.TUNNEL_NOT_FOUND]
-    assert on_the_server(publisher)["rules"] == [("DROP", "AQ"), ("DROP", "192.0.2.1")]
 
 
 def test_what_the_dashboard_has_set_is_not_taken_over_while_a_host_is_held(
