@@ -479,7 +479,7 @@ def _check_held_output(result):
         return
     stored, reported = (
         [(change["host"], change["verdict"], change["digest"]) for change in changes]
-        for changes in (result.outputs["held"], result.report["held"])
+        for changes in (result.outputs.get("held", []), result.report["held"])
     )
     if stored != reported:
         yield "the output held differs from the report", f"{stored} and {reported}"
