@@ -112,10 +112,12 @@ class Holds:
         # Beside a host that survives, a single record may go although it is the last.
         is_single = sum(_is_of(case, before[case.host]) for case in records) == 1
         may_lose_record = _has_survivor(records, after) or (keeps_host and is_single)
-        unclosed = [case for case in cases.values() if case.host not in self._closed]
+        # A kind of which something survives is not removed as a whole.
+        doomed = [*([] if keeps_host else hosts), *([] if may_lose_record else records)]
+        unclosed = [case for case in doomed if case.host not in self._closed]
         is_withdrawn = any(
             last_source.may_remove_all(self._tenants, counted, before)
-            for counted in (cases.values(), unclosed)
+            for counted in (doomed, unclosed)
         )
         # Each limit counts hosts and DNS records separately.
         for kind, has_rest in ((hosts, keeps_host), (records, may_lose_record)):

@@ -46,9 +46,11 @@ def find_revoked(door, statements, *, removable, by_hand):
 
 
 def _find_revoked_methods(methods, speakers, removable):
+    # A source that has only invalid annotations takes no method from another.
+    valid = [speaker for speaker in speakers if speaker.values] or speakers
     if methods.intersection(*(speaker.methods for speaker in speakers)):
         for method in sorted(methods & removable & METHODS):
-            if any(_is_absent(method, [speaker]) for speaker in speakers):
+            if any(_is_absent(method, [speaker]) for speaker in valid):
                 yield method, getattr(OPEN, method)
 
 

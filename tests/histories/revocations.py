@@ -161,7 +161,8 @@ class Revocations:
         implied = others | {"sso"} if case.settings.get("defaultLogin") else others
         if case.own(live):
             statements = [each._replace(doubted=each.doubted | implied) for each in statements]
-        fixed = edited | others | self._find_orphaned(case, live)
+        # pic always sets the switch for SSO, so it may turn that off beside another login.
+        fixed = (edited | others) - {"sso"} | self._find_orphaned(case, live)
         door = narrowing.find_lasting_login(old.door, live.door, statements, fixed=fixed)
         (owner,) = live.backends
         for lock in list_parts(door).intersection(LOCKS):
