@@ -83,9 +83,11 @@ def test_a_deleted_middleware_is_not_assumed_to_exist(repo):
 def test_a_gateway_that_stays_does_not_count_as_a_surviving_source(repo):
     repo.git("rm", "-r", "deploy")
     base = [Set({"maxRemovals": 0, "maxRemovalRatio": 0}), Apply("red/a", route="hosted")]
-    branch_off(repo, base, [Drop("HTTPRoute", "red/a"), Apply("red/b", route="hosted")])
+    base.append(Apply("red/c", route="hosted"))
+    dropped = [Drop("HTTPRoute", "red/a"), Drop("HTTPRoute", "red/c")]
+    branch_off(repo, base, [*dropped, Apply("red/b", route="hosted")])
 
-    assert repo.changes() == {"created": ["b"], "removed": ["a"]}
+    assert repo.changes() == {"created": ["b"], "removed": ["a", "c"]}
 
 
 def test_a_list_of_roles_that_stays_empty_is_no_change(repo):

@@ -61,7 +61,7 @@ def test_a_host_behind_a_gateway_is_in_the_namespace_of_its_routes(stack, target
 
 
 def test_a_refusal_of_the_next_run_is_shown(stack):
-    stack.do(Apply("red/a"), Up(), Delete("red/a"))
+    stack.do(Apply("red/a"), Apply("red/b"), Up(), Delete("red/a"), Delete("red/b"))
 
     refusal = stack.status()[1]["nextRunRefused"]
 
