@@ -8,19 +8,21 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from pic.backend.state import StackState
+from pic.core.text import make_visible
 from pic.engine.outcome.events import find_target_name, load_urn_target
 from pic.engine.prepare import repair
 from pic.model import field_paths
-from pic.model.access_control.policy import AccessLevel, is_bypassed
 from pic.model.host_kinds import OF_OPERATOR, HostKind
-from pic.model.plan import Family, FieldChange, LiveRecord, LiveResource, Resource
-from pic.model.published import Published
+from pic.model.plan import Family, FieldChange, LiveRecord, LiveResource
+from pic.model.problems import HostProblem
+from pic.model.published import DetailLevel, Published
 from pic.model.resource_id import ResourceId
 from pic.planning.ownership.inventory import Inventory
 from pic.planning.ownership.memory import Memory
 from pic.report.plans.ingress_words import format_field_name, format_visible_value
-from pic.run.run_context import RunContext
-from pic.targets.registry import load_active_targets
+from pic.run.run_context import RunContext, read_in_detail
+from pic.run.status_checks.in_force import ExpectedAccess, find_gaps, format_first_names
+from pic.targets.registry import load_active_targets, load_host_target
 
 NOTHING_PUBLISHED = Published()
 IN_FORCE = "access in force"
@@ -46,12 +48,14 @@ class DriftedObject:
 
     Attributes:
         fields: The fields that differ if the object is changed; `old` is the live value.
+        gaps: Why the host may admit someone whom the deployment refused.
     """
 
     host: str
     key: tuple[str, str]
     kind: DriftKind
     fields: tuple[FieldChange, ...] = ()
+    gaps: tuple[HostProblem, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,8 +91,16 @@ class Drift:
 
     @property
     def is_bypassed(self) -> bool:
-        """Whether a protection has no effect, and no deployment would mend that."""
-        return any(field.path == IN_FORCE for drifted in self.objects for field in drifted.fields)
+        """Whether a host may admit someone whom the last deployment refused."""
+        return any(drifted.gaps for drifted in self.objects)
+
+
+def read_unmarked_resources(state: StackState, context: RunContext) -> RunContext:
+    """Return the context with the details of each deployed resource that has lost pic's marker."""
+    deployed = state.identities
+    others = (live for live in context.snapshot.live if not live.namespace)
+    ids = [live.pangolin_id for live in others if live.identity in deployed]
+    return read_in_detail(context, ids, DetailLevel.WHOLE)
 
 
 def find(state: StackState, context: RunContext) -> Drift:
@@ -102,7 +114,8 @@ def find(state: StackState, context: RunContext) -> Drift:
         if find_target_name(resource.urn) not in silent
         and not (is_blind and resource.pangolin_id.private)
     }
-    objects = [live for live in snapshot.live if not (is_blind and live.spec.access.private)]
+    lives = _list_live_objects(state, context)
+    objects = [live for live in lives if not (is_blind and live.spec.access.private)]
     records = None
     if snapshot.records is not None:
         settings = context.settings
@@ -126,6 +139,17 @@ def find(state: StackState, context: RunContext) -> Drift:
     )
 
 
+def _list_live_objects(state: StackState, context: RunContext) -> Iterator[LiveResource]:
+    """Yield the live objects. A deployed one that has lost its marker comes with its access."""
+    target = load_host_target(context.settings)
+    keys = {resource.identity: resource.key for resource in state.resources.values()}
+    for live in context.snapshot.live:
+        if live.namespace or live.identity not in keys:
+            yield live
+        else:
+            yield target.observe_foreign_host(live, keys[live.identity], context.snapshot) or live
+
+
 def find_objects(
     state: StackState,
     objects: Sequence[LiveResource],
@@ -135,7 +159,7 @@ def find_objects(
     """Compare the objects of the last deployment with the live ones, by host."""
     by_identity = {live.identity: live for live in objects}
     drifted = [
-        *_compare_declared_objects(state, by_identity, published),
+        *_compare_declared_objects(state, by_identity, memory, published),
         *_find_untracked_objects(state, objects, memory),
     ]
     return tuple(sorted(drifted, key=lambda entry: (entry.host, entry.key)))
@@ -175,6 +199,7 @@ def _compare_record(host: str, declared: str | None, live: tuple[str, ...]) -> D
 def _compare_declared_objects(
     state: StackState,
     by_identity: Mapping[ResourceId | tuple[str, str], LiveResource],
+    memory: Memory,
     published: Published,
 ) -> Iterator[DriftedObject]:
     by_hand = repair.find_overwritten_credentials(state, published)
@@ -186,33 +211,26 @@ def _compare_declared_objects(
             yield DriftedObject(host, resource.key, DriftKind.GOING)
         else:
             declared = load_urn_target(resource.urn).decode(host, resource, published)
-            credentials = (
+            overwritten = by_hand.get(host, ())
+            fields = list(live.find_differences(declared))
+            fields += (
                 FieldChange(
                     field_paths.make_credential_path(credential),
                     "set by others",
                     declared.spec.access.credentials.get(credential),
                 )
-                for credential in by_hand.get(host, ())
+                for credential in overwritten
             )
-            if fields := (
-                *live.find_differences(declared),
-                *credentials,
-                *_find_bypassed_protection(declared, live),
-            ):
-                yield DriftedObject(host, resource.key, DriftKind.CHANGED, fields)
-
-
-def _find_bypassed_protection(declared: Resource, live: LiveResource) -> Iterator[FieldChange]:
-    """Yield a difference if a protection has no effect because of a value that pic did not set."""
-    asked = declared.policy
-    # A protection that pic has set and someone has removed is a difference of its own.
-    is_intact = not is_bypassed(live.spec.policy, asked) or live.policy.shared
-    if (
-        is_intact
-        and (live.ambiguity or is_bypassed(live.policy, asked))
-        and asked.level is not AccessLevel.PUBLIC
-    ):
-        yield FieldChange(IN_FORCE, live.policy.label, asked.label)
+            entry = memory.register.hosts.get(live.host)
+            requires_login = entry is not None and entry.requires_login
+            deployed = ExpectedAccess(declared.policy, requires_login, outdated=overwritten)
+            # A resource that another stack has adopted has no namespace, and pic has not read it.
+            gaps = tuple(find_gaps(deployed, live)) if deployed.restricts and live.namespace else ()
+            if gaps:
+                level = replace(declared.policy, unseen_login=requires_login).level
+                fields.append(FieldChange(IN_FORCE, live.policy.label, level.value))
+            if fields:
+                yield DriftedObject(host, resource.key, DriftKind.CHANGED, tuple(fields), gaps)
 
 
 def _find_untracked_objects(
@@ -236,6 +254,10 @@ def format_text(drift: Drift, kind: HostKind = OF_OPERATOR) -> str:
     lines += [
         f"? {target} was not compared, because it did not answer" for target in drift.unread_targets
     ]
+    if hosts := [drifted.host for drifted in drift.objects if drifted.gaps]:
+        lines.append(
+            f"\nVisitors whom the last deployment refused may get into {format_first_names(hosts)}."
+        )
     return "\n".join(lines) or "Nothing differs from the last deployment."
 
 
@@ -256,7 +278,9 @@ def _format_object_line(drifted: DriftedObject, kind: HostKind) -> str:
         return f"- {name} is being deleted"
     if drifted.kind is DriftKind.UNTRACKED:
         return f"? {name} {UNTRACKED}"
-    return f"~ {name}: {'; '.join(map(_describe_field_change, drifted.fields))}"
+    parts = [_describe_field_change(field) for field in drifted.fields if field.path != IN_FORCE]
+    parts += (make_visible(gap.message) for gap in drifted.gaps)
+    return f"~ {name}: {'; '.join(parts)}"
 
 
 def _describe_field_change(field: FieldChange) -> str:

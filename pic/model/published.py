@@ -22,6 +22,9 @@ BY_ID = "#"
 # How the niceId of a resource begins that a stack of pic has made or taken over.
 MARK = "pic-"
 
+# `#7` stands for the role or user with the id 7, where pic knows no name.
+BY_ID = "#"
+
 
 @dataclass(frozen=True, slots=True)
 class Site:

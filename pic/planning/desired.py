@@ -50,14 +50,12 @@ class RequestedAccess(NamedTuple):
     """The protection that the sources of a live host ask for, whatever the plan gives the host.
 
     Attributes:
-        obstacles: Why pic cannot set some of that protection, or cannot tell what is meant.
         rule_conflict: Why the host is closed, if the lists of its sources would together refuse
             everyone. `policy` then has the rules that pic has set before.
         is_complete: Whether pic has read all of its sources and their Gateways.
     """
 
     policy: AccessPolicy
-    obstacles: tuple[Stop, ...] = ()
     rule_conflict: Stop | None = None
     is_complete: bool = True
 

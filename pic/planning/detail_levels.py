@@ -68,11 +68,7 @@ def choose_details_to_read(
     listed = snapshot.published
     if listed is None:
         return []
-    minimum = _MINIMUM_LEVEL[read_options.mode]
-    # `due` says that the periodic detailed read of all hosts is due.
-    if listed.due and read_options.mode is not ReadMode.WATCH:
-        minimum = max(minimum, DetailLevel.SETTINGS)
-
+    minimum = _choose_minimum_level(read_options.mode, is_deep_read_due=bool(listed.due))
     rows = {row.id: row for row in listed.resources}
     hosts = _PlannedHosts(plan, memory)
     questions = []
@@ -83,6 +79,8 @@ def choose_details_to_read(
         # The resource is ours, or this run takes it over.
         if memory.classify_owner(live) in USABLE:
             level = max(level, minimum, hosts.choose_detail_level(live))
+        elif read_options.mode is ReadMode.REPORT and may_concern_stack(live, memory):
+            level = DetailLevel.WHOLE
         if level < DetailLevel.SETTINGS and (live.port or live.policy.private):
             continue  # the list shows all the protection of a port or a private host
         if level > DetailLevel.LIST:
@@ -90,6 +88,17 @@ def choose_details_to_read(
                 Question(rows[live.pangolin_id], level, hosts.compute_managed_access(live))
             )
     return questions
+
+
+def _choose_minimum_level(mode: ReadMode, *, is_deep_read_due: bool) -> DetailLevel:
+    if is_deep_read_due and mode is not ReadMode.WATCH:
+        return max(_MINIMUM_LEVEL[mode], DetailLevel.SETTINGS)
+    return _MINIMUM_LEVEL[mode]
+
+
+def may_concern_stack(live: LiveResource, memory: Memory) -> bool:
+    """Say whether a resource of others has a host that the stack has had, or is to take over."""
+    return bool(live.refusal) or (live.is_foreign and live.host in memory.register.hosts)
 
 
 class _PlannedHosts:

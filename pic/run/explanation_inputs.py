@@ -12,6 +12,7 @@ from pic.model.problems import ReadyState
 from pic.model.published import DetailLevel
 from pic.model.resource_id import NO_ID
 from pic.planning.decision_log import FullDecisionLog
+from pic.planning.detail_levels import may_concern_stack
 from pic.planning.explain.chain import Chains
 from pic.planning.explain.explanation import Explainer, Explanation
 from pic.planning.explain.steps import LinkResult, downgrade_to_unchecked
@@ -48,8 +49,14 @@ class StackStatus:
         return Chains(self.context.snapshot, self.context.settings, self.endpoints)
 
     def get_row(self, explained: Explanation) -> StatusRow | None:
-        """Return the status row of an explained host; None if the host is not live."""
-        return self.rows.get(explained.live.key) if explained.live else None
+        """Return the status row of an explained host; None if it has none."""
+        own = self.rows.get(explained.live.key) if explained.live else None
+        return own or self._risky_rows.get(explained.host)
+
+    @cached_property
+    def _risky_rows(self) -> Mapping[str, StatusRow]:
+        """The rows with a gap in their protection, by host. pic may not control their resource."""
+        return {row.host: row for row in self.rows.values() if row.risks}
 
     def trace_request(self, explained: Explanation) -> list[LinkResult]:
         """Return the result of each link between a visitor and a host's backend.
@@ -117,9 +124,12 @@ def read_all_access(stack_status: StackStatus, explained: Iterable[Explanation])
 
     This takes several requests to the Integration API for each host.
     """
-    ids = frozenset(
-        explanation.live.pangolin_id for explanation in explained if explanation.live
-    ) - {NO_ID}
+    lives = {explanation.host: explanation.live for explanation in explained}
+    ids = {live.pangolin_id for live in lives.values() if live} - {NO_ID}
+    memory = stack_status.context.memory
+    for live in stack_status.context.snapshot.live:
+        if live.host in lives and may_concern_stack(live, memory):
+            ids.add(live.pangolin_id)
     if not ids:
         return stack_status
     context = read_in_detail(stack_status.context, ids, DetailLevel.WHOLE)

@@ -1,5 +1,6 @@
 """A host in a lab whose source can be edited and broken, and the visitors who try it."""
 
+import json
 from contextlib import contextmanager
 
 from dev.pangolin_api import Visitor
@@ -81,6 +82,27 @@ class EditedHost:
 
     def edit_in_dashboard(self, part, value):
         dashboard.edit(self.server, "a", part, value)
+
+    def edit_identifier(self, identifier):
+        self.server.store.resources[self.lab.ids[HOST]]["niceId"] = identifier
+
+    @property
+    def door(self):
+        return dashboard.lives(self.server.store, "a")[0].door
+
+    def ask(self, *words):
+        return self.lab.pic(*words)
+
+    def read_status(self):
+        """Return the exit code of `pic status`, and the host's row, which may be empty."""
+        result = self.ask("status", "--output", "json")
+        rows = json.loads(result.out)["resources"]
+        return result.code, next((row for row in rows if row["host"] == HOST), {})
+
+    def check_status(self):
+        """Return the exit code of `pic status`, and what it says of the host's protection."""
+        code, row = self.read_status()
+        return code, {problem["protection"] for problem in row.get("problems", ())} - {None}
 
     def admits(self, request):
         """Say whether a visitor gets in. `request` is a name with an optional path: `ann/api`."""

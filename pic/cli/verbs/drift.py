@@ -23,8 +23,8 @@ def add(verbs: common.Verbs) -> None:
         " changed, deleted or added by hand. This command changes nothing. To compare the live"
         f" hosts with your Ingresses instead, run {pic} diff.\n\n"
         "The command exits with code 5 if a target such as Pi-hole does not answer. It exits with"
-        " code 7 if something that pic did not set, such as a rule from the dashboard, opens a"
-        " protected host to everyone.",
+        " code 7 if a host may admit someone whom the last deployment refused, for example because"
+        " a login was removed in Pangolin's dashboard, or a rule from there skips it.",
         f"  {pic} drift --stack prod\n"
         f"  {pic} drift --stack prod --expect-no-changes   exit with code 7 if anything differs",
     )
@@ -40,7 +40,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     engine, context = deploying.read_and_plan(
         options, environment, read_options=ReadOptions(ReadMode.COMPARE), deploys=False
     )
-    drifted = drift.find(engine.read_state(), context)
+    state = engine.read_state()
+    context = drift.read_unmarked_resources(state, context)
+    drifted = drift.find(state, context)
     if options.output == "json":
         print(format_json(drift.as_json(drifted)))
     elif drifted or drifted.unread_targets or not context.partly_unread:

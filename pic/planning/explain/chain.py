@@ -79,7 +79,9 @@ class Chains:
         if explained.is_pangolin_unread:
             steps = self._trace_without_pangolin(explained.host)
         elif explained.live is None or explained.change == CREATED:
-            steps = _explain_absent_resource(explained)
+            # A resource that pic does not control may still serve the host.
+            gaps = [problem for problem in problems or () if problem.risk]
+            steps = [*gaps, *_explain_absent_resource(explained)]
         elif problems is None:
             steps = _make_unchecked_steps("this stack does not manage the live host yet")
         else:

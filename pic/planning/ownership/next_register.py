@@ -601,7 +601,13 @@ class RegisterBuilder:
             or memory.is_recent(entry.gone)
             or memory.remembers_protection(entry)
             or memory.remembers_approvals(entry)
+            or self._is_served_by_others(entry)
         }
+
+    def _is_served_by_others(self, entry: AnyEntry) -> bool:
+        """Say whether a former host is online without pic's marker. Reports need its owner."""
+        other = self.inventory.find_blocking_object(entry.host, None)
+        return isinstance(entry, HostEntry) and other is not None and other.is_foreign
 
 
 def _find_former_uid(

@@ -44,6 +44,10 @@ class Backends:
         """Yield an error for each backend that is asked for or in use, and does not exist."""
         virtual_host = self.find_virtual_host(host)
         link = Link.PROXY if virtual_host or host.entry.proxy else Link.SERVICE
+        # The source of a port is its Service, so there the usual advice is right.
+        if host.is_abandoned and not host.live.port:
+            yield from self._check_abandoned_host(host, link)
+            return
         # First the missing backends that planning has found. `repeats` names the notice, so that
         # reports do not show the same message twice.
         notices = host.select_notices(*NO_BACKEND)
@@ -61,6 +65,15 @@ class Backends:
         if virtual_host:
             for message in self._check_route_backends(host, virtual_host):
                 yield HostProblem(Link.SERVICE, ReadyState.ERROR, message, advice=_CREATE)
+
+    def _check_abandoned_host(self, host: HostUnderCheck, link: Link) -> Iterator[HostProblem]:
+        """Yield the missing backends of a host that only waits for its removal."""
+        if host.live.policy.blocked:
+            return  # No request gets as far as the backend.
+        advice = "Restore its source and that Service, or let pic remove the host"
+        for lack in self._check_live_backends(host):
+            message = f"nothing asks for the host any more, and {lack}"
+            yield HostProblem(link, ReadyState.PENDING, message, advice=advice, may_stop=True)
 
     def _check_live_backends(self, host: HostUnderCheck) -> Iterator[str]:
         """Yield a message for each backend of a live host whose Service or port does not exist."""

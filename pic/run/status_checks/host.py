@@ -9,9 +9,9 @@ from pic.model import serialise
 from pic.model.notices import NO_STOP, Notice, Reason, Stop
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
-from pic.planning.desired import RequestedAccess
-from pic.planning.ownership.inventory import Inventory
 from pic.run.run_context import RunContext
+from pic.run.status_checks.in_force import ExpectedAccess
+from pic.run.status_checks.written import WrittenAccessReader
 
 
 @dataclass(frozen=True, slots=True)
@@ -21,23 +21,34 @@ class HostUnderCheck:
     Attributes:
         entry: What pic has deployed; an empty entry if the register lacks the host.
         planned: The planned resource; None if the next run removes or moves the host.
-        requested: The protection that the host's sources ask for.
+        expectations: The access that its annotations ask for, its deployed access, or both.
         owners: The namespaces that own the host. Behind a Gateway, these are the routes'.
         notices: The notices about the host at objects in those namespaces.
         differing: The path of each field that the next run changes, such as `spec.tunnelRef`.
         stop: Why planning keeps the host as it is.
         is_kept_down: Whether the plan blocks or removes the host, although its sources want it up.
+        rule_conflict: Why the rules of its sources would together refuse everyone, if they would.
+        is_abandoned: Whether no source asks for the host, and pic expects none to arrive.
+        is_closing: Whether the plan is the first to block the host in place of deleting it.
     """
 
     live: LiveResource
     entry: HostEntry
     planned: Resource | None
-    requested: RequestedAccess
+    expectations: Sequence[ExpectedAccess]
     owners: tuple[str, ...]
     notices: Sequence[Notice]
     differing: Sequence[str]
     stop: Stop = NO_STOP
     is_kept_down: bool = False
+    rule_conflict: Stop | None = None
+    is_abandoned: bool = False
+    is_closing: bool = False
+
+    @property
+    def requested(self) -> ExpectedAccess:
+        """The access that its annotations ask for; the deployed one if no source is left."""
+        return self.expectations[0]
 
     @property
     def was_deployed(self) -> bool:
@@ -63,33 +74,36 @@ class HostUnderCheck:
         return [notice for notice in self.notices if notice.reason in reasons]
 
 
-def list_hosts_to_check(context: RunContext, *, by_plan: bool) -> Iterator[HostUnderCheck]:
+def list_hosts_to_check(
+    context: RunContext, reader: WrittenAccessReader, *, by_plan: bool
+) -> Iterator[HostUnderCheck]:
     """Yield each live host of the stack, with the entry and the plan to compare it to.
 
     Without `by_plan`, a host is compared only with what the register says pic has deployed.
     """
-    memory = context.memory
+    memory = reader.memory
     plan = context.plan
     desired = context.log.desired
     resources = {resource.key: resource for resource in plan.resources}
     changed_fields = {update.live.key: update.fields for update in context.changes.updated}
     kept_down = context.kept_down
+    asked_for = {*desired.claimants, *(refusal.host for refusal in desired.refused_hosts)}
+    next_entries = plan.register.hosts.values() if plan.register else ()
+    closed = {entry.host for entry in next_entries if entry.closed}
     notices = defaultdict(list)
     for notice in plan.notices:
         for name in set(notice.named_hosts):
             notices[name].append(notice)
-    for live in Inventory(context.snapshot.live, memory).ours:
+    for live in reader.inventory.ours:
         entry = memory.find_entry(live.host) or HostEntry(live.host, *live.key)
         planned = resources.get(live.key)
         # `tenants` are the namespaces that own a host behind a Gateway.
         planned_owners = planned.tenants if planned else ()
         owners = entry.tenants or planned_owners or (live.namespace,)
-        # `entry.declared` is the policy that pic has set.
-        deployed = RequestedAccess(entry.declared)
         if not by_plan:
-            yield HostUnderCheck(live, entry, None, deployed, owners, (), ())
+            deployed = reader.read_deployed_access(live, entry)
+            yield HostUnderCheck(live, entry, None, [deployed], owners, (), ())
             continue
-        requested = desired.requested_access.get(live.key, deployed)
         # Another namespace must not be able to put a host in error by asking for it.
         own_notices = [
             notice
@@ -100,15 +114,18 @@ def list_hosts_to_check(context: RunContext, *, by_plan: bool) -> Iterator[HostU
         differing = [
             change.path for change in changed_fields.get(live.key, ()) if change.old or change.new
         ]
-        why_kept = desired.obstacles.get(live.host, NO_STOP)
+        requested = desired.requested_access.get(live.key)
         yield HostUnderCheck(
-            live,
-            entry,
-            planned,
-            requested,
-            owners,
-            own_notices,
-            differing,
-            why_kept,
-            live.host in kept_down,
+            live=live,
+            entry=entry,
+            planned=planned,
+            expectations=reader.list_expectations(live, entry, planned),
+            owners=owners,
+            notices=own_notices,
+            differing=differing,
+            stop=desired.obstacles.get(live.host, NO_STOP),
+            is_kept_down=live.host in kept_down,
+            rule_conflict=requested.rule_conflict if requested else None,
+            is_abandoned=live.host not in asked_for and not memory.is_awaited(live.host),
+            is_closing=live.host in closed and not entry.closed,
         )

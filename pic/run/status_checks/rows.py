@@ -11,9 +11,10 @@ from pic.model.notices import Reason
 from pic.model.problems import HostProblem, Link, ReadyState, make_remark
 from pic.model.snapshot import Snapshot
 from pic.run.run_context import RunContext
-from pic.run.status_checks import age, kept, outages, protection
+from pic.run.status_checks import age, kept, outages, protection, uncontrolled
 from pic.run.status_checks.backends import Backends
 from pic.run.status_checks.host import HostUnderCheck, list_hosts_to_check
+from pic.run.status_checks.written import WrittenAccessReader
 
 
 def build_checked_report(
@@ -26,7 +27,8 @@ def build_checked_report(
     snapshot = context.snapshot
     by_key = {row.key: row for row in rows}
     backends = Backends(snapshot, context.settings)
-    for host in list_hosts_to_check(context, by_plan=by_plan):
+    reader = WrittenAccessReader(context)
+    for host in list_hosts_to_check(context, reader, by_plan=by_plan):
         if row := by_key.get(host.live.key):
             # Skip this check if the target has reported a missing or unverified protection (a risk)
             # already. It does so for a port, and for a host that it could not list.
@@ -41,6 +43,8 @@ def build_checked_report(
             )
             row = row.with_problems(*_check_unknown_members(host))
             by_key[row.key] = age.with_age(replace(row, owners=host.owners), host, snapshot.now)
+    for row in uncontrolled.list_rows(context, reader) if by_plan else ():
+        by_key[row.key] = by_key.get(row.key, row).with_problems(*row.problems)
     for key, row in by_key.items():
         if why := context.changes.failed.get(row.host):
             message = f"its last change failed: {why}"

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Protocol
 
 from pic.backend.state import StackState, StateResource
 from pic.core.json_values import MalformedError, Raw
+from pic.model.access_control.access import Access
 from pic.model.plan import LiveRecord, LiveResource, Plan, Resource
 from pic.model.published import HostReading, PublicResource, Published, Question
 from pic.model.register import HostEntry
@@ -21,6 +22,7 @@ from pic.model.snapshot import Snapshot
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired
 from pic.planning.detail_levels import ReadOptions
+from pic.planning.hosts.rules import MemberHistory
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
@@ -260,6 +262,21 @@ class Target(ABC):
         """Yield the state of each of our hosts."""
         del request
         yield from ()
+
+    def resolve_members(self, access: Access, history: MemberHistory, snapshot: Snapshot) -> Access:
+        """Return the access with each role and user under the name that a live host shows."""
+        del history, snapshot
+        return access
+
+    def observe_foreign_host(
+        self, live: LiveResource, key: tuple[str, str], snapshot: Snapshot
+    ) -> LiveResource | None:
+        """Return a resource of others with all that was read of it, under a namespace and name.
+
+        The result is None if another stack answers for it, or if the target cannot show its access.
+        """
+        del live, key, snapshot
+        return None
 
     def fetch_exposed_resources(
         self, snapshot: Snapshot, settings: Settings, environment: Mapping[str, str]

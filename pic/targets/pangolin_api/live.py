@@ -146,6 +146,19 @@ def find_operated_hosts(
     return {live.host: live for live in snapshot.operated if live.host not in moved}
 
 
+def observe_foreign_host(
+    live: LiveResource, key: tuple[str, str], published: Published
+) -> PangolinHost | None:
+    """Return a resource of others with its access; None if another stack answers for it."""
+    row = next((row for row in published.resources if row.id == live.pangolin_id), None)
+    if row is None:
+        return None
+    has_marker = row.nice_id.startswith(MARK) and naming.is_for_host(row.nice_id, row.host)
+    if has_marker and not (live.offered or live.refusal):
+        return None
+    return convert_row(published, row, HostEntry(row.host, *key), {}, offered=True)
+
+
 def convert_row(
     published: Published,
     row: PublicResource,

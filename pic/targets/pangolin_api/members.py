@@ -10,12 +10,11 @@ from typing import Any
 from pic.model.access_control.access import NO_ACCESS, Access
 from pic.model.notices import Problem, Reason
 from pic.model.pass_through import SSO_PROVIDER
-from pic.model.published import Detail, Members, Published
+from pic.model.published import BY_ID, Detail, Members, Published
 from pic.planning.hosts.rules import MemberHistory, ResolvedMembers
 from pic.planning.sources.access_values import ADMIN
 from pic.targets.pangolin_api.client.responses import format_action_label
 
-_BY_ID = "#"
 _MOST_NAMES = 10
 
 
@@ -94,7 +93,7 @@ def _find_staying_members(history: MemberHistory, part: str, members: Members) -
     if len(appeared) <= len(vanished):
         staying |= appeared
     # A user without a name has left the organisation, and Pangolin refuses a list with that id.
-    return {name for name in staying if part == "roles" or not name.startswith(_BY_ID)}
+    return {name for name in staying if part == "roles" or not name.startswith(BY_ID)}
 
 
 def _format_names(names: Sequence[str]) -> str:
@@ -168,7 +167,7 @@ def normalise_user_names(access: Access, published: Published | None) -> Access:
 
 def find_role_id(members: Members, name: str) -> int | None:
     """Return the id of a role that can be named; None if there is none or several."""
-    if name.startswith(_BY_ID) and name[1:].isdecimal():
+    if name.startswith(BY_ID) and name[1:].isdecimal():
         return int(name[1:])
     ids = [role.id for role in members.roles if role.name == name and not role.admin]
     return ids[0] if len(ids) == 1 else None
@@ -182,7 +181,7 @@ def find_user_id(members: Members, name: str) -> str | None:
 
 def _find_users(members: Members, name: str) -> list[str]:
     """Return the ids of all users that a name fits."""
-    if name.startswith(_BY_ID):
+    if name.startswith(BY_ID):
         return [name[1:]]
     by_email = [user.id for user in members.users if user.email.lower() == name.lower()]
     return by_email or [user.id for user in members.users if user.username == name]
@@ -191,14 +190,14 @@ def _find_users(members: Members, name: str) -> list[str]:
 def find_role_name(members: Members | None, number: int) -> str:
     """Return the name of a role; its number if it is not known."""
     roles = members.roles if members else ()
-    return next((role.name for role in roles if role.id == number), f"{_BY_ID}{number}")
+    return next((role.name for role in roles if role.id == number), f"{BY_ID}{number}")
 
 
 def find_user_name(members: Members | None, identifier: str) -> str:
     """Return the email of a user, else the name; the id if it is not known."""
     users = members.users if members else ()
     names = (user.email.lower() or user.username for user in users if user.id == identifier)
-    return next(names, f"{_BY_ID}{identifier}")
+    return next(names, f"{BY_ID}{identifier}")
 
 
 def find_provider_problem(access: Access, published: Published | None, host: str) -> Problem | None:
@@ -230,7 +229,7 @@ def with_provider_name(access: Access, published: Published) -> Access:
     names = (
         name for name, provider_id in (published.providers or {}).items() if provider_id == number
     )
-    return _with_provider(access, next(names, _BY_ID + number))
+    return _with_provider(access, next(names, BY_ID + number))
 
 
 def with_provider_id(access: Access, published: Published, live: Detail | None) -> Access:

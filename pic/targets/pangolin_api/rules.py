@@ -268,6 +268,14 @@ class ApiRules(HostRules):
         # pic takes a resource over only for a public host.
         if other.pangolin_id in self._hindrances or applicant.is_private:
             return _WAY_OUT.format(noun)
+        entry = self._memory.register.hosts.get(applicant.host) if self._memory else None
+        if entry and entry.spec_hash and entry.namespace == applicant.namespace:
+            return (
+                f"it lacks the identifier that pic gave this {noun}. Someone has changed that, or"
+                " has replaced the resource, so pic no longer controls it. To give it back to pic,"
+                f" ask the platform team to add {applicant.host}"
+                f" to {wording.name_setting('takeOver')}"
+            )
         return (
             f"pic did not create it. To keep it, ask the platform team to add {applicant.host}"
             f" to {wording.name_setting('takeOver')} (see {wording.format_command('import')})."

@@ -15,6 +15,7 @@ from pic.core.errors import PangolinError
 from pic.core.json_values import Raw
 from pic.core.remedies import Init
 from pic.model import names
+from pic.model.access_control.access import Access
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import LiveResource, Plan, Resource
 from pic.model.published import Known, PublicResource, Published
@@ -24,6 +25,7 @@ from pic.model.snapshot import Snapshot
 from pic.planning import detail_levels
 from pic.planning.changes import Changes
 from pic.planning.desired import Desired
+from pic.planning.hosts.rules import MemberHistory
 from pic.planning.notice_log import NoticeLog
 from pic.planning.ownership import unconfirmed_writes
 from pic.planning.ownership.memory import Memory, matches_settings
@@ -55,6 +57,7 @@ from pic.targets.pangolin_api import (
     forwarding,
     host_reading,
     known,
+    members,
     needs,
     reading,
     rules,
@@ -175,6 +178,17 @@ class PangolinApi(Target):
         from pic.targets.pangolin_api import status  # noqa: PLC0415 - only one verb needs it
 
         return status.list_rows(request)
+
+    def resolve_members(self, access: Access, history: MemberHistory, snapshot: Snapshot) -> Access:
+        """Return the access with each role and user under its present name in Pangolin."""
+        spelt = members.normalise_user_names(access, snapshot.published)
+        return members.resolve_members(spelt, history, snapshot.published, host="").access
+
+    def observe_foreign_host(
+        self, live: LiveResource, key: tuple[str, str], snapshot: Snapshot
+    ) -> LiveResource | None:
+        """Return a resource of others with its access; None if another stack answers for it."""
+        return publishing.observe_foreign_host(live, key, snapshot.published or Published())
 
     def fetch_exposed_resources(
         self, snapshot: Snapshot, settings: Settings, environment: Mapping[str, str]

@@ -105,6 +105,7 @@ class _Sources:
 
     def __init__(self, context: RunContext, lives: list[LiveResource]) -> None:
         self._existing = context.snapshot.index_sources()
+        self._claimants = context.log.desired.claimants
         self._behind_proxy = context.log.desired.behind_proxy
         self._owners = {live.host: live.sources for live in lives}
         self._owners |= {
@@ -114,6 +115,9 @@ class _Sources:
     def find_owners(self, host: str) -> tuple[Owner, ...]:
         keys = {owner.about.key for owner in self._owners.get(host, ())}
         keys |= {source.key for source in self._behind_proxy.get(host, ())}
+        # A resource that pic does not control names no source.
+        if host not in self._owners and host in self._claimants:
+            keys.update(self._claimants[host].keys)
         return tuple(self._existing[key].owner for key in sorted(keys) if key in self._existing)
 
 

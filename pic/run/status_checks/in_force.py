@@ -1,0 +1,151 @@
+"""Says whether a live host admits anyone who should stay out. No other code decides that. No I/O.
+
+The answer depends only on the expected access and on what pic has read of the host. It does not
+depend on why the two differ, so it also finds what has got past the guard.
+"""
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from pic.model.access_control.access import CREDENTIALS
+from pic.model.access_control.policy import LOGINS, OPEN, AccessPolicy, Part, is_bypassed
+from pic.model.access_control.widening import Widening, find_widenings
+from pic.model.knowledge import Basis
+from pic.model.notices import Reason, Stop
+from pic.model.plan import LiveResource
+from pic.model.problems import HostProblem, make_not_in_force, make_unverified
+from pic.model.published import BY_ID
+from pic.planning.sources.keys import PREFIX, REQUIRE_LOGIN
+
+_MOST_NAMED = 3
+
+
+@dataclass(frozen=True, slots=True)
+class ExpectedAccess:
+    """Who may get into a host, according to its annotations, a deployment or a plan.
+
+    Attributes:
+        policy: A login method or a list of members that it does not manage is left to Pangolin's
+            dashboard. Rules are not, because they could skip the login.
+        requires_login: Whether the host needs some login, which may come from the dashboard.
+        obstacles: Why pic cannot set some protection, or cannot tell what is meant.
+        outdated: The credentials of the live host that may not have the value of their Secret.
+    """
+
+    policy: AccessPolicy = OPEN
+    requires_login: bool = False
+    obstacles: tuple[Stop, ...] = ()
+    outdated: Collection[str] = ()
+
+    @property
+    def needs_login(self) -> bool:
+        """Whether a visitor has to log in, unless one of the expected rules says otherwise."""
+        return self.policy.has_login or self.requires_login
+
+    @property
+    def restricts(self) -> bool:
+        """Whether anyone may have to stay out of any path."""
+        policy = self.policy
+        return self.needs_login or policy.blocked or bool(policy.rules or self.obstacles)
+
+
+def find_gaps(expected: ExpectedAccess, live: LiveResource) -> Iterator[HostProblem]:
+    """Yield why a host admits more visitors than expected, or why pic cannot rule that out."""
+    actual = live.policy
+    if why := _describe_unread_access(expected, live):
+        yield make_unverified(why)
+    if is_closed(actual):
+        return
+    if expected.obstacles:
+        yield _make_obstacle_problem(expected.obstacles[0], actual)
+    elif shortfall := _describe_shortfall(expected, actual):
+        yield make_not_in_force(shortfall)
+    elif expected.requires_login and not (actual.has_login or actual.certificate):
+        advice = f"Add {PREFIX}sso or {PREFIX}password-secret-ref"
+        yield make_not_in_force(f"it has no login, in spite of {REQUIRE_LOGIN}", advice)
+
+
+def is_closed(policy: AccessPolicy) -> bool:
+    """Say whether a host lets nobody in, because it is blocked or disabled."""
+    return policy.blocked or not policy.enabled
+
+
+def _describe_unread_access(expected: ExpectedAccess, live: LiveResource) -> str:
+    """Describe what pic could not read of a host, if that may defeat a protection; else empty."""
+    rules = live.get_knowledge(Part.RULES)
+    block = live.get_knowledge(Part.BLOCKED)
+    if why := live.access.why or live.ambiguity:
+        return f"pic does not know who gets in: {why}"
+    if block.basis is Basis.UNKNOWN and expected.policy.blocked:
+        return f"pic cannot read whether it is blocked: {block.why}"
+    do_rules_matter = live.policy.has_login or expected.policy.rules
+    if rules.basis is Basis.UNKNOWN and do_rules_matter and not is_closed(live.policy):
+        return f"pic cannot read its rules, which may let anyone in: {rules.why}"
+    return ""
+
+
+def _make_obstacle_problem(cause: Stop, actual: AccessPolicy) -> HostProblem:
+    why = f"({cause.reason}): {cause.message}"
+    if cause.reason == Reason.SECRET_UNUSABLE and actual.credentials:
+        return make_unverified(f"it keeps a login that pic cannot compare with its Secret {why}")
+    return make_not_in_force(f"it lacks a protection that its annotations ask for {why}")
+
+
+def _describe_shortfall(expected: ExpectedAccess, actual: AccessPolicy) -> str:
+    """Describe how a host that is not closed admits more visitors than expected; else empty."""
+    asked = expected.policy
+    if missing := name_missing_protection(asked, actual):
+        return f"it lacks the {missing} that it should have"
+    if ways_in := _list_extra_ways_in(expected, actual):
+        names = format_first_names(ways_in)
+        return f"it lets in more visitors than its annotations ask for ({names})"
+    if is_bypassed(actual, asked):
+        return "it lets anyone in"
+    for credential in asked.credentials:
+        if credential in expected.outdated and credential in actual.credentials:
+            return f"its {CREDENTIALS[credential]} may not be the one that its Secret has now"
+    return ""
+
+
+def name_missing_protection(asked: AccessPolicy, actual: AccessPolicy) -> str:
+    """Return the name of a protection that is asked for and absent, such as `login`; else empty."""
+    if asked.blocked and not actual.blocked:
+        return "block"
+    if asked.private and not actual.private:
+        return "private visibility"
+    if asked.has_login and not actual.has_login:
+        return next((CREDENTIALS[credential] for credential in asked.credentials), "login")
+    return ""
+
+
+def _list_extra_ways_in(expected: ExpectedAccess, actual: AccessPolicy) -> list[str]:
+    """Return the login methods, members and rules by which unexpected visitors get in."""
+    asked = expected.policy
+    # A user without a name has left the organisation, and Pangolin refuses that user.
+    users = tuple(user for user in actual.users if not user.startswith(BY_ID))
+    actual = replace(actual, users=users)
+    parts = set(LOGINS) if asked.has_login else set()
+    if expected.needs_login or asked.rules:
+        parts.add(Part.RULES)
+    allowed = replace(asked.with_unmanaged_from(actual), rules=asked.rules)
+    if expected.requires_login and not asked.has_login:
+        allowed = allowed.with_parts_from(actual, LOGINS)
+    widenings = find_widenings(allowed, actual)
+    return [_describe_way_in(widening) for widening in widenings if widening.part in parts]
+
+
+def _describe_way_in(widening: Widening) -> str:
+    """Name a live host's extra way in, such as `role Devs` or `extra rule allow path /x`."""
+    # A token names an edit, but a rule is also extra because the annotation has dropped it.
+    rule, _, edit = widening.token.rpartition(" ")
+    if widening.part is Part.RULES and edit == "added":
+        return f"extra rule {rule}"
+    if widening.part is Part.RULES and edit == "removed":
+        return f"missing rule {rule}"
+    return widening.way_in or widening.token
+
+
+def format_first_names(names: Sequence[str]) -> str:
+    """Return the first few names joined by commas, with the count of the others."""
+    rest = len(names) - _MOST_NAMED
+    return ", ".join(names[:_MOST_NAMED]) + (f" and {rest} more" if rest > 0 else "")

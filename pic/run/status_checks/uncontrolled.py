@@ -1,0 +1,108 @@
+"""Checks the resources that pic does not control, but whose host belongs to one of its sources.
+
+That is so if `pic:takeOver` lists the host, or if the register has had it for the source's
+namespace, as after an edit of the resource's identifier. Otherwise any tenant could raise an alarm
+by asking for a login on somebody else's host.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from pic.cluster.status import StatusRow
+from pic.core import wording
+from pic.core.remedies import Deploy
+from pic.model import names
+from pic.model.access_control.policy import MEMBERS, UNKNOWN
+from pic.model.plan import LiveResource
+from pic.model.problems import HostProblem, ReadyState, make_unverified
+from pic.model.register import HostEntry
+from pic.planning.desired import Claimants
+from pic.planning.ownership.memory import Memory
+from pic.planning.ownership.other_stacks import has_lost_conflict
+from pic.run.run_context import RunContext
+from pic.run.status_checks.in_force import ExpectedAccess, find_gaps
+from pic.run.status_checks.written import WrittenAccessReader
+from pic.targets import registry as targets
+
+
+def list_rows(context: RunContext, reader: WrittenAccessReader) -> Iterator[StatusRow]:
+    """Yield a row for each such resource that may admit someone whom the annotations refuse."""
+    for live, entry in _list_resources(context, reader):
+        expected = _with_both_member_lists(reader.read_annotations(live, entry))
+        # Without a backend, a resource serves nobody.
+        if not expected.restricts or live.is_bare or not live.policy.enabled:
+            continue
+        if gaps := _check_resource(expected, live):
+            advice = _choose_advice(context, live.host)
+            row = StatusRow(
+                host=live.host,
+                namespace=entry.namespace,
+                name=entry.name,
+                readiness=ReadyState.READY,
+                access=live.policy.label if live.routing.is_read else UNKNOWN,
+                is_direct=True,
+                owners=entry.tenants or (entry.namespace,),
+            )
+            yield row.with_problems(*(replace(gap, advice=advice) for gap in gaps))
+
+
+def _list_resources(
+    context: RunContext, reader: WrittenAccessReader
+) -> Iterator[tuple[LiveResource, HostEntry]]:
+    """Yield each resource to check, with an entry that names the owners of its host."""
+    target = targets.load_host_target(context.settings)
+    for live in context.snapshot.live:
+        claimants = context.log.desired.claimants.get(live.host)
+        # Only the stack's own resources, and those that it adopts, have a namespace.
+        if claimants is None or (live.namespace and not live.offered):
+            continue
+        if any(own.ambiguity for own in reader.inventory.get_own_objects(live.host)):
+            continue  # The row of pic's own resource reports the second one.
+        entry = _find_owner_entry(live, claimants, reader.memory)
+        if entry and (observed := target.observe_foreign_host(live, entry.key, context.snapshot)):
+            yield observed, entry
+
+
+def _find_owner_entry(live: LiveResource, claimants: Claimants, memory: Memory) -> HostEntry | None:
+    """Return an entry for the claimants that have a say in a resource; None if none has."""
+    namespaces = tuple(sorted({namespace for namespace, _ in claimants.keys}))
+    entry = memory.register.hosts.get(live.host)
+    if entry and not has_lost_conflict(entry) and set(entry.owners).intersection(namespaces):
+        return entry
+    if live.offered:
+        return HostEntry(live.host, *live.key, tenants=namespaces)
+    if live.refusal:
+        name = names.make_object_name(*claimants.keys[0], live.host)
+        return HostEntry(live.host, claimants.home, name, tenants=namespaces)
+    return None
+
+
+def _with_both_member_lists(expected: ExpectedAccess) -> ExpectedAccess:
+    """Return an expectation in which a list of roles also rules out users, and the other way round.
+
+    All members of such a resource come from the dashboard. So pic cannot tell a list that an
+    administrator maintains from one whose annotation the owner has deleted.
+    """
+    policy = expected.policy
+    if policy.managed.isdisjoint(MEMBERS):
+        return expected
+    return replace(expected, policy=replace(policy, managed=policy.managed.union(MEMBERS)))
+
+
+def _check_resource(expected: ExpectedAccess, live: LiveResource) -> list[HostProblem]:
+    # For its own hosts, pic remembers what it has not read. Here it has nothing to remember.
+    if not live.routing.is_read:
+        why = live.routing.why or "it has not read the resource yet"
+        return [make_unverified(f"pic does not know who gets in: {why}")]
+    return list(find_gaps(expected, live))
+
+
+def _choose_advice(context: RunContext, host: str) -> str:
+    if host in context.plan.hosts:
+        return f"pic has not taken its resource over yet. {wording.format_sentence(Deploy())}"
+    if any(change.host == host for change in context.plan.held):
+        return "pic changes nothing at its resource until you approve the held take-over"
+    return (
+        "pic does not control its resource. Protect it in Pangolin's dashboard, or resolve why the"
+        " host is refused"
+    )

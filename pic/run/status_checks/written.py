@@ -1,0 +1,163 @@
+"""Reads whom the annotations of a host's owner admit, whatever the plan does with the host."""
+
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from pic.model import names
+from pic.model.access_control.access import NO_ACCESS, Access
+from pic.model.access_control.policy import OPTIONAL, Part, make_declared_policy
+from pic.model.ingress import Ingress
+from pic.model.notices import Reason, Stop
+from pic.model.plan import LiveResource, Resource
+from pic.model.register import HostEntry
+from pic.planning.guard.protectors import Protectors
+from pic.planning.guard.subjects import HostSubject
+from pic.planning.hosts import (
+    access_merge,
+    logins,
+    member_lists,
+    target_limits,
+    unclear_protection,
+    written_access,
+)
+from pic.planning.hosts.claims import Claim, ClaimedHost
+from pic.planning.ownership.inventory import Inventory, make_live_form
+from pic.planning.ownership.plan_request import PlanRequest
+from pic.planning.ownership.unconfirmed_writes import find_unverified_credentials
+from pic.planning.sources.keys import PASSING
+from pic.run.run_context import RunContext
+from pic.run.status_checks.in_force import ExpectedAccess
+from pic.targets import registry as targets
+
+
+class WrittenAccessReader:
+    """Reads the expected access of each live host of one run."""
+
+    def __init__(self, context: RunContext) -> None:
+        self._snapshot = context.snapshot
+        self._settings = context.settings
+        self.memory = context.memory
+        self.inventory = Inventory(context.snapshot.live, self.memory)
+        self._target = targets.load_host_target(context.settings)
+        desired = context.log.desired
+        self._desired_resources = {resource.host: resource for resource in desired.resources}
+        request = PlanRequest(context.snapshot, context.settings, context.config.label, self.memory)
+        self._protectors = Protectors(request, desired)
+
+    def list_expectations(
+        self, live: LiveResource, entry: HostEntry, planned: Resource | None
+    ) -> tuple[ExpectedAccess, ...]:
+        """Return what a host has to meet: its annotations, its deployed access, or both.
+
+        The deployed access counts where no source is left, and while the loss of a login waits.
+        """
+        sources = self._find_sources(live, entry)
+        if not sources:
+            return (self.read_deployed_access(live, entry),)
+        written = self._read_sources(sources, live, entry)
+        has_only_gateways = all(source.kind == names.GATEWAY for source in sources)
+        if has_only_gateways or (not written.policy.has_login and _keeps_login(entry, planned)):
+            return written, self.read_deployed_access(live, entry)
+        return (written,)
+
+    def read_annotations(self, live: LiveResource, entry: HostEntry) -> ExpectedAccess:
+        """Return the access that the sources in the namespaces of `entry` ask for together."""
+        return self._read_sources(self._find_sources(live, entry), live, entry)
+
+    def read_deployed_access(self, live: LiveResource, entry: HostEntry) -> ExpectedAccess:
+        """Return the access that pic has deployed, as the register has it."""
+        outdated = self._find_outdated_credentials(entry.access, live)
+        return ExpectedAccess(entry.declared, entry.requires_login, outdated=outdated)
+
+    def _find_sources(self, live: LiveResource, entry: HostEntry) -> list[Ingress]:
+        host = HostSubject(live.host, entry, live, self._desired_resources.get(live.host))
+        return self._protectors.find_deciding_sources(host)
+
+    def _read_sources(
+        self, sources: Sequence[Ingress], live: LiveResource, entry: HostEntry
+    ) -> ExpectedAccess:
+        snapshot = self._snapshot
+        claims = written_access.read_sources(sources, entry, snapshot, self._settings).combined
+        obstacles: list[Stop] = []
+        unseen = written_access.find_unseen_annotations(entry, sources)
+        access = NO_ACCESS
+        if snapshot.schema.access:
+            # This also adds the version of its Secret to each credential.
+            checked, flaws = logins.check_logins(
+                ClaimedHost(live.host, tuple(claims)),
+                snapshot.secrets,
+                self.inventory,
+                self._settings,
+            )
+            obstacles += (problem.stop for _, problem in flaws)
+            claims = checked.claims
+            access = self._merge_access(claims, live, entry)
+        obstacles += self._find_unclear_protections(claims, live)
+        options = [claim.options for claim in claims]
+        sso = access_merge.needs_sso(options, access) or (entry.sso and Part.SSO in unseen)
+        # A host that was public before `pic:defaultLogin` was set stays so.
+        if self._settings.default_login and not any(map(logins.decides_login, options)):
+            sso = entry.declared.has_login
+        access = self._fill_unnamed_parts(access, entry, unseen)
+        is_blocked = any(source_options.block_access for source_options in options)
+        return ExpectedAccess(
+            policy=make_declared_policy(access, sso=sso, blocked=is_blocked),
+            requires_login=any(source_options.require_login for source_options in options),
+            obstacles=tuple(obstacles),
+            outdated=self._find_outdated_credentials(access, live),
+        )
+
+    def _merge_access(
+        self, claims: Sequence[Claim], live: LiveResource, entry: HostEntry
+    ) -> Access:
+        """Return the access that all claims allow, with the members' present names."""
+        access = access_merge.without_unshared_credentials(access_merge.merge_access(claims))
+        if not (access.roles or access.users):
+            return access
+        history = member_lists.make_history(entry, live)
+        return self._target.resolve_members(access, history, self._snapshot)
+
+    def _fill_unnamed_parts(
+        self, access: Access, entry: HostEntry, unseen: frozenset[str]
+    ) -> Access:
+        """Return the access with an empty value for each part whose annotation was deleted.
+
+        A part that came from a deleted or unread source (`unseen`) has its deployed value.
+        """
+        deployed: dict[str, Any] = {
+            part: getattr(entry.access, part) for part in OPTIONAL if PASSING[part] in unseen
+        }
+        access = access.with_defaults(Access(**deployed)).with_cleared_parts(entry.access)
+        # The register is written first, so it lacks a part that a failed write has left in place.
+        return access.with_defaults(self.memory.find_access_to_clear(entry.host))
+
+    def _find_unclear_protections(
+        self, claims: Sequence[Claim], live: LiveResource
+    ) -> Iterator[Stop]:
+        """Yield each protection that is invalid, misspelt, or unknown to the target."""
+        for claim in claims:
+            if claim.options.protection_unreadable and claim.options.unusable:
+                yield claim.options.unusable.stop
+            for request in unclear_protection.list_unapplied_requests(claim.ingress, claim.options):
+                if not request.is_met_by(live.policy):
+                    yield Stop(Reason.UNKNOWN_ANNOTATION, request.cause)
+        for _, message in target_limits.find_unsupported_protections(claims, self._snapshot.schema):
+            yield Stop(Reason.PROTECTION_UNSUPPORTED, message)
+
+    def _find_outdated_credentials(self, access: Access, live: LiveResource) -> list[str]:
+        """Return the credentials that come from another Secret or version, or from others."""
+        if not access.credentials:
+            return []
+        unverified = dict(find_unverified_credentials(make_live_form(live), live, self.memory))
+        return [
+            credential
+            for credential, stamp in access.credentials.items()
+            if credential in unverified or stamp != getattr(live.policy, credential)
+        ]
+
+
+def _keeps_login(entry: HostEntry, planned: Resource | None) -> bool:
+    """Say whether pic has deployed a login, and the next run does not end it."""
+    if not (entry.declared.has_login or entry.requires_login):
+        return False
+    return planned is None or planned.spec.policy.has_login or planned.requires_login
