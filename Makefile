@@ -26,7 +26,7 @@ PYTHON_TESTS := $(PY) -m pytest -q -n auto --maxprocesses 4 --dist worksteal \
 # The modules whose server can be a real Pangolin. The tests of safety make thousands of changes, in the simulated one.
 REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
   tests/unit/targets/pangolin_api tests/engine/test_pangolin_provider.py tests/engine/test_visitors*.py \
-  tests/engine/test_component.py --ignore-glob '*/test_*_safety.py'
+  tests/engine/test_component.py tests/engine/test_job_account.py --ignore-glob '*/test_*_safety.py'
 # Some environments set this variable. Without compiled modules each start of pic takes 0.1 s longer.
 unexport PYTHONDONTWRITEBYTECODE
 

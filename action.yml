@@ -36,6 +36,9 @@ inputs:
   acknowledge:
     description: Digests with commas, or "reviewed" for the labels and comments of merged pull requests.
     default: ""
+  check-protection:
+    description: Whether up fails if a protection is not in force after its run.
+    default: "false"
   cache:
     description: Whether to keep the downloaded packages between runs.
     default: "true"
@@ -119,6 +122,7 @@ runs:
         PIC_INPUT_BASE: ${{ inputs.base }}
         PIC_INPUT_COMMENT: ${{ inputs.comment }}
         PIC_INPUT_ACKNOWLEDGE: ${{ inputs.acknowledge }}
+        PIC_INPUT_CHECK_PROTECTION: ${{ inputs.check-protection }}
         PIC_INPUT_SECRETS: ${{ inputs.secrets }}
         PIC_COMMENT_TOKEN: ${{ github.token }}
         KUBECONFIG_DATA: ${{ inputs.kubeconfig }}

@@ -49,6 +49,10 @@ spec:
     acknowledge:
       description: Digests with commas, or "reviewed" for the labels and comments of merged requests.
       default: reviewed
+    check-protection:
+      description: Whether up fails if a protection is not in force after its run.
+      default: "false"
+      options: ["true", "false"]
     cache:
       description: Whether to keep the downloaded packages between runs.
       default: "true"
@@ -196,12 +200,13 @@ pic-up-$[[ inputs.stack ]]:
   variables:
     PIC_INPUT_VERB: up
     PIC_INPUT_ACKNOWLEDGE: $[[ inputs.acknowledge ]]
+    PIC_INPUT_CHECK_PROTECTION: $[[ inputs.check-protection ]]
   artifacts:
     when: always
     access: developer
     expire_in: 2 weeks
     paths: [report.json, pic-summary.md]
-    # The page of the pipeline lists each refused host as a failed test.
+    # The page of the pipeline lists each refused or unprotected host as a failed test.
     reports: {junit: pic-refused.xml}
 
 # Raises an alarm if deployed objects were changed by hand. Exit code 7 fails the pipeline, and GitLab

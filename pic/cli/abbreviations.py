@@ -18,7 +18,7 @@ _BY_VERB = {
     "plan": _EXCLUDE | dict.fromkeys(("--c", "--co"), "--config"),
     "preview": _EXPECT | _REMOVED,
     "status": {"--p": "--probe", "--w": "--wait", "--wa": "--wait"},
-    "up": {"--a": "--acknowledge"}
+    "up": {"--a": "--acknowledge", "--c": "--config"}
     | dict.fromkeys(("--l", "--lo", "--log", "--log-"), "--log-format"),
     "watch": dict.fromkeys(("--p", "--pa", "--pag"), "--page")
     | dict.fromkeys(("--n", "--no", "--no-"), "--no-leader-elect"),

@@ -318,7 +318,11 @@ def _run_up(job: Job) -> int:
     digests = _fetch_approved_digests(job) if job.get_input("acknowledge") == REVIEWED else {}
     for digest, origin in digests.items():
         print(f"{digest} is acknowledged by {origin}")
-    return job.run_verb("up", f"--report={job.out / 'report.json'}", acknowledge=",".join(digests))
+    flags = [f"--report={job.out / 'report.json'}"]
+    # A misspelt value must not turn the check off.
+    if job.get_input("check_protection") not in ("", "false"):
+        flags.append("--check-protection")
+    return job.run_verb("up", *flags, acknowledge=",".join(digests))
 
 
 def _fetch_approved_digests(job: Job) -> dict[str, str]:

@@ -15,6 +15,7 @@ from tests.runners.gitlab_ci_local import GitLabCiLocal
 from tests.runners.machine import Machine, Result
 from tests.runners.project import Project
 from tests.runners.source import Source
+from tests.support.dashboard_rules import allow_path
 from tests.support.facts import mentions
 from tests.support.forge import WRITER, serving
 from tests.support.weekly import weekly
@@ -133,3 +134,8 @@ def test_a_label_opens_the_reviewed_host_and_no_other(kind, pic, public, machine
         public.pangolin.store.resources[public.resources[stage.host("bank")][0]]["sso"] = False
         drifted = runner.schedule("drift")
         assert (drifted.code, stage.host("bank") in drifted.log) == (7, True)
+
+        public.pangolin.store.resources[public.resources[stage.host("bank")][0]]["sso"] = True
+        with allow_path(public.pangolin, stage.host("bank")):
+            skipped = runner.schedule("up")
+        assert (skipped.code, "allow path /*" in skipped.log) == (6, True)

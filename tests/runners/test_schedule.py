@@ -1,4 +1,4 @@
-"""Goes from `pic init --only schedule` to a deployment, a held change and its approval."""
+"""Goes from `pic init --only schedule` to a deployment, an open host, a hold and its approval."""
 
 import json
 import re
@@ -10,6 +10,7 @@ from tests.runners.act import Act
 from tests.runners.gitlab_ci_local import GitLabCiLocal
 from tests.runners.project import Project
 from tests.support.api import ingress
+from tests.support.dashboard_rules import allow_path
 
 WIKI, SHOP = "wiki.example.com", "shop.example.com"
 RUNNERS = {"github": Act, "gitlab": GitLabCiLocal}
@@ -45,6 +46,10 @@ def test_a_dropped_login_is_held_until_a_start_by_hand_approves_it(
         assert runner.schedule("up").code == 0
     assert pangolin.reach(WIKI) == "login"
     assert "pic-state-" in plane.kubectl("get", "configmaps", "--namespace=pic")
+
+    with allow_path(pangolin, WIKI):
+        skipped = runner.schedule("up")
+    assert (skipped.code, WIKI in skipped.log) == (6, True)
 
     expose(plane, WIKI)
     expose(plane, SHOP)

@@ -49,6 +49,7 @@ jobs:
           verb: up
           stack: "prod"
           acknowledge: ${{ inputs.acknowledge || 'reviewed' }}
+          check-protection: "true"
           kubeconfig: ${{ secrets.KUBECONFIG_WRITE }}
           backend-url: ${{ secrets.PULUMI_BACKEND_URL }}
           passphrase: ${{ secrets.PULUMI_CONFIG_PASSPHRASE }}

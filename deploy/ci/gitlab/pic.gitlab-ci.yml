@@ -22,3 +22,4 @@ include:
       stage: deploy # one of the stages of your project
       manifests: deploy
       namespace: default # of the objects that name none
+      check-protection: "true" # the job up fails if a protection is not in force

@@ -30,7 +30,7 @@ jobs:
         run: |
           version=$(.venv/bin/python -I -c 'from importlib.metadata import version; print(version("pulumi-kubernetes"))')
           pulumi plugin install resource kubernetes "$version" --exact
-      - run: exec .venv/bin/python -m pic.cli.schedule __FLAGS__
+      - run: exec .venv/bin/python -m pic.cli.schedule __FLAGS__ --check-protection
         env:
           PIC_ACKNOWLEDGE: ${{ inputs.acknowledge }}
           # __SECRETS__

@@ -22,8 +22,8 @@ pic-up-__NAME__:
     - .venv/bin/python -m pip install -q --no-deps --require-hashes -r __FILES__/deploy/backends.txt
     - version=$(.venv/bin/python -I -c 'from importlib.metadata import version; print(version("pulumi-kubernetes"))')
     - pulumi plugin install resource kubernetes "$version" --exact
-    - .venv/bin/python -m pic.cli.schedule __FLAGS__
-  artifacts: # The page of the pipeline lists each refused host as a failed test.
+    - .venv/bin/python -m pic.cli.schedule __FLAGS__ --check-protection
+  artifacts: # The page of the pipeline lists each refused or unprotected host as a failed test.
     when: always
     access: developer
     expire_in: 2 weeks

@@ -115,7 +115,10 @@ def report_result(
         _log_idle(output, context)
         warnings = len(_select_warnings(plan, plan.notices))
         line = deploying.describe_idle_run(
-            warnings, len(result.changes.held), context.refused_count
+            warnings,
+            len(result.changes.held),
+            context.refused_count,
+            will_check=getattr(output.options, "check_protection", False),
         )
         output.print_line(line, logs.INFO)
         _print_deferred_deletions(output, context)

@@ -5,7 +5,7 @@ import contextlib
 import signal
 import sys
 import threading
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -33,7 +33,23 @@ from pic.run.run_context import RunContext
 
 if TYPE_CHECKING:
     from pic.engine.drive.engine import Engine
+    from pic.report.layout.blocks import Block
 NOTHING_TO_DO = "Nothing to do: everything is as it was deployed."
+
+
+@dataclass(frozen=True, slots=True)
+class ProtectionCheck:
+    """The result of `--check-protection`.
+
+    Attributes:
+        hosts: A block for each host whose protection is not in force, or not verified.
+        error: Why the check fails; None if it passes.
+        success: The sentence for a check that passes; empty if it fails.
+    """
+
+    hosts: Sequence["Block"] = ()
+    error: PicError | None = None
+    success: str = ""
 
 
 @dataclass
@@ -43,6 +59,7 @@ class RunOutcome:
     context: RunContext | None = None
     result: DeployResult | None = None
     for_watcher: list["LogLine"] = field(default_factory=list)
+    protection: ProtectionCheck | None = None
 
 
 def select_idle_warnings(context: RunContext) -> list[Notice]:
@@ -60,12 +77,16 @@ def select_idle_warnings(context: RunContext) -> list[Notice]:
     ]
 
 
-def describe_idle_run(warnings: int, held: int = 0, refused: int = 0) -> str:
+def describe_idle_run(
+    warnings: int, held: int = 0, refused: int = 0, *, will_check: bool = False
+) -> str:
     """Return the last line of a run that has deployed nothing."""
     if held or refused:
         return f"Nothing else to do: {', '.join(describe_open_issues(warnings, held, refused))}."
     remain = "warning remains" if warnings == 1 else "warnings remain"
-    return f"{NOTHING_TO_DO} {warnings:,} {remain}." if warnings else NOTHING_TO_DO
+    # The check of protections may still find that a host is not as it was deployed.
+    line = "Nothing to deploy." if will_check else NOTHING_TO_DO
+    return f"{line} {warnings:,} {remain}." if warnings else line
 
 
 def describe_open_issues(warnings: int, held: int, refused: int) -> list[str]:

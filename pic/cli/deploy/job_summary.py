@@ -1,4 +1,4 @@
-"""Shows on the page of an unattended job the changes that its `pic up` has left undone.
+"""Shows on the page of an unattended job what its `pic up` has left undone or unprotected.
 
 A refused host does not fail the job, and nobody reads the log of a green job.
 """
@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from pic.cli.deploy import conclusion
-from pic.cli.deploy.deploying import RunOutcome
+from pic.cli.deploy.deploying import ProtectionCheck, RunOutcome
 from pic.cli.review.reporting import SUMMARY
 from pic.core import logs
 from pic.core.errors import PicError
@@ -29,8 +29,10 @@ GITLAB_TESTS = "pic-refused.xml"
 
 
 def write(record: RunOutcome, error: PicError | None, environment: Mapping[str, str]) -> None:
-    """Write the summary, and a warning for each refused or held host. This never fails the job."""
-    undone = list(_find_undeployed_hosts(record.context)) if record.context else []
+    """Write the summary, and a warning for each host that is not as asked. This fails no job."""
+    undone = list(_find_unprotected_hosts(record))
+    if record.context:
+        undone += _find_undeployed_hosts(record.context)
     # As a block of code, no text from the cluster counts as Markdown.
     body = textwrap.indent("\n\n".join(filter(None, _render_sections(record, error))), "    ")
     path = environment.get(SUMMARY)
@@ -48,6 +50,14 @@ def write(record: RunOutcome, error: PicError | None, environment: Mapping[str, 
         logs.log(logs.WARN, f"cannot write the summary of the job: {failure}")
 
 
+def _find_unprotected_hosts(record: RunOutcome) -> Iterator[tuple[str, str]]:
+    """Yield each host that has failed the check of protections, with the cause in one line."""
+    if record.protection is None:
+        return
+    for block in record.protection.hosts:
+        yield make_visible(block.name), make_visible(f"{block.label}. {' '.join(block.details)}")
+
+
 def _find_undeployed_hosts(context: RunContext) -> Iterator[tuple[str, str]]:
     """Yield each host that pic refuses, holds or keeps as it was, with the cause in one line."""
     if not context.plan.notices:
@@ -63,7 +73,10 @@ def _find_undeployed_hosts(context: RunContext) -> Iterator[tuple[str, str]]:
 
 
 def _render_sections(record: RunOutcome, error: PicError | None) -> Iterator[str]:
-    if error:
+    check = record.protection or ProtectionCheck()
+    if check.error:
+        yield f"Failed: {check.error}"
+    if error and error is not check.error:
         yield f"Failed: {error}"
     if record.context is None or record.result is None:
         return
@@ -73,8 +86,9 @@ def _render_sections(record: RunOutcome, error: PicError | None) -> Iterator[str
     yield text.render_warnings(list(groups.omit_hold_notices(held, plan.notices)))
     yield (
         text.render_changes(conclusion.select_completed_changes(record.result))
-        or "No host has changed."
+        or "This run has changed no host."
     )
+    yield check.success
 
 
 def _build_junit_report(undone: list[tuple[str, str]]) -> ET.ElementTree:

@@ -71,6 +71,12 @@ def add(verbs: common.Verbs) -> None:
         action="store_true",
         help="exit with code 0 instead of 8 if changes are held",
     )
+    verb.add_argument(
+        "--check-protection",
+        action="store_true",
+        help=f"after the run, read every host as {pic} status does, and exit with code 6 if a"
+        " protection is not in force or cannot be verified",
+    )
     verb.add_argument("--report", metavar="FILE", help="write what happened to a file, as JSON")
     verb.add_argument(
         "--log-only",
@@ -112,9 +118,15 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     record = RunOutcome()
     code = 0
     error: PicError | None = None
+    deploy = partial(plan_and_deploy, options, environment, record, read_options)
     try:
         with deploying.handle_stop_signals():
-            code = plan_and_deploy(options, environment, record, read_options)
+            if options.check_protection:
+                from pic.cli.deploy import protection_check  # noqa: PLC0415 - it loads the reports
+
+                code = protection_check.deploy_and_check(deploy, options, environment, record)
+            else:
+                code = deploy()
     except PicError as raised:
         error = raised
         raise
@@ -156,7 +168,9 @@ def plan_and_deploy(
         record.result = result
         logs.end_progress()
         warnings = sum(notice.level is Level.WARNING for notice in context.plan.notices)
-        line = deploying.describe_idle_run(warnings, refused=context.refused_count)
+        line = deploying.describe_idle_run(
+            warnings, refused=context.refused_count, will_check=options.check_protection
+        )
         if options.log_only:
             logs.log(logs.INFO, line)
         else:

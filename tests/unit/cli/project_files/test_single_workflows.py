@@ -231,7 +231,7 @@ def test_init_writes_the_schedule_with_the_namespace_of_the_register(api, capsys
     main(["init", "--ci=github", "--only=schedule"], {**ENVIRONMENT, "HOME": str(Path.cwd())})
 
     (file,) = Path(".github").rglob("*.yml")
-    assert "--stack=prod --state-namespace=pic\n" in file.read_text()
+    assert "--stack=prod --state-namespace=pic --check-protection\n" in file.read_text()
     assert "--job-kubeconfig" in capsys.readouterr().out
 
 

@@ -1,0 +1,114 @@
+"""Fails `pic up --check-protection` if a protection is not in force after the run.
+
+A run reads little of a host that it does not change, so the check reads all hosts again. It judges
+nothing itself: the rows of `pic status` say which protections are at risk.
+"""
+
+import argparse
+import sys
+from collections.abc import Callable, Mapping, Sequence
+
+from pic.cli import common, exits
+from pic.cli.deploy import deploying
+from pic.cli.deploy.deploying import ProtectionCheck, RunOutcome
+from pic.cluster import listing
+from pic.cluster.status import StatusRow
+from pic.core import logs
+from pic.core.errors import FailedError, InterruptedRunError, PicError, SettingsError, TargetError
+from pic.core.text import make_visible
+from pic.model.problems import Risk
+from pic.planning.decision_log import FullDecisionLog
+from pic.planning.detail_levels import ReadMode, ReadOptions
+from pic.planning.guard import refusals as guard
+from pic.report.layout.blocks import Block, format_count, format_section, format_sentence
+from pic.run import published_status, readers
+from pic.run.readers import DetailReader, Reading
+from pic.run.run_context import gather_context
+from pic.settings.kinds import RESOURCE
+
+
+def deploy_and_check(
+    deploy: Callable[[], int],
+    options: argparse.Namespace,
+    environment: Mapping[str, str],
+    record: RunOutcome,
+) -> int:
+    """Deploy, check however that has ended, and return the exit code of the deployment.
+
+    Raises:
+        PicError: The error of the deployment, or else that of the check. So a hold, which a
+            pipeline may tolerate, cannot hide an open host.
+    """
+    try:
+        code = deploy()
+    except (SettingsError, InterruptedRunError):
+        # Without settings there is nothing to check, and a signal asks pic to stop.
+        raise
+    except PicError:
+        record.protection = _check_hosts(options, environment)
+        if record.protection.error:
+            logs.log(logs.ERROR, exits.format_error(record.protection.error, options))
+        raise
+    record.protection = _check_hosts(options, environment)
+    if record.protection.error:
+        raise record.protection.error
+    if options.log_only:
+        logs.log(logs.INFO, record.protection.success)
+    else:
+        print(record.protection.success)
+    return code
+
+
+def _check_hosts(options: argparse.Namespace, environment: Mapping[str, str]) -> ProtectionCheck:
+    # A job's log mixes both streams, and the report of the run must not follow the check's error.
+    sys.stdout.flush()
+    deploying.make_progress_reporter(options)("checking the protection of each host")
+    try:
+        return _read_and_check(options, environment)
+    except PicError as error:
+        return ProtectionCheck(error=_make_error((), [str(error)]))
+    finally:
+        logs.end_progress()
+
+
+def _read_and_check(options: argparse.Namespace, environment: Mapping[str, str]) -> ProtectionCheck:
+    _, config = common.load_deployable_stack(options, environment)
+    settings = config.settings
+    access = listing.resolve_access(settings, environment)
+    transport = listing.connect_to_cluster(access)
+    raw = readers.read_raw_snapshot(transport, settings, environment)
+    snapshot = readers.assemble_snapshot(raw)
+    guard.check_cluster(snapshot.cluster_id, settings, access.pinned.place)
+    # As in the run, a Secret that the account may not read counts as unusable.
+    details = DetailReader(environment, read_options=ReadOptions(ReadMode.REPORT), deploys=True)
+    context = gather_context(config, Reading(snapshot, transport, details), FullDecisionLog)
+    report = published_status.build_report(context, raw.objects.get(RESOURCE, ()))
+
+    hosts = [_build_block(row) for row in report.rows if row.risks]
+    unread = [str(failure) for failure in context.plan.unread]
+    if hosts or unread:
+        return ProtectionCheck(hosts, _make_error(hosts, unread))
+    count = format_count(len(report.rows), "host")
+    success = f"Checked {count}, and found no protection missing."
+    if settings.capabilities.objects:
+        success += " pic has read the operator's objects, and cannot see edits in Pangolin."
+    return ProtectionCheck(success=success)
+
+
+def _build_block(row: StatusRow) -> Block:
+    label = "not known to be protected"
+    if any(problem.risk is Risk.NOT_IN_FORCE for problem in row.risks):
+        label = "not protected as asked"
+    details = tuple(format_sentence(problem.text) for problem in row.risks)
+    return Block("!", row.host or "/".join(row.key), label, details=details)
+
+
+def _make_error(hosts: Sequence[Block], unread: Sequence[str]) -> PicError:
+    """Return the error that names the hosts, and says what pic could not read."""
+    title = f"the check of protections has failed for {format_count(len(hosts), 'host')}"
+    section = format_section(title, hosts)
+    if not unread:
+        return FailedError(section)
+    reasons = [make_visible(" ".join(reason.split())) for reason in unread]
+    incomplete = "\n".join(["pic could not complete the check of protections:", *reasons])
+    return TargetError(f"{section}\n\n{incomplete}".lstrip())

@@ -1,0 +1,247 @@
+"""Runs the scheduled jobs that `pic init` writes, against a simulated cluster and Pangolin."""
+
+import json
+import re
+from unittest.mock import patch
+
+import pytest
+
+from pic.cli import pipeline, schedule
+from pic.cli.deploy import job_summary
+from pic.cli.deploy.deploying import NOTHING_TO_DO
+from pic.cli.project_files import pipeline_files, single_workflows
+from tests.histories import adapter, objects
+from tests.histories.luck import Luck
+from tests.histories.steps import Fail
+from tests.support import pipelines
+from tests.support.dashboard_rules import allow_path
+from tests.support.rebuilding import NEW_CLUSTER, host, new_lab
+from tests.support.wording import says
+
+WIKI, SHOP = host("wiki"), host("shop")
+FLAG = "--check-protection"
+FORGES = {"github": "GITHUB_ACTIONS", "gitlab": "GITLAB_CI"}
+on_both_forges = pytest.mark.parametrize("forge", FORGES)
+
+
+@pytest.fixture
+def lab(request):
+    """Provide a stack that has deployed WIKI and SHOP, each with a login."""
+    with new_lab() as lab:
+        lab.settings["targets"] = [getattr(request, "param", "pangolin-api")]
+        if lab.settings["targets"] == ["pangolin"]:
+            lab.settings |= {"resourceSchema": "targets", "tunnelNamespace": "edge"}
+            lab.site.put("PangolinOrganization", "edge", "home", objects.organization())
+            lab.site.put("PangolinTunnel", "edge", "home", objects.tunnel("home"))
+        lab.expose("wiki", sso="true")
+        lab.expose("shop", sso="true")
+        assert lab.up().code == 0
+        yield lab
+
+
+def start_job(lab, forge, entry_point, words=(), **variables):
+    """Return the exit code, the log and the summary of a job."""
+    summary = lab.site.folder / job_summary.GITLAB_SUMMARY
+    summary.write_text("")
+    variables |= {FORGES[forge]: "true", "GITHUB_STEP_SUMMARY": str(summary)}
+    with patch.object(adapter, "main", entry_point):
+        code, out, err = adapter.run(words, lab.site.environment | variables, lab.site)
+    return code, out + err, summary.read_text()
+
+
+def run_schedule(lab, *flags, forge="github", without=""):
+    """Write the schedule, and run its command."""
+    site = lab.site
+    settings = site.config("prod", lab.settings).settings
+    list(single_workflows.write_schedule(site.folder, "prod", forge, settings, site.environment))
+    file = site.folder / pipeline_files.find_single_workflow_path(forge, "schedule", "prod")
+    (command,) = re.findall(r"-m pic\.cli\.schedule (.*)", file.read_text())
+    return start_job(lab, forge, schedule.run, [*command.replace(without, "").split(), *flags])
+
+
+def run_pipeline(lab, forge, *, has_input=True):
+    """Run the job `up` with the variable that the full pipeline gives it."""
+    name = "PIC_INPUT_CHECK_PROTECTION"
+    if forge == "github":
+        header = pipelines.load(pipelines.ACTION)
+        (step,) = (step for step in header["runs"]["steps"] if name in step.get("env", ()))
+        given = pipelines.jobs()["pic-up/up"]["steps"][-1]["with"]
+        value = given[re.search(r"inputs\.(\S+)", step["env"][name])[1]]
+    else:
+        header = pipelines.load(pipelines.COMPONENT)["spec"]
+        value = pipelines.gitlab_jobs()["pic-up-prod"]["variables"][name]
+    if not has_input:
+        value = header["inputs"]["check-protection"]["default"]
+    variables = {"PIC_INPUT_VERB": "up", "PIC_INPUT_STACK": "prod", name: value}
+    return start_job(lab, forge, lambda _, environment: pipeline.run(environment), **variables)
+
+
+def list_unprotected(text):
+    return re.findall(r"! (\S+) +not (?:protected as asked|known to be protected)", text)
+
+
+def fail_next_write(lab):
+    lab.server.luck = Luck(Fail(of="write", after=0, status=400, effect=False, once=False))
+
+
+@on_both_forges
+def test_the_schedule_fails_while_a_rule_from_the_dashboard_skips_a_login(lab, forge):
+    with allow_path(lab.server, WIKI):
+        code, log, summary = run_schedule(lab, forge=forge)
+        assert (lab.server.reach(WIKI), code) == ("open", 6)
+        assert list_unprotected(log) == list_unprotected(summary) == [WIKI]
+        assert NOTHING_TO_DO not in log
+        assert says(summary, WIKI, "allow path /*")
+        if forge == "github":
+            assert f"\n::warning::{WIKI} " in log
+        else:
+            tests = (lab.site.folder / job_summary.GITLAB_TESTS).read_text()
+            assert f'name="{WIKI}"><failure>' in tests
+
+    code, _, summary = run_schedule(lab, forge=forge)
+    assert (lab.server.reach(WIKI), code) == ("login", 0)
+    assert says(summary, "2 hosts")
+
+
+@on_both_forges
+def test_the_job_up_of_the_full_pipeline_fails_too(lab, forge):
+    with allow_path(lab.server, WIKI):
+        code, _, summary = run_pipeline(lab, forge)
+        assert (code, list_unprotected(summary)) == (6, [WIKI])
+        assert json.loads((lab.site.folder / "report.json").read_text())["exitCode"] == 6
+
+    assert run_pipeline(lab, forge)[0] == 0
+
+
+@on_both_forges
+def test_the_jobs_that_a_release_has_written_keep_their_exit_code(lab, forge):
+    with allow_path(lab.server, WIKI):
+        assert run_pipeline(lab, forge, has_input=False)[0] == 0
+        assert run_schedule(lab, forge=forge, without=FLAG)[0] == 0
+
+
+def test_an_offline_site_and_a_refused_host_do_not_fail_the_job(lab):
+    for site in lab.server.store.sites.values():
+        site["online"] = False
+    lab.expose("new", sso="true", tunnel_name="missing")
+
+    code, log, _ = run_schedule(lab)
+
+    assert (code, lab.pic("status").code, lab.server.reach(host("new"))) == (0, 6, "nothing")
+    assert f"::warning::{host('new')} is refused" in log
+
+
+@pytest.mark.parametrize("lab", ["pangolin-api", "pangolin"], indirect=True)
+def test_a_block_that_is_not_written_is_named_until_a_run_deploys_it(lab):
+    lab.expose("wiki", sso="true", block_access="true")
+    fail_next_write(lab)
+
+    code, log, summary = run_schedule(lab)
+    assert (code, list_unprotected(log), list_unprotected(summary)) == (6, [WIKI], [WIKI])
+    assert "1 resource failed" in summary
+
+    lab.server.luck = Luck()
+    code, _, summary = run_schedule(lab)
+    assert code == 0
+    assert says(summary.splitlines()[-1], "2 hosts")
+
+
+def test_a_hold_does_not_hide_an_open_host(lab):
+    lab.expose("shop")
+    assert run_schedule(lab)[0] == 8
+
+    with allow_path(lab.server, WIKI):
+        code, _, summary = run_schedule(lab)
+        assert (code, list_unprotected(summary)) == (6, [WIKI])
+        assert summary.index(WIKI) < summary.index(SHOP)
+        assert run_schedule(lab, "--allow-held")[0] == 6
+
+
+def test_an_approved_loss_of_a_login_passes(lab):
+    lab.expose("shop")
+    (held,) = lab.up().report["held"]
+
+    code, _, _ = run_schedule(lab, f"--acknowledge={held['digest']}")
+
+    assert (code, lab.server.reach(SHOP)) == (0, "open")
+
+
+def test_a_refused_run_keeps_its_exit_code_and_names_the_open_host(lab):
+    with allow_path(lab.server, WIKI):
+        code, log, summary = run_schedule(lab, "--config=ingressClasses=other")
+
+    assert (code, list_unprotected(log), list_unprotected(summary)) == (3, [WIKI], [WIKI])
+
+
+def test_the_check_plans_with_the_overrides_of_the_run(lab):
+    lab.settings["pangolinOrg"] = "other"
+
+    assert run_schedule(lab, "--config=pangolinOrg=home")[0] == 0
+
+
+def test_a_key_that_may_not_read_the_rules_fails_the_job(lab):
+    lab.server.forbid("listResourceRules", "getResourcePolicy")
+
+    with allow_path(lab.server, WIKI):
+        code, _, summary = run_schedule(lab)
+
+    assert (code, list_unprotected(summary)) == (6, [WIKI])
+    assert says(summary, WIKI)
+
+
+def count_requests(lab, **options):
+    before = len(lab.server.log)
+    assert run_schedule(lab, **options)[0] == 0
+    return len(lab.server.log) - before
+
+
+def test_a_pangolin_that_fails_only_after_the_run_fails_the_job(lab):
+    of_run = count_requests(lab, without=FLAG)
+    lab.server.luck = Luck(Fail(of="request", after=of_run, status=503, effect=False, once=False))
+
+    code, _, summary = run_schedule(lab)
+
+    assert code == 5
+    assert says(summary, "pangolin-api", "not read")
+
+
+def test_the_hosts_are_not_judged_by_another_cluster(lab):
+    with allow_path(lab.server, WIKI):
+        code, _, summary = run_schedule(lab, f"--config=clusterId={NEW_CLUSTER}")
+
+    assert (code, list_unprotected(summary)) == (3, [])
+
+
+def test_wrong_settings_are_reported_once(lab):
+    result = lab.up(FLAG, maxRemovals="many")
+
+    assert (result.code, result.err.count("maxRemovals")) == (2, 1)
+
+
+def test_the_name_of_a_role_is_neither_a_command_nor_markdown(lab):
+    lab.expose("wiki", sso_roles="Devs")
+    (held,) = lab.up().report["held"]
+    assert lab.up(acknowledge=held["digest"]).code == 0
+    role = lab.server.store.role("home", "a\n::error::b\r# c\x1b[2J")
+    lab.server.ask("POST", f"/resource/{lab.ids[WIKI]}/roles", {"roleIds": [role]})
+
+    code, log, summary = run_schedule(lab)
+
+    assert (code, "::error::b" in summary, "\x1b" in log + summary) == (6, True, False)
+    assert not any(line.lstrip().startswith("::error") for line in log.splitlines())
+    assert all(line.startswith("    ") for line in summary.splitlines()[1:] if line)
+
+
+def test_a_pod_gets_the_result_as_the_last_line_of_its_log(lab):
+    flags = FLAG, "--log-only", "--log-format=json"
+    with allow_path(lab.server, WIKI):
+        failed = lab.up(*flags)
+    passed = lab.up(*flags)
+
+    assert (failed.code, failed.out, passed.code, passed.out) == (6, "", 0, "")
+    assert WIKI in failed.err.splitlines()[-1]
+    assert "2 hosts" in passed.err.splitlines()[-1]
+
+
+def test_the_check_costs_the_requests_that_the_manual_names(lab):
+    assert count_requests(lab) - count_requests(lab, without=FLAG) == 6 + 2 * 4
