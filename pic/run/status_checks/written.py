@@ -1,6 +1,7 @@
 """Reads whom the annotations of a host's owner admit, whatever the plan does with the host."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import Any
 
 from pic.model import names
@@ -66,8 +67,12 @@ class WrittenAccessReader:
 
     def read_deployed_access(self, live: LiveResource, entry: HostEntry) -> ExpectedAccess:
         """Return the access that pic has deployed, as the register has it."""
+        policy = entry.declared
+        # A hold copies SSO from the dashboard. Beside pic's own login, that is a further way in.
+        if entry.unmanaged.sso and (policy.credentials or policy.emails):
+            policy = replace(policy, sso=False)
         outdated = self._find_outdated_credentials(entry.access, live)
-        return ExpectedAccess(entry.declared, entry.requires_login, outdated=outdated)
+        return ExpectedAccess(policy, entry.requires_login, outdated=outdated)
 
     def _find_sources(self, live: LiveResource, entry: HostEntry) -> list[Ingress]:
         host = HostSubject(live.host, entry, live, self._desired_resources.get(live.host))

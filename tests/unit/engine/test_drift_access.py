@@ -1,0 +1,86 @@
+"""`pic drift` fails without a flag exactly if a host admits someone whom the deployment refused."""
+
+import pytest
+
+from tests.histories import dashboard
+from tests.histories.pangolin import ANN
+from tests.support.narrowing import HOST, PASSWORD, TEAM, new_host
+from tests.support.wording import says
+
+SSO = {"sso": "true"}
+OPS = {"sso_roles": "Ops"}
+
+
+@pytest.fixture
+def host():
+    with new_host() as edited:
+        yield edited
+
+
+@pytest.mark.parametrize(
+    ("annotations", "part", "value", "code"),
+    [
+        (SSO, "sso", False, 7),
+        (SSO, "rule", "allow path /*", 7),
+        (SSO, "rule", "allow path /api/*", 7),
+        (OPS, "roles", ("Devs", "Ops"), 7),
+        (PASSWORD, "password", False, 7),
+        (PASSWORD, "password", True, 7),
+        ({"rules": "deny path /admin/*"}, "applyRules", False, 7),
+        ({"block_access": "true"}, "blocked", False, 7),
+        (SSO, "header", True, 0),
+        (SSO, "password", True, 0),
+        (SSO, "roles", ("Devs",), 0),
+        (SSO, "rule", "deny path /admin/*", 0),
+        (OPS, "roles", (), 0),
+        ({}, "rule", "allow path /*", 0),
+    ],
+)
+def test_an_edit_in_the_dashboard(host, annotations, part, value, code):
+    host.deploy(**annotations)
+
+    host.edit_in_dashboard(part, value)
+
+    assert host.ask("drift").code == code
+
+
+def test_a_required_login_that_is_gone(host):
+    host.deploy()
+    host.edit_in_dashboard("password", value=True)
+    host.deploy(require_login="true")
+    assert host.ask("drift", "--expect-no-changes").code == 0
+
+    host.edit_in_dashboard("password", value=False)
+
+    result = host.ask("drift")
+    assert result.code == 7
+    assert says(result.out, HOST, "require-login")
+
+
+def test_an_annotation_that_is_not_deployed_is_no_drift(host):
+    host.deploy()
+
+    host.apply(**SSO)
+
+    assert host.ask("drift", "--expect-no-changes").code == 0
+
+
+def test_a_former_user_and_a_renamed_role_admit_nobody_new(host):
+    host.deploy(**TEAM)
+
+    host.server.store.users[ANN]["orgId"] = "elsewhere"
+    dashboard.rename_role(host.server)
+
+    assert host.ask("drift").code == 0
+
+
+@pytest.mark.parametrize(("has_sso", "code"), [(True, 0), (False, 7)])
+def test_a_resource_with_an_edited_identifier_is_read(host, has_sso, code):
+    host.deploy(**SSO)
+
+    host.edit_identifier("my-wiki")
+    host.edit_in_dashboard("sso", has_sso)
+
+    result = host.ask("drift")
+    assert result.code == code
+    assert says(result.out, HOST)
