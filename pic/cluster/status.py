@@ -10,7 +10,6 @@ from pic.core.text import (
     blank_invisible,
     format_duration,
     format_json,
-    render_table,
     shorten_middle,
 )
 from pic.model.knowledge import Basis, Knowledge
@@ -19,6 +18,7 @@ from pic.model.ports import HostOrPort
 from pic.model.problems import HostProblem, Link, ReadyState, Risk, choose_worst_state
 from pic.planning.ownership.owner_kinds import OWN_KINDS, Ownership
 from pic.planning.sources.paths import choose_served_path
+from pic.report.layout.message_table import MessageRow, is_too_wide, render_rows
 from pic.snapshot import pangolin
 from pic.snapshot.operator_object import OperatorObject
 from pic.snapshot.parse import parse_identity
@@ -218,11 +218,11 @@ def format_report(
     whole: bool = False,
     waiting: Mapping[str, str] = {},
 ) -> str:
-    """Return the rows as a table.
+    """Return the rows as a table, with the messages below each host.
 
     Args:
         report: The report.
-        width: As `render_table` takes it.
+        width: How many characters a line may have; 0 for any number.
         none: The text for a report without rows.
         whole: Whether the messages are pic's own, which end in a remedy and are not cut.
         waiting: The label `held` or `kept`, for each host that is so.
@@ -239,7 +239,7 @@ def format_report(
         "PROBE": any(row.probe for row in report.rows),
         "SITES": any(row.sites for row in report.rows),
     }
-    every = (_format_cells(row, whole=whole) for row in report.rows)
+    every = map(_format_cells, report.rows)
     cells = [
         {title: cell for title, cell in row.items() if is_shown.get(title, True)} for row in every
     ]
@@ -247,8 +247,8 @@ def format_report(
         if notes := ", ".join(filter(None, (waiting.get(row.host), row.caveat))):
             line["STATE"] += f" ({notes})"
     urls = ""
-    if width and any(len(line) > width for line in render_table(cells).splitlines()):
-        # A wrapped URL cannot be copied, and most URLs only repeat their host.
+    if is_too_wide([MessageRow(line) for line in cells], width):
+        # Most URLs only repeat their host.
         for line in cells:
             del line["URL"]
         urls = "\n".join(
@@ -258,10 +258,14 @@ def format_report(
         )
     is_unchecked = any(row.access and not row.is_direct for row in report.rows)
     caveat = _UNCHECKED if is_unchecked and not whole else ""
-    return "\n\n".join(filter(None, (render_table(cells, width), urls, caveat)))
+    rows = [
+        MessageRow(line, _list_messages(row, whole=whole))
+        for row, line in zip(report.rows, cells, strict=True)
+    ]
+    return "\n\n".join(filter(None, (render_rows(rows, width), urls, caveat)))
 
 
-def _format_cells(row: StatusRow, *, whole: bool) -> dict[str, str]:
+def _format_cells(row: StatusRow) -> dict[str, str]:
     return {
         "STATE": row.readiness.value,
         "HOST": row.host or "-",
@@ -273,18 +277,21 @@ def _format_cells(row: StatusRow, *, whole: bool) -> dict[str, str]:
         "PHASE": row.phase or "-",
         "BINDING": format_short_line(row.binding) or "-",
         "URL": format_short_line(row.url) or "-",
-        "MESSAGE": _format_message(row, whole=whole),
     }
 
 
-def _format_message(row: StatusRow, *, whole: bool) -> str:
+def _list_messages(row: StatusRow, *, whole: bool) -> list[str]:
     if row.readiness is ReadyState.READY:
         # An operator's message about a ready object adds nothing.
-        return format_one_line("; ".join(problem.message for problem in row.problems))
+        return [format_one_line(problem.message) for problem in row.problems]
     is_own = whole or any(
         problem.link is not Link.RESOURCE or problem.advice for problem in row.problems
     )
-    return format_one_line(row.message) if is_own else format_short_line(row.message)
+    if not is_own:
+        return [format_short_line(row.message)]
+    # A status that an earlier release has published has only the joined message.
+    texts = [problem.text for problem in row.problems] or [row.message]
+    return list(map(format_one_line, texts))
 
 
 def format_one_line(message: str) -> str:

@@ -47,7 +47,8 @@ def add(verbs: common.Verbs) -> None:
         " It exits with code 6 if a host is pending or has an error, such as a missing Service or a"
         " protection that is not in force. It also does so if a DNS record has an error, if a"
         " change has failed, if a hold keeps a host down, if a host exposes an Ingress that nobody"
-        " has approved, or if Ingresses ask for hosts and none is exposed.",
+        " has approved, or if Ingresses ask for hosts and none is exposed. The last line says"
+        " why the status fails.",
         f"  {pic} status --stack prod\n"
         f"  {pic} status --stack prod --wait 300    wait up to five minutes for all hosts\n"
         f"  {pic} status --stack prod --namespace shop --access public    list its public hosts\n"
@@ -162,7 +163,10 @@ def _print_published_status(options: argparse.Namespace, found: finding.FoundSta
     shown = shown.select_hosts(options.namespace, options.access)
     if options.output != "json":
         print(f"{found.heading}\n")
-    print_status(options, shown, found.as_json)
+    failures = ["the watcher's status is out of date"] if found.is_stale else []
+    if found.status.trouble:
+        failures.append("the watcher reports the problem at the top")
+    print_status(options, shown, found.as_json, failures)
     # First, because no remedy for a target helps while the watcher is gone.
     found.raise_if_stale()
     reporting.raise_if_unread(shown.unread, is_shown=options.output != "json")

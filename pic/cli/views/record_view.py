@@ -4,9 +4,9 @@ from collections import Counter
 from collections.abc import Iterable, Sequence
 
 from pic.cluster.status import format_one_line
-from pic.core.text import render_table
 from pic.model.problems import ReadyState
 from pic.model.serialise import Json
+from pic.report.layout.message_table import MessageRow, render_rows
 from pic.run.status_checks.records import UNKNOWN, RecordRow
 
 
@@ -14,19 +14,19 @@ def format_records(rows: Sequence[RecordRow], width: int) -> str:
     """Return the records as a table; empty without records."""
     if not rows:
         return ""
-    cells = [
-        {
-            "STATE": row.state,
-            "HOST": format_one_line(row.host),
-            "TYPE": row.family,
-            "OBSERVED": "?" if row.state == UNKNOWN else ", ".join(row.observed) or "-",
-            "PLANNED": row.planned or "-",
-            "NAMESPACE": ", ".join(row.namespaces) or "-",
-            "MESSAGE": format_one_line(row.message),
-        }
-        for row in rows
-    ]
-    return f"DNS records in Pi-hole:\n{render_table(cells, width)}"
+    lines = [MessageRow(_format_cells(row), [format_one_line(row.message)]) for row in rows]
+    return f"DNS records in Pi-hole:\n{render_rows(lines, width)}"
+
+
+def _format_cells(row: RecordRow) -> dict[str, str]:
+    return {
+        "STATE": row.state,
+        "HOST": format_one_line(row.host),
+        "TYPE": row.family,
+        "OBSERVED": "?" if row.state == UNKNOWN else ", ".join(row.observed) or "-",
+        "PLANNED": row.planned or "-",
+        "NAMESPACE": ", ".join(row.namespaces) or "-",
+    }
 
 
 def format_counts(rows: Sequence[RecordRow]) -> str:

@@ -5,29 +5,28 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from pic.cli.review import reporting
-from pic.cli.views import record_view
+from pic.cli.views import record_view, status_failures
 from pic.cluster import status
 from pic.cluster.status import StatusReport
 from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.core.remedies import Deploy
-from pic.core.text import make_visible, render_table
+from pic.core.text import make_visible
 from pic.model.access_control.policy import AccessLevel
 from pic.model.notices import Ending, Held, Level, Notice, Reason, SourceAccount
 from pic.model.plan import Plan
-from pic.model.problems import ReadyState
 from pic.model.read_failures import ReadFailure, are_hosts_unread, serialise_read_failures
 from pic.model.register import RegisterStatus
 from pic.model.serialise import Json, dump_held
 from pic.planning.classification import WITHOUT_LOGIN
 from pic.planning.guard import refusals as guard
 from pic.report.layout import wrapping
+from pic.report.layout.message_table import MessageRow, render_rows
 from pic.report.plans import accounts, text
 from pic.report.plans.offers import Offer, list_offers
 from pic.report.plans.text import View
 from pic.run.run_context import RunContext
 from pic.run.status_checks import records
-from pic.run.status_checks.backends import NO_BACKEND
 from pic.run.status_checks.records import RecordRow
 
 _UNSEEN = (accounts.PLANNED, accounts.UNKNOWN)
@@ -90,20 +89,17 @@ class Shown:
         return "" if self.report.rows else accounts.describe_none_exposed(self.sources, self.absent)
 
     @property
-    def kept_down(self) -> list[str]:
-        """The hosts that a hold keeps from visitors, although their sources want them up."""
-        return sorted({str(host["host"]) for host in self.asked if host.get("down")})
+    def failures(self) -> list[str]:
+        """Why a pipeline may not go on; empty if it may."""
+        failures = status_failures.list_failures(self.report, self.asked, self.records)
+        if self.none_exposed:
+            failures.append("no host is exposed")
+        return failures
 
     @property
     def is_well(self) -> bool:
         """Whether a pipeline may go on."""
-        has_failed = any(host["state"] in (accounts.FAILED, accounts.SHARED) for host in self.asked)
-        outages = (*NO_BACKEND, Reason.RULE_CONFLICT)
-        is_down = any(host["reason"] in outages or host.get("lost") for host in self.asked)
-        has_broken_record = any(record.state == ReadyState.ERROR for record in self.records)
-        if has_failed or is_down or self.kept_down or has_broken_record or self.none_exposed:
-            return False
-        return self.report.is_ready
+        return not self.failures
 
     def with_added_age(self, seconds: int) -> "Shown":
         """Return a copy for a later reader, to whom each earlier reading is older still."""
@@ -170,7 +166,7 @@ class Shown:
             for host in asked
             if host["host"] not in self.dns_only or host["state"] not in _UNSEEN
         ]
-        down = ", ".join(self.kept_down)
+        down = ", ".join(sorted({str(host["host"]) for host in self.asked if host.get("down")}))
         counts = (
             status.format_counts(self.report) if self.report.rows else "",
             record_view.format_counts(self.records) if self.records else "",
@@ -213,8 +209,12 @@ def print_status(
     options: argparse.Namespace,
     shown: Shown,
     more: Mapping[str, object] | None = None,
+    watcher_failures: Sequence[str] = (),
 ) -> None:
-    """Print a status in the format of the flags; `more` has further keys for JSON."""
+    """Print a status in the format of the flags.
+
+    `more` has further keys for JSON, and `watcher_failures` further causes for the last line.
+    """
     if options.output == "json":
         sources = accounts.as_json(shown.sources, rows=options.all)
         if are_hosts_unread(shown.unread):
@@ -239,6 +239,10 @@ def print_status(
         is_part = options.namespace or options.access
         none = "No live host of this stack matches the filter." if is_part else status.NONE_LIVE
         print(shown.format_text(none, reporting.make_view(options)))
+        targets = dict.fromkeys(failure.target for failure in shown.unread)
+        unread = [f"pic could not read all of {target}" for target in targets]
+        if failures := [*watcher_failures, *unread, *shown.failures]:
+            print(status_failures.format_last_line(failures))
 
 
 def find_guard_refusal(context: RunContext) -> RefusedError | None:
@@ -323,22 +327,20 @@ def _format_offers(offers: Sequence[Offer]) -> str:
 
 def _format_unexposed_hosts(hosts: Sequence[Json], kept: Collection[str], width: int) -> str:
     """Return the hosts that Ingresses ask for and that are not exposed as asked, as a table."""
-    rows = [
-        {
-            "STATE": accounts.KEPT
-            if host["state"] == Ending.HELD and host["host"] in kept
-            else str(host["state"]),
+    rows = []
+    for host in hosts:
+        is_kept = host["state"] == Ending.HELD and host["host"] in kept
+        cells = {
+            "STATE": accounts.KEPT if is_kept else str(host["state"]),
             "HOST": status.format_short_line(str(host["host"] or "-")),
             "SOURCE": _format_source(host),
             "REASON": str(host["reason"] or "-"),
-            "MESSAGE": status.format_one_line(str(host["message"])),
         }
-        for host in hosts
-    ]
+        rows.append(MessageRow(cells, [status.format_one_line(str(host["message"]))]))
     if not rows:
         return ""
-    lines = ["Hosts that are not exposed as their Ingress asks:", render_table(rows, width)]
-    if any(row["STATE"] == accounts.KEPT for row in rows):
+    lines = ["Hosts that are not exposed as their Ingress asks:", render_rows(rows, width)]
+    if any(row.cells["STATE"] == accounts.KEPT for row in rows):
         lines.append("A kept host changes only to gain protection until you fix its source.")
     return "\n".join(lines)
 
