@@ -573,7 +573,8 @@ class Reason(StrEnum):
         "A path looks like a pattern of another ingress controller. With the path type"
         " ImplementationSpecific, `/docs/*` matches all paths below /docs. Any other pattern, such"
         " as `/v[0-9]`, matches only that literal text, and the notice is then a warning.",
-        "To use a regular expression, set the annotation pangolin.ingress.k8s.io/path-regex to"
+        "For all paths below /docs, write `/docs` with the path type Prefix."
+        " To use a regular expression, set the annotation pangolin.ingress.k8s.io/path-regex to"
         ' "true" and the path type to ImplementationSpecific.',
     )
     PATH_RULE_EVADABLE = _declare_warning(

@@ -262,12 +262,12 @@ plan:
     reason: PathPattern
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    mentions: [/x/*, pangolin.ingress.k8s.io/path-regex]
+    mentions: [/x/*, write /x with]
   - level: Warning
     reason: PathPattern
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
-    mentions: [/y/*, pangolin.ingress.k8s.io/path-regex]
+    mentions: [/y/*, write /y with]
   - level: Normal
     reason: PathPattern
     object: {kind: Ingress, namespace: shop, name: web}

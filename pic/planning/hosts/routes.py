@@ -133,7 +133,7 @@ class Routes:
             return
         # The paths of an HTTPRoute have no dialects of other controllers.
         syntax = PathSyntax.PLAIN if claim.ingress.route else match.dialect
-        if problem := _find_syntax_problem(syntax, written, self.host):
+        if problem := _find_syntax_problem(syntax, path, self.host):
             self.notices.add(claim.ingress, problem)
         key = (match.match, match.path)
         if key in self._taken:
@@ -270,8 +270,9 @@ class Routes:
         self.notices.add(source, problem)
 
 
-def _find_syntax_problem(syntax: PathSyntax, written: str, host: str) -> Problem | None:
+def _find_syntax_problem(syntax: PathSyntax, path: IngressPath, host: str) -> Problem | None:
     """Return a notice if a path has a template variable, or looks like a pattern; else None."""
+    written = paths.describe_path(path)
     if variable := describe_unfilled(written):
         message = f"{written} matches only this literal text: {variable}"
         return Problem(Reason.PATH_PATTERN, message, host, urgent=True)
@@ -282,14 +283,24 @@ def _find_syntax_problem(syntax: PathSyntax, written: str, host: str) -> Problem
             message = f"{written} matches every path below it, like a Prefix path without the /*"
             return Problem(Reason.PATH_PATTERN, message, host)
         case PathSyntax.PATTERN:
+            advice = _advise_on_pattern(path.path)
             message = (
-                f"{written} looks like a pattern, but matches only this literal text. For a"
-                f" regular expression, set {PREFIX}path-regex to true and its pathType to"
-                f" {PathType.IMPLEMENTATION_SPECIFIC}"
+                f"{written} looks like a pattern, but matches only this literal text. {advice}"
             )
             return Problem(Reason.PATH_PATTERN, message, host, urgent=True)
         case _:
             assert_never(syntax)
+
+
+def _advise_on_pattern(path: str) -> str:
+    # As a regular expression, `/api/*` would also match `/api-admin`.
+    stem = path.rstrip("/*")
+    if path.startswith(f"{stem}/*") and paths.detect_syntax(stem, free=False) is PathSyntax.PLAIN:
+        return f"For every path below it, write {stem or '/'} with the pathType {PathType.PREFIX}"
+    return (
+        f"For a regular expression, set {PREFIX}path-regex to true and its pathType to"
+        f" {PathType.IMPLEMENTATION_SPECIFIC}"
+    )
 
 
 def build_backends(routes: Routes, *, by_path: bool) -> tuple[Backend, ...]:
