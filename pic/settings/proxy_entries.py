@@ -10,7 +10,9 @@ from pic.settings.field import (
     Scheme,
 )
 from pic.settings.readers import (
+    InvalidEntryError,
     InvalidValueError,
+    describe_value,
     make_enum_reader,
     make_list_reader,
     make_pattern_reader,
@@ -69,15 +71,33 @@ _READERS: Mapping[str, readers.Reader[Any]] = {
 }
 
 
+def _read_entry(
+    fields: Mapping[str, object], known: Mapping[str, readers.Reader[Any]], *required: str
+) -> dict[str, Any]:
+    """Read each value of an entry, or raise an `InvalidEntryError` that names each wrong key."""
+    problems = [f"lacks the key {key}" for key in required if key not in fields]
+    read = {}
+    for key, value in fields.items():
+        if key not in known:
+            problems.append(f"has the unknown key {describe_value(key)}")
+            continue
+        try:
+            read[key] = known[key](value)
+        except InvalidValueError:
+            problems.append(f"has an invalid value for {key}, which is {describe_value(value)}")
+    if problems:
+        raise InvalidEntryError(" and ".join(problems))
+    return read
+
+
 def parse_gateway_entry(value: object) -> GatewayEntry:
     """Parse one entry of `pic:gateways`, or raise `InvalidValueError`."""
     fields = value if isinstance(value, Mapping) else {"gateway": value}
-    if "gateway" not in fields or not fields.keys() <= _READERS.keys():
-        raise InvalidValueError
-    entry = GatewayEntry(**{key: _READERS[key](item) for key, item in fields.items()})
+    entry = GatewayEntry(**_read_entry(fields, _READERS, "gateway"))
     # Its author expects the Gateway to see the requests, and perhaps to ask for a login.
     if (entry.service or entry.trusted) and entry.target is not GatewayDestination.GATEWAY:
-        raise InvalidValueError
+        key = "service" if entry.service else "trusted"
+        raise InvalidEntryError(f"has the key {key}, which needs the target gateway")
     return entry
 
 
@@ -116,8 +136,7 @@ _OF_CONTROLLER: Mapping[str, readers.Reader[Any]] = {
 
 def parse_controller_entry(value: object) -> ControllerEntry:
     """Parse one entry of `pic:controllers`, or raise `InvalidValueError`."""
-    fields = value if isinstance(value, Mapping) else {}
-    if not {"class", "service"} <= fields.keys() <= _OF_CONTROLLER.keys():
+    if not isinstance(value, Mapping):
         raise InvalidValueError
-    read = {key: _OF_CONTROLLER[key](item) for key, item in fields.items()}
+    read = _read_entry(value, _OF_CONTROLLER, "class", "service")
     return ControllerEntry(read.pop("class"), **read)

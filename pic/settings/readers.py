@@ -57,6 +57,10 @@ class InvalidValueError(ValueError):
     """
 
 
+class InvalidEntryError(InvalidValueError):
+    """A map in a list with a wrong key or value. The text completes a sentence about the map."""
+
+
 def describe_value(value: object) -> str:
     """Return a value as messages show it: short, on one line, and never with a password."""
     try:
@@ -271,6 +275,8 @@ def parse_part(reader: Reader[T], value: object) -> T:
     """
     try:
         return reader(value)
+    except InvalidEntryError as error:
+        raise InvalidValueError(f"{describe_value(value)} {error}") from error
     except InvalidValueError as error:
         raise InvalidValueError(f"{describe_value(value)} is not allowed") from error
 
