@@ -160,7 +160,7 @@ def shows_change(text: str, stack: str, commit: str, held: Held) -> bool:
     if not head.startswith(_format_opening(stack, commit)):
         return earlier_comments.shows_change(head.removeprefix(format_marker(stack)), commit, held)
     rows = head.partition(_TABLE)[2].split("\n")
-    # Up to release 0.5, a row named only the added members, and not the lists.
+    # In comments of earlier releases, a row names only the edit of the members or rules.
     forms = map(change_rows.build_held_row, (held, replace(held, member_lists=())))
     return any(
         (held.digest, markdown.format_fact_cells(row)) in _find_offered_changes(rows)

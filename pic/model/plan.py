@@ -306,7 +306,8 @@ class Record:
     """One DNS record that should exist in Pi-hole.
 
     Attributes:
-        ip: An IPv4 or IPv6 address in its canonical form.
+        ip: An IPv4 or IPv6 address in its canonical form. A plan from files alone has a text that
+            begins with `unknown`, if the record follows a status.
         owners: The Ingresses that it comes from.
         held: Its sources cannot be resolved at the moment, so pic declares its live form again.
         proxy: The ingress class or the Gateway whose own address it has; else empty.

@@ -121,6 +121,13 @@ class Snapshot:
     ingress_routes: tuple[IngressRoute, ...] = ()
     traefik_services: Mapping[Key, ProxyRule] = field(default_factory=dict)
 
+    def is_only_in_files(self, source: Ingress) -> bool:
+        """Say whether an object lacks what a cluster would add, such as a class or a status."""
+        if self.files is None:
+            return False
+        # A comparison of two commits makes up a creation time for the objects of the base.
+        return self.files.compared or bool(source.origin and not source.created)
+
     def index_sources(self) -> dict[Key, Ingress]:
         """Return a new index of `ingresses`."""
         return {source.key: source for source in self.ingresses}

@@ -20,10 +20,10 @@ from markupsafe import Markup
 from pic.core import wording
 from pic.core.text import make_visible
 from pic.report.explain import exposure, history
-from pic.report.explain.exposure import ExposureReport, HostRow
+from pic.report.explain.exposure import ExposureReport, HostRow, HostState
 from pic.report.layout.blocks import Block
 from pic.report.layout.sections import Section
-from pic.report.plans import accounts, comment_lists, notice_blocks, summary, tables
+from pic.report.plans import accounts, comment_lists, notice_blocks, possible_holds, summary, tables
 from pic.report.plans.review import Review
 
 ASSETS = "assets"
@@ -87,6 +87,7 @@ def render(shown: ExposureReport, review: Review | None = None) -> str:
         counts=summary.format_totals(review) if review else exposure.format_counts(shown),
         later_approval=summary.describe_later_approval(review) if review else "",
         perhaps_removed=summary.describe_possible_removals(review) if review else "",
+        possible_holds=possible_holds,
         stays_held=summary.STAYS_HELD,
         held=_build_held_blocks(review) if review else (),
         lists=comment_lists.build_lists(review) if review else (),
@@ -112,12 +113,36 @@ def render_review(review: Review) -> str:
     rows = exposure.build_rows(explainer, everything=everything) if explainer else ()
     shown = ExposureReport(
         f"Changes to stack {review.stack}{': refused' if review.refusals else ''}",
-        exposure.sort_by_change(rows),
+        _with_possible_holds(exposure.sort_by_change(rows), review),
         sources=review.sources,
         footer=summary.format_footer(review),
         unread=review.changes.unread,
     )
     return render(shown, review)
+
+
+def _with_possible_holds(rows: tuple[HostRow, ...], review: Review) -> tuple[HostRow, ...]:
+    """Return the rows, with an unknown outcome for each host whose hold is not certain."""
+    if not review.hold_doubt:
+        return rows
+    stories: dict[str, list[tuple[str, str]]] = {}
+    for held in review.changes.held:
+        text = " ".join(notice_blocks.build_possible_hold_block(held).details)
+        entry = possible_holds.LABEL, make_visible(text[: exposure.LONGEST_SENTENCE])
+        stories.setdefault(held.host.partition("/")[0], []).append(entry)
+    return tuple(
+        replace(
+            row,
+            state=HostState.UNKNOWN,
+            change=possible_holds.LABEL,
+            before=row.before or ("" if row.is_new else row.access),
+            access="unknown",
+            story=tuple(stories[row.host]),
+        )
+        if row.host in stories
+        else row
+        for row in rows
+    )
 
 
 def read_asset(name: str) -> str:
@@ -181,6 +206,8 @@ def _build_filters(columns: Sequence[PageColumn], rows: Sequence[HostRow]) -> It
 
 def _build_held_blocks(review: Review) -> list[Block]:
     """Return the held changes, each with its digest. One command below them approves them all."""
+    if review.hold_doubt:
+        return list(map(notice_blocks.build_possible_hold_block, review.changes.held))
     blocks = notice_blocks.build_held_blocks(review.changes.held)
     if review.offline:
         return blocks
@@ -194,8 +221,12 @@ def _build_sections(shown: ExposureReport, review: Review | None) -> Sequence[Se
     """Return all tables but the table of hosts."""
     if review is None:
         return list(tables.build_notice_sections("Other notices", shown.notices))
-    is_wanted = review.all_sources and review.sources
-    return [tables.fold_long_section(accounts.build_section(review.sources))] if is_wanted else []
+    if not (review.all_sources and review.sources):
+        return []
+    section = accounts.build_section(review.sources)
+    if review.hold_doubt:
+        section = possible_holds.reword_sources(section)
+    return [tables.fold_long_section(section)]
 
 
 def _build_history_rows(shown: ExposureReport) -> Sequence[Mapping[str, str]]:

@@ -2,12 +2,13 @@
 
 from dataclasses import dataclass, replace
 
-from pic.model.files import FilesRead, Unrendered
+from pic.model.files import Change, FilesRead, Unrendered
 from pic.model.notices import Notice
 from pic.model.plan import OutsideExposure
 from pic.planning.decision_log import DecisionLog, FullDecisionLog
 from pic.planning.guard import refusals as guard
 from pic.planning.guard.withdrawal import is_withdrawn_by_one_source
+from pic.planning.sources import unknown_class
 from pic.planning.sources.files import make_unreviewed_warning
 from pic.report.plans import review as reviews
 from pic.report.plans.review import Review, StackRef
@@ -27,7 +28,7 @@ class Comparison:
         notices_before: The notices that the cluster has without the branch. The review hides them.
             None if there is no branch, and then the review shows all notices.
         outside: The PangolinResources that the branch itself adds, changes or removes.
-        hidden: The changes whose effect a guessed namespace may hide.
+        hidden: The changes whose effect a guessed namespace or an unread default class may hide.
     """
 
     stack: str
@@ -93,12 +94,17 @@ def compare_branch(stack: str, config: StackConfig, sources: Sources) -> Compari
     # Only a full log says what became of each source.
     log = FullDecisionLog if files.guessed else DecisionLog
     for raw in proposal.before:
-        base = gather_context(
-            config, replace(with_branch, snapshot=readers.assemble_snapshot(raw)), log
-        ).plan
+        before = readers.assemble_snapshot(raw)
+        base = gather_context(config, replace(with_branch, snapshot=before), log).plan
         notices.update(base.notices)
     # The last plan is that of the target branch, if its files are known.
-    hidden = find_hidden_changes(files, context, base)
+    hidden = list(find_hidden_changes(files, context, base))
+    listed = {change.about for change in (*files.unreviewed, *hidden)}
+    for about, why in unknown_class.explain_changes(
+        before, context.snapshot, config.settings
+    ).items():
+        if about not in listed:
+            hidden.append(Unrendered(about, files.changed.get(about, Change.UNKNOWN), why=why))
     return Comparison(stack, context, frozenset(notices), proposal.outside, tuple(hidden))
 
 

@@ -67,8 +67,9 @@ def write_review(root: Path, stack: str, forge: str) -> Iterator[str]:
     )
     yield (
         "To read only the folders with manifests, name them in the workflow, as in"
-        " --manifests deploy charts. Other flags there can name a renderer or the chart's values"
+        " --manifests deploy charts. Other flags there can name a renderer"
     )
+    yield _advise_review_settings(root, name)
     if forge == "gitlab":
         yield (
             "A merge request links to its report. Its job posts no comment, because a branch could"
@@ -77,6 +78,21 @@ def write_review(root: Path, stack: str, forge: str) -> Iterator[str]:
     yield (
         f"Commit, and open a pull request. See {wording.format_command('help')}"
         " review-a-pull-request"
+    )
+
+
+def _advise_review_settings(root: Path, name: str) -> str:
+    """Return where the review gets the settings that decide what a deployment holds."""
+    file = f"stacks/Pulumi.{name}.yaml"
+    if (root / file).is_file():
+        return (
+            f"The review reads the stack's settings from {file}, so commit that file too. To use"
+            " another file, add --settings FILE to pic diff in the workflow"
+        )
+    return (
+        "Without the stack's settings, such as autoApprove, the review cannot tell which changes"
+        f" need an approval. Copy your project's {file} to the same path here, or add --settings"
+        " FILE to pic diff in the workflow. FILE is a stack file or the chart's values"
     )
 
 

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pic.model.gateways import Gateway
 from pic.model.ingress import Ingress
 from pic.model.names import INGRESS, normalise_or_keep
+from pic.model.notices import Ref
 from pic.model.snapshot import Snapshot
 from pic.planning.sources import selection
 from pic.settings.kinds import GATEWAY, LISTENER_SET
@@ -35,6 +36,21 @@ class ProxyAddresses(NamedTuple):
 
 class NoAddressError(Exception):
     """pic cannot tell the address of a proxy. The message says why."""
+
+
+class UnreadStatusError(NoAddressError):
+    """A plan from files alone lacks the status that a deployment will find in the cluster."""
+
+    def __init__(self, proxy: str) -> None:
+        super().__init__(f"the files do not have the address of {proxy}")
+        self.proxy = proxy
+
+    @property
+    def placeholder(self) -> ProxyAddresses:
+        """A text in place of the address. It names the proxy, so another proxy is a change."""
+        # With a colon, the text would count as an IPv6 address.
+        address = f"unknown (the address of {self.proxy})".replace(":", " ")
+        return ProxyAddresses((address,), "the status", self.proxy, frozenset({address}))
 
 
 class Statuses:
@@ -77,6 +93,10 @@ class Statuses:
         if not listed and not ingress.created and class_name:
             # The Ingress is only in a file so far. Expect the addresses of the others of its class.
             listed = tuple(sorted(reported))
+        if not listed and self._lacks_status(ingress):
+            raise UnreadStatusError(
+                f"IngressClass {class_name}" if class_name else "the default IngressClass"
+            )
         if not listed:
             raise NoAddressError("the ingress controller has written no address into the status")
         # A controller writes the same addresses into all its Ingresses. So a tenant that may write
@@ -110,11 +130,15 @@ class Statuses:
         tenant's own could claim any address. Without a common address, this raises a
         `NoAddressError`.
         """
+        if assumed := self._list_assumed_parents(route):
+            raise UnreadStatusError(" and ".join(assumed))
         gateways = self._find_gateways(route, host)
+        titles = " and ".join(sorted(gateways))
         for title, gateway in gateways.items():
+            if not gateway.addresses and self._lacks_status(gateway.source):
+                raise UnreadStatusError(titles)
             if not gateway.addresses:
                 raise NoAddressError(f"{title} has no address in its status")
-        titles = " and ".join(sorted(gateways))
         common = frozenset.intersection(
             *(frozenset(gateway.addresses) for gateway in gateways.values())
         )
@@ -123,6 +147,23 @@ class Statuses:
         is_trusted = any(self._belongs_to_platform(gateway, route) for gateway in gateways.values())
         trusted = common if is_trusted else frozenset()
         return ProxyAddresses(tuple(sorted(common)), f"the status of {titles}", titles, trusted)
+
+    def _lacks_status(self, source: Ingress) -> bool:
+        """Say whether an object has no status only because pic has read no cluster."""
+        return not self._snapshot.cluster_id and self._snapshot.is_only_in_files(source)
+
+    def _list_assumed_parents(self, source: Ingress) -> list[str]:
+        """Return the titles of a route's parents, if the cluster may have those that files lack."""
+        files = self._snapshot.files
+        if not (source.route and files and files.partial and self._lacks_status(source)):
+            return []
+        keys = {
+            parent.key for parent in source.route.parents if parent.kind in (GATEWAY, LISTENER_SET)
+        }
+        missing = {Ref(*key) for key in keys - self._known_parents}
+        if not missing or missing & files.absent:
+            return []
+        return sorted(Ref(*key).title for key in keys)
 
     def _find_gateways(self, route: Ingress, host: str) -> Mapping[str, Gateway]:
         """Return the Gateways at which the local network reaches a route's host, by their titles.

@@ -21,7 +21,7 @@ from pic.model.plan import Family, LiveRecord
 from pic.model.servers import parse_host
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import RefusedClaim
-from pic.planning.dns.addresses import NoAddressError, ProxyAddresses, Statuses
+from pic.planning.dns.addresses import NoAddressError, ProxyAddresses, Statuses, UnreadStatusError
 from pic.planning.notice_log import DnsName, NoticeLog
 from pic.planning.sources import annotations, selection
 from pic.planning.sources.annotations import MOST_SHOWN, Key, Switch
@@ -500,6 +500,8 @@ def _make_request_from_status(
     """
     try:
         status = _with_usable_addresses(statuses.find_addresses(ingress, host), settings)
+    except UnreadStatusError as unread:
+        status = unread.placeholder
     except NoAddressError as error:
         message = (
             f"{error}, so {HELD}. To name the address yourself, set {TARGET_IP} or"

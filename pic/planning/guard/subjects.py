@@ -413,7 +413,7 @@ class GuardedChange:
             the usual text for the verdict applies.
         is_withheld: Whether the host is blocked or unpublished during the hold.
         opens: Whether the change would make the host public.
-        member_lists: The roles, users or addresses before and after, if it only adds to those.
+        member_lists: The roles, users, addresses or rules before and after, if only those widen.
         objection: Why `pic:autoApprove` does not approve a widening, as a clause.
     """
 

@@ -448,6 +448,8 @@ def _describe_member_lists(
     parts = dict.fromkeys(widening.part for widening in found)
     if before.private != after.private or before.sso != after.sso:
         return ()
+    if list(parts) == [Part.RULES] and not before.get_unread_reason(Part.RULES):
+        return _describe_rule_sides(found)
     if any(part not in (*MEMBERS, Part.EMAILS) or before.get_unread_reason(part) for part in parts):
         return ()
 
@@ -456,6 +458,19 @@ def _describe_member_lists(
         return f"{_STAYS[part]}: {members or 'none'}"
 
     return tuple("; ".join(describe_list(side, part) for part in parts) for side in (before, after))
+
+
+def _describe_rule_sides(found: Sequence[Widening]) -> tuple[str, ...]:
+    """Return the added and removed rules, as before and as after; nothing for any other edit."""
+    # A run may narrow the whole list between a review and its approval, but not these rules.
+    before, after = [], []
+    for widening in found:
+        rule, _, edit = widening.token.rpartition(" ")
+        if edit not in ("added", "removed"):
+            return ()
+        before.append(f"without {rule}" if edit == "added" else f"with {rule}")
+        after.append(f"with {rule}" if edit == "added" else f"without {rule}")
+    return f"rules {', '.join(before)}", f"rules {', '.join(after)}"
 
 
 def _describe_waiting_rules(kept: Sequence[AccessRule], wanted: Sequence[AccessRule]) -> str:

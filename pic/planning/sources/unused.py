@@ -21,7 +21,7 @@ from pic.model.read_failures import PIHOLE
 from pic.model.snapshot import Snapshot
 from pic.model.unused import Unused
 from pic.planning.notice_log import NoticeLog
-from pic.planning.sources import selection
+from pic.planning.sources import selection, unknown_class
 from pic.planning.sources.annotations import (
     LOOK_ALIKES,
     MOST_SHOWN,
@@ -32,7 +32,8 @@ from pic.planning.sources.annotations import (
     is_meant_for_pic,
     parse_switch,
 )
-from pic.settings.kinds import INGRESS_CLASS, INGRESS_ROUTE
+from pic.planning.sources.look_alikes import is_one_edit
+from pic.settings.kinds import INGRESS_ROUTE
 from pic.settings.parse import Settings
 
 _DNS = "pihole.io/"
@@ -167,6 +168,12 @@ def describe_how_to_expose(source: Ingress, settings: Settings) -> str:
         f"add the controller of the class {class_name[:MOST_SHOWN]} to"
         f" {wording.name_setting('controllers')}"
     )
+    if listed := _find_similar_controller(class_name, settings):
+        behind_controller = (
+            f"check the spelling of its class {class_name[:MOST_SHOWN]!r}, because"
+            f" {wording.name_setting('controllers')} has {listed!r}. Correct the class, or"
+            " add a second controller"
+        )
     if not class_name:
         behind_controller = (
             f"give it the class of a controller in {wording.name_setting('controllers')}"
@@ -181,32 +188,25 @@ def describe_how_to_expose(source: Ingress, settings: Settings) -> str:
     return f"{behind_controller}. Or {directly}, so that no controller stands in front of it"
 
 
+def _find_similar_controller(class_name: str, settings: Settings) -> str:
+    """Return the class in `pic:controllers` that differs only by its case or one typo; else ""."""
+    listed = [controller.class_name for controller in settings.controllers]
+    if class_name in listed:
+        return ""
+    return next((name for name in listed if is_one_edit(name.lower(), class_name.lower())), "")
+
+
 def _check_unknown_default_class(
     snapshot: Snapshot, ignored: Mapping[Key, Stop]
 ) -> Iterator[Notice]:
-    """Yield a warning for each new Ingress that an unread default class may expose.
-
-    This concerns reviews of manifest files. An Ingress without a class counts as ignored there, but
-    the cluster's default class may be pic's. `cluster_id` is set if a cluster was read too.
-    """
-    files = snapshot.files
-    if files is None or any(ingress_class.default for ingress_class in snapshot.classes or ()):
-        return
+    """Yield a warning for each Ingress of the files that an unread default class may expose."""
+    remedy = "add the default IngressClass to the files"
     if snapshot.cluster_id:
-        is_denied = any(unreadable.kind == INGRESS_CLASS for unreadable in snapshot.all_unreadable)
-        is_unknown = snapshot.classes is None or is_denied
         remedy = "let pic list ingressclasses"
-    else:
-        is_unknown = files.partial
-        remedy = "add the default IngressClass to the files"
-    if not is_unknown:
-        return
-    for source in snapshot.ingresses:
-        # The Ingress comes from a file (`origin`), and the cluster has not created it yet.
-        is_new = source.origin and not source.created
+    for source in unknown_class.list_sources(snapshot):
         has_no_class = ignored.get(source.key, NO_STOP).reason is Ignored.NO_CLASS
         # Files alone often have Ingresses that are not meant for pic at all.
-        if is_new and has_no_class and (snapshot.cluster_id or _has_pic_annotations(source)):
+        if has_no_class and (snapshot.cluster_id or _has_pic_annotations(source)):
             message = (
                 "the Ingress has no class, so it gets the cluster's default class, which pic has"
                 " not read. A deployment may expose it, although this report does not show that."

@@ -20,6 +20,8 @@ _TAME = re.compile(r"[^\s`|\\]([^`|\\]*[^\s`|\\])?")
 _PLAIN = re.compile(r"[A-Za-z0-9 ]")
 # A list of values, such as rules, stays in one piece although it has spaces.
 _PIECE = re.compile(r'\["[^\[\]]*"\]\S*|\S+')
+# So does a value in quotes.
+_QUOTED_PIECE = re.compile(rf"""\(?(?:'[^']*'|"[^"]*")(?!\w)\S*|{_PIECE.pattern}""")
 _WORD = re.compile(r"[A-Za-z0-9][A-Za-z0-9',-]*|→")
 
 
@@ -55,14 +57,16 @@ def _shorten_middle(text: str, limit: int) -> str:
     return f"{text[: limit - len(end)]}… ({len(text):,} characters){end}"
 
 
-def format_prose(text: str, limit: int = MAX_TEXT) -> str:
+def format_prose(text: str, limit: int = MAX_TEXT, *, joins_quoted: bool = True) -> str:
     """Return a text as words, in which only names, paths and the like are code.
 
     Args:
         text: Any text.
         limit: How many characters of it to show.
+        joins_quoted: Whether a value in quotes is one piece of code.
     """
-    words = _PIECE.findall(_shorten_middle(make_visible(text), limit))
+    pattern = _QUOTED_PIECE if joins_quoted else _PIECE
+    words = pattern.findall(_shorten_middle(make_visible(text), limit))
     # Neighbours, such as a flag and its value, become one piece of code.
     shown = " ".join(_format_word(word, limit) for word in words).replace("` `", " ")
     if len(shown) > 2 * limit:

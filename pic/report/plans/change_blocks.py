@@ -9,7 +9,7 @@ from pic.planning.changes import Changes, Update
 from pic.planning.classification import Action, HostChange, classify_changes, opens_outside_host
 from pic.report.layout import blocks
 from pic.report.layout.blocks import Block, format_sentence
-from pic.report.plans import ingress_words, tables
+from pic.report.plans import ingress_words, possible_holds, tables
 
 DNS = "DNS"
 _LOSSES = {"login": "No longer requires a login.", "block": "No longer blocks access."}
@@ -121,6 +121,7 @@ class ChangeBlocks:
             yield from map(ingress_words.format_field_change, tables.list_field_changes(update))
         else:
             yield from ingress_words.describe_differences(update)
+        yield from possible_holds.describe_unseen_loss(update)
 
     def _describe_move(self, host: Resource, live: LiveResource) -> Iterator[str]:
         old, new = live.namespace, host.namespace

@@ -23,6 +23,7 @@ from pic.planning.explain.explanation import Explainer
 from pic.planning.guard.refusals import Refusal
 from pic.planning.record_changes import RecordChanges
 from pic.report.layout import groups
+from pic.report.plans import possible_holds
 from pic.settings.parse import Settings
 
 VERSION = 1
@@ -61,6 +62,8 @@ class Review:
             offline review has them.
         render_failure: How the renderer has failed; empty if it has not. Each report begins with
             it, since a host may then only seem to be added or removed.
+        hold_doubt: The unknown fact on which the holds depend, such as the stack's settings. A
+            report promises a hold only if this is empty.
     """
 
     project: str
@@ -86,6 +89,7 @@ class Review:
     perhaps_removed: tuple[str, ...] = ()
     render_failure: str = ""
     newly_refused: tuple[str, ...] = ()
+    hold_doubt: str = ""
 
     @property
     def further_notices(self) -> tuple[Notice, ...]:
@@ -117,7 +121,11 @@ class Review:
         hosts = {opening.host for opening in self.openings} - _collect_protection_remarks(
             shown
         ).keys()
-        return {host: self.remarks.get(host, "") for host in hosts}
+        remarks = {host: self.remarks.get(host, "") for host in hosts}
+        if self.hold_doubt:
+            withheld = (held.host for held in self.changes.held if held.is_withheld)
+            remarks |= dict.fromkeys(withheld, f"the host is blocked only {possible_holds.IF_HELD}")
+        return remarks
 
     @property
     def is_still_served(self) -> bool:

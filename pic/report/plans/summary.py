@@ -12,7 +12,7 @@ from pic.model.notices import Level
 from pic.model.read_failures import ReadFailure
 from pic.report.layout import groups
 from pic.report.layout.blocks import format_sentence
-from pic.report.plans import accounts
+from pic.report.plans import accounts, possible_holds
 from pic.report.plans.notice_blocks import OPENS, describe_effect
 from pic.report.plans.review import Review
 
@@ -72,7 +72,9 @@ def format_concern_counts(review: Review) -> list[str]:
         sum(notice.level is Level.WARNING for notice in review.notices) + review.is_still_served
     )
     parts = [
-        _format_count(len(review.changes.held), "held"),
+        _format_count(
+            len(review.changes.held), possible_holds.LABEL if review.hold_doubt else "held"
+        ),
         _format_count(len(review.newly_refused), "host refused", "hosts refused"),
         _format_count(warnings, f"{new}warning", f"{new}warnings"),
     ]
@@ -110,6 +112,10 @@ def describe_possible_removals(review: Review) -> str:
 def describe_later_approval(review: Review) -> str:
     """Return the sentence that an offline review has in place of a way to approve."""
     changes = _format_count(len(review.changes.held), "change", "changes")
+    if review.hold_doubt:
+        return (
+            f"{changes} may be deployed without an approval. That depends on {review.hold_doubt}."
+        )
     return f"The deployment will hold {changes}, and ask for approval."
 
 
@@ -124,9 +130,15 @@ def _format_risk_counts(review: Review) -> Iterator[str]:
     yield _format_count(
         opened[AccessLevel.RULES_ONLY], "host becomes RULES-ONLY", "hosts become RULES-ONLY"
     )
-    yield _format_count(len(weakened), "host loses protection", "hosts lose protection")
+    # A host that gets a further user, role or rule still has its protection.
+    losing = sum("login" in loss.lost or "block" in loss.lost for loss in weakened)
+    yield _format_count(losing, "host loses protection", "hosts lose protection")
+    yield _format_count(
+        len(weakened) - losing, "host lets more visitors in", "hosts let more visitors in"
+    )
     waiting = {held.host for held in review.changes.held if describe_effect(held) == OPENS}
-    yield _format_count(len(waiting), f"host {OPENS} if approved", f"hosts {OPENS} if approved")
+    opens = f"{OPENS}, {possible_holds.UNAPPROVED}" if review.hold_doubt else f"{OPENS} if approved"
+    yield _format_count(len(waiting), f"host {opens}", f"hosts {opens}")
 
 
 def describe_no_changes(review: Review) -> str:

@@ -15,7 +15,15 @@ from pic.planning.classification import find_newly_public_hosts
 from pic.report.advice import pages
 from pic.report.layout import blocks, groups
 from pic.report.layout.blocks import Block
-from pic.report.plans import accounts, change_blocks, ingress_words, notice_blocks, summary, tables
+from pic.report.plans import (
+    accounts,
+    change_blocks,
+    ingress_words,
+    notice_blocks,
+    possible_holds,
+    summary,
+    tables,
+)
 from pic.report.plans.review import Review
 
 # How many fields of an update fit into one line of the history.
@@ -96,11 +104,14 @@ def _shorten_pihole_notices(
     )
 
 
-def render_sources(rows: Sequence[SourceAccount], view: View) -> str:
+def render_sources(rows: Sequence[SourceAccount], view: View, *, doubts_holds: bool = False) -> str:
     """Return the outcome of each Ingress as a table; empty unless a reader wants to see it."""
     if not view.sources:
         return ""
-    return render_table(accounts.build_plain_rows(accounts.build_section(rows)), view.width)
+    section = accounts.build_section(rows)
+    if doubts_holds:
+        section = possible_holds.reword_sources(section)
+    return render_table(accounts.build_plain_rows(section), view.width)
 
 
 def format_counts(plan: Plan) -> str:
@@ -269,7 +280,7 @@ def render_review(review: Review, view: View = USUAL) -> str:
         _render_kept_records(review.held_records),
         _render_notes(review.further_notices, view),
         _render_further_reading(review.further_notices, view),
-        render_sources(review.sources, view),
+        render_sources(review.sources, view, doubts_holds=bool(review.hold_doubt)),
         "\n".join(
             filter(
                 None,
@@ -288,6 +299,10 @@ def render_review(review: Review, view: View = USUAL) -> str:
 
 def _render_review_holds(review: Review) -> str:
     held = review.changes.held
+    if review.hold_doubt:
+        listed = list(map(notice_blocks.build_possible_hold_block, held))
+        section = blocks.format_section(possible_holds.TITLE, listed)
+        return f"{section}\n\n  {summary.describe_later_approval(review)}"
     if review.offline:
         return blocks.format_section(HELD_LATER, notice_blocks.build_held_blocks(held))
     return render_held(held, wording.get_renderer().with_stack(review.stack).advise_approval)

@@ -15,12 +15,12 @@ from pic.planning.classification import Action, classify_changes
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.hosts.effective_access import is_replaced
 from pic.planning.sources import files as file_notices
-from pic.planning.sources import secret_names
+from pic.planning.sources import secret_names, unknown_class
 from pic.report.plans.review import Review
 from pic.run import plan_steps, stack_config
 from pic.run.comparison import Comparison
 from pic.run.guessed_namespaces import find_hidden_changes
-from pic.run.offline import unseen
+from pic.run.offline import hold_doubts, unseen
 from pic.run.offline.baseline import Baseline
 from pic.run.offline.side_settings import SideSettings
 from pic.run.readers import Reading
@@ -156,7 +156,11 @@ def _with_unseen_changes(
     )
     proxied = unseen.find_open_routes(before, settings.base, base)
     proxied |= unseen.find_open_routes(context.snapshot, settings.branch, plan)
-    unshown = list(unseen.Unseen(files, base, plan, hosts, proxied).find_changes())
+    doubts = {
+        **unknown_class.explain_changes(before, context.snapshot, settings.branch),
+        **unseen.explain_gateway_changes(applied.base_files, files, plan),
+    }
+    unshown = list(unseen.Unseen(files, base, plan, hosts, proxied).find_changes(doubts))
     files = replace(files, unrendered=(*files.unrendered, *unshown))
     notices = (
         *plan.notices,
@@ -175,8 +179,7 @@ def build_review(compared: Compared, settings: SideSettings) -> Review:
     It has no refusals, because a refusal depends on the whole stack.
     """
     review = compared.comparison.review
-    # A notice is `urgent` if the settings differ in a way whose effect files cannot show.
-    changes_settings = any(notice.urgent for notice in settings.notices)
+    snapshot = compared.comparison.context.snapshot
     return replace(
         review,
         offline=True,
@@ -185,8 +188,9 @@ def build_review(compared: Compared, settings: SideSettings) -> Review:
         refusals=(),
         perhaps_removed=compared.perhaps_removed,
         newly_refused=compared.newly_refused,
-        changes_settings=changes_settings,
-        partial=review.partial or changes_settings,
+        changes_settings=settings.has_unknown_effect,
+        partial=review.partial or settings.has_unknown_effect,
+        hold_doubt=hold_doubts.explain_doubt(review.changes.held, snapshot, settings),
     )
 
 

@@ -74,6 +74,11 @@ class SideSettings:
     has_file: bool = True
     is_unread: bool = False
 
+    @property
+    def has_unknown_effect(self) -> bool:
+        """Whether the two sides differ in a way whose effect files cannot show."""
+        return any(notice.urgent for notice in self.notices)
+
 
 def load(sides: Sides, choice: Choice) -> SideSettings:
     """Return the settings of the base and of the branch, with notices on how they differ.

@@ -15,6 +15,7 @@ from pic.settings.kinds import NAMESPACE, RESOURCE
 from pic.settings.parse import Settings
 from pic.snapshot import unused
 from pic.snapshot.files import account, branch, settings_file
+from pic.snapshot.loose import get_map
 
 _RELEASES = ("HelmRelease", "HelmChart")
 _REFUSED = (
@@ -31,6 +32,7 @@ _REQUIRES_LOGIN = (
     "the branch changes it, and {} now has require-login. pic cannot see the login from the"
     " dashboard, so it cannot tell whether the deployment blocks the host"
 )
+_FOLLOWED = "the branch changes it, and the DNS record of {} follows its address, which may change"
 _TRANSFORMED = (
     "the branch changes it. As written, that changes no host, but {} may alter the object"
 )
@@ -76,11 +78,13 @@ class Unseen:
         others = (about for about in self._missing if about.kind not in _RELEASES)
         self._transformers = () if files.is_rendered else (*files.transformers, *others)
 
-    def find_changes(self) -> Iterator[Unrendered]:
-        """Yield the changes that are not reviewed."""
+    def find_changes(self, doubts: Mapping[Ref, str]) -> Iterator[Unrendered]:
+        """Yield the changes that are not reviewed. `doubts` has the known reasons, by object."""
         listed = {unrendered.about for unrendered in self._files.unreviewed}
         for about, change in self._files.changed.items():
-            if about not in listed and (why := self._explain_unseen_effect(about, change)):
+            if about in listed:
+                continue
+            if why := doubts.get(about) or self._explain_unseen_effect(about, change):
                 yield Unrendered(about, change, why=why)
 
     def _explain_unseen_effect(self, about: Ref, change: Change) -> str:
@@ -133,6 +137,28 @@ def find_open_routes(snapshot: Snapshot, settings: Settings, plan: Plan) -> dict
         if virtual_host
         for served in virtual_host.served
     }
+
+
+def explain_gateway_changes(old: FilesRead, new: FilesRead, plan: Plan) -> dict[Ref, str]:
+    """Return why the change of a Gateway may give a DNS record another address, by Gateway."""
+    found: dict[Ref, str] = {}
+    for about, change in new.changed.items():
+        if (about.kind, change) != (names.GATEWAY, Change.CHANGED):
+            continue
+        before = list(map(_select_address_inputs, old.annotated.get(about, ())))
+        after = list(map(_select_address_inputs, new.annotated.get(about, ())))
+        if before and before == after:
+            continue
+        for record in plan.records:
+            if about.title in record.proxy.split(" and "):
+                found.setdefault(about, _FOLLOWED.format(record.host))
+    return found
+
+
+def _select_address_inputs(gateway: Raw) -> object:
+    """Return the parts of a Gateway from which its controller may choose an address."""
+    spec = {key: value for key, value in get_map(gateway, "spec").items() if key != "listeners"}
+    return spec, get_map(gateway, "metadata", "annotations")
 
 
 def _find_unseen_logins(plan: Plan) -> set[str]:

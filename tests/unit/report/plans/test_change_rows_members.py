@@ -58,3 +58,45 @@ def test_a_row_is_approved_only_if_it_shows_the_new_member(shown, held, is_accep
     comment = offer.format_comment("prod", "abc", f"### Review\n\n{markdown.HEADER}\n{row}\n")
 
     assert offer.shows_change(comment, "prod", "abc", held) is is_accepted
+
+
+def review_edit(capsys, before, after, *flags):
+    write("base", {"a.yaml": [ingress("a", **before)]})
+    write("branch", {"a.yaml": [ingress("a", **after)]})
+    return run_pic(capsys, "diff", "--offline", "--base=base", "--manifests=branch", *flags)[1]
+
+
+def test_a_removed_rule_stands_on_the_side_that_has_it(capsys):
+    out = review_edit(capsys, {"rules": "deny path /a"}, {}, "--output=markdown")
+
+    assert "| rules with deny path `/a` | rules without deny path `/a` |" in out
+
+
+def test_a_further_user_is_no_loss_of_protection(capsys):
+    out = review_edit(
+        capsys, {"sso_users": "ann"}, {"sso_users": "ann, bob"}, "--config=autoApprove=explicit"
+    )
+
+    assert out.endswith("1 host lets more visitors in.\n")
+
+
+def test_a_quoted_value_is_one_piece_of_code(capsys):
+    assert "`'yes please do'`," in review_edit(
+        capsys, {}, {"sso": "yes please do"}, "--output=markdown"
+    )
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "posted"),
+    [
+        ("rules", "deny path /a removed", "deny path `/a` removed"),
+        ("roles", 'role "a b c" added', 'role `"a` b `c"` added'),
+    ],
+)
+def test_a_row_that_a_release_has_posted_is_still_approved(old, new, posted):
+    held = replace(HELD, old=old, new=new)
+    change = f"**lets more visitors in** (held) `{held.digest}`"
+    row = f"| `a.example.com` | {change} | {old} | {posted} | Why. |"
+    comment = offer.format_comment("prod", "abc", f"### Review\n\n{markdown.HEADER}\n{row}\n")
+
+    assert offer.shows_change(comment, "prod", "abc", held)

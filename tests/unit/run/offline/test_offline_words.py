@@ -47,8 +47,8 @@ def test_a_host_whose_allow_rule_is_replaced_keeps_it_until_approval(repo):
 
     out = repo.diff("--output=markdown").out
 
-    assert "Until approval, the host keeps its rules" in out
-    assert "waits too: removing allow cidr 203.0.113.0/24" in out.replace("`", "")
+    assert "If pic holds the change, the host keeps its rules" in out
+    assert "delay this: removing allow cidr 203.0.113.0/24" in out.replace("`", "")
 
 
 def test_a_new_host_shows_its_rules(repo):

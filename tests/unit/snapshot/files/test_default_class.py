@@ -134,8 +134,10 @@ def test_a_review_without_the_classes_says_what_it_cannot_know(stack, tmp_path, 
     del content["objects"]["IngressClass"]
     (tmp_path / "snapshot.json").write_text(json.dumps(content))
 
-    notices = review(stack, tmp_path, ingress(), flags=flags)["notices"]
+    report = review(stack, tmp_path, ingress(), flags=flags)
 
+    assert [change["name"] for change in report["unrendered"]] == ["web"]
+    notices = report["notices"]
     [notice] = [it for it in notices if it["reason"] == "ObjectIgnored"]
     assert notice["level"] == "Warning"
     assert says(notice["message"], "spec.ingressClassName", "ingressclasses")
