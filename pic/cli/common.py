@@ -162,10 +162,27 @@ def load_stack(
                 options, f"pic uses only the Ingresses that pic.Exposure {chosen.name} lists"
             )
         return chosen.stack, apply_log_level(chosen.config)
-    stack = options.stack or (None if offline else _find_only_stack(options))
+    stack = options.stack or (
+        _find_offline_stack(options, environment) if offline else _find_only_stack(options)
+    )
     config = stack_config.load(Path.cwd(), stack, options.config, environment)
     renderers.choose(options, environment, choose_register_namespace(config.settings))
     return stack or "", apply_log_level(config)
+
+
+def _find_offline_stack(options: argparse.Namespace, environment: Mapping[str, str]) -> str | None:
+    """Return the project's only stack; None if a plan from files takes the default settings."""
+    from pic.cli import foreign  # noqa: PLC0415 - keeps the watcher small
+
+    project = foreign.read_project(Path.cwd())
+    # A component's settings are in Pulumi's state, which a plan from files reads only on request.
+    if not list_stacks(Path.cwd()) or (project and not project.has_settings(None)):
+        return None
+    try:
+        return stack_config.find_only_stack(Path.cwd(), environment)
+    except SettingsError as error:
+        print_message(options, f"no stack's settings were read; {error.problems[0]}")
+        return None
 
 
 def _find_only_stack(options: argparse.Namespace) -> str:

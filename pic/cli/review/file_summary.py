@@ -67,6 +67,11 @@ def print_unselected_sources(
             ours = next(filter(None, settings.ingress_classes), selection.OWN_CLASS)
             step = f"set its spec.ingressClassName to {ours}"
             common.print_message(options, f"to expose an Ingress that has no class, {step}")
+        if listed := ", ".join(repr(entry.class_name) for entry in settings.controllers):
+            common.print_message(
+                options,
+                f"none has a class in {wording.name_setting('controllers')}, which has {listed}",
+            )
         common.print_message(
             options,
             "to expose those that opt in, add their controller to"

@@ -27,7 +27,7 @@ _MISSING_FEATURE_REASONS = (
 
 def choose_target(options: argparse.Namespace, context: RunContext) -> RunContext:
     """Plan again for the Integration API, and say so, if the operator lacks a needed feature."""
-    if not options.offline or options.stack or options.component:
+    if not options.offline or context.config.ownership.stack or options.component:
         return context
     # Files with deployed PangolinResources are those of a cluster that uses the operator.
     if (
