@@ -131,6 +131,23 @@ def test_a_rule_that_skips_a_login_is_an_alarm_until_it_is_gone(stack):
     assert watcher.alarms == 0
 
 
+def test_a_resource_that_has_left_pic_is_an_alarm_only_while_it_lacks_its_login(stack):
+    watcher = watching(stack, ingress("web", HOST, sso="true"))
+    path = f"/resource/{stack.id_of()}"
+    alarms = []
+
+    for edit in ({"niceId": "my-wiki"}, {"sso": False}, {"sso": True}):
+        stack.server.ask("POST", path, edit)
+        # The first resync sees the edit in the list, and the second reads the resource.
+        watcher.resync()
+        watcher.resync()
+        alarms.append(
+            [(fault.risk, len(fault.sources)) for fault in watcher.evaluator.found.risks.values()]
+        )
+
+    assert alarms == [[], [("not-in-force", 1)], []]
+
+
 @pytest.mark.slow
 def test_many_hosts_with_a_fault_do_not_keep_the_others_from_their_turn(stack):
     watcher = watching(stack, *many(14, KINDS[1:2]), budget=SMALL_BUDGET)
