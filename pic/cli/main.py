@@ -10,6 +10,7 @@ import sys
 import textwrap
 import traceback
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import redirect_stdout
 from difflib import get_close_matches
 from importlib import import_module
 from itertools import pairwise
@@ -18,7 +19,7 @@ from typing import Any, NoReturn
 
 from pic.cli import abbreviations, exits, naming, renderers
 from pic.cli.verbs import GROUPS, SUMMARIES
-from pic.core import logs, windows, wording
+from pic.core import logs, runner_commands, windows, wording
 from pic.core.errors import EXIT_CODES, INTERRUPTED, PicError, RefusedError, SettingsError
 from pic.core.logs import LogFormat
 from pic.core.version import installed_version
@@ -34,6 +35,8 @@ and deploys the rest with Pulumi. pic talks to Pangolin through the Integration
 API, or through a Pangolin operator in the cluster."""
 # These start the engine, read its backend, or write the shell scripts of its plugins.
 UNIX_VERBS = ("init", "doctor", "preview", "up", "history", "drift", "watch", "destroy")
+_DATA_VERBS = ("admission", "completion", "page", "site", "snapshot")
+_DATA_FORMATS = ("csv", "json", "yaml")
 # As in kubectl and Pulumi. Every verb that has the long flag has the short one too.
 SHORT_FLAGS = {"--stack": "-s", "--namespace": "-n", "--output": "-o", "--yes": "-y"}
 
@@ -231,6 +234,7 @@ def main(
     with (
         wording.use_renderer(wording.Renderer(program=naming.get_program_name())),
         exits.silence_memory_errors(),
+        runner_commands.escape_output(),
     ):
         return _parse_and_run(argv, environment)
 
@@ -243,16 +247,23 @@ def _parse_and_run(argv: Sequence[str], environment: Mapping[str, str]) -> int:
         options = build_parser(argv).parse_args(argv)
     except UsageError as error:
         return _report_usage(error, argv)
-    if isinstance(sys.stdout, io.TextIOWrapper):
+    raw_stdout = runner_commands.get_raw_stream(sys.stdout)
+    if isinstance(raw_stdout, io.TextIOWrapper):
         # The encoding of a terminal may lack the arrows in a report. That must not fail a run.
         codecs.register_error("pic-plain", _replace_with_ascii)
-        sys.stdout.reconfigure(errors="pic-plain")
+        raw_stdout.reconfigure(errors="pic-plain")
     logs.configure(_parse_log_format(options.log_format), logs.INFO, wrap=wrapping.wrap_message)
-    code = _run_verb(options, environment)
+    with redirect_stdout(raw_stdout if _prints_data(options) else sys.stdout):
+        code = _run_verb(options, environment)
     # The last line of a log for programs is the error itself (docs/monitoring.md).
     if code and options.verbose and not options.log_format:
         _log_exit_code_pages(code)
     return code
+
+
+def _prints_data(options: argparse.Namespace) -> bool:
+    """Say whether standard output is for another program, so that no character may change."""
+    return options.verb in _DATA_VERBS or getattr(options, "output", "") in _DATA_FORMATS
 
 
 def _log_exit_code_pages(code: int) -> None:

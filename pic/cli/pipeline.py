@@ -16,6 +16,7 @@ from pathlib import Path
 from pic.cli import main
 from pic.cli.review import reporting
 from pic.cluster import access, endpoint
+from pic.core import runner_commands
 from pic.core.errors import PicError, SettingsError
 from pic.forge import gitea, offer, reviews
 from pic.forge.interface import REPORT, SNAPSHOT, require_variable
@@ -82,6 +83,7 @@ class Job:
                 file.write(text)
 
 
+@runner_commands.escape_output()
 def run(environment: MutableMapping[str, str]) -> int:
     """Run the job and return its exit code. The token leaves the environment that tools inherit."""
     token = environment.pop("PIC_COMMENT_TOKEN", "")
@@ -297,7 +299,7 @@ def _run_preview(job: Job) -> int:
         if _has_cluster_access(job):
             return job.run_verb("preview", *files, *_build_base_flags(job))
     # GitHub shows this line next to the green check.
-    print(f"::warning::{NO_KUBECONFIG}")
+    runner_commands.print_annotation("warning", NO_KUBECONFIG)
     job.notes.append(NO_KUBECONFIG)
     code = _run_offline_diff(job)
     _add_notes(job)

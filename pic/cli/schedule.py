@@ -16,7 +16,7 @@ from pic.backend import location, stores
 from pic.cli import common, main
 from pic.cluster import listing
 from pic.cluster.stored_state import StoredState
-from pic.core import private_folder, wording
+from pic.core import private_folder, runner_commands, wording
 from pic.core.errors import PicError, SettingsError
 from pic.run import stack_config
 from pic.settings.stack_file import PROJECT, shorten_stack_name
@@ -27,6 +27,7 @@ BACKEND = "PULUMI_BACKEND_URL"
 RUNNER_TEMP = "RUNNER_TEMP"
 
 
+@runner_commands.escape_output()
 def run(argv: Sequence[str], environment: MutableMapping[str, str]) -> int:
     """Deploy, and return the exit code. Flags that this module does not know go to `pic up`."""
     parser = argparse.ArgumentParser(prog="python -m pic.cli.schedule", allow_abbrev=False)

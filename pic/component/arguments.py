@@ -16,6 +16,7 @@ from pic.backend.components import SEPARATOR
 from pic.component.wire import GroupMembers
 from pic.core import component_wording, wording
 from pic.core.errors import SettingsError
+from pic.engine.declare import engine_log
 from pic.settings.field import Field
 from pic.settings.fields import FIELDS, Settings
 from pic.settings.parse import find_value_problems
@@ -59,7 +60,7 @@ def check(
         *find_value_problems(known),
     ]
     if problems:
-        raise pulumi.RunError(
+        raise engine_log.make_error(
             "\n".join(f"pic.Exposure({name!r}): {problem}" for problem in problems)
         )
 

@@ -15,6 +15,7 @@ from pic.component.past import ComponentState
 from pic.component.planning import ComponentReader, ComponentRequest
 from pic.component.program import Program
 from pic.component.wire import UNKNOWN
+from pic.core import runner_commands
 from pic.core.json_values import Raw
 from pic.engine.declare import registration, scope, stack_outputs, stack_resources
 from pic.engine.declare.batches import ResourcePlace
@@ -58,7 +59,8 @@ class Children:
         context = copy_context()
 
         def log_message(message: str) -> None:
-            loop.call_soon_threadsafe(log, message, self._component, context=context)
+            escaped = runner_commands.escape_for_pulumi(message)
+            loop.call_soon_threadsafe(log, escaped, self._component, context=context)
 
         return log_message
 

@@ -20,6 +20,7 @@ from pic.component.wire import UNKNOWN
 from pic.core import component_wording, wording
 from pic.core.errors import EngineError, FailureClass, PicError, SettingsError, TargetError
 from pic.core.json_values import Raw, as_map
+from pic.engine.declare import engine_log
 from pic.engine.drive import selection
 from pic.model.names import BUCKET_TYPE, SERVICE
 from pic.model.notices import Ref
@@ -36,7 +37,7 @@ def claim_name(name: str, opts: pulumi.ResourceOptions | None) -> None:
     names = program.names
     # Unit tests declare the same component again and again, in one stack.
     if name in names and not program.outside.is_mocked:
-        raise pulumi.RunError(
+        raise engine_log.make_error(
             f"pic.Exposure({name!r}): another component of this stack has this name. Give each"
             " component its own name"
         )
@@ -94,7 +95,7 @@ class _Deployment:
                 Children(self.program, self.component, self.name, protect=protect)
             )
         except PicError as error:
-            raise pulumi.RunError(f"pic.Exposure({self.name!r}): {error}") from error
+            raise engine_log.make_error(f"pic.Exposure({self.name!r}): {error}") from error
 
     async def _resolve_and_deploy(self, children: Children) -> Raw:
         # The URN comes only after all of `depends_on`.

@@ -14,6 +14,7 @@ from datetime import UTC, datetime
 from enum import StrEnum
 from typing import TextIO, TypeAlias
 
+from pic.core import runner_commands
 from pic.core.text import make_visible
 
 DEBUG = logging.DEBUG
@@ -55,7 +56,10 @@ def configure(
         stream: None writes to standard error.
         wrap: Fits the plain lines to the terminal of the stream.
     """
-    handler = _Handler(stream or sys.stderr)
+    stream = stream or sys.stderr
+    if form is LogFormat.JSON:
+        stream = runner_commands.get_raw_stream(stream)
+    handler = _Handler(stream)
     handler.wrap = None if form else wrap
     handler.setFormatter(_make_formatter(form))
     # The root logger gets the handler, so that lines of libraries have the same form. A second call

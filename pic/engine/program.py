@@ -24,7 +24,7 @@ from pic.core.errors import (
     PicError,
     RefusedError,
 )
-from pic.engine.declare import registration, stack_outputs
+from pic.engine.declare import engine_log, registration, stack_outputs
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.hooks import Hooks
 from pic.engine.declare.plan_messages import PlanView
@@ -109,7 +109,7 @@ def run(
                 guard.check_cluster(context.snapshot.cluster_id, config.settings)
             if not pulumi.runtime.is_dry_run():
                 context = pending_deletions.wait_and_replan(
-                    context, environment, Clock(pulumi.log.info)
+                    context, environment, Clock(engine_log.info)
                 )
             final = FinalPlan(context, _find_state(new_engine), RunMode.PULUMI)
             bind_hook_context(EnginePass.for_deployment(final), hooks)
@@ -117,9 +117,9 @@ def run(
             engine_pass, shown = _begin_pass(final, checks)
             declare(engine_pass, hooks, checks, shown)
             for failure in kept_resources.make_deferral_failures(final.context.deferred):
-                pulumi.log.warn(f"{failure.host}: {failure.message}")
+                engine_log.warn(f"{failure.host}: {failure.message}")
     except PicError as error:
-        raise pulumi.RunError(str(error)) from error
+        raise engine_log.make_error(str(error)) from error
 
 
 def _build_checks(
@@ -173,7 +173,7 @@ def _find_state(new_engine: NewEngine) -> StackState | None:
         state = None
         reason = str(error)
     if state is None:
-        pulumi.log.info(f"pic does not look for leftovers that the state does not have: {reason}")
+        engine_log.info(f"pic does not look for leftovers that the state does not have: {reason}")
     return state
 
 
@@ -221,7 +221,7 @@ def _record_cli(environment: Mapping[str, str]) -> None:
         )
         run_records.record_cli(private_folder.locate(environment), key)
     except PicError as error:
-        pulumi.log.info(f"if this run is killed, its lock stays: {error}")
+        engine_log.info(f"if this run is killed, its lock stays: {error}")
 
 
 def _prune_history(settings: Settings, environment: Mapping[str, str]) -> None:
@@ -241,7 +241,7 @@ def _prune_history(settings: Settings, environment: Mapping[str, str]) -> None:
         return
     backend = location.find_backend_url(Path.cwd(), environment)
     keep = max(settings.keep_history - 1, 0)
-    history.prune(backend, PROJECT, pulumi.get_stack(), keep, pulumi.log.warn)
+    history.prune(backend, PROJECT, pulumi.get_stack(), keep, engine_log.warn)
 
 
 async def _refuse_update(settings: Settings) -> None:
@@ -272,7 +272,7 @@ async def _refuse_update(settings: Settings) -> None:
     inputs = {"apiVersion": "v1", "kind": "ConfigMap"}
     await pulumi.CustomResource(BUCKET_TYPE, "release", inputs, options).urn.future()
     if is_update:
-        raise pulumi.RunError(ONLY_DESTROY)
+        raise engine_log.make_error(ONLY_DESTROY)
 
 
 def _load_stack_config(environment: Mapping[str, str], service_account: Path) -> StackConfig:

@@ -86,3 +86,14 @@ def test_a_path_cannot_start_a_colour_code_of_pulumi(api, run):
 
     logged = str([result.plans, result.log])
     assert ("{%20" in logged, "<{%" in logged) == (True, False)
+
+
+def test_a_text_of_a_user_is_no_command_for_a_runner(api, run):
+    fill_cluster(api, [ingress("web", A, sso="##[error]boo")])
+
+    logged = str(run(preview=True).log)
+    error = str(run({"pic:maxRemovals": "##[error]boo"}).error)
+
+    for text in (logged, error):
+        assert "error]boo" in text
+        assert "##[" not in text

@@ -12,7 +12,7 @@ from pic.cli.deploy import counting, deploying, run_log
 from pic.cli.deploy.progress import format_names
 from pic.cli.deploy.run_log import LogContext
 from pic.cli.exits import LoggedError
-from pic.core import logs, wording
+from pic.core import logs, runner_commands, wording
 from pic.core.errors import (
     FailedError,
     TargetError,
@@ -330,6 +330,7 @@ def _log_outcome(
     # The program passes the notices to the engine as warnings, so they come back here.
     known = {text_report.format_notice_text(notice) for notice in notices}
     known.update(text for _, text in plan_messages.build_messages(context, None, None))
+    known = set(map(runner_commands.escape_for_pulumi, known))
     for warning in outcome.warnings:
         if warning not in known:
             logs.log(logs.WARN, warning)

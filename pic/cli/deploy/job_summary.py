@@ -11,7 +11,7 @@ from pathlib import Path
 from pic.cli.deploy import conclusion
 from pic.cli.deploy.deploying import ProtectionCheck, RunOutcome
 from pic.cli.review.reporting import SUMMARY
-from pic.core import logs
+from pic.core import logs, runner_commands
 from pic.core.errors import PicError
 from pic.core.text import make_visible
 from pic.model.notices import Ending
@@ -42,7 +42,7 @@ def write(record: RunOutcome, error: PicError | None, environment: Mapping[str, 
             _build_junit_report(undone).write(GITLAB_TESTS, encoding="utf-8")
         elif environment.get("GITHUB_ACTIONS"):
             for host, why in undone:
-                print(f"::warning::{host} is {why}".replace("%", "%25"))
+                runner_commands.print_annotation("warning", f"{host} is {why}")
         if path:
             with Path(path).open("a", encoding="utf-8") as file:
                 file.write(f"### pic up\n\n{body}\n")

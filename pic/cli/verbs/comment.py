@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from pic.cli import common
-from pic.core import wording
+from pic.core import runner_commands, wording
 from pic.core.errors import SettingsError
 from pic.forge import gitea, reviews
 from pic.forge.http import DeniedError
@@ -68,8 +68,9 @@ def _post_file(path: Path, stack: str, environment: Mapping[str, str]) -> None:
         print(reviews.post_own_report(reviews.detect_forge(environment), stack, content))
     except DeniedError:
         # GitHub shows this line next to the check. Gitea has no summary, so the log has the report.
-        print(
-            "::notice::pic posted no comment, because the token of this job may not write one."
-            " That is normal for a fork. Read the review in the summary or the log of the job."
+        runner_commands.print_annotation(
+            "notice",
+            "pic posted no comment, because the token of this job may not write one."
+            " That is normal for a fork. Read the review in the summary or the log of the job.",
         )
         print(content.decode("utf-8", "replace"))

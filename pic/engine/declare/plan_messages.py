@@ -50,12 +50,7 @@ def build_messages(
             _describe_changes(context, final, view),
             (Level.WARNING, text_report.render_held(held)),
         ]
-    return [(level, _escape_colour_codes(text)) for level, text in found if text]
-
-
-def _escape_colour_codes(text: str) -> str:
-    """Escape the start of Pulumi's colour codes. A path with one would hide the text after it."""
-    return text.replace("<{%", r"\u003c{%")
+    return [(level, text) for level, text in found if text]
 
 
 def _describe_notices(notices: Iterable[Notice]) -> Iterator[Message]:

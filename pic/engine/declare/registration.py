@@ -11,7 +11,7 @@ import pulumi
 from pulumi_kubernetes import Provider as KubernetesProvider
 from pulumi_kubernetes.provider import KubeClientSettingsArgs, ProviderArgs
 
-from pic.engine.declare import public_registration, sdk_internals
+from pic.engine.declare import engine_log, public_registration, sdk_internals
 from pic.engine.declare.batches import STACK, Batch, ResourcePlace
 from pic.settings import readers
 from pic.targets.base.interface import Provider
@@ -61,7 +61,7 @@ async def _register_in_sequence(order: Order) -> frozenset[str]:
     failed = await register_all(order.first)
     if failed and order.stop:
         # The engine deletes what a program leaves out, unless the program fails.
-        raise pulumi.RunError(order.stop)
+        raise engine_log.make_error(order.stop)
     return failed | await register_all(order.then) | await register_all(order.last)
 
 
@@ -115,9 +115,9 @@ def choose_register_function(switch: str) -> Callable[[Batch], Awaitable[frozens
         if not readers.parse_boolean(switch):
             return public_registration.register
     except readers.InvalidValueError:
-        raise pulumi.RunError(f"{SWITCH} must be true or false") from None
+        raise engine_log.make_error(f"{SWITCH} must be true or false") from None
     if differing := sdk_internals.find_changed_internals():
-        pulumi.log.warn(
+        engine_log.warn(
             f"this run is slower than usual, because this version of the Python package pulumi has"
             f" changed {differing[0]}. The result is the same. A newer version of pic may be fast"
             " again"

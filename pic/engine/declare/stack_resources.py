@@ -20,7 +20,15 @@ from pic.core.errors import (
     RefusedError,
     TargetError,
 )
-from pic.engine.declare import finalizers, registration, revocations, scope, stack_outputs, taints
+from pic.engine.declare import (
+    engine_log,
+    finalizers,
+    registration,
+    revocations,
+    scope,
+    stack_outputs,
+    taints,
+)
 from pic.engine.declare.batches import STACK, Batch, ResourcePlace
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.hooks import EventShares, Hooks, compute_event_shares
@@ -46,7 +54,7 @@ ALL_READ: Mapping[str, TargetError] = {}
 
 
 def _raise_run_error(message: str) -> None:
-    raise pulumi.RunError(message)
+    raise engine_log.make_error(message)
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,8 +82,8 @@ class Checks:
     is_refresh: bool = False
     export: stack_outputs.Export = lambda _: None
     place: ResourcePlace = STACK
-    warn: Callable[[str], None] = lambda message: pulumi.log.warn(message)  # noqa: PLW0108
-    info: Callable[[str], None] = lambda message: pulumi.log.info(message)  # noqa: PLW0108
+    warn: Callable[[str], None] = engine_log.warn
+    info: Callable[[str], None] = engine_log.info
     fail: Callable[[str], None] = field(default=_raise_run_error)
 
 

@@ -11,7 +11,8 @@ from collections.abc import Awaitable, Callable
 from typing import Any
 
 import grpc
-import pulumi
+
+from pic.engine.declare import engine_log
 
 # A step may wait long for its turn, so what counts is whether the engine answers any call.
 _last_response_time = 0.0
@@ -37,7 +38,7 @@ def send_registration(register: Callable[[Any], Any], request: Any, patience: fl
         _last_response_time = time.monotonic()
         return response
     pending.cancel()
-    raise pulumi.RunError(_describe_stall(request.name, patience))
+    raise engine_log.make_error(_describe_stall(request.name, patience))
 
 
 async def wait_for_registration(
@@ -53,7 +54,7 @@ async def wait_for_registration(
     ):
         await asyncio.wait([pending], timeout=left)
     if not pending.done():
-        pulumi.log.warn(
+        engine_log.warn(
             f"{_describe_stall(name, patience)}. This run will not end until you interrupt it"
         )
     await pending

@@ -3,10 +3,8 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
-import pulumi
-
 from pic.core.errors import EngineError, PicError
-from pic.engine.declare import finalizers
+from pic.engine.declare import engine_log, finalizers
 from pic.engine.declare.engine_pass import EnginePass
 from pic.engine.declare.hooks import Hooks
 from pic.engine.declare.stack_resources import (
@@ -46,7 +44,7 @@ class InlineProgram:
             self.body(Hooks())
         except PicError as error:
             self.error = error
-            raise pulumi.RunError(str(error)) from error
+            raise engine_log.make_error(str(error)) from error
 
     def run(self, operation: Callable[["InlineProgram"], Outcome]) -> Outcome:
         """Let the engine run the program, and raise the error of the body rather than the engine's.
@@ -78,7 +76,7 @@ def make_deletion_program(context: RunContext, kept: Declarations | None = None)
     def prepare_deletion(hooks: Hooks) -> None:
         prepare_full_deletion(context.config, context.transport, hooks, context.unread_targets)
         finalizers.start_polling_deletions(
-            context.transport, context.changes.removed, pulumi.log.info
+            context.transport, context.changes.removed, engine_log.info
         )
         if kept and kept.resources:
             declare_kept_resources(kept, hooks)

@@ -20,7 +20,7 @@ from pulumi.provider.experimental.server import ProviderServicer
 from pulumi.runtime.proto import provider_pb2_grpc
 
 from pic.backend import components
-from pic.core import component_wording, envelope, wording
+from pic.core import component_wording, envelope, runner_commands, wording
 from pic.core.errors import PicError
 from pic.targets.base import partial
 
@@ -54,7 +54,8 @@ def _wrap_with_plain_errors(method: Callable[..., Awaitable[Any]]) -> Any:
             if isinstance(cause, partial.PartialError):
                 trailing = partial.build_error_metadata(cause)
                 cause = cause.reason
-            await context.abort(grpc.StatusCode.UNKNOWN, envelope.pack_error(cause), trailing)
+            message = runner_commands.escape_for_pulumi(envelope.pack_error(cause))
+            await context.abort(grpc.StatusCode.UNKNOWN, message, trailing)
 
     return call_method
 
