@@ -47,10 +47,11 @@ def write(  # noqa: PLR0913 - one argument for each thing that tests vary
     time: object = None,
     counts: Mapping[str, int] | None = None,
     zipped: bool = False,
+    kind: str = "update",
 ) -> None:
     """Write the entry of a deployment and the state after it."""
     info = {
-        "kind": "update",
+        "kind": kind,
         "startTime": START + number * 60 if time is None else time,
         "message": message,
         "environment": {"git.head": "0123456789abcdef", "git.committer": "carol"},
@@ -58,8 +59,8 @@ def write(  # noqa: PLR0913 - one argument for each thing that tests vary
         "resourceChanges": {"same": 1} if counts is None else counts,
     }
     kinds = {"history": info, "checkpoint": checkpoint(resources, records)}
-    for kind, document in kinds.items():
-        name = f"prod-{number}.{kind}.json{'.gz' if zipped else ''}"
+    for part, document in kinds.items():
+        name = f"prod-{number}.{part}.json{'.gz' if zipped else ''}"
         content = json.dumps(document).encode()
         path = root / FOLDER / name
         path.parent.mkdir(parents=True, exist_ok=True)

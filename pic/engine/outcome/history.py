@@ -20,18 +20,19 @@ from pic.engine.outcome import differences
 from pic.engine.outcome.events import load_urn_target, parse_resource_name
 from pic.model.plan import FieldChange
 from pic.model.register import HostEntry
-from pic.model.resource_types import WAS_PRIVATE
 from pic.model.spec import Spec
 from pic.planning import spec_comparison
 from pic.planning.explain.past import (
     ADOPTED,
     AFTER_GAP,
+    LEFT,
     Deployment,
     Happening,
     What,
     with_removal_cause,
 )
 from pic.run import provenance
+from pic.settings.targets import CAPABILITIES
 from pic.snapshot import register
 
 # Names as in `pic.backend.history`.
@@ -111,6 +112,10 @@ def _add_deployments(
             after = _parse_state(_read_document(store, folder, names.get("checkpoint", "")))
             deployment = _parse_deployment(number, info)
             known = StackState() if before is None and _is_first(info) else before
+            forgotten = set[str]()
+            if known:
+                after = _with_unread_backends(after, known)
+                forgotten = _find_forgotten_hosts(known, after, info)
             did = list(
                 _compare_states(known, after, deployment)
                 if known
@@ -123,7 +128,9 @@ def _add_deployments(
             is_after_gap = before is not None
             continue
         did = [
-            _with_explanation(happening, absent.get(happening.host), is_after_gap=is_after_gap)
+            _with_explanation(
+                happening, absent.get(happening.host), forgotten, is_after_gap=is_after_gap
+            )
             for happening in did
         ]
         reading.unmade |= {host for host, entry in absent.items() if not entry.gone}
@@ -172,13 +179,18 @@ def _find_absent_hosts(after: StackState) -> dict[str, HostEntry]:
 
 
 def _with_explanation(
-    happening: Happening, entry: HostEntry | None, *, is_after_gap: bool
+    happening: Happening, entry: HostEntry | None, forgotten: set[str], *, is_after_gap: bool
 ) -> Happening:
     """Add why a host went, and the doubt which deployment did something."""
     if is_after_gap and happening.deployment:
         return replace(happening, remark=AFTER_GAP, is_after_gap=True)
-    if entry and happening.what is What.REMOVED and not happening.is_record:
+    if happening.what is not What.REMOVED or happening.is_record:
+        return happening
+    if entry and entry.gone_by:
         return with_removal_cause(happening, entry)
+    # The register learns of it only in a later pass.
+    if happening.host in forgotten:
+        return replace(happening, remark=LEFT, has_left=True)
     return happening
 
 
@@ -287,11 +299,7 @@ def _find_host_change(
             deployment=deployment,
             namespaces=key[:1],
         )
-    if (
-        old
-        and old.key == new.key
-        and _select_declared_content(old) == _select_declared_content(new)
-    ):
+    if old and _is_untouched(old, new):
         return None
     spec = _parse_spec(new)
     place = "/".join(new.key)
@@ -317,12 +325,42 @@ def _find_host_change(
     )
 
 
-def _select_declared_content(resource: StateResource) -> object:
-    """Return the inputs that a deployment declared, without the fields that are Kubernetes' own."""
-    inputs = resource.inputs
-    return inputs.get(
-        "spec", {name: value for name, value in inputs.items() if name != WAS_PRIVATE}
-    )
+def _is_untouched(old: StateResource, new: StateResource) -> bool:
+    """Say whether a host has stayed as it was, although its inputs may differ."""
+    if new.repairs and new.repairs != old.repairs:
+        return False  # The deployment has undone an edit from outside pic.
+    # Pangolin does not know the name of a host's object, but a new namespace is a new owner.
+    if old.identity != new.identity or old.key[0] != new.key[0]:
+        return False
+    if old.inputs == new.inputs:
+        return True
+    target = load_urn_target(new.urn)
+    return target.select_host_settings(old.inputs) == target.select_host_settings(new.inputs)
+
+
+def _with_unread_backends(after: StackState, before: StackState) -> StackState:
+    """Give their former backends to the hosts that were declared without any, being unread."""
+    resources = dict(after.resources)
+    for host, new in after.resources.items():
+        old = before.resources.get(host)
+        if old and new.inputs.get("unread") and not new.inputs.get("targets"):
+            inputs = {**new.inputs, "targets": old.inputs.get("targets")}
+            resources[host] = replace(new, inputs=inputs)
+    return replace(after, resources=resources)
+
+
+def _find_forgotten_hosts(before: StackState, after: StackState, info: Raw) -> set[str]:
+    """Return the hosts in Pangolin itself that left the state in a run that deleted nothing."""
+    counts = as_map(info.get("resourceChanges"), "resourceChanges")
+    # A refresh counts a resource that it does not find as deleted.
+    if counts.get("delete") and info.get("kind") != "refresh":
+        return set()
+    gone = before.resources.keys() - after.resources.keys()
+    return {host for host in gone if not _has_object(before.resources[host])}
+
+
+def _has_object(resource: StateResource) -> bool:
+    return bool(CAPABILITIES[load_urn_target(resource.urn).name].host_kind.object_kind)
 
 
 def _parse_spec(resource: StateResource) -> Spec:

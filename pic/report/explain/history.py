@@ -11,7 +11,7 @@ from pic.model.access_control.policy import AccessLevel
 from pic.model.plan import FieldChange
 from pic.model.register import GoneBy
 from pic.model.serialise import Json
-from pic.planning.explain.past import Deployment, Happening, HostHistory, What
+from pic.planning.explain.past import ADOPTED, Deployment, Happening, HostHistory, What
 from pic.report.plans import ingress_words, text
 
 VERSION = 1
@@ -96,6 +96,8 @@ def build_row(happening: Happening) -> dict[str, str]:
     what = f"{happening.what} ({happening.access})" if happening.access else happening.what.value
     if happening.has_left:
         what = "no longer managed"
+    elif happening.remark == ADOPTED:
+        what = f"adopted ({happening.access})"
     return {
         "TIME": happening.time or "earlier",
         "HOST": f"{happening.host} (DNS)" if happening.is_record else happening.host,

@@ -351,6 +351,10 @@ class Target(ABC):
         """Say whether the engine changes a resource whose inputs were the old ones."""
         return old != new
 
+    def select_host_settings(self, inputs: Raw) -> object:
+        """Return the part of a host's inputs whose change is a change of the host itself."""
+        return inputs.get("spec")
+
     def load_hooks(self) -> "TargetHooks | None":
         """Return the hooks of the target's resources. The registry has their names."""
         return None

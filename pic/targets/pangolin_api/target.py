@@ -68,7 +68,7 @@ from pic.targets.pangolin_api import live as publishing
 from pic.targets.pangolin_api.client.connection import read_api_key
 from pic.targets.pangolin_api.hooks import HOOKS
 from pic.targets.pangolin_api.host import PangolinHost
-from pic.targets.pangolin_api.provider.resource import list_differences
+from pic.targets.pangolin_api.provider.resource import list_differences, select_host_settings
 
 if TYPE_CHECKING:
     from pic.cluster.status import StatusRow
@@ -330,6 +330,10 @@ class PangolinApi(Target):
         Two spellings of the same value count as equal.
         """
         return any(list_differences(old, new))
+
+    def select_host_settings(self, inputs: Raw) -> object:
+        """Return what the inputs put in force in Pangolin."""
+        return select_host_settings(inputs)
 
     def load_hooks(self) -> TargetHooks:
         """Return the Events of hosts."""

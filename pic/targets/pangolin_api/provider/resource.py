@@ -6,9 +6,11 @@ niceId that pic gives a resource has the form `pic-<stack>-<stack id>-<hash of t
 
 import re
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 
 from pic.core.json_values import MalformedError, Raw, as_int, as_list, as_map, as_str
 from pic.model import names
+from pic.model.backends import Backend
 from pic.model.ports import Port
 from pic.model.resource_id import ResourceId
 from pic.model.resource_types import CREDENTIAL_IDS, PUBLIC_TYPE, REPAIRS, UNCLAIMED, WAS_PRIVATE
@@ -210,6 +212,30 @@ def build_outputs(properties: Raw) -> dict[str, object]:
     normal = _normalise_properties(properties)
     distinct = {repr(backend): backend for backend in backend_inputs.normalise(properties)}
     return {**normal, BACKENDS: [*distinct.values()]}
+
+
+def select_host_settings(properties: Raw) -> dict[str, object]:
+    """Return what the inputs put in force in Pangolin, in one form for all of their spellings.
+
+    That leaves out pic's notes to its provider, and the empty values that end a setting.
+    """
+    backends = map(_without_ended_check, backend_inputs.decode(properties))
+    stamps = credentials.parse_stamps(properties)
+    in_force = {
+        **properties,
+        BACKENDS: list(map(backend_inputs.encode, backends)),
+        credentials.STAMPS: {name: stamp for name, stamp in stamps.items() if stamp},
+    }
+    # The host says all that its base domain and its subdomain do.
+    notes = (OBJECT, UNREAD, REPAIRS, WAS_PRIVATE, *_DOMAIN_FIELDS)
+    return {name: value for name, value in build_outputs(in_force).items() if name not in notes}
+
+
+def _without_ended_check(backend: Backend) -> Backend:
+    check = backend.health
+    if check is None or not check.enabled:
+        return replace(backend, health=None)
+    return replace(backend, health=replace(check, status=check.status or None))
 
 
 def build_unfinished_outputs(

@@ -28,6 +28,7 @@ from pic.planning.explain.past import (
 from pic.report.explain.history import build_row, describe_horizon
 from pic.snapshot import register as stored
 from pic.targets.pangolin_api.provider.access_inputs import ROLES
+from pic.targets.pangolin_api.provider.backend_inputs import HEALTH
 from tests.support import histories
 from tests.support.deployed import A, B, wanted
 from tests.support.memories import entry, register
@@ -241,6 +242,7 @@ def test_who_adopts_a_host_has_not_exposed_it(tmp_path: Path) -> None:
     told = [(it.what, it.deployment, it.remark) for it in read(tmp_path).happenings]
 
     assert told == [(What.EXPOSED, None, ""), (What.CHANGED, made(1), ADOPTED)]
+    assert build_row(read(tmp_path).happenings[-1])["WHAT"] == "adopted (public)"
 
 
 def test_zstd_is_named_and_the_next_deployment_is_not_credited_for_sure(tmp_path: Path) -> None:
@@ -313,8 +315,65 @@ def test_a_row_names_each_change_and_roles_by_their_names(tmp_path: Path) -> Non
         "roles: Member → (absent)",
         "roles: (absent) → id 3",
         "roles: id 3 → (absent)",
-        "same access and backends",
         "site id: 1 → 2",
     ]
     # The JSON and the CSV are made of these.
     assert changed[0].fields == (FieldChange("spec.access.roles", None, ["#2"]),)
+
+
+WEB = {"siteId": 1, "ip": "web", "port": 80, "method": "http"}
+
+
+@pytest.mark.parametrize(
+    "inputs",
+    [
+        {"endsBlock": True},
+        {"keepsLocks": True},
+        {"wasPrivate": True},
+        {"repairs": "1"},
+        {"emails": [], "rules": [], ROLES: [], "setHostHeader": ""},
+        {"locks": {"password": ""}},
+        {"domainId": "none"},
+        {"object": "prod/pic-renamed"},
+        {"unread": "no answer", "targets": []},
+        {"targets": [{**WEB, "priority": 100, "enabled": True}]},
+        {"targets": [{**WEB, HEALTH: {"enabled": False}}]},
+    ],
+    ids=repr,
+)
+def test_inputs_that_leave_the_host_as_it_is_are_no_change(tmp_path, inputs):
+    declare(tmp_path, 1)
+    declare(tmp_path, 2, **inputs)
+    declare(tmp_path, 3)
+
+    reading = read(tmp_path)
+
+    assert ([row.what for row in reading.happenings], reading.remarks) == ([What.EXPOSED], [])
+
+
+def test_a_repair_is_one_change(tmp_path):
+    declare(tmp_path, 1)
+    for number in (2, 3):
+        declare(tmp_path, number)
+        amend(tmp_path, number, outputs={"repairs": "1"})
+    declare(tmp_path, 4)
+
+    _, repair = read(tmp_path).happenings
+
+    assert (repair.what, repair.deployment.number) == (What.CHANGED, 2)
+
+
+@pytest.mark.parametrize(
+    ("kind", "step", "what"),
+    [
+        ("update", "same", "no longer managed"),
+        ("refresh", "delete", "no longer managed"),
+        ("destroy", "delete", "removed"),
+    ],
+)
+def test_only_a_run_that_deletes_has_removed_a_host(tmp_path, kind, step, what):
+    declare(tmp_path, 1, entry(A))
+    histories.write(tmp_path, 2, counts={step: 1}, kind=kind)
+    amend(tmp_path, 2, entry(A))
+
+    assert build_row(read(tmp_path).happenings[-1])["WHAT"] == what
