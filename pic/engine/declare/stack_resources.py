@@ -104,6 +104,7 @@ def bind_hook_context(engine_pass: EnginePass, hooks: Hooks) -> None:
         _compute_pass_event_shares(engine_pass, owners).quiet | context.going_namespaces,
         unpublish=settings.unpublish is Unpublish.BLOCK,
         replaced={move.resource.key: move.live for move in context.changes.moved},
+        unchanged=frozenset(context.plan.hosts - context.changes.names),
     )
     hooks.set_context(hook_context)
 

@@ -30,6 +30,7 @@ class HookContext:
             creates nothing in one that is being deleted.
         unpublish: Whether a host is blocked in Pangolin before its object is deleted.
         replaced: The live object that each new one replaces, by the new one's namespace and name.
+        unchanged: The hosts that are as planned already. Their update only changes Pulumi's state.
     """
 
     transport: "Transport"
@@ -40,6 +41,7 @@ class HookContext:
     quiet: frozenset[str] = frozenset()
     unpublish: bool = False
     replaced: Mapping[tuple[str, str], LiveResource] = field(default_factory=dict)
+    unchanged: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from pic.model.ingress import Owner
 from pic.model.plan import Plan
 from pic.model.snapshot import Snapshot
-from pic.targets.base.hooks import Owners, TargetHooks, make_event_hook
+from pic.targets.base.hooks import EngineStep, Messages, Owners, TargetHooks, make_event_hook
 
 
 def _find_event_owners(snapshot: Snapshot, plan: Plan) -> Owners:
@@ -19,10 +19,17 @@ def _find_event_owners(snapshot: Snapshot, plan: Plan) -> Owners:
     return owners
 
 
+def _describe_update(step: EngineStep) -> Messages:
+    """Return the Events of an update, unless the step only brings Pulumi's state up to date."""
+    if step.inputs.get("host") in step.run.unchanged:
+        return ()
+    return make_event_hook("{host} is changed in Pangolin")(step)
+
+
 HOOKS = TargetHooks(
     "Pangolin",
     make_event_hook("{host} is published by Pangolin"),
-    make_event_hook("{host} is changed in Pangolin"),
+    _describe_update,
     make_event_hook(
         "{host} is no longer published: its resource in Pangolin is deleted",
     ),

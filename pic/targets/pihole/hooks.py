@@ -3,7 +3,7 @@
 from pic.model.ingress import parse_managed_hosts
 from pic.model.plan import Plan
 from pic.model.snapshot import Snapshot
-from pic.targets.base.hooks import Owners, TargetHooks, make_event_hook
+from pic.targets.base.hooks import EngineStep, Messages, Owners, TargetHooks, make_event_hook
 
 
 def _collect_owners(snapshot: Snapshot, plan: Plan) -> Owners:
@@ -15,10 +15,17 @@ def _collect_owners(snapshot: Snapshot, plan: Plan) -> Owners:
     return {**before, **{record.host: record.owners for record in plan.records}}
 
 
+def _describe_update(step: EngineStep) -> Messages:
+    """Return the Events of an update, unless the record keeps its address."""
+    if step.old_outputs.get("ip") == step.inputs.get("ip"):
+        return ()
+    return make_event_hook("Pi-hole answers {host} with a new address, {ip}")(step)
+
+
 HOOKS = TargetHooks(
     "Pi-hole",
     make_event_hook("Pi-hole answers {host} with {ip}"),
-    make_event_hook("Pi-hole answers {host} with a new address, {ip}"),
+    _describe_update,
     make_event_hook("Pi-hole no longer answers {host} with {ip}"),
     owners=_collect_owners,
 )

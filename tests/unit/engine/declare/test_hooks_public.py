@@ -1,15 +1,19 @@
 """Tests the Events of hosts in Pangolin itself, and what stops their deletion."""
 
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
 from pic.engine.declare.hooks import Hooks
+from pic.engine.declare.stack_resources import bind_hook_context
 from pic.model.ingress import Owner
 from pic.planning.ownership.owner_kinds import Ownership
 from pic.targets.base.hooks import HookContext
-from tests.support import engine
+from tests.support import driving, engine
+from tests.support.api import ingress
 from tests.support.hooks import STACK, OneObjectTransport, hook_args
+from tests.support.publishing import publishing
 from tests.support.wording import says
 
 HOST = "app.example.com"
@@ -62,3 +66,19 @@ def test_no_host_is_deleted_if_pangolin_was_not_read() -> None:
     assert call("pic:public-before-delete", context) == ""
     assert says(call("pic:public-before-delete", unread), "pangolin-api", "no answer [temporary]")
     assert says(call("pic:public-before-delete", None), "Pangolin")
+
+
+@pytest.mark.parametrize(("sso", "events"), [("false", 0), ("true", 1)])
+def test_an_update_is_reported_only_if_the_host_changes(tmp_path, sso, events):
+    contexts = []
+    with publishing(tmp_path) as publisher:
+        publisher.ingresses(ingress("web", HOST))
+        publisher.deploy()
+        publisher.ingresses(ingress("web", HOST, sso=sso))
+        engine_pass = driving.whole_pass(publisher.read_context())
+    bind_hook_context(engine_pass, SimpleNamespace(set_context=contexts.append))
+    transport = OneObjectTransport()
+
+    call("pic:public-after-update", replace(contexts[0], transport=transport))
+
+    assert len(transport.requests) == events
