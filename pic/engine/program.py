@@ -158,7 +158,7 @@ def _prepare_destroy(
 def _read_and_plan_for_refresh(
     config: StackConfig, transport: Transport, environment: Mapping[str, str]
 ) -> RunContext:
-    # The guard must see each block that the refresh finds, or the engine would lift it.
+    # The plan must have each edit that the refresh finds, because the engine undoes it.
     options = ReadOptions(ReadMode.REFRESH)
     return read_and_plan(config, transport, environment, read_options=options)
 

@@ -26,8 +26,8 @@ class ReadMode(Enum):
 
     PLAN: To deploy or to review a change.
     WATCH: To see whether a run is due. The deep read of `pic:deepReadHours` is left to that run.
-    REFRESH: To deploy with an engine that may refresh. It would then find a block from outside
-        pic, and lift it unless the guard has seen it too.
+    REFRESH: To deploy with an engine that may refresh. It would then undo each edit from outside
+        pic, so the guard and the list of planned changes must see those edits too.
     COMPARE: To find every difference in what pic sets.
     REPORT: To say who gets into each host.
     """
@@ -42,7 +42,7 @@ class ReadMode(Enum):
 _MINIMUM_LEVEL = {
     ReadMode.PLAN: DetailLevel.LIST,
     ReadMode.WATCH: DetailLevel.LIST,
-    ReadMode.REFRESH: DetailLevel.RULES,
+    ReadMode.REFRESH: DetailLevel.SETTINGS,
     ReadMode.COMPARE: DetailLevel.SETTINGS,
     ReadMode.REPORT: DetailLevel.WHOLE,
 }
