@@ -37,7 +37,8 @@ _FORMS: dict[str, object] = {
     "targets": {"type": "array", "items": {"enum": list(TargetName)}, "minItems": 1},
 }
 _SETTINGS = re.compile(
-    r'(^    "settings": \{$.*?"properties": \{\n).*?(\n      \})', re.MULTILINE | re.DOTALL
+    r'(^    "settings": \{$.*?"propertyNames": ).*?(,\n +"properties": \{\n).*?(\n      \})',
+    re.MULTILINE | re.DOTALL,
 )
 
 
@@ -54,7 +55,11 @@ def _schema() -> str:
     """Return the schema with today's settings. The rest of it is written by hand."""
     keys = sorted({it.key for it in list_fields(Settings)} - _DERIVED)
     lines = ",\n".join(f'        "{key}": {json.dumps(_FORMS.get(key, {}))}' for key in keys)
-    text, count = _SETTINGS.subn(rf"\g<1>{lines}\g<2>", _SCHEMA.read_text(encoding="utf-8"))
+    # With this, Helm lists the right names when it refuses a misspelt one.
+    names = json.dumps({"enum": keys})
+    text, count = _SETTINGS.subn(
+        rf"\g<1>{names}\g<2>{lines}\g<3>", _SCHEMA.read_text(encoding="utf-8")
+    )
     if count != 1:
         raise SystemExit(f"{_SCHEMA} has no properties of settings to replace")
     return text

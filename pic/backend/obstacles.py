@@ -158,6 +158,12 @@ def diagnose_complaint(stack: str, complaint: str) -> tuple[str, str] | None:
             " any more, remove the line encryptionsalt from the stack file, and deploy with a new"
             " one (docs/state.md)",
         )
+    if "PULUMI_ACCESS_TOKEN must be set" in complaint:
+        return (
+            "Pulumi is not logged in to a state backend",
+            "set PULUMI_BACKEND_URL, or backend.url in Pulumi.yaml, to the place of the state. For"
+            " Pulumi Cloud, run pulumi login or set PULUMI_ACCESS_TOKEN (docs/state.md)",
+        )
     if missing := re.search(r"unable to open state directory.*no such file.*", complaint):
         return (
             f"the folder of the state does not exist ({missing[0].strip()})",
@@ -172,6 +178,10 @@ def diagnose_complaint(stack: str, complaint: str) -> tuple[str, str] | None:
             f"pic cannot use the folder of the state ({unwritable[1]})",
             "give the user of pic write access to that folder or volume, and check its free space",
         )
+    return _diagnose_damage(stack, complaint)
+
+
+def _diagnose_damage(stack: str, complaint: str) -> tuple[str, str] | None:
     if _DAMAGED in complaint:
         return describe_damage(stack, "it fails the integrity check of Pulumi")
     if _UNREADABLE in complaint and _NOT_WHOLE.search(complaint):

@@ -22,4 +22,9 @@ def make_variables(environment: Mapping[str, str]) -> dict[str, str]:
 
 def is_missing(complaint: str, environment: Mapping[str, str]) -> bool:
     """Say whether the CLI has refused the empty passphrase of a user who gave none."""
-    return INCORRECT in complaint and not any(map(environment.get, (VARIABLE, FILE_VARIABLE)))
+    return INCORRECT in complaint and is_empty(environment)
+
+
+def is_empty(environment: Mapping[str, str]) -> bool:
+    """Say whether pic runs the CLI with an empty passphrase."""
+    return not any(map(environment.get, (VARIABLE, FILE_VARIABLE)))

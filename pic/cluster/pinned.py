@@ -4,6 +4,7 @@ A run reads the files once. Whatever it starts gets the pinned context instead o
 switch of the current context does not lead the engine to another cluster than the guard has read.
 """
 
+import base64
 import os
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -115,6 +116,14 @@ def pin_context(files: Sequence[Path], context: str) -> Pinned | None:
     return Pinned(name, cluster, _with_kubeconfig_variable(user, files))
 
 
+def _is_encoded_kubeconfig(content: object) -> bool:
+    """Say whether a file has a kubeconfig in base64, as many other tools want it in a secret."""
+    try:
+        return isinstance(content, str) and b"clusters" in base64.b64decode(content)
+    except ValueError:
+        return False
+
+
 @dataclass
 class _Merged:
     """The contexts, clusters and users of all files, by name; the first of each name counts."""
@@ -126,8 +135,13 @@ class _Merged:
 
     def add_file(self, file: Path) -> None:
         try:
-            content = as_map(yaml_text.read(file), "it")
-            self._add_content(content, file.absolute().parent)
+            content = yaml_text.read(file)
+            if _is_encoded_kubeconfig(content):
+                raise ClusterError(
+                    f"the kubeconfig {file} is encoded in base64. Store it as plain YAML, also in"
+                    " the secret of a CI job"
+                )
+            self._add_content(as_map(content, "it"), file.absolute().parent)
         except FileNotFoundError:
             return
         except OSError as error:

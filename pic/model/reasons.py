@@ -525,7 +525,8 @@ class Reason(StrEnum):
         " but pic exposes nothing for it. The notice is a warning if pic does not expose that"
         " kind, such as an IngressRoute or a TLSRoute, or if the class is missing or looks"
         " misspelt. It is a remark if the object may be meant for another stack, such as an"
-        " Ingress of another class. pic also warns of its annotations on a further route that"
+        " Ingress of another class, or one with neither a class nor pic's annotations."
+        " pic also warns of its annotations on a further route that"
         " your ingress controller or Gateway serves at an exposed host. They protect nothing"
         " there, and belong on the object that exposes the host.",
         "Give an Ingress a class that pic handles, such as pangolin, or attach an HTTPRoute to a"

@@ -63,18 +63,19 @@ def derive_settings(values: Raw, release: str = "pic") -> dict[str, object]:
         SettingsError: Helm would refuse the values, or the settings are not in them.
     """
     try:
-        if unknown := list(_find_unknown_keys(values)):
-            raise SettingsError([f"pic's chart has no value {key}" for key in unknown])
+        if unknown := list(_describe_unknown_keys(values)):
+            raise SettingsError(unknown)
         return {**_derive_stack_settings(values, release), **_parse_config_flags(values)}
     except MalformedError as error:
         raise SettingsError([str(error)]) from error
 
 
-def _find_unknown_keys(values: Raw) -> Iterator[str]:
-    yield from sorted(values.keys() - KEYS)
+def _describe_unknown_keys(values: Raw) -> Iterator[str]:
+    for key in sorted(values.keys() - KEYS):
+        yield f"pic's chart has no value {key}. Use one of {', '.join(sorted(KEYS))}"
     for name, known in _PARTS.items():
         for key in sorted(as_map(values.get(name), name).keys() - known):
-            yield f"{name}.{key}"
+            yield f"pic's chart has no value {name}.{key}. Use one of {', '.join(sorted(known))}"
 
 
 def _derive_stack_settings(values: Raw, release: str) -> dict[str, object]:

@@ -415,6 +415,7 @@ def test_the_dashboard_of_pangolin_cloud_is_not_the_address_of_a_host():
     ("values", "message"),
     [
         ({"settings": {"tenant": "one"}}, "tenant.*not allowed"),
+        ({"settings": {"tenant": "one"}}, "one of.*tenants"),
         ({"settings": {"targets": ["pihole"]}}, "targets"),
         ({"pangolin": {**PANGOLIN, "url": "pangolin.example.com"}}, "pangolin/url"),
         ({"pangolin": {**PANGOLIN, "apiUrl": "https://me:x@api.example.com"}}, "pangolin/apiUrl"),

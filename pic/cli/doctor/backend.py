@@ -150,6 +150,9 @@ def _check_passphrase(context: DoctorContext, stack: str) -> Iterator[Finding]:
         yield make_skip(name, "the state backend does not have the stack yet")
     elif result.code != 0:
         yield make_failure(name, *_explain_encryption_failure(context, stack, result.reason), USAGE)
+    elif passphrase.is_empty(context.environment):
+        advice = f"Before you run pulumi yourself, export {passphrase.VARIABLE}="
+        yield make_pass(name, f"the stack works with an empty passphrase. {advice}")
     else:
         yield make_pass(name, "Pulumi can encrypt the secrets of the stack")
 

@@ -145,6 +145,8 @@ class Explanation(HostOrPort):
         step = wording.advise(Approve(held.approval))
         if held.verdict in (Verdict.REMOVED, Verdict.OUTSIDE):
             return f"To keep it, undo the change. To delete it, {step}"
+        if held.may_be_rename:
+            return f"For a rename, use the dashboard. Only for a separate host, {step}"
         return f"To approve the change, {step}"
 
     @property
@@ -401,8 +403,10 @@ class Explainer:
             ("block-access", block_claims, http and http.block_access, LIVE),
         ):
             origin = self._describe_annotation_origin(name, claims_that_ask, claims)
+            if is_on and not claims_that_ask:
+                origin = fallback  # An annotation that says false has not turned it on.
             value = "true" if is_on or claims_that_ask else "false"
-            yield Fact(name, value, origin or (fallback if is_on else DEFAULT))
+            yield Fact(name, value, origin or DEFAULT)
 
     def _describe_annotation_origin(
         self, name: str, asking: Sequence[Claim], claims: Sequence[Claim]

@@ -146,7 +146,8 @@ class Approvals:
         for digest in sorted(self._unused - {run.digest, run.earlier_digest}):
             message = (
                 f"{digest} matches no held change. The digest was already used, or the change is"
-                " now a different one"
+                " now a different one. Remove it, and approve with the digest that pic shows now,"
+                " if the change is still held"
             )
             notices.put(Notice(Reason.ACKNOWLEDGEMENT_UNUSED, SETTING, message))
 

@@ -599,6 +599,7 @@ def _convert_to_held(change: GuardedChange, digest: str) -> Held:
         opens=change.opens,
         member_lists=change.member_lists,
         only_drops_paths=change.only_drops_paths,
+        may_be_rename=change.may_be_rename,
     )
 
 

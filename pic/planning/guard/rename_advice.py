@@ -16,6 +16,7 @@ def advise_renames(
     """Return the held changes, with advice on a rename at a closed host and at its new name."""
     waiting = _find_waiting_names(request, desired, builder)
     advice = {}
+    all_new_names = set[str]()
     closed = [change.subject for change in held if change.closes]
     closed_sources = set(map(_find_source, closed))
     for host in closed:
@@ -30,6 +31,7 @@ def advise_renames(
             f". To rename it and lose nothing, change its domain to {new_name} in Pangolin's"
             " dashboard, which needs no approval"
         )
+        all_new_names.update(new_names)
         # An approval would create the new host, and pic never merges two resources.
         advice |= dict.fromkeys(
             new_names,
@@ -37,7 +39,12 @@ def advise_renames(
             " in Pangolin's dashboard instead",
         )
     return [
-        replace(change, reason=change.reason + advice.get(change.subject.id, "")) for change in held
+        replace(
+            change,
+            reason=change.reason + advice.get(change.subject.id, ""),
+            may_be_rename=change.subject.id in all_new_names,
+        )
+        for change in held
     ]
 
 

@@ -415,6 +415,7 @@ class GuardedChange:
         opens: Whether the change would make the host public.
         member_lists: The roles, users, addresses or rules before and after, if only those widen.
         objection: Why `pic:autoApprove` does not approve a widening, as a clause.
+        may_be_rename: Whether it may create the new name of a closed host as a separate resource.
     """
 
     verdict: Verdict
@@ -441,6 +442,7 @@ class GuardedChange:
     opens: bool = False
     member_lists: tuple[str, ...] = ()
     objection: str = ""
+    may_be_rename: bool = False
 
     @property
     def ends_login(self) -> bool:

@@ -469,7 +469,8 @@ class Verdicts:
         cause = self._desired.removal_reasons.get(live.key) if live else None
         if cause is None:
             return change
-        return replace(change, reason=f"{cause.text}, but {change.reason}")
+        but = " But" if cause.text.endswith("?") else ", but"
+        return replace(change, reason=f"{cause.text}{but} {change.reason}")
 
 
 def _make_retarget_change(subject: Subject, addresses: Difference) -> GuardedChange:

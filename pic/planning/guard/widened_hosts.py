@@ -180,7 +180,7 @@ def _with_allow_list_reason(
     return replace(change, reason=reason)
 
 
-def _explain_second_name(change: GuardedChange, entry: HostEntry) -> str:
+def _explain_second_name(change: GuardedChange, entry: HostEntry, wanted: AccessPolicy) -> str:
     """Return why a new public host waits, which would bypass the protection of another host."""
     other_host = entry.second_name_of
     barrier = {
@@ -191,11 +191,17 @@ def _explain_second_name(change: GuardedChange, entry: HostEntry) -> str:
         Barrier.BLOCK: "which should have a login and had lost it",
         Barrier.UNREAD_RULES: "whose rules pic has failed to read. Each run tries again",
     }[entry.bypassed]
-    reason = (
-        f"the host may lead to the same application as {other_host}, {barrier}. To protect the new"
-        f" host, add the annotation {annotations.PREFIX}sso or"
-        f" {annotations.PREFIX}{SECRET_REFS['password']}"
-    )
+    reason = f"the host may lead to the same application as {other_host}, {barrier}. "
+    if wanted.has_login:
+        reason += (
+            "Visitors can skip the new host's login. To protect all of it, remove the allow rules"
+            f" from {annotations.PREFIX}rules"
+        )
+    else:
+        reason += (
+            f"To protect the new host, add the annotation {annotations.PREFIX}sso or"
+            f" {annotations.PREFIX}{SECRET_REFS['password']}"
+        )
     if entry.bypassed is Barrier.ADDRESS_LIST:
         reason += f", or repeat the list in {annotations.PREFIX}rules"
     return reason if change.ends_login_or_block else f"{change.reason}. Besides, {reason}"
@@ -253,7 +259,7 @@ class _WidenedHost:
         for change in self._make_changes(stricter):
             reason = f"{change.reason}. {note}" if loses_unmanaged else change.reason
             if other_host:
-                reason = _explain_second_name(change, self.host.entry)
+                reason = _explain_second_name(change, self.host.entry, self.wanted)
             older = older_differences.get(change.ends_login_or_block)
             yield replace(
                 change,

@@ -82,7 +82,11 @@ def explain_ignored_class(name: str, classes: Classes, settings: Settings) -> St
     if may_be_ours(name, settings):
         return Stop(Ignored.LOCAL, f"its class is {name}, and {_ENABLED} is not true")
     if near := guess_intended_class(name, classes, settings):
-        return Stop(Ignored.MISSPELT_CLASS, f"class {name}: did you mean {near}?")
+        message = f"class {name}: did you mean {near}?"
+        if name.partition("-")[0] == OWN_CLASS and near.partition("-")[0] != OWN_CLASS:
+            setting = wording.name_setting("ingressClasses")
+            message = f"class {name}, which {setting} seems to misspell as {near}"
+        return Stop(Ignored.MISSPELT_CLASS, message)
     message = f"its class is {name}, and pic exposes only the classes {ours}"
     return Stop(Ignored.OTHER_CLASS, message)
 

@@ -76,6 +76,9 @@ def report_unused_objects(
         sources = [source for source in sources if source.route or source.key not in ignored]
     for notice in _check_ignored_sources(sources, ignored, settings):
         log.put_unless_reported(notice, [notice.about])
+    if settings.capabilities.hosts and not snapshot.is_chosen:
+        for notice in _check_missing_classes(snapshot, ignored, settings):
+            log.put_unless_reported(notice, [notice.about])
     log.put(*_check_missing_targets(sources, settings))
     if settings.gateways and not settings.reads_kind(HTTP_ROUTE):
         message = (
@@ -149,6 +152,22 @@ def _check_ignored_sources(
             # A forgotten class is far more likely than another stack for the default class.
             is_urgent = stop.reason is Ignored.NO_CLASS
             yield Notice(Reason.OBJECT_IGNORED, source.about, message, urgent=is_urgent)
+
+
+def _check_missing_classes(
+    snapshot: Snapshot, ignored: Mapping[Key, Stop], settings: Settings
+) -> Iterator[Notice]:
+    """Yield a remark for each Ingress without a class, in a cluster without a default class."""
+    if not snapshot.cluster_id or any(known.default for known in snapshot.classes or ()):
+        return
+    for source in snapshot.ingresses:
+        has_no_class = ignored.get(source.key, NO_STOP).reason is Ignored.NO_CLASS
+        is_for_dns = any(key.startswith(_DNS) for key in source.annotations)
+        # Other checks speak of an Ingress that comes from a file or has pic's annotations.
+        if has_no_class and not (is_for_dns or source.origin or _has_pic_annotations(source)):
+            advice = describe_how_to_expose(source, settings)
+            message = f"the Ingress has no class, so pic ignores it. To expose it, {advice}"
+            yield Notice(Reason.OBJECT_IGNORED, source.about, message)
 
 
 def describe_how_to_expose(source: Ingress, settings: Settings) -> str:

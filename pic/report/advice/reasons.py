@@ -24,7 +24,7 @@ IGNORED_ADVICE: Mapping[Ignored, Advice] = {
     ),
     Ignored.MISSPELT_CLASS: Advice(
         "The class of the Ingress looks like a misspelling of one in pic:ingressClasses.",
-        "Correct spec.ingressClassName.",
+        "Correct spec.ingressClassName, or that setting.",
     ),
     Ignored.NO_CLASS: Advice(
         "The Ingress has no class, and the cluster's default class is not one of pic's.",

@@ -47,6 +47,7 @@ def test_a_flag_of_the_pod_overrides_a_setting(flags):
         ({"settings": ["defaultLogin"]}, "list"),
         ({"settings": {"adopt": True}, "stackFile": STACK}, "stackFile"),
         ({"stackFile": "stacks/Pulumi.prod.yaml"}, "config"),
+        ({"pangolin": {"apiURL": "x"}}, "apiUrl"),
     ],
 )
 def test_values_without_usable_settings_are_refused(values, fact):

@@ -239,3 +239,15 @@ def test_locks_are_read_where_the_engine_writes_them(
     checkout.write(path, lock(7, "other-host"))
 
     assert "ann@other-host" in findings(checkout)[2].message
+
+
+@pytest.mark.parametrize("given", ["", "made up"])
+def test_an_empty_passphrase_is_advised_if_it_works(checkout: FakeCheckout, given: str) -> None:
+    context = checkout.context()
+    environment = {**context.environment, "PULUMI_CONFIG_PASSPHRASE": given}
+
+    _, passphrase, *_ = backend.examine(
+        replace(context, environment=environment), CheckedStack("prod"), has_project=True
+    )
+
+    assert ("export PULUMI_CONFIG_PASSPHRASE=" in passphrase.message) is (not given)
