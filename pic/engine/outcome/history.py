@@ -25,6 +25,7 @@ from pic.planning import spec_comparison
 from pic.planning.explain.past import (
     ADOPTED,
     AFTER_GAP,
+    FOUND,
     LEFT,
     Deployment,
     Happening,
@@ -127,6 +128,8 @@ def _add_deployments(
             reading.older += before is None
             is_after_gap = before is not None
             continue
+        if info.get("kind") == "refresh":
+            did = list(map(_mark_as_found, did))
         did = [
             _with_explanation(
                 happening, absent.get(happening.host), forgotten, is_after_gap=is_after_gap
@@ -176,6 +179,12 @@ def _find_absent_hosts(after: StackState) -> dict[str, HostEntry]:
         for stack_register in register.read(rests).values()
         for host, entry in stack_register.hosts.items()
     }
+
+
+def _mark_as_found(happening: Happening) -> Happening:
+    if happening.what in (What.CHANGED, What.REMOVED):
+        return replace(happening, remark=FOUND)
+    return happening
 
 
 def _with_explanation(

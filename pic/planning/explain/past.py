@@ -122,6 +122,7 @@ class HostHistory:
 # The remark on an event that no deployment shows.
 REGISTER = "according to the register"
 ADOPTED = "it was already live, and pic adopted it"
+FOUND = "a refresh found this change, and did not make it"
 AFTER_GAP = "this deployment or an unread one before it"
 LEFT = "pic no longer found a resource of its own in Pangolin"
 REASONS = {

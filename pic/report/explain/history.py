@@ -11,7 +11,7 @@ from pic.model.access_control.policy import AccessLevel
 from pic.model.plan import FieldChange
 from pic.model.register import GoneBy
 from pic.model.serialise import Json
-from pic.planning.explain.past import ADOPTED, Deployment, Happening, HostHistory, What
+from pic.planning.explain.past import ADOPTED, FOUND, Deployment, Happening, HostHistory, What
 from pic.report.plans import ingress_words, text
 
 VERSION = 1
@@ -109,7 +109,7 @@ def build_row(happening: Happening) -> dict[str, str]:
 
 def _describe_actor(happening: Happening) -> str:
     run = _describe_run(happening.deployment) if happening.deployment else ""
-    if happening.has_left:
+    if happening.has_left or happening.remark == FOUND:
         return f"noticed by {run}" if run else ""
     if happening.gone_by is GoneBy.KUBERNETES:
         return f"Kubernetes; noticed by {run}" if run else "Kubernetes"

@@ -377,3 +377,10 @@ def test_only_a_run_that_deletes_has_removed_a_host(tmp_path, kind, step, what):
     amend(tmp_path, 2, entry(A))
 
     assert build_row(read(tmp_path).happenings[-1])["WHAT"] == what
+
+
+def test_a_refresh_only_notices_a_change(tmp_path):
+    histories.write(tmp_path, 1, records={f"{A}/A": "10.0.0.1"}, counts=FIRST)
+    histories.write(tmp_path, 2, records={f"{A}/A": "10.0.0.2"}, kind="refresh")
+
+    assert says(build_row(read(tmp_path).happenings[-1]).values(), "noticed by", "10.0.0.2")
