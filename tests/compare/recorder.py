@@ -1,11 +1,14 @@
 """Runs inputs with the code of one commit, and writes down all that a user or a server would see.
 
 This file runs as a script, with the tree of that commit on PYTHONPATH. It must therefore work with
-every commit that is compared. It knows only pic's command line and version, and the commit's own
-test harness. Any change to this file invalidates the cached transcripts.
+every commit that is compared. It knows only pic's command line, version and metrics, the function
+that plans, and the commit's own test harness.
+
+Any change to this file invalidates the cached transcripts.
 """
 
 import asyncio
+import base64
 import contextlib
 import datetime as dt
 import gc
@@ -13,6 +16,7 @@ import gzip
 import hashlib
 import io
 import json
+import lzma
 import os
 import random
 import re
@@ -36,6 +40,8 @@ SECRET = re.compile(
     r'("(?:[^"\\]|\\.)+")',
     re.IGNORECASE,
 )
+# The watcher's status in a request: Base64 that begins with the magic number of XZ.
+STORED_STATUS = re.compile(r"/Td6WFoA[\w+/]+=*")
 
 
 def masked(text):
@@ -47,11 +53,40 @@ def masked(text):
     return SECRET.sub(digest, text)
 
 
+def format_metrics(plan, targets):
+    """Return the samples that a watcher would serve for a plan, without absent kinds of notice."""
+    from pic.watch.status import health, metrics
+
+    watcher = health.Health(targets=targets)
+    watcher.record_evaluation(plan, plan.notices)
+    return "\n".join(
+        f"{sample.name} {sample.labels} {sample.value}"
+        for family in metrics.build_families(watcher.values)
+        for sample in family.samples
+        if sample.value or sample.name != "pic_notices"
+    )
+
+
+def note_plans(transcript):
+    """Return a context in which a transcript learns of the last plan of each command."""
+    from pic.run import plan_steps
+
+    build_plan = plan_steps.build_plan
+
+    def noted_build_plan(config, *arguments, **keywords):
+        plan = build_plan(config, *arguments, **keywords)
+        transcript.planned = plan, config.settings.targets
+        return plan
+
+    return patch.object(plan_steps, "build_plan", noted_build_plan)
+
+
 class Transcript:
     """The `sections` of one input, each a title and a text."""
 
     def __init__(self, folder):
         self.sections = []
+        self.planned = None
         self.placeholders = {str(folder): "<folder>", os.environ["PYTHONPATH"]: "<tree>"}
 
     def add(self, title, text):
@@ -62,11 +97,17 @@ class Transcript:
         self.add(title, masked("\n".join(json.dumps(it, sort_keys=True) for it in resources)))
 
     def add_requests(self, words, requests):
-        self.add(f"the requests of {' '.join(words)}", masked("\n".join(requests)))
+        text = masked("\n".join(requests))
+        self.add(f"the requests of {' '.join(words)}", STORED_STATUS.sub("<status>", text))
+        for content in dict.fromkeys(STORED_STATUS.findall(text)):
+            status = json.loads(lzma.decompress(base64.b64decode(content)))
+            self.add("the stored status", json.dumps(status, indent=1, sort_keys=True))
         requests.clear()
 
     def add_run(self, words, code, out, err):
         self.add(f"pic {' '.join(words)}", f"exit code {code}\n{out}\nstandard error:\n{err}")
+        self.add("the metrics", format_metrics(*self.planned) if self.planned else "")
+        self.planned = None
 
     def _stable(self, text):
         for varying, placeholder in self.placeholders.items():
@@ -353,7 +394,8 @@ def record(job):
         folder = Path(name).resolve()
         transcript = Transcript(folder)
         try:
-            RECORDERS[job["kind"]](job, folder, transcript)
+            with note_plans(transcript):
+                RECORDERS[job["kind"]](job, folder, transcript)
         except Exception as error:  # noqa: BLE001 - the comparison reports it
             transcript.add("crash", f"{type(error).__name__}: {error}")
     return transcript.sections

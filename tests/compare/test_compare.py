@@ -1,3 +1,5 @@
+import base64
+import lzma
 import shutil
 
 import pytest
@@ -59,6 +61,27 @@ def test_a_secret_in_a_request_becomes_a_digest_of_its_value():
     assert first != second
 
 
+def test_a_stored_status_is_recorded_as_text_apart_from_its_request(tmp_path, monkeypatch):
+    monkeypatch.setenv("PYTHONPATH", str(ROOT))
+    content = base64.b64encode(lzma.compress(b'{"version": 1}')).decode()
+    transcript = recorder.Transcript(tmp_path)
+
+    transcript.add_requests(["pic", "status"], [f'PUT "{content}"'])
+
+    assert [text for _, text in transcript.sections] == ['PUT "<status>"', '{\n "version": 1\n}']
+
+
+def test_the_metrics_of_a_command_are_recorded(tmp_path, monkeypatch):
+    monkeypatch.setenv("PYTHONPATH", str(ROOT))
+    transcript = recorder.Transcript(tmp_path)
+
+    with recorder.note_plans(transcript):
+        recorder.record_cluster(journeys.job([journeys.host("a"), ["plan"]]), tmp_path, transcript)
+
+    samples = dict(transcript.sections)["the metrics"].splitlines()
+    assert "pic_hosts {'target': 'pangolin-api', 'state': 'declared'} 1" in samples
+
+
 @pytest.mark.weekly
 def test_a_key_of_a_body_that_the_server_tolerates_is_a_difference(tmp_path):
     changed = tmp_path / "changed"
@@ -81,7 +104,7 @@ def test_a_key_of_a_body_that_the_server_tolerates_is_a_difference(tmp_path):
     transcripts = (recording.read(folder / recording.file_name(job)) for _, folder in sides)
     ((title, lines),) = differences.between(*transcripts)
     added = {it.split()[1].rpartition("/")[2] for it in lines if it.startswith("+")}
-    assert (title, added) == ("2. the requests of pic up", {"rule", "auth"})
+    assert (title, added) == ("3. the requests of pic up", {"rule", "auth"})
 
 
 def test_two_recordings_of_the_checkout_are_equal(tmp_path):
