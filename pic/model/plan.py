@@ -19,6 +19,7 @@ from pic.model.access_control.access import NO_ACCESS, NO_HEADERS, Access, Heade
 from pic.model.access_control.policy import OPEN, AccessPolicy, Part
 from pic.model.backends import Backend
 from pic.model.host_kinds import OF_OPERATOR, HostKind
+from pic.model.host_status import NO_STATUS, HostStatus, PlanState
 from pic.model.ingress import Deletion, Key, Owner
 from pic.model.knowledge import Knowledge
 from pic.model.notices import Held, Notice, Ref, SourceAccount
@@ -356,6 +357,7 @@ class Plan:
             deletes, by host.
         closing: The open hosts that pic closes in place of removing them, unless their deletion is
             approved. Each has the version of its entry in the register.
+        statuses: The state of each host, which all reports show.
     """
 
     resources: tuple[Resource, ...] = ()
@@ -377,6 +379,14 @@ class Plan:
     closing: Mapping[str, str] = field(default_factory=dict, compare=False)
     deletion_losses: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
     first_names: frozenset[str] = field(default=frozenset(), compare=False)
+    statuses: Mapping[str, HostStatus] = field(default_factory=dict, compare=False)
+
+    def get_state(self, subject: Resource | Record) -> PlanState | None:
+        """Return the state of one of its resources or DNS records."""
+        status = self.statuses.get(subject.host, NO_STATUS)
+        if isinstance(subject, Resource):
+            return status.exposure
+        return dict(status.records).get(Family.of(subject.ip))
 
     @property
     def hosts(self) -> set[str]:
