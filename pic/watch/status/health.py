@@ -162,7 +162,7 @@ class Health:
     def record_evaluation(self, plan: Plan, notices: Sequence[Notice], refused: int = 0) -> None:
         """Report a plan, its notices, and how many removals the guard refuses."""
         unread = {read_failure.target for read_failure in plan.unread if not read_failure.partly}
-        hosts = probes.count_hosts(plan, notices, set(self._targets) - unread)
+        hosts = probes.count_hosts(plan, set(self._targets) - unread)
         counts = Counter(notice.reason.value for notice in notices)
         held = Counter(change.verdict.value for change in plan.held)
         if not unread:

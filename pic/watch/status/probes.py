@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
 
-from pic.model.notices import Level, Notice
+from pic.model.host_status import PlanState
 from pic.model.plan import Plan
 from pic.settings.targets import CAPABILITIES
 from pic.watch.runner.faults import RUN, Fault
@@ -155,29 +155,21 @@ def check_age(name: str, last: float | None, now: float, max_age: float) -> Prob
     )
 
 
-def count_hosts(
-    plan: Plan, notices: Iterable[Notice], targets: Iterable[str]
-) -> dict[tuple[str, str], int]:
+def count_hosts(plan: Plan, targets: Iterable[str]) -> dict[tuple[str, str], int]:
     """Count hosts by target and state.
 
-    A host is refused if a warning names it and no target has it. A notice does not say which target
-    it is about, so a refused host counts for each target.
+    The metric calls a kept host `held`. A host whose change waits for an approval is `declared`, if
+    the plan has it at all.
     """
-    states = {}  # For each target, whether each of its hosts is held.
-    for target in targets:
-        planned = plan.resources if CAPABILITIES[target].hosts else plan.records
-        states[target] = {subject.host: subject.held for subject in planned}
-    # The notice of a held DNS record names it with its family, as in `a.example.com/A`.
-    warned = {
-        notice.host.partition("/")[0]
-        for notice in notices
-        if notice.level is Level.WARNING and notice.host
-    }
-    refused = warned.difference(*states.values())
     counts: dict[tuple[str, str], int] = {}
-    for target, hosts in states.items():
-        held = sum(hosts.values())
-        counts[target, "declared"] = len(hosts) - held
-        counts[target, "held"] = held
-        counts[target, "refused"] = len(refused)
+    for target in targets:
+        if CAPABILITIES[target].hosts:
+            states = [status.exposure for status in plan.statuses.values()]
+            declared = plan.hosts
+        else:
+            states = [status.dns for status in plan.statuses.values()]
+            declared = {record.host for record in plan.records}
+        counts[target, "declared"] = len(declared) - states.count(PlanState.KEPT)
+        counts[target, "held"] = states.count(PlanState.KEPT)
+        counts[target, "refused"] = states.count(PlanState.REFUSED)
     return counts

@@ -6,6 +6,7 @@ from datetime import timedelta
 import pytest
 
 from pic.core.errors import TargetError
+from pic.model.host_status import HostStatus, PlanState
 from pic.model.notices import Held, Notice, Reason, Ref, Verdict
 from pic.model.plan import Family, Plan, Record, Resource
 from pic.model.read_failures import ReadFailure
@@ -360,7 +361,14 @@ def test_hosts_and_notices_are_those_of_the_last_plan() -> None:
     health.record_evaluation(Plan((resource("old.example"),)), ())
 
     held = Held("a.example", Verdict.MOVED, "prod", "prod", "team", "why", "0" * 16)
-    health.record_evaluation(Plan(resources, (record, ipv6), held=(held, held)), notices, refused=4)
+    statuses = {
+        "a.example": HostStatus(PlanState.HELD),
+        "b.example": HostStatus(PlanState.KEPT),
+        "c.example": HostStatus(PlanState.REFUSED, PlanState.EXPOSED),
+        "d.example": HostStatus(PlanState.REFUSED),
+    }
+    plan = Plan(resources, (record, ipv6), held=(held, held), statuses=statuses)
+    health.record_evaluation(plan, notices, refused=4)
 
     counts = {"TunnelNotFound": 2, "HostConflict": 2, "SolverIgnored": 1, "NoRules": 1}
     assert health.values == MetricValues(
@@ -368,10 +376,10 @@ def test_hosts_and_notices_are_those_of_the_last_plan() -> None:
         hosts={
             ("pangolin", "declared"): 1,
             ("pangolin", "held"): 1,
-            ("pangolin", "refused"): 1,
+            ("pangolin", "refused"): 2,
             ("pihole", "declared"): 1,
             ("pihole", "held"): 0,
-            ("pihole", "refused"): 1,
+            ("pihole", "refused"): 0,
         },
         notices={reason.value: counts.get(reason.value, 0) for reason in Reason},
         held={verdict: 2 if verdict == "moved" else 0 for verdict in Verdict},
