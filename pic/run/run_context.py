@@ -22,7 +22,7 @@ from pic.planning.changes import Changes
 from pic.planning.decision_log import DecisionLog
 from pic.planning.detail_levels import ReadOptions
 from pic.planning.doubts import select_doubts
-from pic.planning.explain import accounting
+from pic.planning.host_statuses import count_refused_hosts
 from pic.planning.hosts import api_host
 from pic.planning.ownership.memory import Memory
 from pic.report import event_texts
@@ -91,7 +91,7 @@ class RunContext:
     @property
     def refused_count(self) -> int:
         """The number of hosts that sources ask for and that the plan has nothing for."""
-        return accounting.count_refused_hosts(self.plan, self.log.desired)
+        return count_refused_hosts(self.log.desired, self.plan)
 
     @property
     def settings(self) -> Settings:

@@ -6,6 +6,7 @@ Every Ingress that was read has a row, whatever its class is, so none is silentl
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
+from pic.model.host_status import NO_STATUS, PlanState
 from pic.model.ingress import Ingress, Key
 from pic.model.names import ASKING_KINDS, DNS_REGISTER
 from pic.model.notices import (
@@ -20,18 +21,17 @@ from pic.model.notices import (
     Stop,
     choose_best_ending,
 )
-from pic.model.plan import Plan, Record, Resource, make_record_id
+from pic.model.plan import Plan, Record, Resource
 from pic.model.snapshot import Unreadable
 from pic.planning.decision_log import FullDecisionLog
-from pic.planning.desired import Desired, group_refusals_by_source
+from pic.planning.desired import group_refusals_by_source
+from pic.planning.host_statuses import SOLVER_OR_CANARY
 from pic.planning.hosts.claims import Claim
 from pic.planning.notice_log import DnsName, ReachedThrough
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.sources import unused
 from pic.planning.sources.selection import Selected
 
-# pic leaves these to another Ingress: nothing is wrong with them.
-_SOLVER_OR_CANARY = frozenset({Reason.SOLVER_IGNORED, Reason.CANARY_IGNORED})
 _NO_HOSTS = Stop(Reason.NO_HOSTS, "it asks for no host")
 _NO_RECORDS = Stop(Ignored.NO_RECORDS, f"it has no annotation {DNS_REGISTER} that is true")
 
@@ -60,30 +60,13 @@ def build_source_accounts(
     return tuple(sorted(rows, key=lambda row: row.about))
 
 
-def count_refused_hosts(plan: Plan, desired: Desired) -> int:
-    """Return how many hosts are asked for and get nothing. This needs no log of the decisions."""
-    # A rule without a usable host counts for its source.
-    refused = {
-        refusal.host or refusal.ingress.key
-        for refusal in desired.refused_hosts
-        if refusal.problem.reason not in _SOLVER_OR_CANARY
-    }
-    refused.update(desired.obstacles)
-    with_record = {record.host for record in plan.records}
-    refused.update(
-        refusal.host for refusal in desired.refused_records if refusal.host not in with_record
-    )
-    return len(
-        refused - {resource.host for resource in plan.resources} - {held.host for held in plan.held}
-    )
-
-
 class Accountant:
     """Builds the account of each source from the plan and the log of the decisions."""
 
     def __init__(self, plan: Plan, log: FullDecisionLog) -> None:
         self._log = log
         self._desired = log.desired
+        self._statuses = plan.statuses
         self._refused_hosts = group_refusals_by_source(log.desired.refused_hosts)
         self._refused_records = group_refusals_by_source(log.desired.refused_records)
         self._resources: Mapping[str, Resource] = {
@@ -135,7 +118,7 @@ class Accountant:
         """
         refused = self._refused_hosts.get(key, {})
         for host, stop in refused.items():
-            ending = Ending.IGNORED if stop.reason in _SOLVER_OR_CANARY else Ending.REFUSED
+            ending = Ending.IGNORED if stop.reason in SOLVER_OR_CANARY else Ending.REFUSED
             yield HostOutcome(host, ending, stop)
         claimed = {claim.host: claim.ingress for claim in self._log.get_decisions(Claim, key)}
         for host, ingress in claimed.items():
@@ -143,43 +126,42 @@ class Accountant:
                 yield self._compute_host_outcome(host, ingress)
 
     def _list_record_outcomes(self, key: Key) -> Iterator[HostOutcome]:
-        """Yield the outcome of each host for which an Ingress requests DNS records.
-
-        The host is exposed if the Ingress owns a planned record of it, held if a record stays as it
-        is live, and otherwise refused.
-        """
+        """Yield the outcome of each host for which an Ingress requests DNS records."""
         refused = self._refused_records.get(key, {})
         requested = (request.host for request in self._log.get_decisions(DnsName, key))
         for host in dict.fromkeys((*refused, *requested)):
-            records = self._records.get(host, ())
-            owners = (owner for record in records if not record.held for owner in record.owners)
-            if any(owner.about.key == key for owner in owners):
-                yield HostOutcome(host, Ending.EXPOSED)
-                continue
-            is_held = any(record.held for record in records)
-            stop = refused.get(host, NO_STOP)
-            # Kept means that the record stays because of a problem, and waits for no approval.
-            is_kept = is_held and not any(
-                make_record_id(record) in self._held for record in records
-            )
-            yield HostOutcome(host, Ending.HELD if is_held else Ending.REFUSED, stop, is_kept)
+            yield self._compute_record_outcome(host, key, refused.get(host, NO_STOP))
+
+    def _compute_record_outcome(self, host: str, key: Key, stop: Stop) -> HostOutcome:
+        """Return the state of a name in Pi-hole, or a refusal if it is not this Ingress's name."""
+        status = self._statuses.get(host, NO_STATUS)
+        records = self._records.get(host, ())
+        is_owner = any(owner.about.key == key for record in records for owner in record.owners)
+        match status.dns:
+            case PlanState.HELD if records or not stop.reason:
+                family = next(name for name, state in status.records if state is PlanState.HELD)
+                cause = stop if stop.reason else self._held[f"{host}/{family}"].stop
+                return HostOutcome(host, Ending.HELD, cause, lacks_record=not records)
+            case PlanState.KEPT:
+                return HostOutcome(host, Ending.HELD, stop, is_kept=True)
+            case PlanState.EXPOSED if is_owner:
+                return HostOutcome(host, Ending.EXPOSED)
+            case _:
+                return HostOutcome(host, Ending.REFUSED, stop)
 
     def _compute_host_outcome(self, host: str, ingress: Ingress) -> HostOutcome:
-        """Return whether a host that an Ingress has claimed is exposed, held or refused."""
+        """Return the state of a claimed host, or a refusal if it is not this Ingress's host."""
         obstacle = self._desired.obstacles.get(host, NO_STOP)
-        resource = self._resources.get(host)
-        # A change of the host waits for an approval.
-        if held_change := self._held.get(host):
-            return HostOutcome(host, Ending.HELD, held_change.stop)
-        if resource is None:
-            return HostOutcome(host, Ending.REFUSED, obstacle)
-        # The host stays as it is live because of a problem, and waits for no approval.
-        if resource.held:
-            return HostOutcome(host, Ending.HELD, obstacle, is_kept=True)
-        # The host is planned for other Ingresses only, for example while this one is being deleted.
-        if ingress.owner not in resource.owners:
-            return HostOutcome(host, Ending.REFUSED, obstacle)
-        return HostOutcome(host, Ending.EXPOSED)
+        match self._statuses.get(host, NO_STATUS).exposure:
+            case PlanState.HELD:
+                return HostOutcome(host, Ending.HELD, self._held[host].stop)
+            case PlanState.KEPT:
+                return HostOutcome(host, Ending.HELD, obstacle, is_kept=True)
+            # Otherwise it is planned for other Ingresses only, as while this one is being deleted.
+            case PlanState.EXPOSED if ingress.owner in self._resources[host].owners:
+                return HostOutcome(host, Ending.EXPOSED)
+            case _:
+                return HostOutcome(host, Ending.REFUSED, obstacle)
 
 
 def _build_account_from_hosts(

@@ -194,7 +194,10 @@ def _explain_absent_resource(explained: Explanation) -> Iterator[Step]:
     """
     stop = explained.stop
     wants_record = explained.records or explained.unserved_dns_sources
-    if (wants_record or explained.is_foreign) and explained.resource is None and not stop.message:
+    # The held change of a DNS record is no reason why Pangolin lacks a resource.
+    record_holds = [held.stop for held in explained.held if "/" in held.host]
+    is_stopped = bool(stop.message) and stop not in record_holds
+    if (wants_record or explained.is_foreign) and explained.resource is None and not is_stopped:
         return  # the host asks only for a local DNS record, or others manage it
     if explained.failure:
         message = " ".join(explained.failure.split())

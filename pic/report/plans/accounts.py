@@ -213,7 +213,7 @@ def describe_none_exposed(
 ) -> str:
     """Return the line for a stack in which hosts are asked for and none is exposed; else empty."""
     tally = Counter(
-        describe_host_state(outcome, absent)
+        PLANNED if outcome.lacks_record else describe_host_state(outcome, absent)
         for source in sources
         for outcome in source.hosts
         if outcome.host
