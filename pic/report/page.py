@@ -19,8 +19,9 @@ from markupsafe import Markup
 
 from pic.core import wording
 from pic.core.text import make_visible
+from pic.planning.host_views import HostState
 from pic.report.explain import exposure, history
-from pic.report.explain.exposure import ExposureReport, HostRow, HostState
+from pic.report.explain.exposure import ExposureReport, HostRow
 from pic.report.layout.blocks import Block
 from pic.report.layout.sections import Section
 from pic.report.plans import accounts, comment_lists, notice_blocks, possible_holds, summary, tables

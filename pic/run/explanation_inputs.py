@@ -150,7 +150,8 @@ def build_explainer(context: RunContext, next_run: RunContext | None = None) -> 
     if not isinstance(log, FullDecisionLog):
         raise TypeError("only a FullDecisionLog can explain a plan")
     snapshot = context.snapshot
-    plan = context.plan
+    # A change that only a deeper read holds waits for nobody, so the next run's statuses count.
+    plan = replace(context.plan, statuses=(next_run or context).plan.statuses)
     changes = context.changes
     failing = (row for row in records.build_rows(context) if row.state == ReadyState.ERROR)
     errors = {(row.host, row.family): row.message for row in failing}

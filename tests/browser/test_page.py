@@ -9,8 +9,9 @@ import pytest
 
 from dev import browser as driving
 from dev.browser import Browser, BrowserError
+from pic.planning.host_views import HostState
 from pic.report import page
-from pic.report.explain.exposure import ExposureReport, HostRow, HostState
+from pic.report.explain.exposure import ExposureReport, HostRow
 from tests.support import exposures
 from tests.support.facts import mentions, numbers
 

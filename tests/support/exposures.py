@@ -17,9 +17,10 @@ from pic.model.plan import Plan
 from pic.planning.changes import Changes
 from pic.planning.explain.past import Deployment, Happening, HostHistory, What
 from pic.planning.guard.refusals import Refusal
+from pic.planning.host_views import HostState
 from pic.report import page
 from pic.report.explain import exposure
-from pic.report.explain.exposure import ExposureReport, HostRow, HostState
+from pic.report.explain.exposure import ExposureReport, HostRow
 from pic.report.plans.review import Review, StackRef, build
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.deployed import wanted

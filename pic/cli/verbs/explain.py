@@ -25,9 +25,11 @@ from pic.model.notices import Ref, SourceAccount
 from pic.model.ports import Port
 from pic.model.read_failures import serialise_read_failures
 from pic.planning.explain.explanation import Explainer, Explanation
+from pic.planning.host_views import (
+    label_absent_hosts,
+)
 from pic.report.advice import pages
 from pic.report.explain import explanation as report
-from pic.report.plans import accounts
 from pic.report.plans import text as text_report
 from pic.run import explanation_inputs
 from pic.run.explanation_inputs import StackStatus
@@ -313,7 +315,7 @@ def _render_report(  # noqa: PLR0913 - the parts of the report, and its format
         if refusal:
             document["nextRunRefused"] = str(refusal)
         return format_json(document) + "\n"
-    absent = accounts.find_absent_hosts(plan, explainer.changes)
+    absent = label_absent_hosts(explainer.views)
     parts = [report.render_source(source, absent)] if source else []
     parts += [
         report.render(explanation, stack_status.trace_request(explanation))

@@ -264,7 +264,9 @@ def _check_resource(explained: Explanation, live: LiveResource) -> Iterator[Step
         live.routing,
         *(by_part[part] for part in by_part if part not in (Part.LINKS, Part.CLIENTS)),
     ]
-    needs_no_change = explained.ending is Ending.EXPOSED and not explained.change.action
+    needs_no_change = explained.ending is Ending.EXPOSED and not (
+        explained.change.action or explained.stop.reason
+    )
     if needs_no_change and all(knowledge.is_read for knowledge in knowledge_of_parts):
         when = readings.describe_age(knowledge_of_parts, explained.now)
         message += f", and was as planned {when}" if when else ", as planned"

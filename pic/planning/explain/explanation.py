@@ -13,6 +13,7 @@ from pic.core.remedies import Approve
 from pic.model.access_control.secrets import Stamp
 from pic.model.backends import Backend
 from pic.model.host_kinds import OF_OPERATOR, HostKind
+from pic.model.host_status import PlanState
 from pic.model.ingress import Ingress, Key
 from pic.model.names import DNS_PREFIX, DNS_REGISTER, SERVICE, normalise_or_keep
 from pic.model.notices import Ending, Held, HostOutcome, Notice, Ref, SourceAccount, Stop, Verdict
@@ -25,12 +26,17 @@ from pic.planning.classification import Action
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.explain.host_index import (
     NO_CHANGE,
-    UNREAD,
     HostIndex,
     PlannedAction,
     RecordFact,
     group_by_host,
     make_planned_action,
+)
+from pic.planning.host_views import (
+    NO_VIEW,
+    HostState,
+    HostView,
+    build_host_views,
 )
 from pic.planning.hosts.claims import Claim, ClaimedHost, DomainBasis
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHost, VirtualHosts
@@ -43,6 +49,12 @@ from pic.settings.parse import Settings
 
 _DEFAULTS = Settings()
 _BEST_FIRST = (Ending.EXPOSED, Ending.HELD, Ending.REFUSED, Ending.IGNORED)
+_ENDINGS: Mapping[PlanState | None, Ending] = {
+    PlanState.EXPOSED: Ending.EXPOSED,
+    PlanState.HELD: Ending.HELD,
+    PlanState.KEPT: Ending.HELD,
+    PlanState.REFUSED: Ending.REFUSED,
+}
 DEFAULT = "default"
 LIVE = "live object"
 _CREDENTIAL_OF_ANNOTATION = {name: credential for credential, name in SECRET_REFS.items()}
@@ -109,6 +121,7 @@ class Explanation(HostOrPort):
         unoffered: The digests that a usual run does not accept, so no report offers them.
         is_foreign: Whether Pangolin has a resource for it that no stack of pic manages.
         is_run_refused: Whether the guard refuses the next run as a whole.
+        view: The state of the host.
     """
 
     host: str
@@ -135,6 +148,7 @@ class Explanation(HostOrPort):
     unoffered: frozenset[str] = frozenset()
     is_foreign: bool = False
     is_run_refused: bool = False
+    view: HostView = NO_VIEW
 
     def describe_approval(self, held: Held) -> str:
         """Return the instruction that approves a held change, without a full stop."""
@@ -152,14 +166,12 @@ class Explanation(HostOrPort):
     @property
     def is_kept(self) -> bool:
         """Whether pic leaves the live host unchanged because of a problem in its sources."""
-        return bool(self.claimants) and self.claimants[0].outcome.is_kept
+        return self.view.planned is PlanState.KEPT
 
     @property
     def is_unknown(self) -> bool:
         """Whether the host has only DNS records, and pic could not read them from Pi-hole."""
-        is_unread = any(record.change == UNREAD for record in self.records)
-        # `observed` is false if pic has read only files.
-        return self.observed and is_unread and not (self.resource or self.live)
+        return self.view.presence is HostState.UNKNOWN
 
 
 @dataclass(frozen=True)
@@ -186,6 +198,11 @@ class Explainer:
     def _index(self) -> HostIndex:
         """The plan and the snapshot, indexed by host."""
         return HostIndex(self.snapshot, self.plan, self.changes)
+
+    @cached_property
+    def views(self) -> Mapping[str, HostView]:
+        """The state of each host that the plan or its changes name."""
+        return build_host_views(self.plan, self.changes, observed=bool(self.snapshot.cluster_id))
 
     @cached_property
     def _virtual_hosts(self) -> "VirtualHosts":
@@ -221,7 +238,7 @@ class Explainer:
         """Every host that the plan, an Ingress, a live object or the register names."""
         index = self._index
         named = (host for hosts in index.spellings.values() for host in hosts)
-        parts = (index.outcomes, index.resources, index.changes, index.records, self.register)
+        parts = (index.outcomes, self.plan.statuses, index.changes, index.records, self.register)
         return frozenset(chain(named, self._unserved_dns_sources, *parts)) - {""}
 
     @cached_property
@@ -247,22 +264,25 @@ class Explainer:
     def explain(self, host: str) -> Explanation:
         """Return the explanation of a host from the plan, the register and the cluster."""
         index = self._index
-        # The sources that ask for the host, beginning with the one that gets it.
+        view = self._find_view(host)
+        ending = _ENDINGS.get(view.planned)
+        # The sources that ask for the host, beginning with the one that explains its state.
+        ranks = (ending, *_BEST_FIRST)
         claimants = tuple(
             sorted(
                 self._list_claimants(host),
-                key=lambda claimant: _BEST_FIRST.index(claimant.outcome.ending),
+                key=lambda claimant: ranks.index(claimant.outcome.ending),
             )
         )
         resource = index.resources.get(host)
         change = index.changes.get(host)
         held_changes = tuple(index.held.get(host, ()))
 
-        # The outcome for the host, and the reason if it is not exposed.
-        ending = Ending.HELD if held_changes else None
+        if claimants and ending is None:
+            ending = Ending.IGNORED
+        # The reason, if the host is not exposed.
         stop = Stop()
         if claimants:
-            ending = claimants[0].outcome.ending
             stop = claimants[0].outcome.stop
         elif change and change.action is Action.REMOVE:
             stop = Stop("", self.plan.removal_reasons.get(change.subject.key, ""))
@@ -272,10 +292,9 @@ class Explainer:
         if live is None and claimed_host and claimed_host.live:
             # The watcher's audit may have added details to the snapshot since planning read it.
             live = index.live_by_key.get(claimed_host.live.key, claimed_host.live)
-        if resource and resource.held:
+        if resource and view.waiting:
             # The guard keeps the host, although perhaps no source asks for it any more.
             live = live or index.live_by_key.get(resource.key)
-            ending = Ending.HELD
         virtual_host = None
         if live and self.settings.has_proxies:
             virtual_host = self._virtual_hosts.find_virtual_host(live)
@@ -307,7 +326,18 @@ class Explainer:
             unoffered=self.unoffered,
             is_foreign=host in self.foreign_hosts,
             is_run_refused=self.is_run_refused,
+            view=view,
         )
+
+    def _find_view(self, host: str) -> HostView:
+        """Return the view of any host, also of one that only an ignored Ingress names."""
+        view = self.views.get(host, NO_VIEW)
+        if self.snapshot.hosts_unread and not view.waiting:
+            # Without an answer of Pangolin, a DNS record says nothing about its host.
+            return HostView(has_failed=view.has_failed)
+        if view == NO_VIEW and host in self._index.outcomes:
+            return HostView(presence=HostState.IGNORED)
+        return view
 
     def _list_claimants(self, host: str) -> Iterator[Claimant]:
         """Yield each Ingress that has a rule for a host, with its class and its outcome."""

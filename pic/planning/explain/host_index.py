@@ -45,14 +45,14 @@ class RecordFact:
     """One DNS record of a host.
 
     Attributes:
-        held: Whether the record stays unchanged, because pic cannot tell what its Ingress wants.
+        stays: Whether the record stays unchanged, because pic cannot tell what its Ingress wants.
         change: What the next deployment does to the record.
         error: Why Pi-hole does not answer with this address; empty if pic knows no reason.
     """
 
     family: Family
     ip: str
-    held: bool = False
+    stays: bool = False
     change: PlannedAction = NO_CHANGE
     error: str = ""
 

@@ -21,6 +21,9 @@ from pic.planning.explain.explanation import DEFAULT, Claimant, Explanation, Fac
 from pic.planning.explain.host_index import CREATED, RecordFact
 from pic.planning.explain.past import LEFT, REASONS
 from pic.planning.explain.steps import LinkResult, is_down, is_shown
+from pic.planning.host_views import (
+    HostState,
+)
 from pic.planning.sources import paths
 from pic.report.advice.reasons import find_advice
 from pic.report.explain import chain
@@ -138,7 +141,7 @@ def _format_headline(explained: Explanation, steps: Sequence[LinkResult]) -> str
         return f"{host} would be exposed{f': {resource.policy.label}' if resource else ''}"
     if fault := _describe_fault(explained, steps):
         return f"{host} is {fault}"
-    label = accounts.KEPT if explained.is_kept else ending
+    label = explained.view.planned or ending
     if now := _describe_live_access(explained):
         state = "is kept as it is" if explained.is_kept else "has a held change"
         text = f"{state} (access now: {now})" if ending is Ending.HELD else f"is exposed: {now}"
@@ -184,7 +187,7 @@ def _describe_unrequested_host(explained: Explanation) -> str:
 def _describe_host_without_object(explained: Explanation) -> str:
     if explained.is_unknown:
         return "may or may not have a DNS record, because pic has not read Pi-hole"
-    if not explained.resource and any(record.change != CREATED for record in explained.records):
+    if not explained.resource and explained.view.presence is HostState.LIVE:
         return "has a local DNS record"
     if not explained.resource and (
         explained.failure or any(record.error for record in explained.records)
@@ -314,7 +317,7 @@ def _format_url(backend: Backend) -> str:
 
 
 def _describe_record(record: RecordFact) -> str:
-    state = "stays as it is" if record.held else record.change.text or "as planned"
+    state = "stays as it is" if record.stays else record.change.text or "as planned"
     return f"{record.family} {record.ip}, {record.error or state}"
 
 
@@ -455,7 +458,7 @@ def _serialise_record(record: RecordFact) -> Json:
     return {
         "type": record.family.value,
         "ip": record.ip,
-        "held": record.held,
+        "held": record.stays,
         "error": record.error or None,
         "change": record.change.text or None,
     }

@@ -8,7 +8,6 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
-from enum import StrEnum
 
 from pic.core.remedies import get_offered_digest
 from pic.core.text import make_visible
@@ -19,15 +18,18 @@ from pic.model.read_failures import ReadFailure, are_hosts_unread
 from pic.model.register import parse_time
 from pic.planning.classification import Action
 from pic.planning.explain.explanation import Claimant, Explainer, Explanation
-from pic.planning.explain.host_index import CREATED, UNREAD
+from pic.planning.explain.host_index import CREATED
 from pic.planning.explain.past import HostHistory, What
 from pic.planning.explain.steps import LinkResult
+from pic.planning.host_views import (
+    HostState,
+)
 from pic.report.explain import chain, explanation
 from pic.report.explain.access_summary import AccessMethods
 from pic.report.explain.chain import Entry
 from pic.report.explain.explanation import describe_planned_access
 from pic.report.layout import blocks, groups
-from pic.report.plans import accounts, ingress_words, notice_blocks, summary, tables
+from pic.report.plans import ingress_words, notice_blocks, summary, tables
 
 # A host name has at most 253 characters; a refused name may be longer.
 LONGEST_CELL = 253
@@ -37,39 +39,6 @@ MOST_IN_CELL = 3
 LATELY = timedelta(days=7)
 DNS_ONLY = "dns"
 
-
-class HostState(StrEnum):
-    """The state of a host, in the order of a report: the states that need a look come first.
-
-    FAILED: Its last change failed.
-    UNKNOWN: Its target was not read.
-    ERROR, PENDING, READY: What the operator or Pangolin says of its object.
-    LIVE: It has an object, and nothing says how far the operator has come.
-    PLANNED: It is not deployed yet.
-    LEAVING: A deployment removes it.
-    GONE: pic only remembers it.
-    """
-
-    FAILED = "failed"
-    UNKNOWN = "unknown"
-    REFUSED = "refused"
-    ERROR = "error"
-    HELD = "held"
-    KEPT = "kept"
-    PENDING = "pending"
-    LEAVING = "leaving"
-    PLANNED = "planned"
-    LIVE = "live"
-    READY = "ready"
-    IGNORED = "ignored"
-    GONE = "gone"
-
-
-_STATES = {
-    Ending.REFUSED: HostState.REFUSED,
-    Ending.HELD: HostState.HELD,
-    Ending.IGNORED: HostState.IGNORED,
-}
 _CHANGES = ("held", "removed", "moved", "changed", "new", "")
 # pic does not look after these, so a page shows them only if it is asked for everything.
 ASIDE = frozenset({HostState.IGNORED, HostState.GONE})
@@ -228,13 +197,9 @@ def build_row(explained: Explanation, says: StatusLookup = lambda _: SILENT) -> 
         for name, text in explanation.list_entries(explained, steps)
         if name != explanation.WHO
     )
-    waiting = accounts.find_waiting(
-        (claimant.outcome for claimant in explained.claimants),
-        (held for held in explained.held if held.digest not in explained.unoffered),
-    )
     return HostRow(
         _clip_text(explained.host),
-        _choose_state(explained, readiness),
+        explained.view.choose_state(readiness),
         _describe_access(explained, shown),
         _describe_previous_access(explained),
         _describe_change(explained),
@@ -252,7 +217,7 @@ def build_row(explained: Explanation, says: StatusLookup = lambda _: SILENT) -> 
         else "",
         concerns=tuple(_list_concerns(explained, errors)),
         readiness=readiness,
-        waiting=waiting.get(explained.host, ""),
+        waiting=explained.view.waiting,
     )
 
 
@@ -315,28 +280,6 @@ def _build_attention(shown: HostRow) -> Attention | None:
     if any(concern.digest for concern in concerns):
         label = HostState.HELD
     return Attention(shown.host, label, concerns) if label else None
-
-
-def _choose_state(explained: Explanation, readiness: str) -> HostState:
-    if explained.failure:
-        return HostState.FAILED
-    if explained.ending is None:
-        leaves = Action.REMOVE in (explained.change.action, _find_dns_action(explained))
-        return HostState.LEAVING if leaves else HostState.GONE
-    if explained.is_kept:
-        return HostState.KEPT
-    is_exposed = explained.ending is Ending.EXPOSED
-    return _choose_exposed_state(explained, readiness) if is_exposed else _STATES[explained.ending]
-
-
-def _choose_exposed_state(explained: Explanation, readiness: str) -> HostState:
-    if readiness:
-        return HostState(readiness)
-    if explained.is_unknown:
-        return HostState.UNKNOWN
-    resolves = any(record.change not in (CREATED, UNREAD) for record in explained.records)
-    is_live = explained.live or (resolves and not explained.resource)
-    return HostState.LIVE if is_live else HostState.PLANNED
 
 
 def _find_dns_action(explained: Explanation) -> str:

@@ -13,8 +13,9 @@ from pic.model.plan import Plan
 from pic.planning.changes import Changes
 from pic.planning.explain.past import Happening, HostHistory, What
 from pic.planning.guard.refusals import Refusal
+from pic.planning.host_views import HostState
 from pic.report import page
-from pic.report.explain.exposure import Concern, ExposureReport, HostRow, HostState
+from pic.report.explain.exposure import Concern, ExposureReport, HostRow
 from pic.report.plans.review import StackRef, build
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.outline import Outline

@@ -15,8 +15,9 @@ from pic.planning.decision_log import FullDecisionLog
 from pic.planning.dns.requests import REGISTER
 from pic.planning.explain.past import Deployment, Happening, HostHistory, What
 from pic.planning.explain.steps import Step
+from pic.planning.host_views import HostState
 from pic.report.explain import exposure
-from pic.report.explain.exposure import Concern, ExposureReport, HostRow, HostState
+from pic.report.explain.exposure import Concern, ExposureReport, HostRow
 from pic.run import explanation_inputs
 from pic.run.readers import Reading
 from pic.run.run_context import gather_context
