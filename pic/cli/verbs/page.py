@@ -12,15 +12,18 @@ from pic.cli.verbs import history
 from pic.core import wording
 from pic.core.errors import SettingsError
 from pic.core.version import installed_version
+from pic.model.host_status import label_hosts
 from pic.model.read_failures import require_read
 from pic.planning.explain import past
 from pic.planning.explain.explanation import Explanation
 from pic.planning.explain.past import HostHistory
 from pic.planning.explain.steps import LinkResult
+from pic.planning.host_views import (
+    label_absent_hosts,
+)
 from pic.report import page
 from pic.report.explain import exposure
 from pic.report.explain.exposure import ExposureReport
-from pic.report.plans import accounts
 from pic.run import explanation_inputs
 from pic.run.explanation_inputs import StackStatus
 
@@ -104,9 +107,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     )
     notices = [*explainer.plan.notices, *config.remarks]
     known = _read_host_history(stack, stack_status, options, environment)
-    absent = (
-        {} if options.offline else accounts.find_absent_hosts(explainer.plan, explainer.changes)
-    )
+    absent = {} if options.offline else label_absent_hosts(explainer.views)
     shown = ExposureReport(
         "What these files would expose" if options.offline else f"What stack {stack} exposes",
         rows if options.offline else exposure.with_live_access(rows),
@@ -117,7 +118,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         _format_footer(stack, stack_status),
         known is not None and known.deployments >= options.last,
         explainer.plan.unread,
-        absent,
+        {} if stack_status.context.lacks_hosts else absent | label_hosts(explainer.plan.statuses),
         stack,
     )
     reporting.write_report(page.render(shown), options.out)

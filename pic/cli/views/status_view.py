@@ -13,6 +13,7 @@ from pic.core.errors import RefusedError
 from pic.core.remedies import Deploy
 from pic.core.text import make_visible
 from pic.model.access_control.policy import AccessLevel
+from pic.model.host_status import label_hosts
 from pic.model.notices import Ending, Held, Level, Notice, Reason, SourceAccount
 from pic.model.plan import Plan
 from pic.model.read_failures import ReadFailure, are_hosts_unread, serialise_read_failures
@@ -20,6 +21,11 @@ from pic.model.register import RegisterStatus
 from pic.model.serialise import Json, dump_held
 from pic.planning.classification import WITHOUT_LOGIN
 from pic.planning.guard import refusals as guard
+from pic.planning.host_views import (
+    build_host_views,
+    find_dns_only_hosts,
+    label_absent_hosts,
+)
 from pic.report.layout import wrapping
 from pic.report.layout.message_table import MessageRow, render_rows
 from pic.report.plans import accounts, text
@@ -44,6 +50,7 @@ class Shown:
         offers: The warnings that a user may approve besides the held changes.
         dns_only: The hosts that have a planned DNS record, and that pic does not expose.
         doubts: The warnings about the register, on which all the rest depends.
+        labels: The state of each host that is not simply exposed and live.
     """
 
     report: StatusReport
@@ -58,18 +65,19 @@ class Shown:
     records: Sequence[RecordRow] = ()
     dns_only: Sequence[str] = ()
     doubts: Sequence[str] = ()
+    labels: Mapping[str, str] = field(default_factory=dict)
 
     @classmethod
     def of(cls, context: RunContext, report: StatusReport) -> "Shown":
         """Return the state of the live hosts, with the plan's account of the other hosts."""
         plan = context.plan
-        changes = context.changes
+        absent = label_absent_hosts(build_host_views(plan, context.changes))
         return cls(
             report,
             plan.held,
             plan.sources,
             _list_unexposed_hosts(context),
-            accounts.find_absent_hosts(plan, changes),
+            absent,
             plan.unread,
             context.settings.capabilities.direct,
             [
@@ -81,6 +89,7 @@ class Shown:
             records.build_rows(context),
             _list_dns_only_hosts(context),
             _list_register_warnings(context),
+            labels={} if context.lacks_hosts else absent | label_hosts(plan.statuses),
         )
 
     @property
@@ -125,6 +134,7 @@ class Shown:
                 StatusReport(rows), unread=self.unread, is_direct=self.is_direct, doubts=self.doubts
             )
         hosts = {row.host for row in rows}
+        named = hosts | {str(host["host"]) for host in self.asked if host["namespace"] == namespace}
         return Shown(
             StatusReport(rows),
             [
@@ -142,6 +152,9 @@ class Shown:
             [record for record in self.records if namespace in ("", *record.namespaces)],
             self.dns_only,
             self.doubts,
+            labels={
+                host: label for host, label in self.labels.items() if not namespace or host in named
+            },
         )
 
     def format_text(self, none: str, view: View) -> str:
@@ -152,7 +165,9 @@ class Shown:
             view: How much a reader wants to see.
         """
         # A hold has its own lines below, with its digest.
-        holds = {(Ending.HELD, change.host, change.verdict) for change in self.held}
+        holds = {
+            (Ending.HELD, change.host.partition("/")[0], change.verdict) for change in self.held
+        }
         asked = [
             host
             for host in self.asked
@@ -170,7 +185,7 @@ class Shown:
         counts = (
             status.format_counts(self.report) if self.report.rows else "",
             record_view.format_counts(self.records) if self.records else "",
-            accounts.describe_left_out(self.sources, self.absent),
+            accounts.describe_left_out(self.sources, self.labels),
         )
         parts = (
             text.render_read_failures(self.unread),
@@ -183,7 +198,7 @@ class Shown:
                 view.width,
                 none="" if self.unread or self.records else none,
                 whole=self.is_direct,
-                waiting=accounts.find_waiting(outcomes, self.held),
+                waiting=accounts.select_waiting(self.labels),
             ),
             record_view.format_records(self.records, view.width),
             _format_unexposed_hosts(asked, kept, view.width),
@@ -284,7 +299,7 @@ def _list_unexposed_hosts(context: RunContext) -> list[Json]:
 def _list_dns_only_hosts(context: RunContext) -> list[str]:
     if context.lacks_hosts:
         return []
-    return sorted(accounts.find_dns_only_hosts(context.plan))
+    return sorted(find_dns_only_hosts(context.plan))
 
 
 def _list_register_warnings(context: RunContext) -> list[str]:

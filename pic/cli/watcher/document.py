@@ -15,9 +15,10 @@ from pic.core.dataclass_json import restore
 from pic.core.errors import FailureClass, TargetError
 from pic.core.json_values import MalformedError, as_map, as_maps, as_str
 from pic.model.knowledge import Basis, Knowledge
-from pic.model.notices import format_approval_digests
+from pic.model.notices import Ending, format_approval_digests
 from pic.model.read_failures import ReadFailure
 from pic.model.serialise import Json
+from pic.report.plans.accounts import describe_host_state
 from pic.report.plans.offers import Offer
 
 # It changes only if a reader of an earlier release would misread the document.
@@ -110,7 +111,19 @@ def load(content: bytes) -> Status:
         )
     if "offers" not in as_map(stored["shown"], "shown"):
         shown = replace(shown, offers=_derive_legacy_offers(status))
+    if "labels" not in as_map(stored["shown"], "shown"):
+        shown = replace(shown, labels=_derive_legacy_labels(shown))
     return replace(status, shown=shown)
+
+
+def _derive_legacy_labels(shown: Shown) -> dict[str, str]:
+    """Return the label of each host, for a release that stored only the outcomes of sources."""
+    labels: dict[str, str] = {}
+    for outcome in (outcome for source in shown.sources for outcome in source.hosts):
+        # A host that several sources ask for has the state of a source which gets it.
+        if outcome.host and labels.get(outcome.host) in (None, Ending.IGNORED, Ending.REFUSED):
+            labels[outcome.host] = describe_host_state(outcome, shown.absent)
+    return labels | {change.host: Ending.HELD.value for change in shown.held}
 
 
 def _derive_legacy_offers(status: Status) -> list[Offer]:

@@ -123,7 +123,7 @@ class ExposureReport:
         footer: The text at the end.
         cut: Whether an older deployment of this week may be missing from the past.
         unread: The targets that were not read.
-        absent: The planned hosts that are not live, each with its label.
+        labels: The state of each host that is not simply exposed and live.
         stack: The stack to name in a command; empty for files alone.
     """
 
@@ -136,7 +136,7 @@ class ExposureReport:
     footer: str = ""
     cut: bool = False
     unread: tuple[ReadFailure, ...] = ()
-    absent: Mapping[str, str] = field(default_factory=dict)
+    labels: Mapping[str, str] = field(default_factory=dict)
     stack: str = ""
 
 

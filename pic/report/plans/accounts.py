@@ -1,19 +1,21 @@
 """Reports the outcome of every Ingress that was read, as counts and as rows."""
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from types import MappingProxyType
 
 from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.core.text import make_visible
 from pic.model import serialise
+from pic.model.host_status import WAITING, PlanState
 from pic.model.names import INGRESS
 from pic.model.notices import (
     Ending,
-    Held,
     HostOutcome,
     Ignored,
+    Level,
+    Notice,
     Reason,
     SourceAccount,
     Stop,
@@ -22,6 +24,10 @@ from pic.model.notices import (
 from pic.model.plan import Plan
 from pic.model.serialise import Json
 from pic.planning.changes import Changes
+from pic.planning.host_views import (
+    build_host_views,
+    label_absent_hosts,
+)
 from pic.report.layout.blocks import format_count
 from pic.report.layout.sections import Column, Section
 
@@ -66,29 +72,21 @@ def describe_source_state(source: SourceAccount, absent: Mapping[str, str]) -> s
     return max(states, key=_STATES.index, default=ending)
 
 
-def find_waiting(outcomes: Iterable[HostOutcome], held: Iterable[Held]) -> dict[str, str]:
-    """Return `held` or `kept` by host. Reports add that label to the state of a live host."""
-    states = {change.host: Ending.HELD.value for change in held}
-    return states | {outcome.host: KEPT for outcome in outcomes if outcome.is_kept}
+def select_waiting(labels: Mapping[str, str]) -> dict[str, str]:
+    """Return the labels `held` and `kept`, which reports add to the state of a live host."""
+    return {host: label for host, label in labels.items() if label in WAITING}
 
 
-def describe_left_out(
-    sources: Sequence[SourceAccount], absent: Mapping[str, str] = ALL_LIVE
-) -> str:
+def describe_left_out(sources: Sequence[SourceAccount], labels: Mapping[str, str]) -> str:
     """Return how many hosts are not exposed, and how many sources are ignored; empty for none.
 
     Args:
-        sources: The outcome of each Ingress.
-        absent: The result of `find_absent_hosts`, for a report of live hosts and not of a plan.
+        sources: The outcome of each Ingress. A rule without a usable host counts for its source.
+        labels: The state of each host that is not simply exposed.
     """
-    by_host: dict[object, str] = {}
+    hosts = Counter(labels.values())
     for source in sources:
-        for outcome in source.hosts:
-            key = outcome.host or source.about
-            # A host that several sources ask for counts once, as that of a source which gets it.
-            if by_host.get(key) in (None, Ending.IGNORED, Ending.REFUSED):
-                by_host[key] = describe_host_state(outcome, absent)
-    hosts = Counter(by_host.values())
+        hosts.update({outcome.ending for outcome in source.hosts if not outcome.host})
     parts = [f"{format_count(hosts[state], 'host')} {state}" for state in _NOT_LIVE if hosts[state]]
     ignored = Counter(source.about.kind for source in sources if source.ending is Ending.IGNORED)
     if ingresses := ignored.pop(INGRESS, 0):
@@ -155,7 +153,8 @@ def build_plain_rows(rows: Section) -> list[dict[str, str]]:
 def serialise_unexposed_hosts(plan: Plan, changes: Changes) -> Iterator[Json]:
     """Yield the hosts that Ingresses ask for, and that failed, are held, refused or not live."""
     failures = {name.partition("/")[0]: why for name, why in changes.failed.items()}
-    states = {**find_absent_hosts(plan, changes), **dict.fromkeys(failures, FAILED)}
+    views = build_host_views(plan, changes)
+    states = {**label_absent_hosts(views), **dict.fromkeys(failures, FAILED)}
     outcomes = [
         (
             outcome.ending.value if outcome.is_kept else describe_host_state(outcome, states),
@@ -179,33 +178,25 @@ def serialise_unexposed_hosts(plan: Plan, changes: Changes) -> Iterator[Json]:
                 "message": stop.message,
             }
     unapproved = (Reason.SHARED_UNAPPROVED, Reason.PROXY_LOGIN_LOST)
-    for notice in (notice for notice in plan.notices if notice.reason in unapproved):
-        yield {
-            "state": SHARED,
-            "host": notice.host,
-            "namespace": notice.about.namespace,
-            "ingress": notice.about.key[1],
-            "reason": notice.reason,
-            "message": notice.message,
-        }
+    # An exposed Ingress may ask for further names in Pi-hole, which are not among its hosts.
+    unlisted = {host for host, view in views.items() if view.planned is PlanState.REFUSED}
+    unlisted -= {outcome.host for _, _, outcome in outcomes}
+    for notice in plan.notices:
+        if notice.reason in unapproved:
+            yield _serialise_notice(SHARED, notice)
+        elif notice.host in unlisted and notice.level is Level.WARNING:
+            yield _serialise_notice(PlanState.REFUSED.value, notice)
 
 
-def find_dns_only_hosts(plan: Plan) -> set[str]:
-    """Return the names that have a DNS record and that pic does not expose."""
-    return {record.host for record in plan.records} - {resource.host for resource in plan.resources}
-
-
-def find_absent_hosts(plan: Plan, changes: Changes) -> dict[str, str]:
-    """Return the hosts that a plan exposes and that pic has not seen live, each with its state."""
-    new = {record.key for record in changes.records.created}
-    # A host with an object is exposed by that, and one record is enough for a name to resolve.
-    named = find_dns_only_hosts(plan)
-    missing = named - {record.host for record in plan.records if record.key not in new}
-    missing |= {resource.host for resource in changes.created}
-    missing |= {update.resource.host for update in changes.updated if update.live.is_bare}
-    failed = {name.partition("/")[0] for name in changes.failed}
-    unknown = {} if changes.records.compared else dict.fromkeys(named, UNKNOWN)
-    return {**{host: FAILED if host in failed else PLANNED for host in missing}, **unknown}
+def _serialise_notice(state: str, notice: Notice) -> Json:
+    return {
+        "state": state,
+        "host": notice.host,
+        "namespace": notice.about.namespace,
+        "ingress": notice.about.key[1],
+        "reason": notice.reason,
+        "message": notice.message,
+    }
 
 
 def describe_none_exposed(

@@ -13,6 +13,7 @@ from pic.model import serialise
 from pic.model.access_control.policy import AccessLevel
 from pic.model.files import RENDER_COMMAND, FilesRead, Unrendered, Urgency
 from pic.model.host_kinds import OF_OPERATOR, HostKind
+from pic.model.host_status import label_hosts
 from pic.model.notices import Level, Notice, Reason, Ref, SourceAccount
 from pic.model.plan import LiveRecord, LiveResource, OutsideExposure, Plan, Record, make_record_id
 from pic.model.read_failures import are_hosts_unread, serialise_read_failures
@@ -47,6 +48,7 @@ class Review:
         held_records: DNS records that stay unchanged because their Ingress cannot be understood.
         outside: PangolinResources that the branch itself adds, changes or removes, sorted by host.
         sources: The outcome of each Ingress.
+        labels: The state of each host that is held, kept or refused.
         all_sources: Whether to show them all, and not only their counts.
         explainer: Explains every host, for the page; None if it is not known.
         partial: Whether files were left out, or not rendered, so that they may change more.
@@ -78,6 +80,7 @@ class Review:
     held_records: tuple[Record, ...] = ()
     outside: tuple[OutsideExposure, ...] = ()
     sources: tuple[SourceAccount, ...] = ()
+    labels: Mapping[str, str] = field(default_factory=dict)
     all_sources: bool = False
     explainer: "Explainer | None" = field(default=None, repr=False, compare=False)
     partial: bool = False
@@ -210,6 +213,7 @@ def build(
         stale_acknowledgement=_find_stale_acknowledgement(acknowledgement, changes, refusals),
         held_records=tuple(_select_kept_records(plan)),
         sources=plan.sources,
+        labels=label_hosts(plan.statuses),
         partial=any(notice.reason in _PARTIAL for notice in plan.notices),
     )
 

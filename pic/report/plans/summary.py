@@ -30,7 +30,7 @@ def format_totals(review: Review) -> str:
     ]
     # Between two commits, the line is only about what the branch changes.
     if not review.offline:
-        sentences.append(accounts.describe_left_out(review.sources))
+        sentences.append(accounts.describe_left_out(review.sources, review.labels))
     return " ".join(map(format_sentence, filter(None, sentences)))
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from pic.core import wording
 from pic.core.text import make_visible, render_table
 from pic.model.host_kinds import OF_OPERATOR, HostKind
+from pic.model.host_status import label_hosts
 from pic.model.notices import Held, Level, Notice, Reason, SourceAccount, format_approval_digests
 from pic.model.plan import OutsideExposure, Plan, Record, Resource
 from pic.model.read_failures import ReadFailure, are_hosts_unread
@@ -129,7 +130,9 @@ def format_counts(plan: Plan) -> str:
         ]
     parts.append(blocks.format_count(levels[Level.WARNING], "warning"))
     parts.append(blocks.format_count(levels[Level.NORMAL], "remark"))
-    return ", ".join(filter(None, [*parts, accounts.describe_left_out(plan.sources)]))
+    return ", ".join(
+        filter(None, [*parts, accounts.describe_left_out(plan.sources, label_hosts(plan.statuses))])
+    )
 
 
 def _format_held_counts(items: Sequence[Resource | Record], plan: Plan) -> list[str]:

@@ -7,6 +7,7 @@ import pytest
 from pic.cli.views.status_view import Shown
 from pic.cluster.readiness import ReadyState
 from pic.cluster.status import StatusReport, StatusRow
+from pic.model.host_status import label_hosts
 from pic.planning.decision_log import FullDecisionLog
 from pic.report.plans import accounts
 from pic.report.plans.text import USUAL, View
@@ -43,7 +44,15 @@ def test_a_hold_is_shown_once(tmp_path) -> None:
         )
     asked = list(accounts.serialise_unexposed_hosts(now.plan, now.changes))
 
-    text = said(Shown(StatusReport(), now.plan.held, now.plan.sources, asked))
+    text = said(
+        Shown(
+            StatusReport(),
+            now.plan.held,
+            now.plan.sources,
+            asked,
+            labels=label_hosts(now.plan.statuses),
+        )
+    )
 
     assert [it["state"] for it in asked] == ["held"]
     assert says(text, HOST, varying={r"\b[0-9a-f]{16}\b": "<digest>"})
@@ -93,7 +102,9 @@ def test_a_kept_host_is_kept_in_both_tables(tmp_path) -> None:
     report = StatusReport((StatusRow(HOST, "prod", "web", ReadyState.READY),))
     asked = list(accounts.serialise_unexposed_hosts(now.plan, now.changes))
 
-    lines = said(Shown(report, (), now.plan.sources, asked)).splitlines()
+    lines = said(
+        Shown(report, (), now.plan.sources, asked, labels=label_hosts(now.plan.statuses))
+    ).splitlines()
 
     assert ["kept" in line.partition(HOST)[0] for line in lines if HOST in line] == [True, True]
 

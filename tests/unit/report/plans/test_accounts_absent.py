@@ -5,6 +5,10 @@ import pytest
 from pic.model.notices import Ending, HostOutcome, Ref, SourceAccount
 from pic.model.plan import Plan, Record
 from pic.planning.changes import Changes
+from pic.planning.host_views import (
+    build_host_views,
+    label_absent_hosts,
+)
 from pic.planning.record_changes import RecordChanges
 from pic.report.plans import accounts
 
@@ -27,7 +31,15 @@ PLAN = Plan(
 )
 def test_a_dns_record_is_as_pihole_has_it(records, failed, states, is_empty):
     changes = Changes("pic.prod", "cluster-1", records=records, failed=failed)
-    absent = accounts.find_absent_hosts(PLAN, changes)
+    absent = label_absent_hosts(build_host_views(PLAN, changes))
 
     assert [it["state"] for it in accounts.serialise_unexposed_hosts(PLAN, changes)] == states
     assert bool(accounts.describe_none_exposed(PLAN.sources, absent)) is is_empty
+
+
+@pytest.mark.parametrize("lacks_record", [True, False])
+def test_a_held_name_counts_as_exposed_only_with_a_record(lacks_record):
+    outcome = HostOutcome("web.lan", Ending.HELD, lacks_record=lacks_record)
+    source = SourceAccount(Ref("Ingress", "lab", "web"), Ending.HELD, hosts=(outcome,))
+
+    assert bool(accounts.describe_none_exposed([source])) is lacks_record

@@ -6,6 +6,7 @@ import pytest
 
 from pic.core.errors import TargetError
 from pic.model.files import Change, Unrendered
+from pic.model.host_status import HostStatus, PlanState
 from pic.model.notices import Ending, Held, HostOutcome, Notice, Reason, Ref, SourceAccount, Verdict
 from pic.model.plan import OutsideChange, OutsideExposure, Plan, Record
 from pic.model.read_failures import ReadFailure
@@ -76,7 +77,8 @@ def test_a_host_that_changes_while_it_is_held_has_one_row():
 
 def test_a_report_ends_with_one_line_that_also_counts_what_is_left_out():
     refused = SourceAccount(WEB, Ending.REFUSED, hosts=(HostOutcome(RECORD.host, Ending.REFUSED),))
-    plan = Plan(sources=(refused, SourceAccount(WEB, Ending.IGNORED)))
+    statuses = {RECORD.host: HostStatus(dns=PlanState.REFUSED)}
+    plan = Plan(sources=(refused, SourceAccount(WEB, Ending.IGNORED)), statuses=statuses)
     review = build(PROD, plan, Changes("pic.prod", ""))
 
     for report in (text.render_review(review), text.render_plan(plan)):
