@@ -15,6 +15,7 @@ from operator import attrgetter
 
 from pic.core import wording
 from pic.model import field_paths
+from pic.model.host_status import HostStatus
 from pic.model.ingress import Key, Owner
 from pic.model.notices import Held, format_approval_digests, make_digest
 from pic.model.plan import (
@@ -133,7 +134,7 @@ class Changes:
         closing: The hosts that pic closes in place of removing them, unless their deletion is
             approved. Each has the version of its entry.
         closed_count: How many of the live hosts an earlier run has closed.
-        deletion_losses: As in `Plan`.
+        deletion_losses: As in `Plan`, like `statuses`.
     """
 
     stack: str
@@ -165,6 +166,7 @@ class Changes:
     closing: Mapping[str, str] = field(default_factory=dict, compare=False)
     closed_count: int = field(default=0, compare=False)
     deletion_losses: Mapping[str, tuple[str, ...]] = field(default_factory=dict, compare=False)
+    statuses: Mapping[str, HostStatus] = field(default_factory=dict, compare=False)
 
     @property
     def rewritten(self) -> tuple[Update | Move, ...]:
@@ -301,6 +303,7 @@ def compute_changes(
         # The hosts that Kubernetes has deleted together with their sources since the last run.
         collected=change_reasons.find_garbage_collected_hosts(plan, memory.stored, snapshot.live),
         closing=plan.closing,
+        statuses=plan.statuses,
         deletion_losses=plan.deletion_losses,
     )
     # A plain `pulumi up` may have made a change since it failed.

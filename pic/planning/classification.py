@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from pic.model.access_control.policy import AccessLevel
+from pic.model.host_status import NO_STATUS, PlanState
 from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource
 from pic.planning.changes import Changes, Update
@@ -46,6 +47,7 @@ class HostChange:
         why: Why the host is removed, opens or loses protection; empty if pic does not know.
         update: The differing fields, if the action is UPDATE.
         awaits_move: Whether the host is removed only because its move is held.
+        state: The state of a planned host.
     """
 
     action: Action
@@ -58,6 +60,7 @@ class HostChange:
     why: str = ""
     update: Update | None = None
     awaits_move: bool = False
+    state: PlanState | None = None
 
     @property
     def host(self) -> str:
@@ -86,7 +89,10 @@ def classify_changes(changes: Changes) -> list[HostChange]:
         opens = action is not Action.KEEP and _opens_host(before, after)
         lost = tuple(losses.pop(resource.host, ()))
         why = changes.widening_reasons.get(resource.host, "") if lost or opens else ""
-        return HostChange(action, resource, live, before, after, opens, lost, why, update)
+        state = changes.statuses.get(resource.host, NO_STATUS).exposure
+        return HostChange(
+            action, resource, live, before, after, opens, lost, why, update, state=state
+        )
 
     found = [classify_planned_host(Action.CREATE, resource) for resource in changes.created]
     found += [

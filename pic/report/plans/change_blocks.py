@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from pic.model.access_control.policy import AccessLevel
+from pic.model.host_status import WAITING, PlanState
 from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource
 from pic.planning.changes import Changes, Update
 from pic.planning.classification import Action, HostChange, classify_changes, opens_outside_host
@@ -77,7 +78,7 @@ class ChangeBlocks:
         is_routine = not is_risk
         if live is None:
             sign = "+"
-            details = self._describe_new_host(host)
+            details = self._describe_new_host(host, change.state)
         elif change.update:
             details = self._describe_update(change.update)
             is_routine = is_routine and not live.offered
@@ -104,12 +105,12 @@ class ChangeBlocks:
         if remark := self.remarks.get(change.host):
             yield format_sentence(remark)
 
-    def _describe_new_host(self, host: Resource) -> Iterator[str]:
+    def _describe_new_host(self, host: Resource, state: PlanState | None) -> Iterator[str]:
         if self.verbose or len(self.changes.created) <= blocks.MANY:
             yield from ingress_words.format_routes(host)
             yield from ingress_words.describe_ways_in(host)
-        if host.held:
-            yield f"access: {tables.describe_access(host)}"
+        if state in WAITING:
+            yield f"access: {tables.describe_access(host, state)}"
 
     def _describe_update(self, update: Update) -> Iterator[str]:
         if update.live.offered:

@@ -5,7 +5,7 @@ The docstring of `as_json` describes the JSON report, which is a public format.
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from pic.core import wording
@@ -13,9 +13,9 @@ from pic.model import serialise
 from pic.model.access_control.policy import AccessLevel
 from pic.model.files import RENDER_COMMAND, FilesRead, Unrendered, Urgency
 from pic.model.host_kinds import OF_OPERATOR, HostKind
-from pic.model.host_status import label_hosts
+from pic.model.host_status import PlanState, label_hosts
 from pic.model.notices import Level, Notice, Reason, Ref, SourceAccount
-from pic.model.plan import LiveRecord, LiveResource, OutsideExposure, Plan, Record, make_record_id
+from pic.model.plan import LiveRecord, LiveResource, OutsideExposure, Plan, Record
 from pic.model.read_failures import are_hosts_unread, serialise_read_failures
 from pic.model.serialise import Json, dump_held, dump_key
 from pic.planning.changes import Changes, Update
@@ -211,7 +211,9 @@ def build(
         ),
         refusals=tuple(refusals),
         stale_acknowledgement=_find_stale_acknowledgement(acknowledgement, changes, refusals),
-        held_records=tuple(_select_kept_records(plan)),
+        held_records=tuple(
+            record for record in plan.records if plan.get_state(record) is PlanState.KEPT
+        ),
         sources=plan.sources,
         labels=label_hosts(plan.statuses),
         partial=any(notice.reason in _PARTIAL for notice in plan.notices),
@@ -237,14 +239,6 @@ def with_unreviewed_changes(review: Review, files: FilesRead) -> Review:
         partial = True
     return replace(
         review, notices=notices, unrendered=unreviewed, partial=partial, render_failure=failure
-    )
-
-
-def _select_kept_records(plan: Plan) -> Iterator[Record]:
-    """Yield the held records that do not wait for an acknowledgement."""
-    waiting = {held.host for held in plan.held}
-    return (
-        record for record in plan.records if record.held and make_record_id(record) not in waiting
     )
 
 

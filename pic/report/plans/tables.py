@@ -4,13 +4,14 @@ Text, Markdown and the page take their texts from here, so that they agree on th
 """
 
 import json
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.model import field_paths
 from pic.model.access_control.access import CREDENTIALS
 from pic.model.access_control.secrets import Stamp
 from pic.model.backends import Backend
+from pic.model.host_status import WAITING, PlanState
 from pic.model.notices import Notice
 from pic.model.plan import (
     UNKNOWN_ACCESS,
@@ -19,7 +20,6 @@ from pic.model.plan import (
     Plan,
     Record,
     Resource,
-    make_record_id,
 )
 from pic.model.register import HostEntry
 from pic.planning.changes import Update
@@ -33,23 +33,12 @@ _CREDENTIAL_FIELDS = {
 }
 
 
-def list_waiting_names(plan: Plan) -> frozenset[str]:
-    """Return the hosts, and the ids of the DNS records, that wait for an acknowledgement."""
-    return frozenset(held.host for held in plan.held)
-
-
-def describe_hold(item: Resource | Record, waits: Collection[str]) -> str:
-    """Return `held` for an unchanged host or record that is among `waits`, else `kept`."""
-    name = make_record_id(item) if isinstance(item, Record) else item.host
-    return "held" if name in waits else "kept"
-
-
-def describe_access(resource: Resource, waits: Collection[str] = ()) -> str:
+def describe_access(resource: Resource, state: PlanState | None = None) -> str:
     """Return who can open a host, and whether the host is held or kept."""
     level = resource.policy.label
     extra = ", ".join(_describe_access_limits(resource))
     shown = f"{level} ({extra})" if extra else level
-    return f"{shown} ({describe_hold(resource, waits)})" if resource.held else shown
+    return f"{shown} ({state})" if state in WAITING else shown
 
 
 def describe_access_level(resource: LiveResource | None) -> str:
@@ -128,10 +117,9 @@ def describe_collected_host(entry: HostEntry) -> str:
 
 def build_plan_sections(plan: Plan) -> list[Section]:
     """Return the tables of a plan that have rows."""
-    waits = list_waiting_names(plan)
     sections = (
-        fold_long_section(_build_hosts_section(plan.resources, waits)),
-        fold_long_section(_build_records_section(plan.records, waits)),
+        fold_long_section(_build_hosts_section(plan)),
+        fold_long_section(_build_records_section(plan)),
         *build_notice_sections("Notices", plan.notices),
     )
     return [section for section in sections if section.rows]
@@ -154,10 +142,13 @@ def list_field_changes(update: Update) -> Sequence[FieldChange]:
     ]
 
 
-def _build_records_section(records: Sequence[Record], waits: Collection[str]) -> Section:
+def _build_records_section(plan: Plan) -> Section:
     rows = (
-        (_get_record_namespace(record), (record.host, format_record_address(record, waits)))
-        for record in records
+        (
+            _get_record_namespace(record),
+            (record.host, format_record_address(record, plan.get_state(record))),
+        )
+        for record in plan.records
     )
     return _build_section("DNS records", (Column("Host"), Column("Address")), rows)
 
@@ -167,12 +158,12 @@ def _get_record_namespace(record: Record) -> str:
     return record.owners[0].namespace if record.owners else ""
 
 
-def format_record_address(record: Record, waits: Collection[str] = ()) -> str:
+def format_record_address(record: Record, state: PlanState | None = None) -> str:
     """Return the address of a record, and whether the record is held or kept."""
-    return f"{record.ip} ({describe_hold(record, waits)})" if record.held else record.ip
+    return f"{record.ip} ({state})" if state in WAITING else record.ip
 
 
-def _build_hosts_section(resources: Sequence[Resource], waits: Collection[str]) -> Section:
+def _build_hosts_section(plan: Plan) -> Section:
     return _build_section(
         "Hosts",
         (
@@ -190,11 +181,11 @@ def _build_hosts_section(resources: Sequence[Resource], waits: Collection[str]) 
                     groups.format_first_names([owner.about.title for owner in resource.owners])
                     or None,
                     format_tunnel(resource) or None,
-                    describe_access(resource, waits),
+                    describe_access(resource, plan.get_state(resource)),
                     ", ".join(format_backends(resource)) or None,
                 ),
             )
-            for resource in resources
+            for resource in plan.resources
         ),
     )
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from pic.core import wording
 from pic.core.text import make_visible, render_table
 from pic.model.host_kinds import OF_OPERATOR, HostKind
-from pic.model.host_status import label_hosts
+from pic.model.host_status import WAITING, label_hosts
 from pic.model.notices import Held, Level, Notice, Reason, SourceAccount, format_approval_digests
 from pic.model.plan import OutsideExposure, Plan, Record, Resource
 from pic.model.read_failures import ReadFailure, are_hosts_unread
@@ -136,21 +136,19 @@ def format_counts(plan: Plan) -> str:
 
 
 def _format_held_counts(items: Sequence[Resource | Record], plan: Plan) -> list[str]:
-    waits = tables.list_waiting_names(plan)
-    tally = Counter(tables.describe_hold(item, waits) for item in items if item.held)
-    return [f"{count} of them {label}" for label, count in sorted(tally.items())]
+    tally = Counter(map(plan.get_state, items))
+    return [f"{tally[state]} of them {state}" for state in WAITING if tally[state]]
 
 
 def _render_hosts(plan: Plan, view: View) -> str:
     """Return the hosts of a plan as a table, or as blocks if a table would break its words."""
-    waits = tables.list_waiting_names(plan)
     rows = [
         {
             "HOST": resource.host,
             "SOURCE": ingress_words.describe_source(resource),
             **({"OBJECT": tables.format_place(resource)} if view.objects else {}),
             "TUNNEL": tables.format_tunnel(resource),
-            "ACCESS": tables.describe_access(resource, waits),
+            "ACCESS": tables.describe_access(resource, plan.get_state(resource)),
             "BACKENDS": "\n".join(ingress_words.format_routes(resource)),
         }
         for resource in plan.resources
@@ -170,9 +168,11 @@ def _build_host_block(row: Mapping[str, str]) -> Block:
 
 
 def _build_record_rows(plan: Plan) -> Iterator[dict[str, str]]:
-    waits = tables.list_waiting_names(plan)
     for record in plan.records:
-        yield {"HOST": record.host, "ADDRESS": tables.format_record_address(record, waits)}
+        yield {
+            "HOST": record.host,
+            "ADDRESS": tables.format_record_address(record, plan.get_state(record)),
+        }
 
 
 def render_notices(notices: Sequence[Notice], view: View, opened: Collection[str] = ()) -> str:

@@ -16,6 +16,7 @@ from pic.report import page
 from pic.report.plans import markdown, summary, text
 from pic.report.plans.review import Review, StackRef, as_json, build
 from tests.support.outline import without_assets
+from tests.support.statuses import with_statuses
 from tests.support.wording import says
 
 WEAKENED = Held(
@@ -223,7 +224,9 @@ def test_a_record_that_waits_does_not_count_as_one_whose_ingress_is_unclear() ->
         records=RecordChanges(len(live), 2, compared=True),
     )
 
-    report = build(StackRef("pic", "prod"), Plan(records=(nas, tv), held=(waiting,)), changes)
+    report = build(
+        StackRef("pic", "prod"), with_statuses(Plan(records=(nas, tv), held=(waiting,))), changes
+    )
 
     assert report.held_records == (tv,)
 

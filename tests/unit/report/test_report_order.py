@@ -30,6 +30,7 @@ from pic.report.plans import text as text_report
 from pic.report.plans.review import Review, StackRef, build
 from pic.report.plans.text import View
 from pic.snapshot.operator_object import OperatorObject
+from tests.support.statuses import with_statuses
 from tests.support.wording import says
 
 PROD = StackRef("pic", "prod")
@@ -66,7 +67,9 @@ def everything() -> Review:
         Notice(Reason.NO_RULES, WEB, "told.org"),
         Notice(Reason.HELD, WEB, "held.org keeps its login", "held.org"),
     )
-    plan = Plan((resource("weak.org"),), (Record("kept.lan", "192.0.2.4", (), held=True),), notices)
+    plan = with_statuses(
+        Plan((resource("weak.org"),), (Record("kept.lan", "192.0.2.4", (), held=True),), notices)
+    )
     outside = OutsideExposure(OutsideChange.ADDED, "prod", "raw", live("outside.org"))
     review = build(PROD, plan, changes, refusals=(Refusal("refused.org would go"),))
     return replace(review, outside=(outside,))

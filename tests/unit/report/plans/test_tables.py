@@ -7,6 +7,7 @@ from pic.model.access_control.access import Access
 from pic.model.access_control.policy import AccessPolicy
 from pic.model.backends import Backend
 from pic.model.host_kinds import IN_PANGOLIN
+from pic.model.host_status import PlanState
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Plan, Record, Resource
@@ -17,6 +18,7 @@ from pic.report.plans import comment_lists, ingress_words, summary, tables
 from pic.report.plans.review import Review, StackRef, build, hide_notices
 from pic.snapshot.operator_object import OperatorObject
 from pic.targets.pangolin_api.host import PangolinHost
+from tests.support.statuses import with_statuses
 from tests.support.wording import says
 
 PROD = StackRef("pic", "prod")
@@ -90,13 +92,13 @@ def test_the_riskiest_change_comes_first_and_empty_lists_are_left_out() -> None:
 def test_a_plan_has_resources_records_and_notices() -> None:
     owner = Owner("prod", "web", "uid")
     bare = replace(wanted("b"), held=True, spec=Spec(), owners=(owner,))
-    plan = Plan((bare,), (Record("a", "10.0.0.1", (owner,)),), (REMARK,))
+    plan = with_statuses(Plan((bare,), (Record("a", "10.0.0.1", (owner,)),), (REMARK,)))
 
     sections = list(tables.build_plan_sections(plan))
 
-    assert says([*titles(sections), tables.describe_access(bare)], "public")
+    assert says([*titles(sections), tables.describe_access(bare, PlanState.KEPT)], "public")
     assert [section.rows for section in sections] == [
-        (("b", "Ingress prod/web", None, tables.describe_access(bare), None),),
+        (("b", "Ingress prod/web", None, tables.describe_access(bare, PlanState.KEPT), None),),
         (("a", "10.0.0.1"),),
         (("Normal", "BlockAccess", "Ingress prod/web", "shut"),),
     ]
@@ -128,7 +130,7 @@ def test_the_access_of_a_host_has_the_numbers_of_what_limits_and_widens_it() -> 
     access = Access(roles=("A", "B"), emails=("a@example.com",), rules=())
     limited = replace(plain, spec=replace(plain.spec, access=access), held=True)
 
-    assert says(tables.describe_access(limited), "login", 2, 1)
+    assert says(tables.describe_access(limited, PlanState.KEPT), "login", 2, 1)
 
 
 def test_a_credential_of_others_is_not_absent_and_unread_access_is_no_change() -> None:

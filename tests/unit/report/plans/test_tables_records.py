@@ -12,6 +12,7 @@ from pic.report import page
 from pic.report.plans import markdown, review, summary, tables
 from pic.report.plans import text as text_report
 from pic.report.plans.review import Review, StackRef, build
+from tests.support.statuses import with_statuses
 from tests.support.wording import says
 
 WEB = Owner("lab", "web", "uid-web")
@@ -22,7 +23,7 @@ MOVED = RecordUpdate(
 )
 REMOVED = LiveRecord("old.lan", "192.0.2.9", ours=True)
 ALL = RecordChanges(3, 3, (NEW,), (MOVED,), (REMOVED,), compared=True)
-PLAN = Plan(records=(NAS, NEW, MOVED.record))
+PLAN = with_statuses(Plan(records=(NAS, NEW, MOVED.record)))
 CHANGES = ("nas.lan", "192.0.2.7", "old.lan", "192.0.2.9", "new.lan", "192.0.2.1", "tv.lan")
 
 

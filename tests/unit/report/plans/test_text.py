@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from pic.model.backends import Backend
+from pic.model.host_status import PlanState
 from pic.model.ingress import Owner
 from pic.model.notices import Notice, Reason, Ref
 from pic.model.plan import FieldChange, LiveResource, Plan, Record, Resource
@@ -15,6 +16,7 @@ from pic.report.plans import text as text_report
 from pic.report.plans.review import StackRef, build
 from pic.snapshot.operator_object import OperatorObject
 from tests.support.outline import without_assets
+from tests.support.statuses import with_statuses
 from tests.support.wording import says
 
 OWNER = Owner("prod", "web", "uid-1")
@@ -45,18 +47,20 @@ def test_a_plan_shows_hosts_then_records_then_notices_then_counts() -> None:
         ),
     )
     blocked = resource("c.org", HttpConfig(sso=True, block_access=True))
-    plan = Plan(
-        (
-            replace(public, spec=spec),
-            replace(bare, spec=replace(bare.spec, tunnel=None)),
-            blocked,
-        ),
-        (Record("a.org", "10.0.0.1", (OWNER,)),),
-        (
-            Notice(Reason.BLOCK_ACCESS, Ref("Ingress", "prod", "web"), "it blocks", "c.org"),
-            Notice(Reason.EMPTY_HOST, Ref("Ingress", "prod", "web"), "no host"),
-            Notice(Reason.SETTING_DIFFERS, Ref("Setting", "", "domains"), "it differs"),
-        ),
+    plan = with_statuses(
+        Plan(
+            (
+                replace(public, spec=spec),
+                replace(bare, spec=replace(bare.spec, tunnel=None)),
+                blocked,
+            ),
+            (Record("a.org", "10.0.0.1", (OWNER,)),),
+            (
+                Notice(Reason.BLOCK_ACCESS, Ref("Ingress", "prod", "web"), "it blocks", "c.org"),
+                Notice(Reason.EMPTY_HOST, Ref("Ingress", "prod", "web"), "no host"),
+                Notice(Reason.SETTING_DIFFERS, Ref("Setting", "", "domains"), "it differs"),
+            ),
+        )
     )
 
     assert says(
@@ -162,10 +166,12 @@ def test_a_refused_review_that_cannot_be_acknowledged_offers_no_command() -> Non
 def test_text_markdown_and_html_agree_on_a_held_host_that_is_off() -> None:
     planned = resource("a.org", held=True)
     off = replace(planned, spec=replace(planned.spec, enabled=False))
-    plan = Plan((off,))
-    review = build(StackRef("pic", "prod"), plan, Changes("s", "c", created=(off,)))
+    plan = with_statuses(Plan((off,)))
+    review = build(
+        StackRef("pic", "prod"), plan, Changes("s", "c", created=(off,), statuses=plan.statuses)
+    )
 
-    access = tables.describe_access(off)
+    access = tables.describe_access(off, PlanState.KEPT)
     assert says(access, "off")
     for text in (text_report.render_plan(plan), text_report.render_review(review)):
         assert access in text
