@@ -124,14 +124,14 @@ spec:
           for: 1h
           labels: {severity: warning}
           annotations:
-            summary: "pic holds {{ $value }} hosts in {{ $labels.target }} as they were."
+            summary: "pic keeps {{ $value }} hosts in {{ $labels.target }} as they were."
             runbook: pic help monitoring#pichostsheld
         - alert: PicHostsRefused
           expr: pic_hosts{state="refused"} > 0
           for: 1h
           labels: {severity: info}
           annotations:
-            summary: "Ingresses ask for {{ $value }} hosts that are not exposed."
+            summary: "pic refuses {{ $value }} hosts in {{ $labels.target }}."
             runbook: pic help monitoring#pichostsrefused
         - alert: PicRunsSlow
           expr: >-
