@@ -1,0 +1,45 @@
+import pytest
+
+from pic.model.host_status import PlanState
+from pic.model.notices import Held, Stop, Verdict
+from pic.model.plan import Plan, Record, Resource
+from pic.model.spec import Spec
+from pic.planning.desired import Desired
+from pic.planning.host_statuses import decide_statuses
+from tests.support.statuses import with_statuses
+
+HOST = "a.example.com"
+PLANNED = Resource(HOST, "red", "a", (), {}, Spec())
+UNCHANGED = Resource(HOST, "red", "a", (), {}, Spec(), held=True)
+RECORD = Record(HOST, "192.0.2.1", ())
+
+
+def hold(name):
+    return (Held(name, Verdict.MOVED, "red", "red", "blue", "why", "0" * 16),)
+
+
+@pytest.mark.parametrize(
+    ("plan", "exposure", "dns"),
+    [
+        (Plan((PLANNED,)), "exposed", None),
+        (Plan((UNCHANGED,)), "kept", None),
+        (Plan((UNCHANGED,), held=hold(HOST)), "held", None),
+        (Plan((PLANNED,), held=hold(HOST)), "held", None),
+        (Plan(held=hold(HOST)), "held", None),
+        (Plan(records=(RECORD,)), "refused", "exposed"),
+        (Plan((PLANNED,), held=hold(f"{HOST}/A")), "exposed", "held"),
+    ],
+)
+def test_a_requested_host_has_one_state_in_each_target(plan, exposure, dns):
+    status = decide_statuses(Desired(obstacles={HOST: Stop()}), plan)[HOST]
+
+    assert (status.state, status.exposure, status.dns) == (exposure, exposure, dns)
+
+
+def test_a_name_is_kept_if_one_of_its_records_is():
+    kept = Record(HOST, "2001:db8::1", (), held=True)
+
+    plan = with_statuses(Plan(records=(RECORD, kept)))
+
+    assert list(map(plan.get_state, plan.records)) == [PlanState.EXPOSED, PlanState.KEPT]
+    assert plan.statuses[HOST].state is PlanState.KEPT

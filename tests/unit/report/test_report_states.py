@@ -1,0 +1,60 @@
+"""Reports only display the state of a host, so none may read or make what decides that state."""
+
+import ast
+
+import pytest
+
+from dev.workspace import ROOT
+
+REPORTS = ("report", "cli", "watch/status")
+# The `held` of these is a list of held changes. Any other may be the flag of a resource or record.
+WITH_HELD_CHANGES = {"plan", "changes", "explained", "explanation", "shown", "self", "values"}
+INPUTS = {"refused_hosts", "refused_records", "desired"}
+MAKERS = {"HostStatus", "HostView", "HostOutcome", "decide_statuses"}
+
+
+def get_last_name(node):
+    return getattr(node, "attr", None) or getattr(node, "id", "")
+
+
+def is_derivation(node):
+    match node:
+        case ast.Attribute(attr="held"):
+            return get_last_name(node.value) not in WITH_HELD_CHANGES
+        case ast.Attribute():
+            return node.attr in INPUTS
+        case ast.Call():
+            return get_last_name(node.func) in MAKERS
+        case ast.Return(value=ast.IfExp(body=result)) | ast.Return(value=result):
+            return get_last_name(getattr(result, "value", None)) in ("PlanState", "HostState")
+    return False
+
+
+def find_derivations(source):
+    return [ast.unparse(node) for node in ast.walk(ast.parse(source)) if is_derivation(node)]
+
+
+@pytest.mark.parametrize(
+    ("source", "derives"),
+    [
+        ("'kept' if resource.held else ''", True),
+        ("explained.resource.held", True),
+        ("context.log.desired.obstacles", True),
+        ("HostView(PlanState.KEPT)", True),
+        ("return HostState.LIVE if explained.live else HostState.PLANNED", True),
+        ("render_held(review.changes.held)", False),
+        ("return plan.get_state(record) is PlanState.KEPT", False),
+    ],
+)
+def test_a_derivation_is_recognised(source, derives):
+    assert bool(find_derivations(source)) is derives
+
+
+@pytest.mark.parametrize("folder", REPORTS)
+def test_no_report_derives_a_state(folder):
+    paths = sorted((ROOT / "pic" / folder).rglob("*.py"))
+
+    assert paths
+    assert [
+        (path.name, code) for path in paths for code in find_derivations(path.read_text())
+    ] == []
