@@ -10,6 +10,7 @@ from functools import cache, partial
 from dev.pangolin_api.store import ACTIONS
 from tests.histories import dashboard, steps
 from tests.histories.advice import Advice
+from tests.histories.agreement import Agreement
 from tests.histories.approvals import Approvals
 from tests.histories.asks import Tenants
 from tests.histories.blocks import Blocks
@@ -93,6 +94,7 @@ class World:
         self._unapplied = Unapplied(self.server, self.tenants, self.referee)
         self._external_names = ExternalNames(self.tenants, self.referee)
         self._advice = Advice(self.referee)
+        self._agreement = Agreement(self.referee)
         self._repeats, self._is_undisturbed = repeats, False
         self._approvals, self._operator = Approvals(self.referee, self.tenants), None
         self._registers = Registers(site, self.tenants, self.referee, self._approvals)
@@ -275,7 +277,7 @@ class World:
 
     def _run(self, verb, *arguments, **keywords):
         try:
-            result = verb(*arguments, **keywords)
+            result = self._agreement.run(verb, *arguments, **keywords)
         except Exception as error:  # noqa: BLE001 - a traceback is a finding
             self.trace.append(traceback.format_exc(-6))
             self.referee.report(5, "", [(f"a run ends with {type(error).__name__}", str(error))])
