@@ -21,6 +21,10 @@ from pic.engine.declare import plan_messages
 from pic.engine.outcome.events import UNREGISTERED, DeployResult, Failure, Outcome, describe_counts
 from pic.model.notices import Held, Level, Notice, Reason, format_approval_digests
 from pic.model.plan import LiveResource, Plan, make_record_id
+from pic.planning.block_claims import (
+    confirm_blocks,
+    word_as_deployed,
+)
 from pic.planning.changes import Changes
 from pic.planning.classification import classify_changes, find_newly_public_hosts
 from pic.planning.decision_log import FullDecisionLog
@@ -233,6 +237,21 @@ def select_completed_changes(result: DeployResult) -> Changes:
     )
 
 
+def confirm_written_blocks(
+    context: RunContext, result: DeployResult
+) -> tuple[RunContext, DeployResult]:
+    """Return both with messages that state the blocks as facts which the run has written."""
+    written = (change.resource for change in select_completed_changes(result).rewritten)
+    blocked = {resource.host for resource in written if resource.spec.http.block_access}
+    if not blocked:
+        return context, result
+    plan = confirm_blocks(context.plan, blocked)
+    return (
+        replace(context, plan=plan, changes=replace(context.changes, held=plan.held)),
+        replace(result, changes=replace(result.changes, held=plan.held)),
+    )
+
+
 def list_holds_in_force(result: DeployResult) -> Sequence[Held]:
     """Return the held changes, but none that would call a host closed before it is."""
     if result.outcome and result.outcome.is_unregistered:
@@ -332,7 +351,7 @@ def _log_outcome(
     known.update(text for _, text in plan_messages.build_messages(context, None, None))
     known = set(map(runner_commands.escape_for_pulumi, known))
     for warning in outcome.warnings:
-        if warning not in known:
+        if known.isdisjoint((warning, word_as_deployed(warning))):
             logs.log(logs.WARN, warning)
     if output.log_only or output.options.log_format or logs.is_enabled(logs.DEBUG):
         ingresses = context.snapshot.ingresses

@@ -51,12 +51,13 @@ def deploy(
 
     # With a target partly unread the other hosts are done, but the run is no success.
     result = replace(result, unread_targets={**context.partly_unread, **result.unread_targets})
+    context, result = conclusion.confirm_written_blocks(context, result)
     record.context = context
     record.result = result
     output = conclusion.Output(
         options, environment, dialogue.has_shown, options.log_only, record.for_watcher
     )
-    _report_deployment(output, final, result)
+    _report_deployment(output, final, context, result)
     if options.wait:
         _wait_for_hosts(context, options)
     return HELD if result.changes.held and not options.allow_held else 0
@@ -88,18 +89,20 @@ def _confirm_plan_and_lock(
         context = dialogue.read_again(context)
 
 
-def _report_deployment(output: conclusion.Output, final: FinalPlan, result: DeployResult) -> None:
+def _report_deployment(
+    output: conclusion.Output, final: FinalPlan, context: RunContext, result: DeployResult
+) -> None:
     """Print the result of the run, and raise its failure or its refusal."""
     if final.is_refused:
         try:
-            conclusion.report_result(output, final.context, result)
+            conclusion.report_result(output, context, result)
         except (FailedError, TargetError) as error:
             # The exit code is that of the refusal.
             logs.log(logs.ERROR, exits.format_error(error, output.options))
         final.raise_refusal(conclusion.select_completed_changes(result).names)
     if not output.is_watched:
-        conclusion.warn_if_none_exposed(final.context)
-    conclusion.report_result(output, final.context, result)
+        conclusion.warn_if_none_exposed(context)
+    conclusion.report_result(output, context, result)
 
 
 def prepare_engine(

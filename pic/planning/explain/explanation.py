@@ -21,6 +21,7 @@ from pic.model.plan import LiveResource, Plan, Resource
 from pic.model.ports import HostOrPort
 from pic.model.register import HostEntry
 from pic.model.snapshot import Snapshot
+from pic.planning.block_claims import find_deployed_blocks
 from pic.planning.changes import Changes
 from pic.planning.classification import Action
 from pic.planning.decision_log import FullDecisionLog
@@ -203,6 +204,11 @@ class Explainer:
     def views(self) -> Mapping[str, HostView]:
         """The state of each host that the plan or its changes name."""
         return build_host_views(self.plan, self.changes, observed=bool(self.snapshot.cluster_id))
+
+    @cached_property
+    def _blocked_hosts(self) -> set[str]:
+        """The hosts whose block is deployed."""
+        return find_deployed_blocks(self.plan, self.snapshot.live)
 
     @cached_property
     def _virtual_hosts(self) -> "VirtualHosts":
@@ -428,9 +434,10 @@ class Explainer:
         block_claims = [claim for claim in claims if claim.options.block_access]
         # A protection that no source asks for comes from a setting, or from the live object.
         login_origin = wording.name_setting("defaultLogin") if by_default else LIVE
+        block_origin = LIVE if resource and resource.host in self._blocked_hosts else "planned"
         for name, claims_that_ask, is_on, fallback in (
             ("sso", login_claims, http and http.sso, login_origin),
-            ("block-access", block_claims, http and http.block_access, LIVE),
+            ("block-access", block_claims, http and http.block_access, block_origin),
         ):
             origin = self._describe_annotation_origin(name, claims_that_ask, claims)
             if is_on and not claims_that_ask:

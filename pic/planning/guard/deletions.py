@@ -16,6 +16,9 @@ from pic.model import serialise
 from pic.model.notices import Verdict
 from pic.model.plan import LiveResource
 from pic.model.register import GoneBy, HostEntry
+from pic.planning.block_claims import (
+    TO_BE_CLOSED,
+)
 from pic.planning.desired import Desired
 from pic.planning.guard.holds import Hold, PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects
@@ -27,7 +30,6 @@ from pic.planning.ownership.inventory import make_live_form
 from pic.planning.ownership.next_register import with_protection_by_others
 from pic.planning.ownership.plan_request import PlanRequest
 
-_CLOSED = "is closed to all visitors"
 _CLOSED_LATER = "stays as it is. Lifting the refusal closes it, and does not delete it"
 _UNDO_REMOVAL = "To keep the host, restore or correct its source. To delete it, approve the removal"
 _MOVE_INSTEAD = "To keep the host, approve its move or both. To delete it, approve only the removal"
@@ -170,7 +172,7 @@ class Deletions:
         if change.verdict not in REMOVALS:
             return change
         change = _with_loss_named(change, self._assess_loss(host))
-        return replace(change, meanwhile=_CLOSED) if host.is_closed else change
+        return replace(change, meanwhile=TO_BE_CLOSED) if host.is_closed else change
 
     def _judge_replacement(
         self, host: HostSubject, changes: list[GuardedChange]
@@ -222,7 +224,7 @@ class Deletions:
         # A run that would remove every host is refused as a whole, and closes no further host.
         is_refused = self._verdicts.nothing_survives and not host.is_closed
         change = replace(make_removal(Verdict.REMOVED, host, reason), loses=loss.digest_values)
-        return replace(change, closes=True, meanwhile=_CLOSED_LATER if is_refused else _CLOSED)
+        return replace(change, closes=True, meanwhile=_CLOSED_LATER if is_refused else TO_BE_CLOSED)
 
 
 def _is_replaced(host: HostSubject) -> bool:

@@ -18,6 +18,10 @@ from pic.model.access_control.policy import OPEN
 from pic.model.notices import NO_STOP, Held, Notice, Reason, Verdict
 from pic.model.plan import LiveResource, Plan, Resource, make_record_id
 from pic.model.register import GoneBy, Register, format_time, parse_time
+from pic.planning.block_claims import (
+    TO_BE_BLOCKED,
+    TO_BE_KEPT_BLOCKED,
+)
 from pic.planning.changes import compute_changes
 from pic.planning.desired import Desired
 from pic.planning.guard import (
@@ -617,11 +621,11 @@ def _with_notes(change: GuardedChange, builder: PlanBuilder) -> GuardedChange:
         return change
     withheld = builder.withheld.get(name)
     if withheld and withheld.why and change.verdict is not Verdict.SHARED:
-        outcome = "blocked" if name in builder.resources else "not published"
-        note = f"{withheld.why}, so the host is {outcome} until you approve"
+        outcome = TO_BE_BLOCKED if name in builder.resources else "is not published"
+        note = f"{withheld.why}, so the host {outcome} until you approve"
         change = replace(change, reason=f"{change.reason}. {note}", is_withheld=True)
     elif withheld and not withheld.why and name in builder.resources:
-        change = replace(change, meanwhile="stays blocked")
+        change = replace(change, meanwhile=TO_BE_KEPT_BLOCKED)
     is_declared = name in builder.resources or name in builder.records
     if is_declared or not change.is_given_up:
         return change
@@ -664,10 +668,10 @@ def _make_hold_notice(change: GuardedChange) -> Notice:
     """
     name = change.subject.id
     old = change.difference[0]
-    message = (
-        f"{name} {_choose_notice_verb(change)} {old}: {change.reason}."
-        " The change is held until you approve it"
-    )
+    outcome = f"{_choose_notice_verb(change)} {old}"
+    if change.verdict is Verdict.SHARED and old == "blocked":
+        outcome = TO_BE_KEPT_BLOCKED
+    message = f"{name} {outcome}: {change.reason}. The change is held until you approve it"
     if change.closes:
         message = f"{name} {change.meanwhile}: {change.reason}"
     elif change.is_withheld:

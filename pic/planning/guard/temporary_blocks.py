@@ -15,6 +15,9 @@ from pic.model.access_control.policy import OPEN, UNSEEN_LOGIN, AccessPolicy, Pa
 from pic.model.ingress import Ingress
 from pic.model.notices import NO_STOP, Notice, Reason
 from pic.model.plan import Resource
+from pic.planning.block_claims import (
+    PLANS_TO_BLOCK,
+)
 from pic.planning.desired import Desired, ProtectionRequest
 from pic.planning.guard.holds import Hold, PlanBuilder
 from pic.planning.guard.protectors import Protectors
@@ -216,7 +219,7 @@ class TemporaryBlocks:
 
     def _warn_of_missing_protection(self, host: HostSubject, request: ProtectionRequest) -> None:
         """Tell the source of a host about the block, or that the CRD has none."""
-        message = f"pic blocks {host.id} for now, because {request.cause}"
+        message = f"{PLANS_TO_BLOCK} {host.id} for now, because {request.cause}"
         if host.current is None:
             message = f"{host.id} is not exposed, because {request.cause}"
         if host.id not in self._builder.withheld:

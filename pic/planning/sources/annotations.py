@@ -65,7 +65,7 @@ CANARY = "nginx.ingress.kubernetes.io/canary"
 _EFFECTS = {
     "sso": "a login is required",
     REQUIRE_LOGIN: "nobody gets in unless the host has a login",
-    "block-access": "all access is blocked",
+    "block-access": "a block is required",
 }
 PROTECTING = frozenset(_EFFECTS)
 # Keys that decide the public hosts.
@@ -395,7 +395,7 @@ class _Reader:
             domain=self.parse_text("domain-name", names.normalise_public_host, "a domain"),
             subdomain=self.parse_text("subdomain", _parse_subdomain, "one or more DNS labels"),
             sso=self.parse_login(),
-            block_access=self.parse_protection("block-access", "pic blocks all access"),
+            block_access=self.parse_protection("block-access", "a block is required"),
             path_regex=self.parse_switch("path-regex") is Switch.ON,
             scheme=self.parse_text("backend-scheme", _parse_scheme, ALLOWED_SCHEMES),
             access=self.parse_access(namespace, inherited),

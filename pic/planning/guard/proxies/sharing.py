@@ -16,6 +16,10 @@ from pic.model.access_control.policy import OPEN, AccessPolicy, Part
 from pic.model.notices import Notice, Reason, Ref, Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry, ProxyEntry, hash_source
+from pic.planning.block_claims import (
+    TO_BE_BLOCKED,
+    TO_BE_KEPT_BLOCKED,
+)
 from pic.planning.desired import Desired
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.holds import PlanBuilder
@@ -163,7 +167,8 @@ class SharedHostGuard:
             self._hold_opening(host, planned, virtual_host, logins)
             return
         if unapproved.blocks and self._can_block:
-            self.changes.append(unapproved.make_change(host, while_held="blocked"))
+            change = unapproved.make_change(host, while_held="blocked")
+            self.changes.append(replace(change, meanwhile=TO_BE_KEPT_BLOCKED))
         elif unapproved.items and not planned.spec.http.block_access:
             self.offers.append(unapproved.make_change(host, while_held=""))
         if self._loss_blocks_host(logins, unapproved):
@@ -550,14 +555,14 @@ class SharedHostGuard:
         about = self._choose_notice_object(resource)
         if bypassed := virtual_host.find_bypassed_lists(policy):
             self._notices.put(
-                exposure.make_bypassed_list_notice(virtual_host, bypassed, about, "is blocked")
+                exposure.make_bypassed_list_notice(virtual_host, bypassed, about, TO_BE_BLOCKED)
             )
             builder.resources[host] = exposure.with_block(resource)
         elif unapproved.blocks:
             self._withhold_host(builder, resource)
             if not is_reported:
                 why = exposure.describe_unknown_filters(virtual_host, unapproved.on_new_routes)
-                message = f"{host} is blocked. {why}"
+                message = f"{host} {TO_BE_BLOCKED}. {why}"
                 self._notices.put(Notice(Reason.UNKNOWN_FILTER, about, message, host))
 
     def _withhold_host(self, builder: PlanBuilder, resource: Resource) -> None:

@@ -12,6 +12,9 @@ from pic.model.access_control.policy import AccessPolicy
 from pic.model.notices import Notice, Problem, Reason, Ref
 from pic.model.plan import LiveResource, Resource
 from pic.model.proxies import CERTIFICATE, ELSEWHERE, FilterKind
+from pic.planning.block_claims import (
+    TO_BE_BLOCKED,
+)
 from pic.planning.hosts import effective_access
 from pic.planning.hosts.claims import MergedHost
 from pic.planning.hosts.proxies import assignment, filters
@@ -61,7 +64,7 @@ class ProxyExposure:
             if live and not live.offered and self._snapshot.schema.protection:
                 self._log.put(
                     make_bypassed_list_notice(
-                        virtual_host, bypassed_lists, sources[0], "is blocked"
+                        virtual_host, bypassed_lists, sources[0], TO_BE_BLOCKED
                     )
                 )
                 return replace(merged, resource=with_block(resource))
@@ -109,7 +112,7 @@ def make_bypassed_list_notice(
 ) -> Notice:
     """Return the warning that a host is closed, because strangers would pass an address list.
 
-    `outcome` is a text such as "is blocked". The message names only the first of `lists`.
+    `outcome` is a text such as "is not exposed". The message names only the first of `lists`.
     """
     why = (
         f"The {virtual_host.proxy.noun} sees only the address of the tunnel, so the list cannot"
