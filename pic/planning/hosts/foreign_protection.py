@@ -64,7 +64,11 @@ class ForeignProtectionCheck:
         for claim in claims:
             hold = claim.ingress.key in waiting
             problem = lost_annotations.make_unprotected_warning(
-                claimed.host, claim.options, hold=hold, is_live=is_live
+                claimed.host,
+                claim.options,
+                hold=hold,
+                is_live=is_live,
+                needs_block=merged.protection_request is not None,
             )
             self.notices.add(claim.ingress, problem)
             if hold:

@@ -171,7 +171,12 @@ def may_keep_strangers_out(protection: Misplaced) -> bool:
 
 
 def make_unprotected_warning(
-    host: str, options: IngressOptions, *, hold: bool, is_live: bool = False
+    host: str,
+    options: IngressOptions,
+    *,
+    hold: bool,
+    is_live: bool = False,
+    needs_block: bool = False,
 ) -> Problem:
     """Return the warning about a host that only another controller protects.
 
@@ -180,6 +185,7 @@ def make_unprotected_warning(
         options: Has the other controller's annotations and policies, in `foreign_protection`.
         hold: Whether pic refuses to expose the host for this reason.
         is_live: Whether the host exists already, so that `hold` keeps only new paths out.
+        needs_block: Whether the host must not be public, so that another warning says what it is.
     """
     known = list_known_protections(options)
     keys = list(map(str, known or options.foreign_protection))
@@ -202,7 +208,7 @@ def make_unprotected_warning(
     how_to_be_public = (
         f"remove {format_first_names(with_our_prefix)}" if with_our_prefix else "to false"
     )
-    effect = "is public"
+    effect = "would be public" if needs_block else "is public"
     if hold:
         effect = "keeps its present paths and backends" if is_live else "is not exposed"
     message = (

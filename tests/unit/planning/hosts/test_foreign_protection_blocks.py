@@ -1,0 +1,13 @@
+from tests.histories.replaying import new_world
+from tests.histories.steps import Apply, Up
+
+
+def test_a_host_that_is_blocked_for_an_unknown_key_is_not_called_public():
+    with new_world() as world:
+        for step in (Apply("red/a"), Up(), Apply("red/a", {"allowed-emails": "eve@example.org"})):
+            world.do(step)
+
+        result = world.ask("prod", "up", "--yes")
+
+    assert "pic blocks" in result.warnings("a.example.com", "ProtectionMissing")[0]
+    assert "would be public" in result.warnings("a.example.com", "ForeignProtection")[0]
