@@ -40,11 +40,11 @@ def describe_links(chain: Sequence[LinkResult]) -> Iterator[Entry]:
         yield step.link.value, f"{step.state.replace('-', ' '):<12} {text}"
 
 
-def describe_broken_links(chain: Sequence[LinkResult]) -> Iterator[str]:
+def select_broken_links(chain: Sequence[LinkResult]) -> Iterator[LinkResult]:
     """Yield the broken links that no notice names."""
     for step in chain:
         if step.state is State.BROKEN and not step.reason:
-            yield step.message
+            yield step
 
 
 def _find_remedy(step: LinkResult) -> str:

@@ -98,7 +98,8 @@ def _select_other_notices(explained: Explanation, steps: Sequence[LinkResult]) -
         explained.virtual_host and explained.virtual_host.logins and AccessMethods.of(explained)
     )
     for told in groups.omit_hold_notices(explained.held, explained.notices):
-        if told.stop == explained.stop or is_shown(told.stop, steps):
+        stop = told.extends or told.stop
+        if stop == explained.stop or is_shown(stop, steps):
             continue
         if told.reason is Reason.UNKNOWN_FILTER and steps and _only_lacks_filters(explained):
             continue  # an approval would not bring the Middleware back

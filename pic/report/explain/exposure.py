@@ -185,7 +185,7 @@ def select_unplaced_notices(
 def build_row(explained: Explanation, says: StatusLookup = lambda _: SILENT) -> HostRow:
     """Return the row of a host."""
     readiness, steps = says(explained)
-    errors = list(chain.describe_broken_links(steps)) if readiness == HostState.ERROR else []
+    errors = list(chain.select_broken_links(steps)) if readiness == HostState.ERROR else []
     shown = explained.resource or explained.live
     namespace = _find_namespace(explained, shown)
     # The state says that a change is held.
@@ -221,7 +221,7 @@ def build_row(explained: Explanation, says: StatusLookup = lambda _: SILENT) -> 
     )
 
 
-def _list_concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Concern]:
+def _list_concerns(explained: Explanation, errors: Sequence[LinkResult]) -> Iterator[Concern]:
     for held in explained.held:
         [block] = notice_blocks.build_held_blocks([held])
         text = " ".join(block.details)
@@ -231,12 +231,14 @@ def _list_concerns(explained: Explanation, errors: Sequence[str]) -> Iterator[Co
         digest = "" if held.digest in explained.unoffered else held.approval
         yield Concern(_clip_text(text, LONGEST_SENTENCE), digest)
     texts = [f"The last deployment failed. {explained.failure}"] if explained.failure else []
-    texts += errors
+    texts += [error.message for error in errors]
+    quoted = {error.repeats for error in errors} - {None}
     if explained.ending is Ending.REFUSED:
         texts.append(explained.stop.message)
+        quoted.add(explained.stop)
     is_offer = dict.fromkeys(filter(None, texts), False)
     for notice in groups.omit_hold_notices(explained.held, explained.notices):
-        if notice.level is Level.WARNING:
+        if notice.level is Level.WARNING and notice.extends not in quoted:
             is_offer[notice.message] = bool(get_offered_digest(notice.remedy))
     for text, ends_with_command in is_offer.items():
         line = " ".join(text.split())
