@@ -12,7 +12,7 @@ from pic.model.knowledge import Basis
 from pic.model.names import DNS_REGISTER, SERVICE
 from pic.model.notices import Ending, Notice, Reason, SourceAccount
 from pic.model.plan import LiveResource, Resource
-from pic.model.problems import HostProblem, Link, State
+from pic.model.problems import HostProblem, Link, Risk, State
 from pic.model.proxies import FilterKind
 from pic.model.register import HostEntry
 from pic.model.serialise import Json, dump_held, dump_key, dump_notice, dump_spec
@@ -20,7 +20,7 @@ from pic.planning.explain import readings
 from pic.planning.explain.explanation import DEFAULT, Claimant, Explanation, Fact, PathFact
 from pic.planning.explain.host_index import CREATED, RecordFact
 from pic.planning.explain.past import LEFT, REASONS
-from pic.planning.explain.steps import LinkResult, is_down, is_shown
+from pic.planning.explain.steps import LinkResult, find_failure_cause, is_down, is_shown
 from pic.planning.host_views import (
     HostState,
 )
@@ -53,7 +53,18 @@ def render_source(source: SourceAccount, absent: Mapping[str, str] = accounts.AL
 
 def render(explained: Explanation, steps: Sequence[LinkResult] = ()) -> str:
     """Return the explanation of a host as text, with the steps of a request to it."""
-    return _render_entries(_format_headline(explained, steps), list_entries(explained, steps))
+    headline = _format_headline(explained, steps) + _describe_risk(steps)
+    return _render_entries(headline, list_entries(explained, steps))
+
+
+def _describe_risk(steps: Sequence[LinkResult]) -> str:
+    """Return the end of the headline if another cause would hide a gap in the protection."""
+    gaps = [step for step in steps if isinstance(step, HostProblem) and step.risk]
+    if not gaps or find_failure_cause(steps) in gaps:
+        return ""
+    if any(gap.risk is Risk.NOT_IN_FORCE for gap in gaps):
+        return ", and its protection is not in force"
+    return ", and pic cannot verify its protection"
 
 
 def _render_entries(headline: str, parts: Iterable[Entry]) -> str:
@@ -142,7 +153,7 @@ def _format_headline(explained: Explanation, steps: Sequence[LinkResult]) -> str
         return f"{host} would be exposed{f': {resource.policy.label}' if resource else ''}"
     if fault := _describe_fault(explained, steps):
         return f"{host} is {fault}"
-    label = explained.view.planned or ending
+    label: str | None = explained.view.planned or ending
     if now := _describe_live_access(explained):
         state = "is kept as it is" if explained.is_kept else "has a held change"
         text = f"{state} (access now: {now})" if ending is Ending.HELD else f"is exposed: {now}"

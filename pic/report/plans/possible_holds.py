@@ -23,7 +23,7 @@ def reword_reason(reason: str) -> str:
 
 def reword_sources(section: Section) -> Section:
     """Return the table of all Ingresses, in which none is called held."""
-    rows = []
+    rows: list[tuple[str | None, ...]] = []
     for row in section.rows:
         name, ending, hosts, reason, why = row
         if ending == Ending.HELD:

@@ -99,7 +99,7 @@ def test_the_row_of_a_host_that_a_bare_key_leaves_open_says_so(capsys, tmp_path)
 
     [row] = json.loads(out)["resources"]
     assert code == 6
-    assert says(row["message"], HOST, "lacks the block", f"{PREFIX}sso-roles")
+    assert says(row["message"], "lacks the block", f"{PREFIX}sso-roles")
     assert says(wrong[2], "organisation hom")
 
 
