@@ -247,7 +247,7 @@ def format_report(
         if notes := ", ".join(filter(None, (waiting.get(row.host), row.caveat))):
             line["STATE"] += f" ({notes})"
     urls = ""
-    if is_too_wide([MessageRow(line) for line in cells], width):
+    if is_too_wide(cells, width):
         # Most URLs only repeat their host.
         for line in cells:
             del line["URL"]

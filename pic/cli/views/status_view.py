@@ -253,11 +253,12 @@ def print_status(
     else:
         is_part = options.namespace or options.access
         none = "No live host of this stack matches the filter." if is_part else status.NONE_LIVE
-        print(shown.format_text(none, reporting.make_view(options)))
+        view = reporting.make_view(options)
+        print(shown.format_text(none, view))
         targets = dict.fromkeys(failure.target for failure in shown.unread)
         unread = [f"pic could not read all of {target}" for target in targets]
         if failures := [*watcher_failures, *unread, *shown.failures]:
-            print(status_failures.format_last_line(failures))
+            print(wrapping.wrap_message(status_failures.format_last_line(failures), view.width))
 
 
 def find_guard_refusal(context: RunContext) -> RefusedError | None:

@@ -87,8 +87,10 @@ def _describe_unread_access(expected: ExpectedAccess, live: LiveResource) -> str
 def _make_obstacle_problem(cause: Stop, actual: AccessPolicy) -> HostProblem:
     why = f"({cause.reason}): {cause.message}"
     if cause.reason == Reason.SECRET_UNUSABLE and actual.credentials:
-        return make_unverified(f"it keeps a login that pic cannot compare with its Secret {why}")
-    return make_not_in_force(f"it lacks a protection that its annotations ask for {why}")
+        problem = make_unverified(f"it keeps a login that pic cannot compare with its Secret {why}")
+    else:
+        problem = make_not_in_force(f"it lacks a protection that its annotations ask for {why}")
+    return replace(problem, repeats=cause)
 
 
 def _describe_shortfall(expected: ExpectedAccess, actual: AccessPolicy) -> str:

@@ -63,7 +63,7 @@ def test_status_shows_what_pangolin_says(capsys: Capture, publisher: Publisher) 
     code, out, _ = pic(capsys, publisher, "status", "--wait", "0.01", "--quiet")
 
     assert code == 6
-    assert says(lines_with(out, HOST), "home")
+    assert says(out, HOST, "home")
 
 
 def test_status_without_an_answer_is_exit_code_5(capsys: Capture, publisher: Publisher) -> None:

@@ -170,7 +170,7 @@ def test_objects_that_are_not_ready_in_time_are_exit_code_6(api: Api, capsys: Ca
     code, out, _ = run_pic(capsys, "status", "--wait", "0.01", "--quiet")
 
     assert code == 6
-    assert says(out.splitlines()[-1], 0, 1)
+    assert says(out.splitlines()[-2:], 0, 1, "app.example.com")
 
 
 def test_the_stack_of_another_cluster_is_refused(api: Api, tmp_path: Path, capsys: Capture) -> None:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.histories.steps import Apply, Backend, Ports, Up, UseOperator
+from tests.histories.steps import Apply, Backend, Delete, Ports, Up, UseOperator
 from tests.support.wording import says
 
 WAYS = {
@@ -65,3 +65,22 @@ def test_a_public_port_needs_its_service_and_port(stack, later):
     stack.do(Ports("red", {"tcp-ports": "15432:5432"}), Up(), Ports("red", later))
 
     assert broken(stack, "tcp:15432") == (6, ["service"])
+
+
+def test_the_last_line_names_a_refused_host_that_fails_the_status(stack):
+    stack.do(Apply("red/a"), Backend("blue", exists=False), Apply("blue/b"), Up())
+
+    *_, counts, last = stack.text().splitlines()
+
+    assert "0 in error" in counts
+    assert says(last, "backend", "b.example.com")
+    assert "fails" not in stack.text("--namespace", "red")
+
+
+def test_a_host_that_has_lost_its_ingress_and_its_service_only_waits_for_its_removal(stack):
+    stack.do(Apply("red/a"), Apply("blue/b"), Up(), Delete("red/a"), Backend("red", exists=False))
+
+    _, row = stack.row()
+
+    assert row["state"] == "pending"
+    assert says(row["message"], "nothing asks")
