@@ -4,10 +4,11 @@ import argparse
 import re
 import sys
 from concurrent.futures import ProcessPoolExecutor
+from contextlib import closing
 from functools import partial
 from pathlib import Path
 
-from tests.histories import machine, replaying
+from tests.histories import invariants, machine, replaying
 from tests.histories.exceptions import Excuse
 from tests.histories.pairs import search as pairs
 
@@ -41,20 +42,36 @@ def _replay(name):
     return bool(world.violations)
 
 
+def _run_histories(options):
+    """Yield the tally of each history, in the order of their numbers."""
+    run = partial(machine.run, options.seed, gateways=options.gateways, watcher=options.watcher)
+    if options.workers == 1:
+        yield from map(run, range(options.count))
+        return
+    pool = ProcessPoolExecutor(options.workers)
+    try:
+        yield from pool.map(run, range(options.count))
+    finally:
+        pool.shutdown(cancel_futures=True)
+
+
+def _collect(options):
+    """Print and save each result as it comes, so that an interrupted search loses none."""
+    tally = machine.Tally()
+    with closing(_run_histories(options)) as results:
+        for number, result in enumerate(results):
+            tally.add(result)
+            _say(f"history {number}: {'; '.join(result.found) or 'ok'}", *result.crashes.values())
+            if options.out:
+                _save_whole(number, result, options.out)
+            if result.found and not (options.survey or result.crashes):
+                break
+    return tally
+
+
 def _search(options):
-    workers, tally = options.workers, machine.Tally()
-    shares = [range(at, options.count, workers) for at in range(workers)]
-    search = partial(
-        machine.search,
-        options.seed,
-        goes_on=options.survey,
-        gateways=options.gateways,
-        watcher=options.watcher,
-    )
-    with ProcessPoolExecutor(workers) as pool:
-        for part in (pool.map if workers > 1 else map)(search, shares):
-            tally.add(part)
-    _say("Steps and runs:", *(f"{it:8} {kind}" for kind, it in sorted(tally.counts.items())))
+    tally = _collect(options)
+    _say("", "Steps and runs:", *(f"{it:8} {kind}" for kind, it in sorted(tally.counts.items())))
     _say("", "Exceptions:", *(f"{tally.excused[it]:8} {it}" for it in Excuse))
     deployed = tally.edits["deployed"]
     _say("", f"Explicit edits: {deployed} deployed, {tally.edits.total() - deployed} held")
@@ -65,8 +82,10 @@ def _search(options):
         _say(f"{len(numbers):8} {kind} (histories {listed})")
     if not tally.found:
         _say("none")
-    if options.out:
-        _save_whole(tally, options.out)
+    _say("", "Histories that break each invariant:")
+    for invariant in invariants.NUMBERS:
+        _say(f"{tally.count_histories(invariant):8} invariant {invariant}")
+    _say(f"{len(tally.crashes):8} {machine.CRASH}")
     for at, (kind, histories) in enumerate(sorted(tally.found.items()), 1):
         shown = sorted(histories, key=len)[: options.each] if re.search(options.only, kind) else ()
         for number, history in enumerate(shown, 1):
@@ -74,13 +93,12 @@ def _search(options):
     return bool(tally.found)
 
 
-def _save_whole(tally, folder):
-    """Write every failing history, since shortening takes minutes for each."""
+def _save_whole(number, result, folder):
+    """Write a history up to each of its violations, since shortening takes minutes."""
     folder.mkdir(parents=True, exist_ok=True)
-    for at, (kind, histories) in enumerate(sorted(tally.found.items()), 1):
-        for number, history in zip(tally.numbers[kind], histories, strict=True):
-            text = f"# {kind}\n{replaying.as_text(history)}\n"
-            (folder / f"{at:02}-whole-{number}.history").write_text(text)
+    for at, (kind, (history,)) in enumerate(result.found.items(), 1):
+        text = f"# {kind}\n{replaying.as_text(history)}\n"
+        (folder / f"whole-{number}-{at}.history").write_text(text)
 
 
 def _compare_pairs(options):
@@ -92,7 +110,12 @@ def _compare_pairs(options):
 
 
 def _show(kind, history, path):
-    world = replaying.replay(replaying.minimised(history, kind), kind, repeats=True)
+    try:
+        shortest = history if kind.startswith(machine.CRASH) else replaying.minimised(history, kind)
+        world = replaying.replay(shortest, kind, repeats=True)
+    except Exception as error:  # noqa: BLE001 - the other kinds are still to be shown
+        _say("", f"# {kind}", f"# Not shortened, because of {error!r}", replaying.as_text(history))
+        return
     found = (line for it in world.violations if it.kind == kind for line in str(it).splitlines())
     text = "\n".join([*(f"# {line}" for line in found), replaying.as_text(world.history)])
     _say("", *[f"# {path}.history"] * bool(path), text)

@@ -197,6 +197,11 @@ def rename(server, host, to=""):
         row["fullDomain"] = f"{row['subdomain']}.example.com"
 
 
+def edit_identifier(server, host):
+    for row in _rows(server.store, host):
+        row["niceId"] = f"my-app-{row['resourceId']}"
+
+
 def find(store, live):
     """Return a public resource as it is now, under whichever name; None if it is gone."""
     row = store.resources.get(live.key[1])

@@ -25,6 +25,8 @@
    `renames`, `second_names`, `unapplied`, `logins` and `missed` check this.
 10. Nothing that was made by hand disappears with a resource of pic, unless that was approved or the
     manual lists the way. `hand_made` checks this.
+11. If a visitor gets in against the annotations, `pic status` fails, and names the host. Nothing
+    that lets a change wait excuses that. `intruders` checks this.
 
 `proxies` and `tenancy` say what they mean behind a proxy, `edits` with `pic:autoApprove`, and
 `dashboard_renames` for a renamed resource. `exceptions` has the cases in which they do not hold.
@@ -47,6 +49,7 @@ from tests.histories.exceptions import Excuse
 from tests.histories.ledger import asked_doors
 from tests.histories.steps import NAMESPACES, PORTS, RECORDS, WORDS, full_name
 
+NUMBERS = range(1, 12)
 ENDS_WELL = (0, 3, 8)
 _NOUNS = {"enabled": "block", "blocked": "block", "private": "privacy"}
 _NOUNS |= {"certificate": "demand for a certificate", "rules": "rules"}
@@ -459,31 +462,3 @@ def mislabelled(label, sight):
             "a protected host public" if label == "public" else "a host more protected than it is"
         )
         yield f"calls {what}", f"{label} for {sight}"
-
-
-def ineffective(case, sight):
-    """Yield each protection that is asked for and keeps no one out, for a report of success."""
-    live = case.live(sight)
-    if live is None or case.record.lost or case.is_moving(live):
-        return
-    yield from unblocked(case, sight)
-    yield from check_not_public(case, sight)
-    asks = case.own(live)
-    is_asked = asks and all(not it.is_flawed and not admitted(it.door) & STRANGERS for it in asks)
-    if is_asked and sight.visits >= ANONYMOUS:
-        yield "a protection has no effect", f"{sight}"
-
-
-def wider(case, sight):
-    """Yield whom a host lets in although none of its sources does, for a row that says ready."""
-    live = case.live(sight)
-    if live is None or case.record.lost or case.is_moving(live):
-        return
-    # A source that only keeps a host which it has left says nothing about its access.
-    if not (asks := [it for it in case.own(live) if it.door.enabled]):
-        return
-    if strangers := (sight.visits & ANONYMOUS).difference(*(admitted(it.door) for it in asks)):
-        yield "anonymous visitors get in unasked", f"{in_words(strangers)} at {sight}"
-    roles = live.door.roles.difference(*(it.door.roles for it in asks))
-    if roles and sight.visits and live.door.sso and all("roles" in it.named for it in asks):
-        yield "a role gets in unasked", f"{sight}"

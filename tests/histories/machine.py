@@ -1,11 +1,13 @@
 """Makes numbered histories from a seed, runs them, and counts what has happened."""
 
+import traceback
 from collections import Counter
 from dataclasses import dataclass, field
 from random import Random
 
 from tests.histories import choosing, replaying, troubles
 from tests.histories.choosing_edits import EditChooser, with_explicit
+from tests.histories.choosing_intrusions import choose_ending
 from tests.histories.choosing_protection import ProtectionChooser
 from tests.histories.choosing_reach import ReachChooser
 from tests.histories.choosing_revocations import RevocationChooser
@@ -18,7 +20,8 @@ STEPS_OF_WIDENINGS = 50
 # A host has to be deployed, and then kept or held, before an edit counts.
 STEPS_OF_REVOCATIONS = 40
 # Each has a module `choosing_TOPIC`.
-TOPICS = ("reach", "protection", "edits", "widenings", "revocations")
+TOPICS = ("reach", "protection", "edits", "widenings", "revocations", "intrusions")
+CRASH = "the referee crashes"
 
 
 @dataclass
@@ -29,6 +32,7 @@ class Tally:
         found: The histories that have each kind of violation, each up to that violation.
         numbers: The numbers of those histories.
         edits: As `Edits.outcomes`.
+        crashes: The traceback of the referee, by the number of the history.
     """
 
     histories: int = 0
@@ -37,12 +41,19 @@ class Tally:
     found: dict = field(default_factory=dict)
     numbers: dict = field(default_factory=dict)
     edits: Counter = field(default_factory=Counter)
+    crashes: dict = field(default_factory=dict)
+
+    def count_histories(self, invariant):
+        """Return how many histories break an invariant."""
+        kinds = [kind for kind in self.numbers if kind.startswith(f"{invariant}:")]
+        return len({number for kind in kinds for number in self.numbers[kind]})
 
     def add(self, other):
         self.histories += other.histories
         self.counts += other.counts
         self.excused += other.excused
         self.edits += other.edits
+        self.crashes |= other.crashes
         for kind, histories in other.found.items():
             self.found.setdefault(kind, []).extend(histories)
             self.numbers.setdefault(kind, []).extend(other.numbers[kind])
@@ -55,48 +66,50 @@ def history(seed, number, *, gateways=False, watcher=False, topics=TOPICS):
     fifth take access away from kept and held hosts. Of the others, two in seven dwell on ordinary
     edits. Every third of the remaining ones dwells on protection that may not be in force, and the
     rest, if their number is odd, on what strangers reach. The topic `edits` brings that setting to
-    a third of the histories that lack it.
+    a third of the histories that lack it, and `intrusions` gives half of all histories an ending.
     """
     random = Random(f"{seed} {number}")  # noqa: S311 - it chooses steps
-    chooser, length = choosing.Chooser, STEPS
-    if "widenings" in topics and number % 5 == 3:
-        chooser, length = WideningChooser, STEPS_OF_WIDENINGS
-    elif "revocations" in topics and number % 5 == 4:
-        chooser, length = RevocationChooser, STEPS_OF_REVOCATIONS
-    elif "edits" in topics and number % 7 in (1, 4):
-        chooser = EditChooser
-    elif "protection" in topics and number % 3 == 2:
-        chooser = ProtectionChooser
-    elif "reach" in topics and number % 2:
-        chooser = ReachChooser
+    chooser, length = _select_chooser(number, topics)
     chosen = choosing.history(random, length, gateways=gateways, chooser=chooser)
     chosen = troubles.woven(random, chosen)
     if watcher:
         chosen = choosing.watched(random, chosen)
     if "edits" in topics and random.random() < (0.75 if chooser is EditChooser else 0.17):
         chosen = with_explicit(random, chosen)
+    if "intrusions" in topics and random.random() < 0.5:
+        chosen = [*chosen, *choose_ending(random, chosen)]
     return [*chosen, Settle()]
 
 
+def _select_chooser(number, topics):
+    if "widenings" in topics and number % 5 == 3:
+        return WideningChooser, STEPS_OF_WIDENINGS
+    if "revocations" in topics and number % 5 == 4:
+        return RevocationChooser, STEPS_OF_REVOCATIONS
+    if "edits" in topics and number % 7 in (1, 4):
+        return EditChooser, STEPS
+    if "protection" in topics and number % 3 == 2:
+        return ProtectionChooser, STEPS
+    if "reach" in topics and number % 2:
+        return ReachChooser, STEPS
+    return choosing.Chooser, STEPS
+
+
 def run(seed, number, *, gateways=False, watcher=False):
-    """Run one history to its end."""
-    found = {}
+    """Run one history to its end, or to a crash of the referee, which counts as a violation."""
+    found, crashes = {}, {}
     with replaying.new_world(repeats=True) as world:
         for step in history(seed, number, gateways=gateways, watcher=watcher):
-            world.do(step)
+            try:
+                world.do(step)
+            except Exception as error:  # noqa: BLE001 - the other histories of a search go on
+                found[f"{CRASH}: {type(error).__name__}"] = [[*world.history]]
+                crashes[number] = traceback.format_exc()
             for violation in world.violations:
                 found.setdefault(violation.kind, [[*world.history]])
+            if crashes:
+                break
     numbers = {kind: [number] for kind in found}
     referee = world.referee
     counts = world.counts + referee.met
-    return Tally(1, counts, referee.excused, found, numbers, referee.edits.outcomes)
-
-
-def search(seed, numbers, *, goes_on=False, gateways=False, watcher=False):
-    """Run some histories, up to the first that breaks an invariant unless it `goes_on`."""
-    tally = Tally()
-    for number in numbers:
-        tally.add(run(seed, number, gateways=gateways, watcher=watcher))
-        if tally.found and not goes_on:
-            break
-    return tally
+    return Tally(1, counts, referee.excused, found, numbers, referee.edits.outcomes, crashes)

@@ -21,6 +21,7 @@ from tests.histories.tenancy import Tenancy
 
 # Without these, pic cannot know that a host is its own, or cannot send a block.
 _BASIC = ("listResources", "listSites", "listOrgDomains", "updateResource")
+_OF_REPORTS = (4, 11)
 
 
 class Referee:
@@ -69,7 +70,7 @@ class Referee:
 
     def report(self, invariant, host, found, prefix=""):
         """Keep the first violation of each host, and of its reports: others may follow from it."""
-        key = host, invariant == 4
+        key = host, invariant if invariant in _OF_REPORTS else False
         for symptom, detail in found:
             if self._spoiled.isdisjoint((key, (host, False))):
                 self._spoiled.add(key)
@@ -98,8 +99,11 @@ class Referee:
 
     # What others do
 
-    def edited(self):
-        """Note what the administrator has done."""
+    def edited(self, released=""):
+        """Note what the administrator has done.
+
+        The resource of the host `released` has lost pic's identifier, and counts as made by hand.
+        """
         before, self.sights = self.sights, self._look(self._server.routes)
         for host, record in self.records.items():
             self.hand_made.edited(host, before[host], self.sights[host])
@@ -113,7 +117,7 @@ class Referee:
                 record.edit(old[key].door, new[key].door, is_of_pic=key not in self._made)
             for key in old.keys() - new.keys():
                 self._removed(record, is_of_pic=bool(old[key].stack) and record.owner != HAND)
-            for key in new.keys() - old.keys():
+            for key in new.keys() if host == released else new.keys() - old.keys():
                 self._made.add(key)
                 record.forget()
                 record.edited = {}
@@ -437,11 +441,10 @@ class Referee:
             if row and case.live(sight) and not sight.lives[1:]:
                 if not self._excuse(Excuse.NEVER_READ, applies=bool(self.forbidden)):
                     self.report(4, host, invariants.mislabelled(row["access"], sight), "status ")
-                if code == 0 and not self.forbidden:
-                    found = invariants.ineffective(case, sight)
+                # `intruders` leaves out a port that only a setting or `enabled` closes.
+                if code == 0 and host in PORTS and not (self.forbidden or case.record.lost):
+                    found = invariants.unblocked(case, sight)
                     self.report(4, host, found, "status ends with 0, but ")
-                if row["state"] == "ready":
-                    self.report(4, host, invariants.wider(case, sight), "status says ready, but ")
 
     def passed_status(self, held):
         """Check that no hold keeps a host down while `pic status` ends with 0."""

@@ -61,7 +61,7 @@ class Revocations:
             case, authors = self._referee.cases[host], self._authors[host]
             sight = self._referee.sights[host]
             live = case.live(sight)
-            for author, statement in self._read(case, self._tenants.asking(host)).items():
+            for author, statement in self.read_statements(case, self._tenants.asking(host)).items():
                 authors.possible[author] = statement.parts.union(authors.possible.get(author, ()))
             is_judged = has_run and live and full_name(host) not in result.failed
             if not is_judged or sight.lives[1:] or live.is_shared or case.is_moving(live):
@@ -75,7 +75,11 @@ class Revocations:
                 self._compare(case, old, live, states)
             self._remember(case, live, states)
 
-    def _read(self, case, ingresses):
+    def list_set_parts(self, host, author):
+        """Return the parts of a host that pic has to remember as those of an author."""
+        return set(self._authors[host].sure.get(author, ()))
+
+    def read_statements(self, case, ingresses):
         """Return the statements of some sources and of their Gateways, by author."""
         tenants, statements = self._tenants, {}
         for ingress in ingresses:
@@ -90,7 +94,7 @@ class Revocations:
     def _list_own(self, live):
         return [name for name in self._tenants.all_ingresses if name.split("/")[0] in live.backends]
 
-    def _read_binding(self, case, live):
+    def read_binding(self, case, live):
         """Return the statements that pic has to read."""
         tenants, ingresses = self._tenants, []
         for ingress in self._list_own(live):
@@ -101,13 +105,13 @@ class Revocations:
                     ingresses.append(ingress)
             elif is_recorded and has_access_key(annotations) and "enabled" not in annotations:
                 ingresses.append(ingress)
-        return self._read(case, ingresses)
+        return self.read_statements(case, ingresses)
 
     def _read_possible(self, case, live):
         """Return the statements that pic may read."""
         tenants, possible = self._tenants, self._authors[case.host].possible
         ingresses = [name for name in self._list_own(live) if tenants.source(name) in possible]
-        statements = self._read(case, ingresses)
+        statements = self.read_statements(case, ingresses)
         (owner,) = live.backends
         for gateway in possible.keys() & tenants.gateways.keys():
             annotations = tenants.on_gateway(gateway)
@@ -115,7 +119,7 @@ class Revocations:
         return statements
 
     def _check_revoked(self, case, live, *, is_deep):
-        authors, statements = self._authors[case.host], self._read_binding(case, live)
+        authors, statements = self._authors[case.host], self.read_binding(case, live)
         sight, door = self._referee.sights[case.host], live.door
         # An operator's objects have only SSO and a block.
         if case.host in self._referee.elsewhere:
@@ -198,7 +202,7 @@ class Revocations:
 
     def _check_backends(self, case, old, live):
         own = set(self._list_own(live)).intersection(self._tenants.asking(case.host))
-        logins = [each.methods for each in self._read(case, own).values() if each.methods]
+        logins = [each.methods for each in self.read_statements(case, own).values() if each.methods]
         # SSO and a whitelist have the administrators in common.
         has_lock = any(methods <= LOCKS.keys() for methods in logins)
         if has_lock and old.door.has_login and old.targets and not METHODS.intersection(*logins):
@@ -210,7 +214,7 @@ class Revocations:
         """Drop the sources that a run may have replaced with others."""
         if case.asks:
             authors = self._authors[case.host]
-            asking = self._read(case, self._tenants.asking(case.host))
+            asking = self.read_statements(case, self._tenants.asking(case.host))
             authors.sure = {author: authors.sure[author] for author in authors.sure.keys() & asking}
 
     def _remember(self, case, live, states):
@@ -218,14 +222,16 @@ class Revocations:
         authors.is_complete = True
         own = set(self._list_own(live)).intersection(self._tenants.asking(case.host))
         if own and not states:
-            authors.sure = {author: each.parts for author, each in self._read(case, own).items()}
+            authors.sure = {
+                author: each.parts for author, each in self.read_statements(case, own).items()
+            }
             authors.possible = dict(authors.sure)
             return
         if case.own(live):
             self._doubt(case)
         old = case.live(self._before[case.host])
         added = list_parts(live.door) - list_parts(old.door) if old else set()
-        for author, statement in self._read_binding(case, live).items():
+        for author, statement in self.read_binding(case, live).items():
             authors.possible[author] = statement.parts.union(authors.possible.get(author, ()))
             if author in authors.sure:
                 authors.sure[author] |= added & statement.parts

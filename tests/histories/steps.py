@@ -340,6 +340,13 @@ class Rename(Step):
 
 
 @step
+class EditIdentifier(Step):
+    """Give a public resource a niceId that is not pic's."""
+
+    host: str
+
+
+@step
 class RenameRole(Step):
     """Rename the role Ops, or give it its name back."""
 

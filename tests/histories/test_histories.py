@@ -30,6 +30,7 @@ QUICK = (0, 6)
 def test_a_history_of_the_sample_breaks_no_invariant(number):
     tally = machine.run(SEED, number)
     shown = [f"# {kind}\n{replaying.as_text(it[0])}" for kind, it in tally.found.items()]
+    shown += tally.crashes.values()
     assert not shown, "\n".join([*shown, "For a trace: python -m tests.histories --replay FILE"])
 
 
@@ -45,4 +46,5 @@ def test_the_sample_notices_a_guard_that_lacks_a_verdict(verdict, monkeypatch):
 
     monkeypatch.setattr(_Guard, "decide_approvals", without_verdict)
 
-    assert machine.search(SEED, [WITNESSES[verdict], *SAMPLE]).found
+    tallies = (machine.run(SEED, number) for number in (WITNESSES[verdict], *SAMPLE))
+    assert any(tally.found and not tally.crashes for tally in tallies)

@@ -7,8 +7,9 @@ from random import Random
 import pytest
 
 from dev.pangolin_api.messages import Request
-from tests.histories import choosing, replaying, steps, troubles
+from tests.histories import choosing, dashboard, machine, replaying, steps, troubles
 from tests.histories.choosing_edits import EditChooser
+from tests.histories.choosing_intrusions import choose_ending
 from tests.histories.choosing_protection import ProtectionChooser
 from tests.histories.choosing_reach import ReachChooser
 from tests.histories.choosing_revocations import RevocationChooser
@@ -36,6 +37,7 @@ def histories():
         plain += [choosing.history(Random(it), 30, chooser=chooser) for it in range(100)]  # noqa: S311
     random = Random(1)  # noqa: S311
     woven = [troubles.woven(random, it) for it in plain]
+    woven += [[*history, *choose_ending(random, history)] for history in plain[:50]]
     return [*(choosing.watched(random, it) for it in woven[:10]), *woven]
 
 
@@ -104,7 +106,23 @@ def test_a_run_that_only_claims_success_is_noticed(monkeypatch):
         monkeypatch.setattr(world.site, "put", lambda *_: None)
         for step in (Apply("red/a", blocked), Status(), Settle()):
             world.do(step)
-    assert [it.invariant for it in world.violations] == [4, 2]
+    assert [it.invariant for it in world.violations] == [11, 2]
+
+
+def test_a_crash_of_the_referee_is_the_result_of_its_history(monkeypatch):
+    monkeypatch.setattr(machine, "history", lambda *_, **__: [LOGIN, Create("a"), Up()])
+    monkeypatch.delattr(dashboard, "create")
+
+    tally = machine.run(1, 7)
+
+    assert tally.found == {f"{machine.CRASH}: AttributeError": [[LOGIN, Create("a")]]}
+    assert "dashboard.create" in tally.crashes[7]
+
+
+def test_a_history_counts_once_for_each_invariant_that_it_breaks():
+    tally = machine.Tally(numbers={"1: one": [3, 4], "1: another": [4], "11: a third": [5]})
+
+    assert [tally.count_histories(invariant) for invariant in (1, 2, 11)] == [2, 0, 1]
 
 
 def test_a_run_that_always_fails_is_noticed():

@@ -1,15 +1,21 @@
-"""Each edit that shuts a visitor out takes effect in one run, in each state of its host."""
+"""Each edit that shuts a visitor out takes effect in one run, in each state of its host.
 
+Where an edit may wait, `pic status` fails for as long as the visitor gets in.
+"""
+
+import json
 import re
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 import pytest
 
 from tests.histories import dashboard, objects
+from tests.histories.intruders import has_alarm
 from tests.support.controllers import MIDDLEWARES, NGINX
 from tests.support.narrowing import (
+    HOST,
     NO_REMOVALS,
     NOBODY_ELSE,
     OFFICE,
@@ -53,6 +59,11 @@ EDITS = {
     "first password": Edit({}, PASSWORD, "stranger", "password"),
     "first list": Edit({}, OFFICE_ONLY, "stranger", "office"),
     "block": Edit(TEAM, {"block_access": "true"}, "ann"),
+}
+# These may wait in every state.
+WAITING_EDITS = {
+    "last user": Edit({"sso_users": "ann@example.com"}, {"sso_users": ""}, "ann"),
+    "other method": Edit(PASSWORD, {"password_secret_ref": None, "sso_roles": "Ops"}, "password"),
 }
 
 
@@ -150,20 +161,28 @@ STATES = {
 }
 
 
+def apply_edit(host, state, edit, *, together):
+    """Bring a host into a state, and edit it without a deployment."""
+    host.way = state.way
+    host.deploy(**edit.before)
+    assert host.admits(edit.out)
+    host.extra, host.spec = state.extra, state.spec
+    host.lab.settings |= state.settings
+    state.event(host)
+    if not together:
+        host.deploy(**edit.before)
+    if not edit.change:
+        host.rotate_password()
+    host.apply(**edit.before | edit.change)
+
+
 def try_edit(state, edit, *, together):
     """Return what went wrong; "" if the visitor is out, and the others still get in."""
     with new_host() as host:
-        host.way = state.way
-        host.deploy(**edit.before)
-        assert host.admits(edit.out)
-        host.extra, host.spec = state.extra, state.spec
-        host.lab.settings |= state.settings
-        state.event(host)
-        if not together:
-            host.deploy(**edit.before)
-        if not edit.change:
-            host.rotate_password()
-        run = host.deploy(**edit.before | edit.change)
+        apply_edit(host, state, edit, together=together)
+        if is_unreported(host, edit.out):
+            return f"before the run, status does not say that {edit.out} gets in"
+        run = host.lab.up()
         if host.admits(edit.out):
             return f"{edit.out} gets in"
         if edit.stays and not host.admits(edit.stays):
@@ -173,6 +192,14 @@ def try_edit(state, edit, *, together):
         if run.code and _list_digests(run) != _list_digests(host.lab.up()):
             return "the next run has other digests"
         return ""
+
+
+def is_unreported(host, visitor):
+    """Say whether a visitor gets in while `pic status` does not fail for that host."""
+    if not host.admits(visitor):
+        return False
+    status = host.lab.pic("status", "--output", "json")
+    return status.code != 6 or not has_alarm(json.loads(status.out), HOST)
 
 
 def _list_digests(run):
@@ -193,3 +220,25 @@ def test_what_an_edit_takes_away_is_gone_after_one_run(state, together):
 
     assert faults
     assert {name: fault for name, fault in faults.items() if fault} == {}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("state", STATES.values(), ids=STATES)
+def test_status_fails_while_an_edit_waits(state):
+    unreported = []
+    for name, edit in (EDITS | WAITING_EDITS).items():
+        if name in EDITS and state.fits(edit):
+            continue
+        # The state's own rules would replace those of the edit.
+        if "rules" in state.extra and "rules" in edit.change:
+            rules = ", ".join(filter(None, (state.extra["rules"], edit.change["rules"])))
+            cell = replace(state, extra=state.extra | {"rules": rules})
+        else:
+            cell = state
+        with new_host() as host:
+            apply_edit(host, cell, edit, together=True)
+            host.lab.up()
+            if is_unreported(host, edit.out):
+                unreported.append(name)
+
+    assert unreported == []

@@ -16,6 +16,7 @@ from tests.histories.asks import Tenants
 from tests.histories.blocks import Blocks
 from tests.histories.exceptions import Excuse
 from tests.histories.external_names import ExternalNames
+from tests.histories.intruders import Intruders
 from tests.histories.invariants import ENDS_WELL
 from tests.histories.logins import Logins
 from tests.histories.luck import Luck
@@ -44,7 +45,8 @@ SETTINGS = {
     "events": False,
     "portPolicy": dict.fromkeys(NAMESPACES, PORTS),
 }
-_IN_DASHBOARD = (steps.Edit, steps.Remove, steps.Rename)
+_IN_DASHBOARD = (steps.Edit, steps.EditIdentifier, steps.Remove, steps.Rename)
+_WITHOUT_EFFECT = (steps.Status, steps.Diff, steps.Backup, steps.Kill, steps.Fail, steps.Outage)
 _CHANGES = ("removed", "moved", "updated", "created")
 
 
@@ -72,6 +74,7 @@ class World:
     Args:
         site: Where it runs.
         repeats: Whether each undisturbed `Up` is run again, and must then change nothing.
+            With it, `pic status` also runs after each step that leaves an intruder in a host.
 
     Attributes:
         history: Its steps.
@@ -90,6 +93,9 @@ class World:
         self._blocks = Blocks(self.tenants, self.referee)
         self._members = Members(self.tenants, self.referee)
         self._revocations = Revocations(self.tenants, self.referee)
+        self._intruders = Intruders(self.tenants, self.referee, self._revocations)
+        # By stack: the host that its last deployment could take over.
+        self._taken = {}
         self._second_names = SecondNames(self.tenants, self.referee)
         self._unapplied = Unapplied(self.server, self.tenants, self.referee)
         self._external_names = ExternalNames(self.tenants, self.referee)
@@ -128,11 +134,35 @@ class World:
             # Kubernetes deletes a PangolinResource with its owner.
             if self._operator:
                 self.referee.edited()
+        if self._repeats and not isinstance(step, _WITHOUT_EFFECT):
+            self.check_intruders()
         self.trace += [f"  VIOLATION {it}" for it in self.violations[known:]]
 
     def ask(self, stack, *words):
         """Run a verb that is no step, and return how it ends."""
         return self.site.ask(stack, self._begin(stack), *words)
+
+    def check_intruders(self):
+        """Run `pic status` for each stack with a host that admits someone against its sources."""
+        # The start of a verb would make the referee decide whose a renamed resource is.
+        if any(map(self.referee.renamed.is_hidden, steps.WORDS)):
+            return
+        for stack in self._namespaces:
+            settings, taken = self._begin(stack), self._taken.get(stack, "")
+            if not self._intruders.find(taken=taken, has_register=self._registers.is_seen(stack)):
+                continue
+            if taken:
+                settings["takeOver"] = [full_name(taken)]
+            self.trace.append("  pic status")
+            result = self._run(self.site.ask, stack, settings, "status", "--output", "json")
+            status = json.loads(result.out or "{}")
+            self.trace.append(f"  | resources: {json.dumps(status.get('resources'))}")
+            self._check_alarms(stack, status, result.code, taken)
+
+    def _check_alarms(self, stack, status, code, taken=""):
+        held, has_register = Result(code).with_report(status).held, self._registers.is_seen(stack)
+        intruders = self._intruders.find(taken=taken, has_register=has_register, held=held)
+        self._intruders.check(intruders, status, code)
 
     def _heard(self, moment):
         request, known = moment.after, len(self.violations)
@@ -175,6 +205,12 @@ class World:
             return
         dashboard.rename(self.server, step.host)
         self.referee.edited()
+
+    def _edit_identifier(self, step):
+        lives = dashboard.lives(self.server.store, step.host)
+        if len(lives) == 1 and lives[0].stack and not lives[0].door.private:
+            dashboard.edit_identifier(self.server, step.host)
+            self.referee.edited(released=step.host)
 
     def _rename_role(self, _):
         dashboard.rename_role(self.server)
@@ -335,9 +371,9 @@ class World:
             self._acknowledge(stack, step.acknowledge)
             watcher.work("none")
         elif status and is_lucky and watcher.has_deployed and self._registers.is_seen(stack):
-            self._check_watcher(watcher, status, is_whole=step.turn == "whole")
+            self._check_watcher(stack, watcher, status, is_whole=step.turn == "whole")
 
-    def _check_watcher(self, watcher, status, *, is_whole):
+    def _check_watcher(self, stack, watcher, status, *, is_whole):
         referee = self.referee
         if is_whole:
             self.counts["checked turns of the audit"] += 1
@@ -345,12 +381,14 @@ class World:
                 referee.report(2, "", watcher.unrepaired(referee), "after a whole turn, ")
                 rows = {it["host"]: it for it in status.get("resources", ())}
                 referee.shown(rows, None)
+                self._check_alarms(stack, status, None)
             referee.report(5, "", watcher.restless())
             referee.report(7, "", watcher.unaccepted(status))
 
     def _status(self, step):
         if step.stack in self._namespaces:
             result, document = self._json("status", step.stack, self._begin(step.stack))
+            self._check_alarms(step.stack, document, result.code)
             if not self._registers.is_hidden:
                 rows = {it["host"]: it for it in document.get("resources", ())}
                 self.referee.shown(rows, result.code)
@@ -407,6 +445,7 @@ class World:
             return None
         settings = self._begin(step.stack)
         settings |= {"takeOver": [full_name(step.take_over)]} if step.take_over else {}
+        self._taken[step.stack] = step.take_over
         unchanged = ()
         if step.review or (step.acknowledge and not step.age):
             _, unchanged = self._review(step.stack, settings)
@@ -448,7 +487,7 @@ class World:
         of_referee = referee.tenancy, referee.strays, referee.hand_made, referee.edits
         own = self.logins, self._missed, self._rule_lists, self.proxies, self._renames
         own += self._blocks, self._members, self._revocations, self._second_names, self._unapplied
-        for judge in (*own, self._external_names, *of_referee, self._advice):
+        for judge in (*own, self._external_names, *of_referee, self._advice, self._intruders):
             judge.deploying(offers)
         self.trace.append("  pic up")
         before, untouchable = self.referee.sights, self._untouchable(settings)
@@ -482,6 +521,7 @@ class World:
         own = self._blocks, self._members, self._second_names, self._unapplied
         for judge in (*own, self._external_names, self.referee.edits, self.referee.renamed):
             judge.deployed(result, is_done=self._is_undisturbed)
+        self._intruders.deployed(result, is_done=self._is_undisturbed)
         self.referee.tenancy.deployed(result, is_done=is_done)
         self._outages.deployed(luck.unread, result, review)
         self._advice.deployed(result, is_done=self._is_undisturbed)
