@@ -25,6 +25,12 @@ class _Deployed(NamedTuple):
     is_counted: bool = False
 
 
+def _is_narrowed(approved, door, record):
+    """Say whether a door admits fewer than an approved one, and the dashboard has not done that."""
+    changed = {part for part, value in door.parts().items() if value != getattr(approved, part)}
+    return admitted(door) < admitted(approved) and changed.isdisjoint(record.edited)
+
+
 class Edits:
     """Knows the sources that pic may have recorded for each host, and those that it must have.
 
@@ -69,6 +75,10 @@ class Edits:
             return
         record, sources = case.record, self._read_sources(case)
         doors = dict.fromkeys((*record.doors(), *record.granted))
+        # A refused or failed run may have removed a login method that the ledger still has.
+        live = case.live(self._referee.sights[case.host])
+        if live and any(_is_narrowed(door, live.door, record) for door in doors):
+            doors[live.door] = None
         # With `pic:defaultLogin`, a host keeps the login whose annotation has gone.
         asks = invariants.with_default_login(case, [source.ask for source in sources.values()])
         with_login = {

@@ -338,14 +338,17 @@ def check_not_public(case, sight):
 def _has_waiting_list(live, asks):
     """Say whether an old list of rules lets some strangers skip a login that others meet.
 
-    `revocations` checks that the new list is not plainly stricter.
+    `revocations` checks that the new list is not plainly stricter. An unchanged list also stays
+    while the host cannot become private.
     """
     door = live.door
     challenged = STRANGERS & (admitted(OPEN.but(rules=door.rules)) - admitted(door))
     return (
         bool(challenged)
         and not live.is_shared
-        and all(ask.door.rules != door.rules for ask in asks)
+        and all(
+            ask.door.rules != door.rules or (ask.door.private and ask.is_flawed) for ask in asks
+        )
     )
 
 

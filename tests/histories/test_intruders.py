@@ -64,7 +64,7 @@ HARMLESS = {
     "password from the dashboard": [*deploy(SSO), Edit("a", "password", value=True)],
     "role from the dashboard": [*deploy(SSO), Edit("a", "roles", ("Devs",))],
     "rival": [*deploy({}), Apply("blue/a", BLOCK), Up()],
-    "resource of someone else": [Create("a"), *deploy(SSO)],
+    "resource of someone else": [Create("a"), Apply("red/c"), *deploy(SSO)],
     "held loss of the login": [*deploy(SSO), *deploy({})],
 }
 

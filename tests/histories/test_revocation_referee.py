@@ -86,6 +86,21 @@ def test_a_held_list_of_rules_may_wait_as_a_whole():
     assert world.counts["held weakened"]
 
 
+def test_an_exception_from_the_login_stays_while_the_host_cannot_become_private():
+    private = WIDE | {"visibility": "private"}
+
+    world = replay_cleanly([Apply("red/a", WIDE), Up(), Apply("red/a", private)])
+
+    assert world.referee.met["a status is checked while an intruder gets in"]
+
+
+def test_an_explicit_edit_starts_from_what_a_refused_run_has_left():
+    history = [Set({"autoApprove": "explicit"}), Apply("red/a", ROLE | PASSWORD), Up()]
+    history += [Deselect("red/a", ROLE), Up(), Apply("red/a", {"sso": "false"})]
+
+    assert replay_cleanly(history).server.reach("a.example.com") == "open"
+
+
 @pytest.mark.parametrize("mistake", MISTAKES, ids=str)
 def test_the_block_for_a_mistake_ends_with_it(mistake):
     world = replay_cleanly([Apply("red/a"), Up(), Apply("red/a", mistake), Up(), Apply("red/a")])
