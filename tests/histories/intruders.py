@@ -138,10 +138,11 @@ class Intruders:
         referee = self._referee
         for host, visits in intruders.items():
             referee.met["a status is checked while an intruder gets in"] += 1
-            if code and not status and referee.forbidden:
-                # It has failed as a whole, since the key may not list the hosts.
+            # A key that lacks an action has its own exit code, and may leave no host to show.
+            lacks_action = code == 5 and referee.forbidden
+            if lacks_action and not status.get("resources"):
                 continue
-            if code not in (6, None):
+            if code not in (6, None) and not lacks_action:
                 symptom = f"status ends with {code}"
             elif not has_alarm(status, full_name(host)):
                 symptom = "status names no missing protection"

@@ -401,7 +401,9 @@ def _unprotected(case, sight, held, *, is_deep):
     # A host that would open to strangers counts as new, and may wait for its routes.
     opens = "shared" in held and any(admitted(it.door) & STRANGERS for it in asks)
     # The wider access that a host would have behind a Gateway waits with its move there.
-    opens |= "moved" in held and any(admitted(it.door) - sight.visits for it in asks)
+    is_entering = any(ask.gateway for ask in asks) and not serving.gateways_at(live.targets)
+    waits_for_gateway = "moved" in held or ("shared" in held and is_entering)
+    opens |= waits_for_gateway and any(admitted(it.door) - sight.visits for it in asks)
     if not (case.may_be_kept(live) or "weakened" in held or opens):
         # With `pic:defaultLogin`, a host keeps the login whose annotation has gone.
         doors = dict.fromkeys((*asked_doors(asks), *asked_doors(with_default_login(case, asks))))

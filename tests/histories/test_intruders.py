@@ -16,6 +16,7 @@ from tests.histories.steps import (
     Edit,
     EditIdentifier,
     Fail,
+    Forbid,
     Leave,
     RenameRole,
     Secret,
@@ -54,6 +55,7 @@ INTRUSIONS = {
     "held removal": [NO_REMOVALS, Apply("red/c"), *deploy(SSO), Delete("red/a"), Up(), NO_SSO],
     "refused run": [*deploy({}), Deselect("red/a", DENIAL), Up(), Edit("a", "rules", ())],
     "failed write": [*deploy(TEAM), Fail(0, 500), *deploy(ROLE)],
+    "unreadable rules": [*deploy(DENIAL), Forbid("listResourceRules"), Edit("a", "rules", ())],
     "edited identifier": [*deploy({}), EditIdentifier("a"), *deploy(BLOCK), Up()],
     "refused take-over": [Create("a"), Apply("red/a", SSO | FLAW), Up(take_over="a")],
 }
