@@ -177,7 +177,9 @@ class Intruders:
         return refused
 
     def _refuse_without_register(self, case, live):
-        is_plain = case.own(live) == case.asks and not any(ask.is_proxied for ask in case.asks)
+        # Only the address of the owner's Service tells pic whose the host is.
+        is_direct = all(address.startswith("web.") for _, address, _ in live.targets)
+        is_plain = is_direct and case.own(live) == case.asks
         refused = self._refuse_unrecorded(case, live, *live.backends)
         if refused and case.record.excuse(Excuse.MEMORY_LOST, applies=not (case.asks and is_plain)):
             return NOBODY
