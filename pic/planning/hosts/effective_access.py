@@ -115,6 +115,20 @@ def compute_approved_policy(
     return _compute_takeover_policy(in_force, widest) if objects[0].offered else widest
 
 
+def without_added_members(
+    policy: AccessPolicy, entry: HostEntry, live: LiveResource
+) -> AccessPolicy:
+    """Return a policy without the members that someone has added to pic's lists.
+
+    A list of users that has also lost a name stays as it is, since an address may have changed.
+    """
+    deployed = entry.declared
+    for part in deployed.managed.intersection((*MEMBERS, Part.EMAILS)):
+        if part is not Part.USERS or set(deployed.users).issubset(live.policy.users):
+            policy = policy.with_parts_from(deployed, [part])
+    return policy
+
+
 def _compute_takeover_policy(live: AccessPolicy, remembered: AccessPolicy) -> AccessPolicy:
     """Return the approved policy of a resource that pic takes over from someone else.
 

@@ -4,7 +4,8 @@ import pytest
 
 from tests.histories import dashboard
 from tests.histories.pangolin import ANN
-from tests.support.narrowing import NO_REMOVALS, PASSWORD, TEAM, UNRELATED_MISTAKE, new_host
+from tests.support.narrowing import HOST, NO_REMOVALS, PASSWORD, TEAM, UNRELATED_MISTAKE, new_host
+from tests.support.rebuilding import digest
 
 SSO = {"sso": "true"}
 DENY = {"rules": "deny path /admin/*"}
@@ -103,11 +104,12 @@ def test_the_deployed_access_counts_while_nothing_else_is_written(host, enter_st
     assert host.check_status() == FAILS
 
 
+@pytest.mark.parametrize("enter_state", [delete_the_ingress, delete_the_annotations])
 @pytest.mark.parametrize("edit", DASHBOARD_EDITS)
-def test_an_edit_does_not_become_the_deployed_access_during_a_held_removal(host, edit):
+def test_an_edit_does_not_become_the_deployed_access_during_a_hold(host, enter_state, edit):
     annotations, part, value, visitor = DASHBOARD_EDITS[edit]
     host.deploy(**annotations)
-    delete_the_ingress(host)
+    enter_state(host)
     host.lab.up()
     deployed = host.door
     host.edit_in_dashboard(part, value)
@@ -116,6 +118,15 @@ def test_an_edit_does_not_become_the_deployed_access_during_a_held_removal(host,
 
     is_open = host.admits(visitor) if visitor else host.door != deployed and not host.door.blocked
     assert bool(host.check_status()[1]) == is_open
+
+
+def test_a_role_from_the_dashboard_goes_while_the_loss_of_the_login_is_held(host):
+    host.deploy(sso_roles="Ops")
+    held = digest(host.deploy(), HOST)
+    host.edit_in_dashboard("roles", ("Devs", "Ops"))
+
+    assert digest(host.lab.up(), HOST) == held
+    assert host.admitted == {"ops"}
 
 
 def test_the_default_login_counts_as_written(host):
