@@ -3,7 +3,7 @@
 It ignores Ingresses: an edit of one since that deployment is a change, not drift.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
@@ -22,6 +22,7 @@ from pic.planning.ownership.memory import Memory
 from pic.report.plans.ingress_words import format_field_name, format_visible_value
 from pic.run.run_context import RunContext, read_in_detail
 from pic.run.status_checks.in_force import ExpectedAccess, find_gaps, format_first_names
+from pic.run.status_checks.written import read_deployed_access
 from pic.targets.registry import load_active_targets, load_host_target
 
 NOTHING_PUBLISHED = Published()
@@ -223,23 +224,48 @@ def _compare_declared_objects(
             )
             entry = memory.register.hosts.get(live.host)
             requires_login = entry is not None and entry.requires_login
-            deployed = ExpectedAccess(declared.policy, requires_login, outdated=overwritten)
-            # A resource that another stack has adopted has no namespace, and pic has not read it.
-            gaps = tuple(find_gaps(deployed, live)) if deployed.restricts and live.namespace else ()
-            if gaps:
-                level = replace(declared.policy, unseen_login=requires_login).level
-                fields.append(FieldChange(IN_FORCE, live.policy.label, level.value))
-            if fields:
-                yield DriftedObject(host, resource.key, DriftKind.CHANGED, tuple(fields), gaps)
+            expectations = [
+                ExpectedAccess(
+                    declared.policy, requires_login, outdated=overwritten, is_deployed=True
+                )
+            ]
+            if entry and entry.held:
+                # A held removal declares the host with its edits, which the register leaves out.
+                expectations += _read_register(live, memory)
+            changed = DriftedObject(host, resource.key, DriftKind.CHANGED, tuple(fields))
+            if (checked := _with_gaps(changed, live, expectations)).fields:
+                yield checked
+
+
+def _read_register(live: LiveResource, memory: Memory) -> Iterator[ExpectedAccess]:
+    """Yield the access that the register has for a host, if that is known to be deployed."""
+    entry = memory.register.hosts.get(live.host)
+    if entry and not entry.gone and memory.is_confirmed(live.host):
+        yield read_deployed_access(live, entry, memory)
+
+
+def _with_gaps(
+    drifted: DriftedObject, live: LiveResource, expectations: Iterable[ExpectedAccess]
+) -> DriftedObject:
+    """Add why a host may admit someone whom a deployment refused."""
+    # A resource that another stack has adopted has no namespace, and pic has not read it.
+    for expected in expectations if live.namespace else ():
+        if expected.restricts and (gaps := tuple(find_gaps(expected, live))):
+            level = replace(expected.policy, unseen_login=expected.requires_login).level
+            change = FieldChange(IN_FORCE, live.policy.label, level.value)
+            return replace(drifted, fields=(*drifted.fields, change), gaps=gaps)
+    return drifted
 
 
 def _find_untracked_objects(
     state: StackState, objects: Sequence[LiveResource], memory: Memory
 ) -> Iterator[DriftedObject]:
+    """Yield the hosts that the state lacks, as after its loss, or if a job has its own state."""
     known = state.identities
     for live in Inventory(objects, memory).ours:
         if live.identity not in known:
-            yield DriftedObject(live.host, live.key, DriftKind.UNTRACKED)
+            untracked = DriftedObject(live.host, live.key, DriftKind.UNTRACKED)
+            yield _with_gaps(untracked, live, _read_register(live, memory))
 
 
 def format_text(drift: Drift, kind: HostKind = OF_OPERATOR) -> str:
@@ -276,10 +302,10 @@ def _format_object_line(drifted: DriftedObject, kind: HostKind) -> str:
         return f"- {name} is missing"
     if drifted.kind is DriftKind.GOING:
         return f"- {name} is being deleted"
-    if drifted.kind is DriftKind.UNTRACKED:
-        return f"? {name} {UNTRACKED}"
     parts = [_describe_field_change(field) for field in drifted.fields if field.path != IN_FORCE]
     parts += (make_visible(gap.message) for gap in drifted.gaps)
+    if drifted.kind is DriftKind.UNTRACKED:
+        return f"? {name} {'; '.join((UNTRACKED, *parts))}"
     return f"~ {name}: {'; '.join(parts)}"
 
 

@@ -51,10 +51,10 @@ class StackStatus:
     def get_row(self, explained: Explanation) -> StatusRow | None:
         """Return the status row of an explained host; None if it has none."""
         own = self.rows.get(explained.live.key) if explained.live else None
-        return own or self._risky_rows.get(explained.host)
+        return own or self.risky_rows.get(explained.host)
 
     @cached_property
-    def _risky_rows(self) -> Mapping[str, StatusRow]:
+    def risky_rows(self) -> Mapping[str, StatusRow]:
         """The rows with a gap in their protection, by host. pic may not control their resource."""
         return {row.host: row for row in self.rows.values() if row.risks}
 

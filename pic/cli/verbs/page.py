@@ -105,6 +105,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         lambda explanation: _find_readiness_and_chain(explanation, stack_status),
         everything=options.all,
     )
+    rows = tuple(_with_access_of_others(row, stack_status) for row in rows)
     notices = [*explainer.plan.notices, *config.remarks]
     known = _read_host_history(stack, stack_status, options, environment)
     absent = {} if options.offline else label_absent_hosts(explainer.views)
@@ -124,6 +125,14 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     reporting.write_report(page.render(shown), options.out)
     require_read(explainer.plan.unread)
     return 0
+
+
+def _with_access_of_others(row: exposure.HostRow, stack_status: StackStatus) -> exposure.HostRow:
+    """Add the access of a resource that pic does not control, if `pic status` shows it."""
+    checked = stack_status.risky_rows.get(row.host)
+    if checked and row.access in ("", exposure.DNS_ONLY):
+        return replace(row, access=checked.access)
+    return row
 
 
 def _find_readiness_and_chain(

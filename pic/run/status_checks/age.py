@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from pic.cluster.status import StatusRow
-from pic.model.access_control.policy import Part
+from pic.model.access_control.policy import MEMBERS, Part
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.register import parse_time
 from pic.run.status_checks.host import HostUnderCheck
@@ -21,6 +21,9 @@ def with_age(row: StatusRow, host: HostUnderCheck, now: str) -> StatusRow:
     live = host.live
     # Besides the block and the rules, only the parts that annotations set count.
     parts = sorted({Part.BLOCKED, Part.RULES, *host.requested.policy.managed})
+    if not live.policy.sso:
+        # Without SSO, roles and users admit nobody, so pic does not read them.
+        parts = [part for part in parts if part not in MEMBERS]
     access = [_with_time(live.get_knowledge(part), now) for part in parts]
     # A port has no paths, and Pangolin's list shows its backend. `Knowledge()` means read.
     paths = _with_time(Knowledge() if live.port else live.routing, now)

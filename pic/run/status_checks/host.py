@@ -11,7 +11,7 @@ from pic.model.plan import LiveResource, Resource
 from pic.model.register import HostEntry
 from pic.run.run_context import RunContext
 from pic.run.status_checks.in_force import ExpectedAccess
-from pic.run.status_checks.written import WrittenAccessReader
+from pic.run.status_checks.written import WrittenAccessReader, read_deployed_access
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,7 +101,7 @@ def list_hosts_to_check(
         planned_owners = planned.tenants if planned else ()
         owners = entry.tenants or planned_owners or (live.namespace,)
         if not by_plan:
-            deployed = reader.read_deployed_access(live, entry)
+            deployed = read_deployed_access(live, entry, memory)
             yield HostUnderCheck(live, entry, None, [deployed], owners, (), ())
             continue
         # Another namespace must not be able to put a host in error by asking for it.

@@ -30,12 +30,14 @@ class ExpectedAccess:
         requires_login: Whether the host needs some login, which may come from the dashboard.
         obstacles: Why pic cannot set some protection, or cannot tell what is meant.
         outdated: The credentials of the live host that may not have the value of their Secret.
+        is_deployed: Whether it comes from a deployment, and not from annotations.
     """
 
     policy: AccessPolicy = OPEN
     requires_login: bool = False
     obstacles: tuple[Stop, ...] = ()
     outdated: Collection[str] = ()
+    is_deployed: bool = False
 
     @property
     def needs_login(self) -> bool:
@@ -99,8 +101,8 @@ def _describe_shortfall(expected: ExpectedAccess, actual: AccessPolicy) -> str:
     if missing := name_missing_protection(asked, actual):
         return f"it lacks the {missing} that it should have"
     if ways_in := _list_extra_ways_in(expected, actual):
-        names = format_first_names(ways_in)
-        return f"it lets in more visitors than its annotations ask for ({names})"
+        limit = "pic has allowed" if expected.is_deployed else "its annotations ask for"
+        return f"it lets in more visitors than {limit} ({format_first_names(ways_in)})"
     if is_bypassed(actual, asked):
         return "it lets anyone in"
     for credential in asked.credentials:

@@ -23,6 +23,7 @@ from pic.planning.hosts import (
 )
 from pic.planning.hosts.claims import Claim, ClaimedHost
 from pic.planning.ownership.inventory import Inventory, make_live_form
+from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.ownership.unconfirmed_writes import find_unverified_credentials
 from pic.planning.sources.keys import PASSING
@@ -54,25 +55,16 @@ class WrittenAccessReader:
         """
         sources = self._find_sources(live, entry)
         if not sources:
-            return (self.read_deployed_access(live, entry),)
+            return (read_deployed_access(live, entry, self.memory),)
         written = self._read_sources(sources, live, entry)
         has_only_gateways = all(source.kind == names.GATEWAY for source in sources)
         if has_only_gateways or (not written.policy.has_login and _keeps_login(entry, planned)):
-            return written, self.read_deployed_access(live, entry)
+            return written, read_deployed_access(live, entry, self.memory)
         return (written,)
 
     def read_annotations(self, live: LiveResource, entry: HostEntry) -> ExpectedAccess:
         """Return the access that the sources in the namespaces of `entry` ask for together."""
         return self._read_sources(self._find_sources(live, entry), live, entry)
-
-    def read_deployed_access(self, live: LiveResource, entry: HostEntry) -> ExpectedAccess:
-        """Return the access that pic has deployed, as the register has it."""
-        policy = entry.declared
-        # A hold copies SSO from the dashboard. Beside pic's own login, that is a further way in.
-        if entry.unmanaged.sso and (policy.credentials or policy.emails):
-            policy = replace(policy, sso=False)
-        outdated = self._find_outdated_credentials(entry.access, live)
-        return ExpectedAccess(policy, entry.requires_login, outdated=outdated)
 
     def _find_sources(self, live: LiveResource, entry: HostEntry) -> list[Ingress]:
         host = HostSubject(live.host, entry, live, self._desired_resources.get(live.host))
@@ -109,7 +101,7 @@ class WrittenAccessReader:
             policy=make_declared_policy(access, sso=sso, blocked=is_blocked),
             requires_login=any(source_options.require_login for source_options in options),
             obstacles=tuple(obstacles),
-            outdated=self._find_outdated_credentials(access, live),
+            outdated=_find_outdated_credentials(access, live, self.memory),
         )
 
     def _merge_access(
@@ -149,16 +141,27 @@ class WrittenAccessReader:
         for _, message in target_limits.find_unsupported_protections(claims, self._snapshot.schema):
             yield Stop(Reason.PROTECTION_UNSUPPORTED, message)
 
-    def _find_outdated_credentials(self, access: Access, live: LiveResource) -> list[str]:
-        """Return the credentials that come from another Secret or version, or from others."""
-        if not access.credentials:
-            return []
-        unverified = dict(find_unverified_credentials(make_live_form(live), live, self.memory))
-        return [
-            credential
-            for credential, stamp in access.credentials.items()
-            if credential in unverified or stamp != getattr(live.policy, credential)
-        ]
+
+def read_deployed_access(live: LiveResource, entry: HostEntry, memory: Memory) -> ExpectedAccess:
+    """Return the access that pic has deployed, as the register has it."""
+    policy = entry.declared
+    # A hold copies SSO from the dashboard. Beside pic's own login, that is a further way in.
+    if entry.unmanaged.sso and (policy.credentials or policy.emails):
+        policy = replace(policy, sso=False)
+    outdated = _find_outdated_credentials(entry.access, live, memory)
+    return ExpectedAccess(policy, entry.requires_login, outdated=outdated, is_deployed=True)
+
+
+def _find_outdated_credentials(access: Access, live: LiveResource, memory: Memory) -> list[str]:
+    """Return the credentials that come from another Secret or version, or from others."""
+    if not access.credentials:
+        return []
+    unverified = dict(find_unverified_credentials(make_live_form(live), live, memory))
+    return [
+        credential
+        for credential, stamp in access.credentials.items()
+        if credential in unverified or stamp != getattr(live.policy, credential)
+    ]
 
 
 def _keeps_login(entry: HostEntry, planned: Resource | None) -> bool:

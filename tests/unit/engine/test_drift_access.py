@@ -4,7 +4,7 @@ import pytest
 
 from tests.histories import dashboard
 from tests.histories.pangolin import ANN
-from tests.support.narrowing import HOST, PASSWORD, TEAM, new_host
+from tests.support.narrowing import HOST, NO_REMOVALS, PASSWORD, TEAM, new_host
 from tests.support.wording import says
 
 SSO = {"sso": "true"}
@@ -84,3 +84,29 @@ def test_a_resource_with_an_edited_identifier_is_read(host, has_sso, code):
     result = host.ask("drift")
     assert result.code == code
     assert says(result.out, HOST)
+
+
+def test_without_the_state_the_register_says_what_was_deployed(host):
+    host.deploy(**SSO)
+    host.site.lose_state("prod")
+    assert host.ask("drift").code == 0
+
+    host.edit_in_dashboard("rule", "allow path /*")
+
+    result = host.ask("drift")
+    assert result.code == 7
+    assert says(result.out, HOST, "allow path /*")
+
+
+def test_a_run_during_a_held_removal_hides_no_edit(host):
+    host.deploy(**OPS)
+    host.lab.settings |= NO_REMOVALS
+    host.site.delete("Ingress", "red", "a")
+    host.lab.up()
+    assert host.ask("drift").code == 0
+    host.edit_in_dashboard("roles", ("Devs", "Ops"))
+
+    host.lab.up()
+
+    assert (host.admits("dev"), host.ask("drift").code) == (True, 7)
+    assert says(host.read_status()[1]["message"], "Devs", "dashboard")

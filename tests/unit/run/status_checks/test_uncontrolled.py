@@ -88,7 +88,9 @@ def test_an_edited_identifier_is_named_by_each_report(host):
     assert says(host.ask("status").out, "identifier")
     assert HOST in host.ask("status", "--access", "public").out
     assert says(host.ask("explain", HOST).out.splitlines()[:5], "not in force", "lacks the block")
-    assert "lacks the block" in host.ask("page").out
+    page = host.ask("page").out
+    assert "lacks the block" in page
+    assert "2 public" in page
 
 
 def test_an_identifier_that_only_looks_like_a_marker_hides_nothing(host):
