@@ -19,7 +19,7 @@ from dev.pangolin_api.api import Api
 from dev.pangolin_api.installation import Installation
 from dev.pangolin_api.listener import Listener
 from dev.pangolin_api.messages import Answer, Refusal, Request, plain
-from dev.pangolin_api.profiles import NEWEST, Version
+from dev.pangolin_api.profiles import NEWEST, V1_19, Version
 from dev.pangolin_api.routes import Route, reach, routes_of
 from dev.pangolin_api.store import ACTIONS, Key, Store
 from dev.pangolin_api.tampering import Alter
@@ -233,6 +233,18 @@ class Pangolin:
             for row in self.store.targets.values():
                 if is_checked(row) and self.store.sites[row["siteId"]]["type"] == "newt":
                     row["hcHealth"] = state
+
+    def remove_user(self, user: str) -> None:
+        """Remove a user from the organisation, as the dashboard does. Policies still list them."""
+        with self._change:
+            store = self.store
+            store.users[user]["orgId"] = None
+            # Before 1.19 there are no policies, so `inline` stands for a resource's own rows.
+            own_rows = store.own if self.version >= V1_19 else store.inline
+            for access in own_rows.values():
+                access.users = [other for other in access.users if other != user]
+            for row in store.private.values():
+                row["userIds"] = [other for other in row["userIds"] if other != user]
 
     def die(self, reason: str) -> None:
         """Crash: cut all connections without an answer. The database stays."""

@@ -146,6 +146,9 @@ class Store:
         deciding, inline = self.deciding(resource), self.inline[resource]
         policy = in_force(deciding, self.own[resource], None if deciding is inline else inline)
         policy.needs_certificate &= self.resources[resource]["ssl"]
+        # A policy still lists a user who has left the organisation, but the proxy refuses them.
+        org = self.resources[resource]["orgId"]
+        policy.users = [user for user in policy.users if self.users[user]["orgId"] == org]
         return policy
 
     def demand_certificate(self, policy: Policy) -> None:

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from dev.pangolin_api import NEWEST, V1_19, V1_22, V1_24, V1_27, Pangolin, Version, Visitor
+from dev.pangolin_api import NEWEST, V1_18, V1_19, V1_22, V1_24, V1_27, Pangolin, Version, Visitor
 from tests.support.pangolin_api import HOST, Caller
 
 ONE = "/resource/1"
@@ -46,6 +46,32 @@ def test_a_login_lets_in_the_roles_users_and_emails_of_the_methods_that_are_on(
         "open",
         "login",
     ]
+
+
+@pytest.mark.parametrize("version", [V1_22])
+def test_a_user_who_has_left_the_organisation_stays_in_the_policy_and_is_out(call: Caller) -> None:
+    user = call.server.store.user("home", "ann@example.com")
+    call("POST", f"{ONE}/users", {"userIds": [user]})
+
+    call.server.remove_user(user)
+
+    policy = call("GET", f"{ONE}/policies")[1]["defaultPolicy"]
+    assert [row["userId"] for row in policy["users"]] == [user]
+    assert call("GET", "/org/home/users")[1]["users"] == []
+    assert call("POST", f"{ONE}/users", {"userIds": [user]})[0] == 403
+    assert call.server.reach(HOST, "/", Visitor(user=user)) == "login"
+
+
+@pytest.mark.parametrize("version", [V1_18, V1_22])
+def test_a_user_who_has_left_the_organisation_is_gone_from_own_rows(call: Caller) -> None:
+    user = call.server.store.user("home", "ann@example.com")
+    call("POST", f"{ONE}/users", {"userIds": [user]})
+    call.server.store.migrate(1)
+    assert len(call("GET", f"{ONE}/users")[1]["users"]) == 1
+
+    call.server.remove_user(user)
+
+    assert call("GET", f"{ONE}/users")[1]["users"] == []
 
 
 def test_under_a_shared_policy_a_login_reads_back_as_set_and_has_no_effect(call: Caller) -> None:

@@ -44,7 +44,7 @@ def change_address(lab):
 
 
 def remove_user(lab):
-    lab.server.store.users[ANN]["orgId"] = "elsewhere"
+    lab.server.remove_user(ANN)
 
 
 @pytest.mark.parametrize(
@@ -58,6 +58,7 @@ def test_the_rest_is_deployed_and_later_runs_change_nothing(lab, lose_name, gone
     live, entries = read_live(lab), lab.register
     assert ([port for *_, port in live.targets], len(live.door.rules)) == ([81], 1)
     assert list_members(lab) == {DEVS, OPS, ANN, BOB} - gone
+    assert {user for user, _ in lab.server.store.user_resources} == {ANN, BOB} - gone
     assert json.loads(lab.pic("diff", "--output", "json").out)["updated"] == []
     for flags in ((), ("--full",)):
         assert (lab.up(*flags).code, read_live(lab), lab.register) == (0, live, entries)
