@@ -220,8 +220,10 @@ def test_a_host_that_was_protected_by_hand_does_not_come_back_public(site):
     for rule in (allowed, {"action": "DROP", "match": "PATH", "value": "/*", "priority": 2}):
         site.api("PUT", f"{path}/rule", rule)
     words = ("locked", "office")
-    for word in (*words, "stays"):
+    for word in words:
         site.ingress(word, {})
+    # With the Service of the protected hosts, this one would be held as their public second name.
+    site.ingress("stays", {}, (("/", "Prefix", "b"),))
     site.stage.settings(takeOver=[site.host(word) for word in words])
     pic(site, 0, "up")
     gets(site, locked=LOGIN, office=REFUSED)
