@@ -22,6 +22,7 @@ from pic.core.http import Pool, make_pool
 from tests.support.http_server import StandInServer
 
 PROXY, PROXY_CA = "PANGOLIN_TEST_PROXY", "PANGOLIN_TEST_PROXY_CA"
+BACKEND_TLS = "PANGOLIN_TEST_BACKEND_TLS"
 LOGIN, REFUSED, NO_ROUTE = "login", "refused", "no route"
 FREE_PORT = ("127.0.0.1", 0)
 # In this header of its answer, a backend returns those of the request, as JSON.
@@ -77,7 +78,10 @@ def backend(name: str, folder: Path, address: tuple[str, int] = FREE_PORT) -> It
     with StandInServer(address, _H2c if name == "h2c" else _Echo) as server:
         server.name = name  # type: ignore[attr-defined]
         if name == "tls" or server.server_port == 443:
-            tls.make(folder)
+            if trusted := os.environ.get(BACKEND_TLS):
+                folder = Path(trusted)
+            else:
+                tls.make(folder)
             server.socket = tls.context(folder).wrap_socket(server.socket, server_side=True)
         Thread(target=server.serve_forever, daemon=True).start()
         try:
