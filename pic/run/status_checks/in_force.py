@@ -134,6 +134,8 @@ def _list_extra_ways_in(expected: ExpectedAccess, actual: AccessPolicy) -> list[
     allowed = replace(asked.with_unmanaged_from(actual), rules=asked.rules)
     if expected.requires_login and not asked.has_login:
         allowed = allowed.with_parts_from(actual, LOGINS)
+    # Where no login is expected, an `allow` matters only if it gets past a `deny`.
+    allowed = replace(allowed, was_read_without_login=not allowed.has_login)
     widenings = find_widenings(allowed, actual)
     return [_describe_way_in(widening) for widening in widenings if widening.part in parts]
 

@@ -124,6 +124,10 @@ class WrittenAccessReader:
         deployed: dict[str, Any] = {
             part: getattr(entry.access, part) for part in OPTIONAL if PASSING[part] in unseen
         }
+        if access.rules and deployed.get(Part.RULES):
+            # The remaining sources decide first, and the missing one may have added the rest.
+            rules = dict.fromkeys((*access.rules, *deployed[Part.RULES]))
+            access = replace(access, rules=tuple(rules))
         access = access.with_defaults(Access(**deployed)).with_cleared_parts(entry.access)
         # The register is written first, so it lacks a part that a failed write has left in place.
         return access.with_defaults(self.memory.find_access_to_clear(entry.host))

@@ -68,7 +68,7 @@ def test_an_annotation_that_is_not_deployed_is_no_drift(host):
 def test_a_former_user_and_a_renamed_role_admit_nobody_new(host):
     host.deploy(**TEAM)
 
-    host.server.store.users[ANN]["orgId"] = "elsewhere"
+    host.server.remove_user(ANN)
     dashboard.rename_role(host.server)
 
     assert host.ask("drift").code == 0

@@ -60,6 +60,24 @@ def test_a_take_over_that_waits_is_compared(host, prepare, access, annotations, 
     assert host.check_status() == expected
 
 
+def test_a_take_over_ends_the_alarm(host):
+    create_by_hand(host, {})
+    host.lab.settings["takeOver"] = [HOST]
+    host.apply(**SSO)
+    assert host.check_status() == FAILS
+
+    host.lab.up()
+
+    assert not host.admits("stranger")
+    assert host.check_status() == PASSES
+
+
+def test_a_refused_host_that_nothing_serves_raises_no_alarm(host):
+    host.deploy(**SSO, tunnel_name="nowhere")
+
+    assert host.check_status() == PASSES
+
+
 def test_a_resource_that_pic_may_not_read_is_unverified(host):
     refuse_take_over(host, {"sso": True})
     host.deploy(**SSO)

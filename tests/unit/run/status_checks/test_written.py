@@ -129,6 +129,20 @@ def test_a_role_from_the_dashboard_goes_while_the_loss_of_the_login_is_held(host
     assert host.admitted == {"ops"}
 
 
+@pytest.mark.parametrize("login", [SSO, {"sso_roles": "Ops"}])
+def test_the_access_of_a_deleted_gateway_counts_as_written(host, login):
+    host.way = "gateway"
+    host.annotate_gateways(**login, rules="allow path /api/*")
+    host.deploy(**DENY)
+    host.delete_gateways()
+    host.lab.up()
+    assert not host.check_status()[1]
+
+    host.edit_in_dashboard("rule", "allow path /*")
+
+    assert host.check_status() == FAILS
+
+
 def test_the_default_login_counts_as_written(host):
     host.lab.settings["defaultLogin"] = True
     host.deploy()
@@ -150,7 +164,7 @@ def test_the_default_login_does_not_count_for_an_older_public_host(host):
 
 
 def remove_ann(host):
-    host.server.store.users[ANN]["orgId"] = "elsewhere"
+    host.server.remove_user(ANN)
 
 
 def rename_role(host):
