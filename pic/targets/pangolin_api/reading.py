@@ -16,8 +16,12 @@ from pic.model.published import (
 )
 from pic.settings.parse import Settings
 from pic.targets.base.interface import ReadTimeouts
-from pic.targets.pangolin_api.client import client, identity_providers, private
-from pic.targets.pangolin_api.client.connection import PangolinTimeouts
+from pic.targets.pangolin_api.client import identity_providers, private
+from pic.targets.pangolin_api.client.connection import (
+    PangolinTimeouts,
+    open_connection,
+    read_api_key,
+)
 from pic.targets.pangolin_api.client.errors import NoRouteError, RejectedError, make_invalid_error
 from pic.targets.pangolin_api.client.openapi import Dialect
 from pic.targets.pangolin_api.client.reading import Reader, fetch_dialect
@@ -35,13 +39,15 @@ def open_reader(
     Raises:
         PangolinError: The key is malformed, or the server is unreachable, no Pangolin or too old.
     """
-    server = client.ApiServer(settings.pangolin_url, settings.pangolin_org, settings.pangolin_ca)
-    waits = None
+    waits = PangolinTimeouts()
     if timeouts:
         # With more retries, one request that hangs would outlast the watcher's Lease.
         waits = PangolinTimeouts(connect=timeouts.connect, read=timeouts.response, retries=1)
-    remembered_dialect = Dialect(resource_segment) if resource_segment else None
-    return client.connect(server, environment, waits, remembered_dialect).reader
+    # `client.connect` would make the watcher load all the code that writes.
+    key = read_api_key(environment)
+    connection = open_connection(settings.pangolin_url, key, waits, settings.pangolin_ca)
+    dialect = Dialect(resource_segment) if resource_segment else fetch_dialect(connection)
+    return Reader(connection, dialect, settings.pangolin_org)
 
 
 def fetch_published(
