@@ -324,14 +324,14 @@ class Stage:
         assert run.code == code, run
         return json.loads(run.out)
 
-    def drift(self) -> list[tuple[str, str, Any, Any]]:
+    def drift(self, code: int = 0) -> list[tuple[str, str, Any, Any]]:
         """Return what `pic drift` finds, with the first label of each host.
 
         A changed field is its path, its declared value and its live one. Anything else is its kind.
         """
         return [
             (it["host"].partition(".")[0], part["path"], part.get("declared"), part.get("live"))
-            for it in self.query("drift")["drift"]
+            for it in self.query("drift", code=code)["drift"]
             for part in it["fields"] or [{"path": it["kind"]}]
         ]
 

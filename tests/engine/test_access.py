@@ -150,7 +150,8 @@ def _what_the_dashboard_changed_is_drift_and_comes_back(bench: Bench) -> None:
     ask("POST", paths["members"], {"enabled": False})
     ask("DELETE", paths["mailed"])
 
-    drift = stage.drift()
+    drift = stage.drift(code=7)
+    assert [word for word, path, *_ in drift if path == "access in force"] == ["ruled"]
     assert ("ruled", "spec.access.rules") in [it[:2] for it in drift]
     assert ("ruled", "spec.access.stickySession", True, False) in drift
     assert ("members", "spec.enabled", True, False) in drift

@@ -95,7 +95,10 @@ def test_a_password_is_written_once_for_each_change(stage, pangolin):
 
     (row,), _ = rows(pangolin)
     Caller(pangolin)("POST", f"/resource/{row['resourceId']}/password", {"password": "by-hand"})
-    assert [(word, live) for word, _, _, live in stage.drift()] == [("www", BY_OTHERS)]
+    assert [(word, live) for word, _, _, live in stage.drift(code=7)] == [
+        ("www", BY_OTHERS),
+        ("www", "login"),
+    ]
     pic(stage, "up", "--full")
     assert passwords(pangolin) == 4
     assert "-word" not in stage.state_file.read_text()
