@@ -8,7 +8,15 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from pic.model.access_control.access import CREDENTIALS
-from pic.model.access_control.policy import LOGINS, OPEN, AccessPolicy, Part, is_bypassed
+from pic.model.access_control.policy import (
+    LOGINS,
+    MEMBERS,
+    OPEN,
+    PART_LABELS,
+    AccessPolicy,
+    Part,
+    is_bypassed,
+)
 from pic.model.access_control.widening import Widening, find_widenings
 from pic.model.knowledge import Basis
 from pic.model.notices import Reason, Stop
@@ -83,7 +91,21 @@ def _describe_unread_access(expected: ExpectedAccess, live: LiveResource) -> str
     do_rules_matter = live.policy.has_login or expected.policy.rules
     if rules.basis is Basis.UNKNOWN and do_rules_matter and not is_closed(live.policy):
         return f"pic cannot read its rules, which may let anyone in: {rules.why}"
+    for part in _select_lists_to_compare(expected.policy, live.policy):
+        members = live.get_knowledge(part)
+        if members.basis is Basis.UNKNOWN:
+            return f"pic cannot read its {PART_LABELS[part]}: {members.why}"
     return ""
+
+
+def _select_lists_to_compare(asked: AccessPolicy, actual: AccessPolicy) -> list[Part]:
+    """Return the expected lists of roles, users and addresses by which visitors can log in now."""
+    if is_closed(actual) or not asked.has_login:
+        return []
+    in_use = [*MEMBERS] if actual.sso else []
+    if actual.emails is not None:
+        in_use.append(Part.EMAILS)
+    return [part for part in in_use if part in asked.managed]
 
 
 def _make_obstacle_problem(cause: Stop, actual: AccessPolicy) -> HostProblem:

@@ -9,6 +9,7 @@ from pic.model.host_kinds import IN_PANGOLIN
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.notices import Ref
 from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
+from pic.model.published import Members
 from pic.model.resource_types import KIND
 from pic.targets.pangolin_api import spec_changes
 
@@ -23,6 +24,7 @@ class PangolinHost(LiveResource):
         renamed: The host that someone has given it in place of `host`, unless pic follows that.
         read_at: When the oldest of the parts that were read was read, in RFC 3339.
         remembered_at: When a deployment last compared the other parts with the register.
+        members: The roles and users of the organisation; None if pic has not asked for them.
     """
 
     found: AccessPolicy | None = None
@@ -30,6 +32,7 @@ class PangolinHost(LiveResource):
     renamed: str = ""
     read_at: str = field(default="", compare=False)
     remembered_at: str = field(default="", compare=False)
+    members: Members | None = field(default=None, compare=False, repr=False)
 
     kind = IN_PANGOLIN
     is_observed = True
@@ -62,6 +65,9 @@ class PangolinHost(LiveResource):
         """Return whether a part of `policy` was read, is only remembered, or is unknown."""
         if why := self.policy.get_unread_reason(part):
             return Knowledge(Basis.UNKNOWN, why=why)
+        # Without the organisation's list, pic has only ids, which it cannot compare with names.
+        if self.members and part in self.members.unread and getattr(self.policy, part):
+            return Knowledge(Basis.UNKNOWN, why=self.members.unread[part])
         if part in self.policy.remembered:
             return Knowledge(Basis.REMEMBERED, self.remembered_at)
         return Knowledge(Basis.READ, self.read_at)

@@ -206,6 +206,7 @@ def convert_row(
         or (row.enabled and not spec.enabled),
         read_at=read_at,
         remembered_at=published.deep_read,
+        members=published.members,
     )
 
 
