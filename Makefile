@@ -41,12 +41,12 @@ setup: $(VENV)/.ready ## Creates .venv with the pinned packages
 
 $(VENV)/.ready: requirements-dev.txt pyproject.toml
 $(TRY)/.ready: requirements.txt
-$(PUBLISHING)/.ready: dev/publishing.txt
+$(PUBLISHING)/.ready: dev/releasing/publishing.txt
 $(VENV)/.ready $(TRY)/.ready $(PUBLISHING)/.ready:
 	@echo "setup: installing $(filter %.txt,$^) into $(@D)"
-	@dev/venv.sh $(@D) $(PYTHON)
-	@dev/install.sh $(@D) --require-hashes -r $(filter %.txt,$^)
-	@$(if $(filter pyproject.toml,$^),dev/install.sh $(@D) --no-build-isolation --editable .)
+	@dev/setup/venv.sh $(@D) $(PYTHON)
+	@dev/setup/install.sh $(@D) --require-hashes -r $(filter %.txt,$^)
+	@$(if $(filter pyproject.toml,$^),dev/setup/install.sh $(@D) --no-build-isolation --editable .)
 	@touch $@
 
 test: setup ## Runs the quick tests that need only Python
@@ -63,7 +63,7 @@ lint: types types-darwin ## Checks the style, the types and the imports
 	@$(VENV)/bin/ruff check .
 	@$(VENV)/bin/ruff format --check .
 	@$(VENV)/bin/lint-imports --no-logo
-	@$(PY) -m dev.marks
+	@$(PY) -m dev.checks.marks
 
 types: setup ## Checks only the types
 	@$(VENV)/bin/mypy
@@ -87,10 +87,10 @@ expected: setup ## Rewrites the expected wording of messages; ARGS=tests/unit/cl
 	@$(MAKE) --no-print-directory test-python ARGS="--snapshot-update $(ARGS)"
 
 docs: setup ## Writes the generated pages and files
-	@$(PY) -m dev.docs
+	@$(PY) -m dev.manual.docs
 
 pictures: setup ## Draws the pictures of the manual; needs Chromium
-	@$(PY) -m dev.pictures
+	@$(PY) -m dev.manual.pictures
 
 # The platform is named, so that every machine writes the same files.
 lock: COMPILE = $(VENV)/bin/uv pip compile --quiet --no-strip-extras --generate-hashes --no-header --no-annotate \
@@ -99,7 +99,7 @@ lock: COMPILE = $(VENV)/bin/uv pip compile --quiet --no-strip-extras --generate-
 lock: setup ## Compiles the lock files
 	@for out in requirements.txt "requirements-dev.txt --extra dev"; do \
 	  $(COMPILE) --constraint dev/constraints.txt pyproject.toml --output-file $$out || exit; done
-	@$(COMPILE) dev/publishing.in --output-file dev/publishing.txt
+	@$(COMPILE) dev/releasing/publishing.in --output-file dev/releasing/publishing.txt
 
 test-engine: toolchain servers ## Runs the tests on the real engine, API server and browser; TESTS=tests/cluster WEEKLY=no
 	@$(PY) -m pytest -q -n $(WORKERS) --dist loadgroup -m "$(HEAVY_SELECTED)" $(TESTS) $(ARGS)
@@ -125,16 +125,16 @@ ci-rest: ## Runs the steps of ci after make test
 ##@ Demos and local servers
 
 demo: setup ## Exposes two hosts and holds a dropped login, on a temporary cluster
-	@$(PY) -m dev.demo
+	@$(PY) -m dev.demos.demo
 
 demo-pangolin: demo ## Is another name for demo
 
 demo-pihole: setup ## Shows pic with Pi-hole
 	@$(PY) -m dev.pihole fetch
-	@$(PY) -m dev.demo_pihole
+	@$(PY) -m dev.demos.demo_pihole
 
 practice: toolchain ## Runs a cluster and a simulated Pangolin for the tutorial
-	@$(PY) -m dev.practice
+	@$(PY) -m dev.demos.practice
 
 cluster: toolchain ## Runs only a control plane; ARGS=--gateway-api
 	@$(PY) -m dev.controlplane $(ARGS)
@@ -158,8 +158,8 @@ engine: setup ## Finds or builds only Pulumi and its plugin
 	@$(PY) -m dev.toolchain --engine
 
 servers: setup ## Installs other programs for the tests, such as Helm and Traefik
-	@dev/packages.sh
-	@$(PY) -m dev.programs
+	@dev/setup/packages.sh
+	@$(PY) -m dev.setup.programs
 	@$(PY) -m dev.pihole fetch
 
 wheel: $(PUBLISHING)/.ready ## Builds the wheel and the source archive into dist/
@@ -171,7 +171,7 @@ image: setup ## Builds the image with buildah, as root; ARGS="--tag TAG"
 	@$(PY) -m dev.image $(ARGS)
 
 docs-site: setup $(PUBLISHING)/.ready ## Builds the manual into site/, and checks its links
-	@$(PY) -m dev.docs_site
+	@$(PY) -m dev.manual.docs_site
 	@$(PUBLISHING)/bin/mkdocs build --strict
 
 clean: ## Removes what the targets have created in the checkout
@@ -191,7 +191,7 @@ compare: setup ## Lists where the checkout behaves unlike a commit; BASE=main HI
 test-fast: test ## Is another name for test
 
 test-newest: toolchain ## Tests the program, the providers and the driver with the newest Pulumi SDKs
-	@dev/newest_sdks.sh
+	@dev/checks/newest_sdks.sh
 
 test-traefik: toolchain servers ## Compares plans with a real Traefik; SETUPS=500 SEED=1
 	@$(PY) -m tests.traefik --count $(or $(SETUPS),500) --seed $(SEED) $(ARGS)
@@ -231,7 +231,7 @@ chaos: setup toolchain ## Runs the watcher among failures; CHAOS_SECONDS=120 CHA
 	@CHAOS_SEED=$(or $(CHAOS_SEED),$(SEED)) $(PY) -m dev.chaos
 
 fuzz: setup ## Plans 20,000 mutated manifests; SEED=1 ARGS="--corpus FOLDER"
-	@$(PY) -m dev.fuzz --seed $(SEED) $(ARGS)
+	@$(PY) -m dev.checks.fuzz --seed $(SEED) $(ARGS)
 
 ##@ Benchmarks
 

@@ -1,4 +1,4 @@
-# `make docs-site` builds the site. dev/docs_site.py first copies the pages into docs_dir.
+# `make docs-site` builds the site. dev/manual/docs_site.py first copies the pages into docs_dir.
 site_name: pic
 docs_dir: .toolchain/site
 use_directory_urls: false

@@ -19,9 +19,10 @@ from bench.options import ROWS, Options, read_options
 from bench.rounds import Rounds
 from bench.stage import open_stage
 from bench.table import Sample
-from dev import standalone, toolchain
+from dev import toolchain
 from dev.controlplane import ControlPlaneError
-from dev.workspace import ROOT
+from dev.harness import standalone
+from dev.harness.workspace import ROOT
 from pic.core.errors import PicError
 
 OUT = ROOT / "bench" / "out"

@@ -11,8 +11,9 @@ from bench import commands, pangolin, watch
 from bench.errors import BenchError
 from bench.observer import resident_mb
 from bench.pangolin import SSO, Site
-from dev import toolchain, watchers
+from dev import toolchain
 from dev.controlplane.processes import Deadline
+from dev.harness import watchers
 from dev.pangolin_api import Pangolin
 from pic.settings.stack_file import StackFile
 

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from bench.running import Command
-from dev.workspace import ROOT, Workspace
+from dev.harness.workspace import ROOT, Workspace
 
 STACK = "dev"
 DIFFERS = 1  # the exit code of kubectl diff if it finds a difference

@@ -16,8 +16,9 @@ from bench import commands
 from bench.__main__ import EXPECTED_ERRORS
 from bench.running import run as run_command
 from bench.stage import NAMESPACE, open_stage
-from dev import standalone, toolchain
-from dev.workspace import ROOT, bare_workspace
+from dev import toolchain
+from dev.harness import standalone
+from dev.harness.workspace import ROOT, bare_workspace
 
 GOAL, PACKAGE_GOAL = 1.2, 1.3
 PROJECT = "name: infra\nruntime: {name: python, options: {toolchain: pip, virtualenv: .venv}}\n"

@@ -15,8 +15,8 @@ from pathlib import Path
 from statistics import median
 
 from bench.plan import HOSTS_PER_INGRESS, LABEL, make_snapshot
-from dev import browser
-from dev.browser import Browser, BrowserError
+from dev.harness import browser
+from dev.harness.browser import Browser, BrowserError
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.ownership.owner_kinds import Ownership
 from pic.report import page

@@ -22,10 +22,10 @@ from bench.errors import BenchError
 from bench.importing import ImportRun
 from dev import toolchain
 from dev.controlplane import ControlPlane, ControlPlaneError
+from dev.harness.workspace import ROOT, Workspace, workspace
 from dev.pangolin_api import MEASURED, Pangolin
 from dev.pangolin_api.real import UnfitError
 from dev.toolchain import Toolchain
-from dev.workspace import ROOT, Workspace, workspace
 from pic.settings.stack_file import StackFile
 
 OUT = ROOT / "bench" / "out" / "pangolin.json"

@@ -22,10 +22,10 @@ from bench.errors import BenchError
 from bench.running import Command, run
 from dev import toolchain
 from dev.controlplane import ControlPlane, ControlPlaneError
+from dev.harness.workspace import ROOT, Workspace, workspace
 from dev.pihole import MEASURED, PiHole, PiHoleError
-from dev.probing import Probe, ProbeCounts
+from dev.pihole.probing import Probe, ProbeCounts
 from dev.toolchain import Toolchain
-from dev.workspace import ROOT, Workspace, workspace
 from pic.settings.stack_file import StackFile
 
 OUT = ROOT / "bench" / "out" / "pihole.json"

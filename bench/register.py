@@ -16,8 +16,9 @@ from bench.__main__ import EXPECTED_ERRORS, OUT
 from bench.errors import BenchError
 from bench.running import run as run_command
 from bench.stage import Stage, open_stage
-from dev import standalone, toolchain
-from dev.workspace import ROOT
+from dev import toolchain
+from dev.harness import standalone
+from dev.harness.workspace import ROOT
 from pic.settings.stack_file import StackFile
 
 # Where bench.stage keeps the register.

@@ -10,7 +10,7 @@ from bench.options import Options
 from bench.running import Command, run
 from bench.stage import Stage, open_stage
 from bench.table import Record, Sample
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 
 # Beyond that, a run of the naive program takes minutes.
 NAIVE_HOSTS = 50

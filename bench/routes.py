@@ -16,8 +16,9 @@ from bench import commands
 from bench.__main__ import EXPECTED_ERRORS
 from bench.running import Command
 from bench.stage import DOMAIN, NAMESPACE, Stage, open_stage
-from dev import standalone, toolchain
+from dev import toolchain
 from dev.gateway_api.objects import gateway, route
+from dev.harness import standalone
 from pic.settings.stack_file import StackFile
 
 GOAL = 1.2

@@ -9,7 +9,7 @@ from bench.errors import BenchError
 from bench.observer import Observer, processor_seconds
 from bench.table import Sample
 from dev.controlplane import ControlPlane
-from dev.workspace import Workspace
+from dev.harness.workspace import Workspace
 
 SECONDS = 3_600
 TAIL_LINES = 20

@@ -16,9 +16,9 @@ from bench.running import Command, Runner
 from bench.table import Sample
 from dev.controlplane import ControlPlane
 from dev.controlplane.processes import Deadline
-from dev.pangolin import verified_domain
+from dev.harness.pangolin import verified_domain
+from dev.harness.workspace import Workspace, workspace
 from dev.toolchain import Toolchain
-from dev.workspace import Workspace, workspace
 from pic.cluster import listing
 from pic.cluster.listing import ApiTransport
 from pic.engine.declare import scope

@@ -18,9 +18,9 @@ from bench.rounds import Rounds
 from bench.running import TAIL_LINES, settle
 from bench.stage import NAMESPACE, RESOURCES, Stage, ingress, service
 from bench.table import Sample
-from dev import watchers
 from dev.controlplane.processes import Deadline
-from dev.workspace import Workspace
+from dev.harness import watchers
+from dev.harness.workspace import Workspace
 from pic.cluster.listing import NETWORKING, ApiTransport
 from pic.core.errors import ClusterError
 from pic.core.json_values import as_map

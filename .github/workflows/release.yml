@@ -61,7 +61,7 @@ jobs:
           fi
           printf 'image=%s\ncharts=%s\n' "$IMAGE" "$charts" >> "$GITHUB_OUTPUT"
       - run: python -m pip install --require-hashes --requirement requirements-dev.txt
-      - run: python -m dev.release
+      - run: python -m dev.releasing.release
         env:
           IMAGE: ${{ steps.names.outputs.image }}
       - run: python -m hatchling build
@@ -90,7 +90,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
       - name: Give the image's source its version and its links
-        run: python3 -m dev.release
+        run: python3 -m dev.releasing.release
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with: {name: dist, path: dist}
       - name: Log in to the registry

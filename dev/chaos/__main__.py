@@ -39,8 +39,8 @@ from dev.chaos.world import Key, World
 from dev.controlplane import ControlPlane, ControlPlaneError
 from dev.controlplane.api import Api
 from dev.controlplane.proxy import Proxy, proxied
+from dev.harness.workspace import Workspace, workspace
 from dev.pihole import PiHole
-from dev.workspace import Workspace, workspace
 
 SECONDS = float(os.environ.get("CHAOS_SECONDS", "120"))
 SEED = int(os.environ.get("CHAOS_SEED") or 1)

@@ -14,7 +14,7 @@ from pathlib import Path
 from time import monotonic
 
 from dev.chaos.stage import PLATFORM, STACK
-from dev.workspace import SUPERVISOR, Workspace
+from dev.harness.workspace import SUPERVISOR, Workspace
 from pic.core.supervisor import read_process_table
 
 DOWN_SECONDS = (0.2, 2.0)

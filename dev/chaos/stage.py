@@ -13,9 +13,9 @@ from dev.chaos.judge import HOSTILE
 from dev.chaos.world import DOMAIN, NAMESPACES
 from dev.controlplane import ControlPlane
 from dev.controlplane.api import APPLY, Api
-from dev.pangolin import verified_domain
+from dev.harness.pangolin import verified_domain
+from dev.harness.workspace import Workspace
 from dev.pihole import PiHole
-from dev.workspace import Workspace
 from pic.settings.stack_file import StackFile
 
 STACK, STACK_ID = "chaos", "c4a05c4a05c4a05c"

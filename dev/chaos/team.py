@@ -8,7 +8,7 @@ from subprocess import CompletedProcess
 from dev.chaos import holds
 from dev.chaos.holds import GivenUp, Hold
 from dev.chaos.stage import PLATFORM, STACK
-from dev.workspace import Workspace
+from dev.harness.workspace import Workspace
 
 
 @dataclass

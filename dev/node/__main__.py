@@ -7,9 +7,9 @@ import os
 import platform
 import sys
 
-from dev import programs
 from dev.image.__main__ import make as make_image
 from dev.node import disks, images, qemu
+from dev.setup import programs
 from dev.toolchain.context import Context
 from dev.toolchain.errors import ToolchainError
 

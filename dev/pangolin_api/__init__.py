@@ -4,7 +4,7 @@ Each profile answers as that version does, its oddities included. `Pangolin.rout
 proxy would serve, and `Pangolin.reach` who could reach a host now.
 """
 
-from dev.faults import Fault
+from dev.harness.faults import Fault
 from dev.pangolin_api.policies import Policy
 from dev.pangolin_api.profiles import (
     NEWEST,

@@ -13,7 +13,7 @@ from typing import Literal, Self
 
 from dev.controlplane.ports import ReservedPort
 from dev.controlplane.workdir import WorkDir
-from dev.faults import Fault, Faults
+from dev.harness.faults import Fault, Faults
 from dev.pangolin_api import tls
 from dev.pangolin_api.api import Api
 from dev.pangolin_api.installation import Installation

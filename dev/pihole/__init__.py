@@ -1,6 +1,6 @@
 """Simulates a Pi-hole v6 for tests and demos: the API as measured on FTL 6.4.1, a real dnsmasq."""
 
-from dev.faults import Fault
+from dev.harness.faults import Fault
 from dev.pihole.dns import dnsmasq
 from dev.pihole.errors import PiHoleError
 from dev.pihole.local import OnDuplicate

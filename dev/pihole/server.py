@@ -12,7 +12,7 @@ from typing import Literal, Self
 
 from dev.controlplane.ports import ReservedPort
 from dev.controlplane.workdir import WorkDir
-from dev.faults import Fault, Faults
+from dev.harness.faults import Fault, Faults
 from dev.pihole import tls
 from dev.pihole.auth import Auth, Logins, Secrets
 from dev.pihole.config import Config

@@ -13,7 +13,7 @@ from typing import Literal
 from urllib.parse import urlsplit, urlunsplit
 
 DISTRIBUTION = "pangolin-ingress-controller"
-# The web address of the repository, without a closing slash. dev/release.py sets it.
+# The web address of the repository, without a closing slash. dev/releasing/release.py sets it.
 REPOSITORY = ""
 
 _ROOT = Path(__file__).parents[2]

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from dev import browser as driving
-from dev.browser import Browser, BrowserError
+from dev.harness import browser as driving
+from dev.harness.browser import Browser, BrowserError
 from pic.planning.host_views import HostState
 from pic.report import page
 from pic.report.explain.exposure import ExposureReport, HostRow

@@ -2,7 +2,7 @@
 
 import pytest
 
-from dev import programs
+from dev.setup import programs
 from tests.support.admin_api import api_of
 from tests.support.helm import CHART, helm, needs_helm
 

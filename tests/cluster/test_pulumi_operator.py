@@ -11,7 +11,7 @@ import pytest
 import yaml
 
 from dev.controlplane import ControlPlane
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.cluster.pulumi_stacks import REQUEST
 from tests.support.helm import CHART, DEPLOY, Object, by_name, helm, needs_helm, pod_of, render
 from tests.support.pulumi_stacks import STACKS, serves_stacks

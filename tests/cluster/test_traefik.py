@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from dev import programs
+from dev.setup import programs
 from tests.support.installed import required
 from tests.traefik import failures, setups
 from tests.traefik.checks import Check, Result, judge

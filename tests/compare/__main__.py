@@ -6,7 +6,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from tests.compare import differences, inputs, recording
 
 WHOLE_DIFF = ROOT / ".toolchain" / "compare.diff"

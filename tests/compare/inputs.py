@@ -13,7 +13,7 @@ from pathlib import Path
 
 import yaml
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.settings.parse import parse
 from pic.snapshot import snapshot_file
 from tests.compare import journeys

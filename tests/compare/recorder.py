@@ -190,7 +190,7 @@ def _site(job, folder):
 
 def _note_requests(site):
     """Let a site keep its `requests`, and answer those that match its `faults` with an error."""
-    from dev.faults import Faults
+    from dev.pangolin_api.server import Faults
     from tests.histories.site import CLUSTER_URL
 
     send, ask_cluster, requests = site.send, site.ask_cluster, []
@@ -264,7 +264,7 @@ def record_cluster(job, folder, transcript):
 
 def _actions(site, stack, settings, transcript):
     """Return what can happen between two commands, by name."""
-    from dev.faults import Fault
+    from dev.pangolin_api.server import Fault
     from tests.histories import dashboard
 
     def ask(*request):

@@ -11,8 +11,8 @@ import tempfile
 from functools import cache
 from pathlib import Path
 
+from dev.harness.workspace import ROOT
 from dev.toolchain.context import Context
-from dev.workspace import ROOT
 
 RECORDER = Path(__file__).with_name("recorder.py")
 

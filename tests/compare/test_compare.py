@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from tests.compare import differences, inputs, journeys, recorder, recording
 
 RUN = ["pic diff", "exit code 0\nshop.example.com"]

@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 
-from dev import chart, programs
+from dev.manual import chart
+from dev.setup import programs
 from pic.cli import main
 from tests.support.helm import CHART, DEPLOY, HelmError, Object, helm, needs_helm, pod_of, render
 

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from dev.watch_permissions import watch_permissions
+from dev.manual.watch_permissions import watch_permissions
 from pic.cli import main
 from pic.cli.setup import newt
 from pic.core import pod_wording

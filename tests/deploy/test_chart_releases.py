@@ -5,8 +5,8 @@ import shutil
 
 import pytest
 
-from dev import programs
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
+from dev.setup import programs
 from tests.support.helm import CHART, needs_helm, render, try_install
 from tests.support.offered import fixed_parts, schema_keys
 

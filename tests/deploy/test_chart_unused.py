@@ -11,7 +11,7 @@ import re
 import pytest
 import yaml
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from tests.support.helm import CHART, HelmError, needs_helm, try_install
 
 pytestmark = [pytest.mark.slow, needs_helm]

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from dev.harness.workspace import ROOT
 from dev.toolchain.versions import PULUMI
-from dev.workspace import ROOT
 from tests.support.pipelines import (
     ACTION,
     COMPONENT,

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 import yaml
 
+from dev.manual.watch_permissions import watch_permissions
 from dev.toolchain.versions import KUBERNETES_PLUGIN, PULUMI
-from dev.watch_permissions import watch_permissions
 from pic.cli import main
 from pic.settings.parse import Settings, TargetName, parse
 from pic.settings.permissions import Permission, list_read_permissions

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.cli import pipeline
 from pic.forge import offer
 from pic.forge.gitea import NO_ACKNOWLEDGEMENT, NO_SNAPSHOT

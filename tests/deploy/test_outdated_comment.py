@@ -6,7 +6,7 @@ import subprocess
 import pytest
 import yaml
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.forge import offer, reviews
 from tests.support.forge import BOT, READING, WRITER, WRITING, serving
 from tests.support.wording import says

@@ -8,8 +8,8 @@ import subprocess
 import pytest
 import yaml
 
-from dev.programs import actionlint
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
+from dev.setup.programs import actionlint
 from tests.support.installed import required
 
 WORKFLOWS = ROOT / ".github/workflows"

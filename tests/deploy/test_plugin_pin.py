@@ -5,8 +5,8 @@ import subprocess
 
 import pytest
 
+from dev.harness.workspace import ROOT
 from dev.toolchain.versions import KUBERNETES_PLUGIN
-from dev.workspace import ROOT
 from tests.support.deployed import write_executable
 from tests.support.forge import commit
 

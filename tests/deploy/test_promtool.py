@@ -6,8 +6,8 @@ from pathlib import Path
 
 import yaml
 
-from dev.programs import promtool
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
+from dev.setup.programs import promtool
 from tests.support.installed import required
 
 FOLDER = ROOT / "deploy/monitoring"

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from dev.programs import promtool
+from dev.setup.programs import promtool
 from tests.support.facts import mentions
 from tests.support.helm import (
     CHART,

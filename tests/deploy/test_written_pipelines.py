@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from dev.programs import actionlint
+from dev.setup.programs import actionlint
 from pic.cli.project_files import pipeline_files, single_workflows
 from pic.core import origin
 from pic.core.errors import SettingsError

@@ -13,8 +13,8 @@ from bench.observer import Observer
 from bench.options import Options
 from bench.stage import moved
 from bench.table import Sample
+from dev.harness.workspace import Workspace
 from dev.toolchain import ControlPlaneBinaries, Engine, Toolchain
-from dev.workspace import Workspace
 from tests.support.waiting import until
 
 TOOLS = Toolchain(

@@ -1,4 +1,4 @@
-from dev.probing import ProbeCounts
+from dev.pihole.probing import ProbeCounts
 
 
 def test_an_answer_can_be_missing_or_unexpected() -> None:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from dev import fuzz_corpus
+from dev.checks import fuzz_corpus
 
 Capture = pytest.CaptureFixture[str]
 INGRESS = """

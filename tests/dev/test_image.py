@@ -6,13 +6,13 @@ from pathlib import Path
 
 import pytest
 
+from dev.harness.workspace import ROOT
 from dev.image import bases, stages
 from dev.image.__main__ import make
 from dev.image.store import Store, Words, execute
 from dev.toolchain import Engine, ToolchainError, layout
 from dev.toolchain.context import Context
 from dev.toolchain.model import plugin_binary
-from dev.workspace import ROOT
 from tests.support.containerfile import instructions
 
 IMAGE = "localhost/pic:1"

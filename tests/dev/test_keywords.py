@@ -1,4 +1,4 @@
-from dev import keywords
+from dev.manual import keywords
 
 
 def test_the_component_has_the_keywords_that_the_settings_give() -> None:

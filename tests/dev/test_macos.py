@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from dev.harness.workspace import ROOT
 from dev.pihole.dns import dnsmasq
-from dev.workspace import ROOT
 from tests.support.systems import System
 from tests.support.waiting import is_gone, until
 
@@ -47,7 +47,7 @@ port.release()
 def test_a_workspace_ends_its_processes_and_no_others(macos: System, tmp_path: Path) -> None:
     code = f"""
 import pathlib, subprocess
-from dev.workspace import Workspace
+from dev.harness.workspace import Workspace
 project = Workspace(pathlib.Path("{tmp_path}/my project"), None, None)
 ours, other = (
     subprocess.Popen(["/bin/sleep", "60"], env={{"PULUMI_BACKEND_URL": f"file://{{state}}"}})

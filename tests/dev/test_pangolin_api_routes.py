@@ -10,8 +10,8 @@ from urllib.request import Request, urlopen
 
 import pytest
 
+from dev.harness.workspace import ROOT
 from dev.pangolin_api import V1_22, Fault, Moment, Pangolin, Visitor
-from dev.workspace import ROOT
 from tests.support.pangolin_api import HOST, Caller
 from tests.support.pangolin_server import serve
 from tests.support.waiting import is_gone

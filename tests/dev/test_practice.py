@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from dev import practice
+from dev.demos import practice
 from dev.pangolin_api import Pangolin
 
 

@@ -10,8 +10,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from dev import programs, release
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
+from dev.releasing import release
+from dev.setup import programs
 from tests.support.helm import pod_of, render, try_install
 from tests.support.installed import required
 

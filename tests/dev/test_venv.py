@@ -5,14 +5,20 @@ import sys
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from tests.support.pulumi_machine import script
 
 
 def make_environment(folder, prelude):
     """Run the script with a Python that runs a statement first."""
     (folder.parent / "sitecustomize.py").write_text(f"import sys; {prelude}")
-    words = [ROOT / "dev/venv.sh", folder, "env", f"PYTHONPATH={folder.parent}", sys.executable]
+    words = [
+        ROOT / "dev/setup/venv.sh",
+        folder,
+        "env",
+        f"PYTHONPATH={folder.parent}",
+        sys.executable,
+    ]
     return subprocess.run(words, capture_output=True, text=True, check=False)
 
 

@@ -7,8 +7,8 @@ import subprocess
 import pytest
 import yaml
 
-from dev import programs
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
+from dev.setup import programs
 from tests.support.installed import required
 
 INGRESS, RESOURCE = "networking.k8s.io_Ingress", "tunnel.pangolin.io_PangolinResource"

@@ -7,8 +7,8 @@ from contextlib import suppress
 import pytest
 from markdown_it import MarkdownIt
 
-from dev.docs_site import pages
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
+from dev.manual.docs_site import pages
 from pic.cli import abbreviations, main
 
 # pic counts where a shell takes a word as a command, or where a message tells the reader to run it.

@@ -1,6 +1,6 @@
 """The page of the component shows one example as it is, and links to the others."""
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 
 PAGE = (ROOT / "docs" / "component.md").read_text(encoding="utf-8")
 

@@ -7,7 +7,7 @@ from functools import cache
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 
 PAGE = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
 DEV, TESTS = ((ROOT / it / "README.md").read_text(encoding="utf-8") for it in ("dev", "tests"))

@@ -4,8 +4,8 @@ from typing import Any
 
 import yaml
 
-from dev.watch_permissions import watch_permissions
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
+from dev.manual.watch_permissions import watch_permissions
 from pic.cli.setup import variables
 from pic.core import credentials
 from pic.settings.parse import parse

@@ -5,8 +5,8 @@ import re
 import pytest
 import yaml
 
-from dev import docs
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
+from dev.manual import docs
 from pic.cli.verbs import SUMMARIES
 from pic.model.pass_through import OPTIONS
 from pic.planning.sources import annotations

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from tests.support.pages import anchors
 
 ARCHITECTURE = (ROOT / "docs" / "architecture.md").read_text(encoding="utf-8")

@@ -2,9 +2,9 @@
 
 import pytest
 
-from dev import docs_site
-from dev.docs_site import converted, pages
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
+from dev.manual import docs_site
+from dev.manual.docs_site import converted, pages
 
 PAGE = ROOT / "docs" / "tutorial.md"
 

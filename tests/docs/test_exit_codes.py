@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.core.errors import EXIT_CODES
 
 # A table whose first column has codes, such as `| exit code | meaning |`.

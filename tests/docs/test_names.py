@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.model.notices import Reason, Verdict
 from pic.settings.fields import FIELDS
 

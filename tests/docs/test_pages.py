@@ -4,7 +4,7 @@ import tomllib
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.core import origin
 from pic.core.errors import EXIT_CODES
 from pic.model.notices import Ignored, Notice, Reason, Ref, Verdict

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from dev.docs_site import IMAGES, converted, pages
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
+from dev.manual.docs_site import IMAGES, converted, pages
 
 
 @pytest.mark.parametrize(

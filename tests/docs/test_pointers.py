@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.cli.manual.help_topics import MOVED
 from pic.model.reasons import Reason
 from tests.support.pages import exists

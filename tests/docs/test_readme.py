@@ -7,7 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, REGISTER_NAMESPACE, STACK_ID
 from tests.support.published_manifests import apply

@@ -1,6 +1,6 @@
 """Each unit test stands beside its module, and each expected file beside its test."""
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 
 TESTS = ROOT / "tests"
 UNIT, EXPECTED = TESTS / "unit", TESTS / "expected"

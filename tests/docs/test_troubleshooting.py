@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.cluster.listing import PANGOLIN
 from pic.cluster.review_access import CRDS, REVIEWS_PATH
 from pic.settings.stack_file import StackFile

@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.core.origin import DISTRIBUTION, REPOSITORY
 
 

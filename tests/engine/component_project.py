@@ -16,11 +16,11 @@ from pathlib import Path
 
 from dev.controlplane import ControlPlane
 from dev.gateway_api.objects import route, rule
+from dev.harness.workspace import ROOT, Workspace, bare_workspace
 from dev.pangolin_api import Pangolin
 from dev.pangolin_api.relay import BASE
 from dev.pihole import PiHole
 from dev.toolchain import Toolchain
-from dev.workspace import ROOT, Workspace, bare_workspace
 from tests.engine.answers import Answer
 from tests.engine.records import IP, MANUAL
 from tests.engine.stage import Object, Stage, open_stage

@@ -20,9 +20,9 @@ from pathlib import Path
 
 from dev import toolchain
 from dev.controlplane import ControlPlane
+from dev.harness.workspace import ROOT, SHARED
 from dev.pangolin_api import V1_18, Pangolin
 from dev.pihole import PiHole
-from dev.workspace import ROOT, SHARED
 from tests.engine import release_interface
 from tests.engine.go_controller import create_go_object
 from tests.engine.records import IP, MANUAL

@@ -15,7 +15,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from http.client import HTTPException
 
 from dev.controlplane.api import APPLY, RefusedError
-from dev.workspace import bare_workspace, workspace
+from dev.harness.workspace import bare_workspace, workspace
 from pic.report.plans.notice_blocks import OPENS, WOULD
 from pic.settings.fields import FIELDS
 from pic.settings.stack_file import StackFile

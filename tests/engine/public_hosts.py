@@ -6,9 +6,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 
+from dev.harness.workspace import Workspace, workspace
 from dev.pangolin_api import Moment, Pangolin
 from dev.toolchain import Toolchain
-from dev.workspace import Workspace, workspace
 from pic.model.resource_types import PUBLIC_TYPE
 from pic.targets.pangolin_api.client.connection import KEY
 from pic.targets.pangolin_api.client.model import Wanted

@@ -7,8 +7,8 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from dev import watchers
-from dev.faults import Fault
+from dev.harness import watchers
+from dev.harness.faults import Fault
 from pic.model.names import BUCKET_LABEL, STATUS_LABEL
 from pic.settings.stack_file import StackFile
 from tests.engine.deployments import World, portable, writes_to

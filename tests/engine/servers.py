@@ -15,7 +15,7 @@ from typing import Any
 
 import pytest
 
-from dev.programs import garage
+from dev.setup.programs import garage
 from tests.support.daemons import as_unprivileged_user, free_port, give, running, until_match
 from tests.support.installed import required
 

@@ -11,9 +11,9 @@ from typing import Any
 
 from dev.controlplane import ControlPlane, ControlPlaneError
 from dev.controlplane.api import APPLY, Api, RefusedError
-from dev.pangolin import verified_domain
+from dev.harness.pangolin import verified_domain
+from dev.harness.workspace import PASSPHRASE, Workspace, workspace
 from dev.toolchain import Toolchain
-from dev.workspace import PASSPHRASE, Workspace, workspace
 from pic.backend import run_records, stores
 from pic.backend.run_records import RunRecord
 from pic.core import private_folder

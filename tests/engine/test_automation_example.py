@@ -2,8 +2,8 @@
 
 import json
 
+from dev.harness.workspace import ROOT
 from dev.pangolin_api import Pangolin
-from dev.workspace import ROOT
 from pic.planning.sources.annotations import PREFIX
 from pic.report.plans.engine_plan import PLANNED
 from tests.engine.published import public_stage

@@ -8,7 +8,7 @@ import base64
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from dev.workspace import PASSPHRASE
+from dev.harness.workspace import PASSPHRASE
 from pic.cluster.listing import connect
 from pic.cluster.review_access import is_allowed
 from pic.settings.parse import Settings

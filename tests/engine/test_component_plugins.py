@@ -4,9 +4,9 @@ import json
 import shutil
 from concurrent.futures import ThreadPoolExecutor
 
+from dev.harness.workspace import bare_workspace
 from dev.pangolin_api import Pangolin
 from dev.pihole import PiHole
-from dev.workspace import bare_workspace
 from pic.backend import installation, plugins
 from pic.model.resource_types import PUBLIC_TYPE
 from pic.targets.pangolin_api.client.connection import KEY

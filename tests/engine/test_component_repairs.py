@@ -2,7 +2,7 @@
 
 import pytest
 
-from dev.faults import Fault
+from dev.harness.faults import Fault
 from tests.engine.component_project import open_project
 from tests.engine.stage import SECONDS
 from tests.support.facts import mentions

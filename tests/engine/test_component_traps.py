@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from dev.faults import Fault
+from dev.harness.faults import Fault
 from pic.backend import components
 from tests.engine.component_project import open_project
 from tests.engine.stage import Cluster

@@ -19,7 +19,7 @@ ROOT = Path(__file__).parents[2]
 @contextmanager
 def demo(tmp_path: Path) -> Iterator["subprocess.Popen[str]"]:
     process = subprocess.Popen(
-        [sys.executable, "-m", "dev.demo"],
+        [sys.executable, "-m", "dev.demos.demo"],
         cwd=ROOT,
         env={**os.environ, "TMPDIR": str(tmp_path)},
         stdout=subprocess.PIPE,

@@ -7,15 +7,15 @@ from pathlib import Path
 
 import pytest
 
+from dev.harness.workspace import ROOT
 from dev.pihole import dnsmasq
-from dev.workspace import ROOT
 
 
 @pytest.mark.skipif(dnsmasq() is None, reason="no dnsmasq: `make servers` gets it")
 @pytest.mark.weekly
 def test_the_demo_shows_what_it_says_and_leaves_nothing(tmp_path: Path) -> None:
     done = subprocess.run(
-        [sys.executable, "-m", "dev.demo_pihole"],
+        [sys.executable, "-m", "dev.demos.demo_pihole"],
         cwd=ROOT,
         env={**os.environ, "TMPDIR": str(tmp_path)},
         capture_output=True,

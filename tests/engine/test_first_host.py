@@ -8,9 +8,9 @@ import pytest
 
 from dev import toolchain
 from dev.controlplane import ControlPlane
+from dev.harness.workspace import ROOT, workspace
 from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
-from dev.workspace import ROOT, workspace
 from pic.backend import passphrase
 from pic.engine.outcome.events import describe_counts
 

@@ -7,8 +7,8 @@ import sys
 import pytest
 
 from dev.controlplane import ControlPlane
+from dev.harness.workspace import ROOT, workspace
 from dev.pangolin_api.server import ORG
-from dev.workspace import ROOT, workspace
 from pic.backend import passphrase
 from pic.engine.outcome.events import describe_counts
 from tests.support.dashboard_rules import allow_path

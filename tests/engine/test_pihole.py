@@ -11,7 +11,7 @@ from dataclasses import replace
 import pytest
 
 from dev.controlplane import ControlPlane
-from dev.faults import Fault
+from dev.harness.faults import Fault
 from dev.pihole import QUICK, PiHole
 from dev.toolchain import Toolchain
 from tests.engine.destroying import destroy

@@ -4,7 +4,7 @@ import pytest
 
 from dev.controlplane import ControlPlane
 from dev.pihole import PiHole, dnsmasq
-from dev.probing import Probe
+from dev.pihole.probing import Probe
 from dev.toolchain import Toolchain
 from pic.targets.pihole.client.lines import parse
 from tests.engine.records import IP, OTHER_IP, Registry, set_registry

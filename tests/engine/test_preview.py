@@ -10,9 +10,9 @@ import pytest
 import yaml
 
 from dev.controlplane import ControlPlane
-from dev.pangolin import verified_domain
+from dev.harness.pangolin import verified_domain
+from dev.harness.workspace import Workspace, workspace
 from dev.toolchain import Toolchain
-from dev.workspace import Workspace, workspace
 from pic.settings.stack_file import StackFile
 from tests.engine.stage import Cluster
 from tests.support.admin_api import api_of

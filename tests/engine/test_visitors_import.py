@@ -17,8 +17,8 @@ import pytest
 
 from dev.controlplane import ControlPlane
 from dev.gateway_api import objects
+from dev.harness.workspace import Workspace
 from dev.pangolin_api.real import Real
-from dev.workspace import Workspace
 from pic.model.reasons import Reason
 from tests.engine import home_lab
 from tests.engine.home_lab import ADDRESSES, LOAD_BALANCERS, NODE, Object

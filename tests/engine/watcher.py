@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from dev import watchers
+from dev.harness import watchers
 from tests.engine.stage import SECONDS, Stage
 from tests.support.waiting import until
 

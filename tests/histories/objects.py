@@ -2,7 +2,7 @@
 
 import base64
 
-from dev.pangolin import verified_domain
+from dev.harness.pangolin import verified_domain
 from tests.histories import doors
 from tests.histories.steps import DOMAIN, NAMESPACES, PLATFORM, full_name
 

@@ -1,6 +1,6 @@
 """A simulated Pangolin with the organisation of all histories, which bad luck can strike."""
 
-from dev.faults import Fault
+from dev.harness.faults import Fault
 from dev.pangolin_api import Pangolin
 from tests.histories.luck import Luck
 

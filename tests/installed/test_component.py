@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 
-from dev.workspace import ROOT, bare_workspace
+from dev.harness.workspace import ROOT, bare_workspace
 from tests.engine.component_project import Project
 from tests.engine.stage import Cluster, Stage
 from tests.support.admin_api import api_of
@@ -33,7 +33,7 @@ def project(plane, tools, tutorial):
     cluster.apply("Namespace", "", "pangolin")
     for file, flags in (
         ("examples/01-one-host/tunnels.yaml", ()),
-        ("tutorial-status.yaml", ("--subresource=status",)),
+        ("demos/tutorial-status.yaml", ("--subresource=status",)),
     ):
         text = (ROOT / "dev" / file).read_text().replace("one-host", "pangolin")
         plane.kubectl("apply", "--server-side", *flags, "--filename=-", input=text)

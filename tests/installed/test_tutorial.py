@@ -2,7 +2,7 @@
 
 import subprocess
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from tests.installed.tutorial import COMMANDS, NEXT, Typed
 from tests.support.typed_pages import comparable
 

@@ -11,13 +11,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from dev import practice
 from dev.controlplane import ControlPlane
+from dev.demos import practice
+from dev.harness.workspace import ROOT, workspace
 from dev.pangolin_api import Pangolin
-from dev.programs import helm
+from dev.setup.programs import helm
 from dev.toolchain import Toolchain
 from dev.toolchain.context import Context
-from dev.workspace import ROOT, workspace
 from tests.support.typed_pages import GUIDES, Command, File, last_script, steps
 
 CHECKOUT = Command(f"cd {shlex.quote(str(ROOT))}")

@@ -6,10 +6,10 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
-from dev import programs
 from dev.controlplane import ControlPlaneError
 from dev.node import images
 from dev.node.cluster import PATIENCE, Cluster
+from dev.setup import programs
 from dev.toolchain.context import Context
 from tests.support.helm import CHART
 

@@ -1,6 +1,6 @@
 """With a wrong value the pod is not ready, Helm 3 says so, and an Event names the value."""
 
-from dev import programs
+from dev.setup import programs
 from tests.node.installs import NO_NEWT, volume
 from tests.support.facts import mentions
 

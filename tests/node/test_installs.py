@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from dev import programs
 from dev.node import images
+from dev.setup import programs
 from tests.node.installs import LOGIN, RECORD
 from tests.support.helm import CHART
 
@@ -30,7 +30,7 @@ def test_the_integration_api_gets_a_site_and_a_host(install, pangolin, pangolin_
 def test_the_operator_gets_an_object(install, measure):
     install.program = programs.helm3
     tunnels = yaml.safe_load_all((DEV / "examples/01-one-host/tunnels.yaml").read_text())
-    statuses = yaml.safe_load_all((DEV / "tutorial-status.yaml").read_text())
+    statuses = yaml.safe_load_all((DEV / "demos/tutorial-status.yaml").read_text())
     for wanted, reported in zip(tunnels, statuses, strict=True):
         wanted["metadata"]["namespace"] = reported["metadata"]["namespace"] = "apps"
         install.apply(wanted)

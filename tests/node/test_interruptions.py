@@ -2,9 +2,9 @@
 
 import pytest
 
-from dev import programs
 from dev.node import images
 from dev.pangolin_api import Fault
+from dev.setup import programs
 from dev.toolchain.context import CHECKOUT
 from tests.node.installs import LOGIN, NO_NEWT, WATCHER
 

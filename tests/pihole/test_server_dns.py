@@ -9,8 +9,8 @@ import dns.message
 import dns.query
 import pytest
 
+from dev.harness.workspace import ROOT
 from dev.pihole import PiHole, PiHoleError
-from dev.workspace import ROOT
 from tests.pihole.client import logged_in
 from tests.support.waiting import is_gone, until
 

@@ -7,8 +7,8 @@ from collections.abc import Mapping
 
 import pytest
 
+from dev.harness.workspace import ROOT
 from dev.pihole.fetch import libraries
-from dev.workspace import ROOT
 from tests.support.waiting import is_gone
 
 LISTING = """dnsmasq-base

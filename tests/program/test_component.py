@@ -10,9 +10,9 @@ from pulumi import Output, ResourceOptions
 from pulumi.runtime.rpc import UNKNOWN
 
 import pic
+from dev.harness.workspace import ROOT
 from dev.pangolin_api import Pangolin
 from dev.pihole import PiHole
-from dev.workspace import ROOT
 from pic.backend.components import ComponentRecord, StoredComponent
 from pic.cluster.listing import CORE, IDENTITY, NETWORKING, PANGOLIN
 from pic.component.past import ComponentState

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import yaml
 
-from dev import programs
 from dev.runners import network
+from dev.setup import programs
 from tests.runners.machine import Result
 from tests.runners.project import BRANCH, MAIN, Project
 from tests.runners.source import REPOSITORY, Source

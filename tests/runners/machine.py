@@ -15,11 +15,11 @@ from dataclasses import dataclass
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
+from dev.harness.workspace import SECONDS, SUPERVISOR
 from dev.runners import wheels
 from dev.toolchain import Toolchain, versions
 from dev.toolchain.context import Context
 from dev.toolchain.model import plugin_binary
-from dev.workspace import SECONDS, SUPERVISOR
 from tests.support.deployed import write_executable
 
 # A whole install takes 25 seconds. So a new environment usually sees the packages of the tests. pip

@@ -6,7 +6,7 @@ import tomllib
 from functools import cached_property
 from pathlib import Path
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from tests.runners.machine import Machine
 from tests.support.forge import commit
 

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from dev.fuzz import GATEWAYS
+from dev.checks.fuzz import GATEWAYS
 from pic.model import serialise
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.notice_log import NoticeLog

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from dev.workspace import SUPERVISOR
+from dev.harness.workspace import SUPERVISOR
 from tests.support.waiting import until
 
 

@@ -17,7 +17,7 @@ from typing import Any
 
 import urllib3
 
-from dev import programs
+from dev.setup import programs
 from tests.support.daemons import as_unprivileged_user, free_port, give, running, until_match
 from tests.support.installed import required
 from tests.support.waiting import until

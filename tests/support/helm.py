@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 import yaml
 
-from dev import programs
+from dev.setup import programs
 from dev.toolchain.context import Context
 from tests.support.installed import required
 

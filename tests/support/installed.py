@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from dev.programs import Program
+from dev.setup.programs import Program
 from dev.toolchain.context import Context
 
 # Most machines have these, so tests start them without asking. This runs before any changes PATH.

@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 
 
 def anchors(page: Path) -> set[str]:

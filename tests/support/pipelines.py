@@ -7,7 +7,7 @@ from typing import Any
 
 import yaml
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 
 ACTION, COMPONENT = ROOT / "action.yml", ROOT / "templates/pic.yml"
 WORKFLOWS = {path.stem: path for path in sorted(ROOT.glob("deploy/ci/github/*.yml"))}

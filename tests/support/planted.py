@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from dev.workspace import PASSPHRASE
+from dev.harness.workspace import PASSPHRASE
 
 TOKEN = "let-me-in"  # noqa: S105 - only for servers that tests start
 # A password that a test puts into a setting that should not hold one.

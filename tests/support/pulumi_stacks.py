@@ -2,7 +2,7 @@
 
 from dev.controlplane import ControlPlane
 from dev.controlplane.api import RefusedError
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from tests.support.admin_api import api_of
 
 STACKS = ROOT / "dev" / "crds" / "others" / "stacks.yaml"

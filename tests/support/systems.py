@@ -17,7 +17,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Literal
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from tests.support.deployed import write_executable
 
 Platform = Literal["darwin", "win32"]

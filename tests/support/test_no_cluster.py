@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from dev import programs
+from dev.setup import programs
 from pic.cluster import connection
 from pic.core.errors import ClusterError
 from pic.settings.parse import Settings

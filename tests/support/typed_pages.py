@@ -3,7 +3,7 @@
 import re
 from dataclasses import dataclass
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 
 GUIDES = ("access", "routing", "migrating")
 

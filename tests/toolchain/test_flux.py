@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from dev.programs import flux
+from dev.setup.programs import flux
 from pic.snapshot.files.substitution import Substitution
 from tests.support.installed import required
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from dev.programs import act, helm, promtool
+from dev.setup.programs import act, helm, promtool
 from tests.toolchain.conftest import Machine
 
 SKIPPED = "servers: no helm, so the tests of the chart are skipped"

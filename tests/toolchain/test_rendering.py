@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from dev.programs import helm
+from dev.setup.programs import helm
 from tests.support import argo
 from tests.support.commits import Repository, stack_file
 from tests.support.fakes import run_pic

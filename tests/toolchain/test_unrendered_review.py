@@ -7,7 +7,7 @@ import subprocess
 import pytest
 import yaml
 
-from dev import programs
+from dev.setup import programs
 from tests.support.argo import application, application_set
 from tests.support.commits import PREFIX, Repository, ingress
 from tests.support.flux import kustomization, release

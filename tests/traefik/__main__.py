@@ -4,7 +4,7 @@ import argparse
 import sys
 from collections import Counter
 
-from dev import programs
+from dev.setup import programs
 from dev.toolchain.context import Context
 from tests.traefik import failures, setups
 from tests.traefik.checks import Check, Result, judge

@@ -7,7 +7,7 @@ from importlib.metadata import packages_distributions
 
 import grimp
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 
 # Several distributions share the namespace `google`.
 NAMESPACES = {"google": ["protobuf"]}

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 
 # Python 3.11.2, as in Debian 12, lets such a repeat keep the characters of its failed last round.
 # The atomic group `(?>(?:…)*)` means the same, and works. Classes of characters have `()*+`.

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 import pic.program
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.cli import abbreviations, main
 from pic.engine import program
 from pic.model.notices import Reason

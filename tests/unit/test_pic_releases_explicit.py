@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.model.notices import Reason
 from pic.planning.sources.annotations import PREFIX
 from tests.support.fakes import run_pic, use_engine

@@ -8,7 +8,7 @@ import json
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.backend.obstacles import Obstacles
 from pic.model.notices import Reason
 from tests.support.api import ingress

@@ -9,7 +9,7 @@ import re
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.model.notices import Reason
 from tests.support.fakes import run_pic, use_engine
 from tests.support.released import PROXY_COLLECTIONS, Recording, effect, register_values, released

@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from tests.support.fakes import run_pic, use_engine
 from tests.support.released import Recording, effect, register_values, released
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.cli import main
 from pic.cluster import listing
 from pic.run import stack_config

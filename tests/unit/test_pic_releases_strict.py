@@ -9,7 +9,7 @@ import json
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.model.notices import Reason
 from tests.support.fakes import run_pic
 from tests.support.released import effect, released

@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from tests.support.fakes import run_pic
 from tests.support.released import effect, register_values, released
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.cli.verbs import SUMMARIES
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, REMEMBERING, fill_cluster, ingress, serving

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.cli import main
 from pic.cli.verbs import SUMMARIES
 

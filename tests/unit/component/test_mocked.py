@@ -12,7 +12,7 @@ from pulumi import ResourceOptions
 
 import pic
 from dev.gateway_api.objects import gateway, route, rule
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from tests.support import api
 from tests.support.component_mocks import INGRESS
 from tests.support.wording import says

@@ -17,7 +17,7 @@ from typing import NoReturn
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.core import supervisor
 from pic.core.supervisor import SystemCalls
 from tests.support.waiting import end, is_gone, pid_in, until

@@ -3,7 +3,7 @@
 import tomllib
 from pathlib import Path
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.core.version import RELEASE, installed_version
 
 

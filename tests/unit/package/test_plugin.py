@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.package import plugin
 from pic.targets.base import serving
 from tests.support.wording import says

@@ -4,7 +4,7 @@ import ast
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 
 REPORTS = ("report", "cli", "watch/status")
 # The `held` of these is a list of held changes. Any other may be the flag of a resource or record.

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from dev.watch_permissions import watch_permissions
+from dev.manual.watch_permissions import watch_permissions
 from pic.cluster import listing
 from pic.settings.parse import ResourceSchema, Settings, TargetName
 from pic.settings.permissions import Permission

@@ -4,8 +4,8 @@ import re
 
 import pytest
 
-from dev import capabilities
-from dev.capabilities import COLUMNS, FEATURES, YES, Feature
+from dev.checks import capabilities
+from dev.checks.capabilities import COLUMNS, FEATURES, YES, Feature
 from pic.model.operators import OPERATORS
 from pic.model.pass_through import OPTIONS, SSO_PROVIDER
 from pic.planning.sources import annotations

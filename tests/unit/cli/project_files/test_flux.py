@@ -9,7 +9,7 @@ import tarfile
 import pytest
 import yaml
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.cli.project_files import flux
 
 

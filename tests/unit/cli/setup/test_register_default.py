@@ -3,7 +3,7 @@
 import pytest
 import yaml
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.cli.setup import register
 from pic.cluster import listing
 from pic.cluster.review_access import REVIEWS_PATH

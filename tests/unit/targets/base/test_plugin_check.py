@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.targets.base import plugin_check
 from tests.support.check_lines import verdicts, words
 from tests.support.doctor_contexts import FakeCheckout

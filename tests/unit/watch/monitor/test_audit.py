@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from dev.faults import Fault
+from dev.harness.faults import Fault
 from dev.pangolin_api.profiles import PROFILES, V1_17
 from pic.core.errors import TargetError
 from pic.model.published import DetailLevel

@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from string import Template
 
-from dev import chart, keywords
-from dev.watch_permissions import watch_permissions
+from dev.manual import chart, keywords
+from dev.manual.watch_permissions import watch_permissions
 from pic.cli.manual import help_reasons
 from pic.model.pass_through import OPTIONS, SSO_PROVIDER
 from pic.model.reasons import Level, Reason
@@ -21,8 +21,8 @@ from pic.settings.parse import build_settings_table, parse
 from pic.settings.permissions import Permission, list_read_permissions
 from pic.targets.registry import list_write_permissions
 
-DOCS = Path(__file__).resolve().parent.parent / "docs"
-_TEMPLATES = Path(__file__).resolve().parent / "pages"
+DOCS = Path(__file__).resolve().parents[2] / "docs"
+_TEMPLATES = Path(__file__).resolve().parents[1] / "pages"
 _PAGE_WIDTH = 140
 
 # The rows of each table. `make docs` fails if an annotation or a setting is in none of them.
@@ -218,7 +218,7 @@ def _grouped(
 ) -> dict[str, str]:
     """Return the table of each group, which names its rows."""
     if missing := rows.keys() - " ".join(groups.values()).split():
-        raise SystemExit(f"add {', '.join(sorted(missing))} to a group in dev/docs.py")
+        raise SystemExit(f"add {', '.join(sorted(missing))} to a group in dev/manual/docs.py")
     return {
         group: _table(heads, (rows[name] for name in names.split()))
         for group, names in groups.items()

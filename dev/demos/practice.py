@@ -1,7 +1,7 @@
 """Runs the practice environment of the tutorials and guides: a cluster and a simulated Pangolin.
 
-python -m dev.practice                  runs both until Ctrl-C
-python -m dev.practice --by-hand HOST   makes a resource there, as someone would in the dashboard
+python -m dev.demos.practice                  runs both until Ctrl-C
+python -m dev.demos.practice --by-hand HOST   makes a resource there, as in the dashboard
 """
 
 import argparse
@@ -22,10 +22,10 @@ from dev import toolchain
 from dev.controlplane import ControlPlane, ControlPlaneError
 from dev.controlplane.access import write_private
 from dev.controlplane.echo import echo
+from dev.harness.workspace import ROOT
 from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
 from dev.toolchain.__main__ import exports
-from dev.workspace import ROOT
 
 FILE = ROOT / ".toolchain" / "practice.env"
 DOMAIN = "example.com"
@@ -56,7 +56,7 @@ def functions(pangolin: Pangolin) -> str:
     # The function has its own variables, so it never writes to a real Pangolin of the shell.
     own = {**variables(pangolin), "PYTHONPATH": str(ROOT)}
     assignments = " ".join(f"{name}={shlex.quote(value)}" for name, value in own.items())
-    command = shlex.join([sys.executable, "-m", "dev.practice", "--by-hand"])
+    command = shlex.join([sys.executable, "-m", "dev.demos.practice", "--by-hand"])
     return f'create_by_hand() {{ {assignments} {command} "$@"; }}'
 
 
@@ -113,7 +113,7 @@ def run() -> None:
 
 def main() -> None:
     """Run the chosen command; an expected error prints one message and no traceback."""
-    parser = argparse.ArgumentParser(prog="python -m dev.practice")
+    parser = argparse.ArgumentParser(prog="python -m dev.demos.practice")
     parser.add_argument("--by-hand", metavar="HOST", help="make a resource that is not pic's")
     host = parser.parse_args().by_hand
     try:

@@ -1,4 +1,4 @@
-"""Demonstrates pic with a Pi-hole: `python -m dev.demo_pihole`, or `make demo-pihole`.
+"""Demonstrates pic with a Pi-hole: `python -m dev.demos.demo_pihole`, or `make demo-pihole`.
 
 API server, engine, commands and dnsmasq are real. Pi-hole is a simulation with the measured API,
 and crashes if two requests overlap, as Pi-hole does. Each step checks its own claims.
@@ -13,12 +13,13 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 from time import monotonic
 
-from dev import standalone, toolchain
+from dev import toolchain
 from dev.controlplane import ControlPlane, ControlPlaneError
-from dev.demo_steps import HELD, REFUSED, UNREACHABLE, DemoError, Steps, say, step
+from dev.demos.demo_steps import HELD, REFUSED, UNREACHABLE, DemoError, Steps, say, step
+from dev.harness import standalone
+from dev.harness.workspace import ROOT, workspace
 from dev.pihole import PiHole, PiHoleError
-from dev.probing import Probe
-from dev.workspace import ROOT, workspace
+from dev.pihole.probing import Probe
 
 NAMESPACE, EXAMPLE = "local-dns", "dev/examples/08-local-dns"
 PASSWORD = "an app password of the demo"  # noqa: S105 - protects nothing

@@ -20,8 +20,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from dev.harness.workspace import SUPERVISOR
 from dev.toolchain.context import Context
-from dev.workspace import SUPERVISOR
 
 PROGRAMS = {"driver": ("chromedriver",), "browser": ("chromium", "chromium-browser")}
 AXE = "axe-core@4.14.1"

@@ -1,4 +1,4 @@
-"""Shows what pic does: `python -m dev.demo`, or `make demo`.
+"""Shows what pic does: `python -m dev.demos.demo`, or `make demo`.
 
 The Kubernetes API server, Pulumi and pic are real, and Pangolin is simulated. All of them end with
 the demo. Each step checks what it claims.
@@ -13,15 +13,16 @@ import textwrap
 from contextlib import ExitStack
 from dataclasses import dataclass
 
-from dev import standalone, toolchain
+from dev import toolchain
 from dev.controlplane import ControlPlane, ControlPlaneError
-from dev.demo_steps import DemoError, Steps, say
+from dev.demos.demo_steps import DemoError, Steps, say
+from dev.harness import standalone
+from dev.harness.workspace import ROOT, workspace
 from dev.pangolin_api import Pangolin
 from dev.pangolin_api.server import ORG
 from dev.pangolin_api.visitors import STATUS
 from dev.toolchain.choice import resolve_for_demo
 from dev.toolchain.context import Context
-from dev.workspace import ROOT, workspace
 from pic.targets.pangolin_api.client.connection import KEY
 
 ADMIN, SHOP = "admin.example.com", "shop.example.com"
@@ -42,7 +43,7 @@ class Demo(Steps):
     def expose(self) -> None:
         """Create two Ingresses, and expose their hosts through the Integration API."""
         say("", f"━━ Expose two Ingresses: shop is public, and admin has {ROLES}: Member")
-        self.kubectl("apply", "--filename", "dev/demo.yaml")
+        self.kubectl("apply", "--filename", "dev/demos/demo.yaml")
         target = ("--pangolin-url", self.pangolin.url, "--pangolin-org", ORG)
         self.run("pic", "init", "--stack", "demo", *target, "--register-namespace", "pic")
         self.project.pulumi("stack", "init", "demo")

@@ -5,7 +5,7 @@ set -euo pipefail
 bin=$1/bin && shift
 pip() { "$bin/python" -m pip install --quiet --disable-pip-version-check --no-compile --no-deps "$@"; }
 if ! "$bin/python" -m pip config list | grep index-url > /dev/null; then
-  pinned=$(dirname "$0")/../requirements-dev.txt
+  pinned=$(dirname "$0")/../../requirements-dev.txt
   test -x "$bin/uv" || pip --require-hashes -r <(awk '/^[a-z]/ {is_uv = /^uv==/} is_uv' "$pinned")
   "$bin/uv" pip install --quiet --system-certs --python "$bin/python" --no-deps "$@" && exit
 fi

@@ -9,8 +9,8 @@ from time import monotonic
 from typing import ClassVar
 
 from dev.controlplane import ControlPlane
-from dev.pangolin import verified_domain
-from dev.workspace import Workspace
+from dev.harness.pangolin import verified_domain
+from dev.harness.workspace import Workspace
 from pic.settings.stack_file import StackFile
 
 STACK = "demo"

@@ -20,7 +20,7 @@ from pic.core.component_wording import ComponentRenderer
 from pic.settings.field import Field
 from pic.settings.fields import FIELDS, Settings
 
-EXPOSURE = Path(__file__).resolve().parent.parent / "pic" / "component" / "exposure.py"
+EXPOSURE = Path(__file__).resolve().parents[2] / "pic" / "component" / "exposure.py"
 
 _TYPES: Mapping[object, str] = {
     bool: "Input[bool]",
@@ -75,7 +75,7 @@ def _type(hint: object) -> str:
         return _literal(hint)
     if get_origin(hint) is tuple:
         return f"Input[Sequence[{_type(parts[0])}]]"
-    raise TypeError(f"add the type of a keyword for {hint} to _TYPES in dev/keywords.py")
+    raise TypeError(f"add the type of a keyword for {hint} to _TYPES in dev/manual/keywords.py")
 
 
 def _literal(words: Iterable[str]) -> str:

@@ -15,10 +15,10 @@ from typing import Any
 
 import yaml
 
-from dev import fuzz_corpus
+from dev.checks import fuzz_corpus
 from pic.cli.main import main as run_pic
 
-EXAMPLES = Path(__file__).resolve().parent / "examples"
+EXAMPLES = Path(__file__).resolve().parents[1] / "examples"
 GATEWAYS = '[{"gateway": "*/filtering", "target": "gateway"}, "*/*"]'
 ROUTES = ["--config", "sources=ingress,httproute", "--config", f"gateways={GATEWAYS}"]
 COMMAND = ["plan", "--offline", *ROUTES, "--manifests", "-"]

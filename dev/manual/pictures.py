@@ -17,8 +17,9 @@ from pathlib import Path
 
 from markdown_it import MarkdownIt
 
-from dev import browser, drawings
-from dev.workspace import ROOT
+from dev.harness import browser
+from dev.harness.workspace import ROOT
+from dev.manual import drawings
 from pic.forge import offer
 from pic.settings.stack_file import StackFile
 

@@ -12,7 +12,7 @@ import sys
 from collections.abc import Mapping
 from pathlib import Path
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.core.origin import REPOSITORY
 
 OUT = ROOT / ".toolchain" / "site"
@@ -67,7 +67,7 @@ def main() -> None:
     """Write the pages into the folder that mkdocs.yml names."""
     shutil.rmtree(OUT, ignore_errors=True)
     shutil.copytree(IMAGES, OUT / IMAGES.name)
-    shutil.copy(ROOT / "dev" / "site.css", OUT)
+    shutil.copy(ROOT / "dev" / "manual" / "site.css", OUT)
     names, example = pages(), _example()
     for page, name in names.items():
         text = converted(page.read_text(encoding="utf-8"), page, names)

@@ -8,7 +8,7 @@ from pic.settings.field import list_fields
 from pic.settings.parse import Settings
 from pic.settings.targets import TargetName
 
-DEPLOY = Path(__file__).resolve().parent.parent / "deploy"
+DEPLOY = Path(__file__).resolve().parents[2] / "deploy"
 _SCHEMA = DEPLOY / "chart/values.schema.json"
 # Neither Helm nor kustomize reads a file outside its folder, and Flux drops symbolic links.
 _COPIES = {

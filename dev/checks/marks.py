@@ -4,7 +4,7 @@ import re
 import sys
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 MOST = 10
 _MARK = re.compile(r"#\s*pragma:\s*no (?:cover|branch)(?P<reason>.*)")
 

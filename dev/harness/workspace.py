@@ -18,7 +18,7 @@ from dev.toolchain.model import plugin_binary
 from pic.core import private_folder
 from pic.core.supervisor import PS
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 SHARED = ("Pulumi.yaml", "__main__.py", "pic", "plugins", "requirements.txt", ".venv")
 PASSPHRASE = "a passphrase for throw-away stacks"  # noqa: S105 - the stacks hold no secrets
 SUPERVISOR = ROOT / "pic" / "core" / "supervisor.py"

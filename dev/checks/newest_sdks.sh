@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs pic beside the newest Pulumi SDKs, with pip and with uv, and tests the code that uses them.
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 folder=$(mktemp -d) && trap 'rm -rf "$folder"' EXIT
 # uv does not know pip's settings.
 index=$(.venv/bin/python -m pip config get global.index-url 2> /dev/null) && export UV_DEFAULT_INDEX=$index

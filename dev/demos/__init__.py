@@ -1,0 +1,1 @@
+"""Runs the demos and the practice environment of the tutorial."""

@@ -1,0 +1,1 @@
+"""Holds what tests, demos and benchmarks share to run pic and to observe it."""

@@ -1,0 +1,1 @@
+"""Generates the reference pages, the pictures, the site and the other generated files."""

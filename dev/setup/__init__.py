@@ -1,0 +1,1 @@
+"""Installs the virtual environments, and the programs that tests need beside the toolchain."""
