@@ -1,4 +1,4 @@
-# What the Pangolin operator would report. docs/operator.md applies it in its place.
+# What the Pangolin operator would report. The tests apply it in its place.
 apiVersion: tunnel.pangolin.io/v1alpha1
 kind: PangolinOrganization
 metadata:
