@@ -24,6 +24,11 @@ def by_kind(page: str, name: str) -> dict[str, dict[str, Any]]:
     return {it["kind"]: it for it in documents(page, name)}
 
 
+def read_pihole_objects() -> dict[str, dict[str, Any]]:
+    text = (ROOT / "deploy" / "pihole" / "pic-dns.yaml").read_text(encoding="utf-8")
+    return {body["kind"]: body for body in yaml.safe_load_all(text)}
+
+
 @needs_helm
 def test_the_helm_release_renders_the_chart_of_its_source() -> None:
     objects = by_kind("deploying", "pic.yaml")
@@ -47,7 +52,7 @@ def test_the_values_for_pihole_render_alone_and_beside_those_for_pangolin() -> N
 
 
 def test_the_pod_for_pihole_has_the_variables_that_make_a_stack() -> None:
-    (container,) = pod_of(by_kind("pihole", "pic-dns.yaml")["Deployment"])["containers"]
+    (container,) = pod_of(read_pihole_objects()["Deployment"])["containers"]
     environment = {it["name"]: it.get("value", "from a Secret") for it in container["env"]}
 
     settings, _ = parse({"targets": "pihole"}, environment)
@@ -61,7 +66,7 @@ def test_the_pod_for_pihole_has_the_variables_that_make_a_stack() -> None:
 
 
 def test_the_pod_for_pihole_has_exactly_the_permissions_that_its_watcher_needs() -> None:
-    objects = by_kind("pihole", "pic-dns.yaml")
+    objects = read_pihole_objects()
     settings, _ = parse({"targets": "pihole", "registerNamespace": "pic"}, {})
     needed = (
         *list_read_permissions(settings),
