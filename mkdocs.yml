@@ -27,19 +27,17 @@ nav:
   - Start:
       - tutorial.md
       - install.md
-      - concepts.md
       - pangolin-api.md
-      - migrating.md
+      - concepts.md
   - Run:
-      - install-with-helm.md
       - pulumi-up.md
       - run-on-a-schedule.md
       - review-a-pull-request.md
-      - deploying.md
-      - component.md
-  - Tasks:
+      - install-with-helm.md
+  - Expose:
       - access.md
       - routing.md
+      - migrating.md
       - keep-your-ingress-controller.md
       - gateway-api.md
       - pihole.md
@@ -47,6 +45,7 @@ nav:
       - held-changes.md
       - troubleshooting.md
       - monitoring.md
+      - shared-clusters.md
       - state.md
       - upgrading.md
   - Reference:
@@ -55,15 +54,18 @@ nav:
       - commands.md
       - notices.md
       - permissions.md
+      - operator.md
       - safety.md
       - limits.md
-  - Special cases:
-      - operator.md
-      - pulumi-operator.md
-      - pipelines.md
-  - Project:
       - changelog.md
-      - contributing.md
-      - architecture.md
-      - performance.md
-      - tested.md
+# Links and the search lead to the pages for rare cases and for contributors.
+not_in_nav: |
+  deploying.md
+  component.md
+  pipelines.md
+  pulumi-operator.md
+  older-releases.md
+  contributing.md
+  architecture.md
+  tested.md
+  performance.md

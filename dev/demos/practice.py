@@ -31,10 +31,19 @@ FILE = ROOT / ".toolchain" / "practice.env"
 DOMAIN = "example.com"
 # The Service of the tutorial, so that `pic import` has something to propose.
 BACKEND = "whoami.demo.svc.cluster.local"
+USERS = ("editor@example.com", "guest@example.com")
 
 
 class PracticeError(Exception):
     """The simulated Pangolin cannot do what the reader asked."""
+
+
+def create_pangolin() -> Pangolin:
+    """Return a simulated Pangolin with the users that the guides name."""
+    pangolin = Pangolin()
+    for email in USERS:
+        pangolin.store.user(ORG, email)
+    return pangolin
 
 
 def variables(pangolin: Pangolin) -> dict[str, str]:
@@ -98,7 +107,7 @@ def run() -> None:
     echo("Starting a Kubernetes API server and a simulated Pangolin.")
     with (
         ControlPlane(crds="targets", binaries=tools.controlplane) as plane,
-        Pangolin() as pangolin,
+        create_pangolin() as pangolin,
     ):
         values = {**tools.environment(), "KUBECONFIG": str(plane.kubeconfig), **variables(pangolin)}
         FILE.parent.mkdir(exist_ok=True)

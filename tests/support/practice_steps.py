@@ -11,7 +11,7 @@ WITH_OPERATOR = (
         "kubectl apply -f dev/examples/01-one-host",
         shown=("ingress.networking.k8s.io/hello created",),
     ),
-    Command("kubectl apply --server-side --subresource status -f dev/tutorial-status.yaml"),
+    Command("kubectl apply --server-side --subresource status -f dev/demos/tutorial-status.yaml"),
     Command('cd "$(mktemp -d)"'),
     Command("pic init --tunnel-namespace one-host --tenants many", shown=("wrote Pulumi.yaml",)),
     Command(

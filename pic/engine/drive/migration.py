@@ -19,7 +19,7 @@ from pic.targets import registry as targets
 
 _FORBIDDEN = (
     "pic may not list Deployments, so it cannot see that the operator is scaled to 0. Grant that"
-    " permission (docs/migrating.md), and run pic again"
+    " permission (docs/operator.md), and run pic again"
 )
 
 

@@ -7,7 +7,7 @@ from typing import Any
 
 import yaml
 
-from dev.workspace import ROOT
+from dev.harness.workspace import ROOT
 from pic.planning.ownership.owner_kinds import Ownership
 from pic.settings.parse import parse
 from pic.snapshot.files.branch import read_offline_snapshot
