@@ -62,8 +62,8 @@ def test_each_exception_is_used():
 
 def test_the_manual_lists_each_exception():
     page = (HERE.parents[1] / "docs" / "safety.md").read_text()
-    anchors = "".join(re.findall(r'^- (?:<a id="[a-z-]+"></a>)+', page, re.MULTILINE))
-    listed = [name for name in re.findall(r'"(.+?)"', anchors) if name not in OLD_ANCHORS]
+    section = page.partition("\n## Exceptions\n")[2].partition("\n## ")[0]
+    listed = [name for name in re.findall(r'<a id="(.+?)">', section) if name not in OLD_ANCHORS]
     assert sorted(listed) == sorted(it.name.lower().replace("_", "-") for it in Excuse)
 
 
