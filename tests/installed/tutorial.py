@@ -7,6 +7,8 @@ last commit of this checkout, by its URL.
 
 import os
 import shlex
+import shutil
+import sys
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -14,10 +16,11 @@ from pathlib import Path
 from dev.controlplane import ControlPlane
 from dev.demos import practice
 from dev.harness.workspace import ROOT, workspace
-from dev.pangolin_api import Pangolin
 from dev.setup.programs import helm
 from dev.toolchain import Toolchain
 from dev.toolchain.context import Context
+from pic.core.origin import DISTRIBUTION
+from tests.support.practice_steps import BEFORE_IMPORT, BEFORE_PULUMI_UP, WITH_OPERATOR
 from tests.support.typed_pages import GUIDES, Command, File, last_script, steps
 
 CHECKOUT = Command(f"cd {shlex.quote(str(ROOT))}")
@@ -31,7 +34,7 @@ UNATTENDED = {
 # `pic init` has other defaults in a script than for a reader, who presses Enter at each question.
 AT_TERMINAL = r"""at_terminal() {
   printf '\n%.0s' {1..20} |
-    python -c 'import pty, sys; sys.exit(bool(pty.spawn(sys.argv[1:])))' "$@"
+    python3 -c 'import pty, sys; sys.exit(bool(pty.spawn(sys.argv[1:])))' "$@"
 }"""
 SETUP_FILE = 'import sys, yaml; print(next(yaml.safe_load_all(sys.stdin))["data"]["setup.json"])'
 
@@ -60,7 +63,7 @@ def _as_watcher() -> Iterator[Command]:
         f'sed "s/1a2b3c4d5e6f7a8b/$id/" values.yaml | {render} --namespace pic --values -'
         ' --set pangolin.url=https://pangolin.example.com --set "pangolin.apiUrl=$PANGOLIN_URL"'
         ' --set "pangolin.org=$PANGOLIN_ORG" --show-only templates/setup.yaml'
-        f' | python -c {shlex.quote(SETUP_FILE)} > "$pod/setup.json"'
+        f' | .venv/bin/python -c {shlex.quote(SETUP_FILE)} > "$pod/setup.json"'
     )
     yield Command(
         '(cd "$pod" && mkdir state && pic init --from-chart setup.json && pic up --yes)',
@@ -71,7 +74,7 @@ def _as_watcher() -> Iterator[Command]:
 def _ways_to_run() -> Iterator[File | Command]:
     """Yield three guides in one cluster, and then hand the first stack to a job and a watcher."""
     *deploy, destroy = _as_reader("pulumi-up")
-    yield last_script("pulumi-up")
+    yield from BEFORE_PULUMI_UP
     yield from deploy
     yield Command("by_hand=$PWD")
     yield from _as_reader("run-on-a-schedule")
@@ -86,10 +89,16 @@ def _ways_to_run() -> Iterator[File | Command]:
     yield Command("kubectl delete ingress --all --all-namespaces && unset PULUMI_CONFIG_PASSPHRASE")
 
 
+def _read_guide(page: str) -> Iterator[File | Command]:
+    if page == "migrating":
+        yield BEFORE_IMPORT
+    yield from steps(page)
+
+
 TUTORIAL = list(_as_reader("tutorial"))
 # The guides send their readers to the tutorial to install pic, but not for its project.
-PROJECT = TUTORIAL.index(Command('cd "$(mktemp -d)"'))
-WITH_PROJECT = [*TUTORIAL[PROJECT:], *(step for page in GUIDES for step in steps(page))]
+PROJECT = TUTORIAL.index(Command("mkdir $TMPDIR/hosts && cd $TMPDIR/hosts"))
+WITH_PROJECT = [*TUTORIAL[PROJECT:], *(step for page in GUIDES for step in _read_guide(page))]
 STEPS = [
     CHECKOUT,
     *TUTORIAL[:PROJECT],
@@ -99,18 +108,18 @@ STEPS = [
     # The operator's example starts in a cluster without Ingresses, and in the checkout.
     Command("kubectl -n demo delete ingress --all"),
     CHECKOUT,
-    *steps("operator"),
+    *WITH_OPERATOR,
     # A colleague who has only the Pulumi CLI can clone a project of `pic init`, and deploy it.
     Command('git init --quiet && git add . && git commit --quiet --message "Expose hello"'),
     Command('clone=$(mktemp -d) && git clone --quiet . "$clone"'),
     Command(
-        '(deactivate && cd "$clone" &&'
+        '(PATH=${PATH#*:} && cd "$clone" &&'
         " PULUMI_CONFIG_PASSPHRASE= pulumi up --stack prod --yes --expect-no-changes)"
     ),
 ]
 COMMANDS = [step for step in STEPS if isinstance(step, Command)]
 NEXT = "the next command"
-INSTALL = "pip install --quiet --constraint dev/constraints.txt"
+INSTALL = "pipx install --force"
 SOURCES = {
     "checkout": f"{INSTALL} .",
     "wheel": f"make wheel && {INSTALL} dist/*.whl",
@@ -135,8 +144,6 @@ class Typed:
 def as_chosen(command: str) -> str:
     replacements = {
         SOURCES["checkout"]: SOURCES[os.environ.get("PIC_TUTORIAL_SOURCE") or "checkout"],
-        "python3": shlex.quote(os.environ.get("PIC_TUTORIAL_PYTHON") or "python3"),
-        "pip install": "pip install --no-compile",
         "DIGEST": "$(pic diff | sed -n 's/.*--acknowledge //p')",
     }
     for old, new in replacements.items():
@@ -152,19 +159,35 @@ def _lines() -> Iterator[str]:
             yield f"echo {NEXT}; {as_chosen(step.text)} || exit"
 
 
+def _confine_pipx(folder):
+    """Return the variables that keep pipx away from the user's own installation of pic."""
+    python = os.environ.get("PIC_TUTORIAL_PYTHON") or "python3"
+    return {
+        "PIPX_HOME": str(folder / "pipx"),
+        "PIPX_SHARED_LIBS": str(folder / "pipx" / "shared"),
+        "PIPX_BIN_DIR": str(folder / ".local" / "bin"),
+        "PIPX_MAN_DIR": str(folder / "man"),
+        "PIPX_COMPLETION_DIR": str(folder / "completion"),
+        "PIPX_DEFAULT_PYTHON": shutil.which(python) or python,
+        # pipx would find the uv of the checkout, which a reader need not have.
+        "PIPX_DEFAULT_BACKEND": "pip",
+    }
+
+
 def type_commands(plane: ControlPlane, tools: Toolchain, folder: Path) -> Typed:
     kubectl = shlex.join([*tools.controlplane.kubectl, f"--cache-dir={folder}"])
     script = [f'kubectl() {{ command {kubectl} "$@"; }}', AT_TERMINAL]
+    script += [f'pipx() {{ {shlex.quote(sys.executable)} -m pipx "$@"; }}']
     script += ["unset PULUMI_BACKEND_URL PULUMI_CONFIG_PASSPHRASE"]
     # No login and no git settings of the user count.
     variables = {"PULUMI_CREDENTIALS_PATH": str(folder), "GIT_CONFIG_GLOBAL": os.devnull}
-    variables |= {"TMPDIR": str(folder), "PYTHONPATH": "", **COMMITTER}
-    with Pangolin() as pangolin:
-        script += [practice.functions(pangolin), *_lines(), 'ln -s "$VIRTUAL_ENV" "$TMPDIR/venv"']
+    variables |= {"TMPDIR": str(folder), "PYTHONPATH": "", **COMMITTER, **_confine_pipx(folder)}
+    with practice.create_pangolin() as pangolin:
+        script += [practice.functions(pangolin), *_lines()]
         variables |= practice.variables(pangolin)
         with (
             workspace(tools, plane.kubeconfig, **variables) as shell,
             shell.start("bash", "-c", "\n".join(script)) as process,
         ):
             printed, _ = process.communicate(timeout=900)
-    return Typed(process.returncode, printed, folder / "venv")
+    return Typed(process.returncode, printed, folder / "pipx" / "venvs" / DISTRIBUTION)

@@ -2,6 +2,20 @@
 
 from tests.support.typed_pages import Command
 
+# The reader of docs/pulumi-up.md has these two Ingresses.
+BEFORE_PULUMI_UP = (
+    Command('cd "$(mktemp -d)" && kubectl create namespace apps'),
+    *(
+        Command(
+            f"kubectl -n apps create service clusterip {name} --tcp=80 &&"
+            f" kubectl -n apps create ingress {name} --class pangolin"
+            f" --rule '{name}.example.com/*={name}:80'"
+        )
+        for name in ("shop", "wiki")
+    ),
+    Command("kubectl -n apps annotate ingress wiki pangolin.ingress.k8s.io/sso=true"),
+)
+
 # The reader of docs/migrating.md has made this resource in Pangolin's dashboard.
 BEFORE_IMPORT = Command("create_by_hand legacy.example.com")
 
