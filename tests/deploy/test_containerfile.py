@@ -43,7 +43,7 @@ def test_the_plugin_is_checked_against_the_digest_of_its_architecture(
 
 
 def test_the_image_has_the_files_that_help_and_init_read() -> None:
-    assert {"docs", "stacks/Pulumi.example.yaml"} <= set(copied_paths())
+    assert {"docs", "CHANGELOG.md", "stacks/Pulumi.example.yaml"} <= set(copied_paths())
 
 
 def test_all_bytecode_stays_valid_when_a_builder_changes_the_times_of_files() -> None:

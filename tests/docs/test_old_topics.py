@@ -1,23 +1,17 @@
 """Checks that each topic and place of `pic help` that a release has named leads to its subject."""
 
+import json
+
 import pytest
 
-from pic.cli.manual.help_topics import MOVED
+from dev.harness.workspace import ROOT
+from pic.cli.manual.help_topics import MOVED, SHORT_NAMES, resolve_topic
 from pic.core.errors import EXIT_CODES
+from pic.model.reasons import Reason
 from tests.support.fakes import run_pic
 from tests.support.pages import exists
+from tests.support.released_topics import find_topics, read_record
 
-TOPICS = """
-access add-a-login add-a-password admission adoption annotations approve-a-held-change architecture
-argo-cd-and-flux backends capabilities commands compatibility component concepts deploying
-expose-an-application gateway-api helm httproute-conformance httproute-reference
-ingress-to-gateway-api install-with-helm keep-your-ingress-controller large-stacks limits logs
-lost-state migrating migration-to-pangolin-api monitoring moving-a-stack
-moving-from-another-controller notices open-a-port operating operator page pangolin-api performance
-permissions pihole pipeline-secrets pipelines ports promises pulumi-operator releasing
-review-a-pull-request reviewing route-kept-out runners safety settings state take-over-a-host tested
-troubleshooting tutorial tutorial-operator ways-to-run
-"""
 ALERTS = """
 Absent NoLeader TwoLeaders NoSuccess NeverSucceeded RunsFail Locked SiteOffline RemovalsRefused Held
 ChangeWaits HostsDropped HostsHeld HostsRefused RunsSlow Memory ProtectionNotInForce
@@ -58,11 +52,34 @@ PLACES = {
 }
 
 
-@pytest.mark.parametrize("topic", TOPICS.split())
-def test_an_old_topic_opens_a_page(capsys, topic):
-    code, out, _ = run_pic(capsys, "help", topic)
+@pytest.mark.parametrize("topic", sorted(set(read_record()) - set(Reason)))
+def test_a_released_topic_leads_to_a_real_page_or_section(topic):
+    place = resolve_topic(topic)
 
-    assert (code, out.lstrip()[:1]) == (0, "#")
+    assert place, "keep the anchor, or add the topic to MOVED"
+    assert exists(place)
+
+
+def test_a_section_that_is_gone_does_not_count_as_its_page():
+    assert resolve_topic("tutorial#gone") is None
+
+
+def test_each_released_reason_has_its_anchor():
+    interfaces = ROOT.glob("tests/releases/*/interface.json")
+    reasons = " ".join(json.loads(path.read_text())["reasons"] for path in interfaces).split()
+
+    assert "HostConflict" in reasons
+    assert {name for name in reasons if not exists(f"notices#{name.lower()}")} == set()
+
+
+def test_the_recorder_finds_a_topic_that_is_built_from_parts():
+    files = {
+        "pic/split.py": """(f"see {wording.format_command('help')}"\n " state")""",
+        "pic/core/errors.py": 'CODES = {\n    8: "held",\n}\nf"commands#exit-code-{code}"',
+        "deploy/chart/NOTES.txt": '"Set up" in `pic help {{ if .x }}aa{{ else }}bb{{ end }}`',
+    }
+
+    assert find_topics(files) == {"state", "commands#exit-code-8", "aa#set-up", "bb#set-up"}
 
 
 @pytest.mark.parametrize("place", PLACES)
@@ -71,4 +88,4 @@ def test_an_old_place_begins_where_its_subject_is_now(capsys, place):
 
 
 def test_each_moved_topic_leads_to_a_place_that_exists():
-    assert [new for new in MOVED.values() if not exists(new)] == []
+    assert [new for new in (*MOVED.values(), *SHORT_NAMES.values()) if not exists(new)] == []

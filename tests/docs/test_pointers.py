@@ -6,8 +6,8 @@ import subprocess
 import pytest
 
 from dev.harness.workspace import ROOT
-from pic.cli.manual.help_topics import MOVED
-from pic.model.reasons import Reason
+from pic.cli.manual.help_index import list_entries
+from pic.cli.manual.help_topics import MOVED, SHORT_NAMES
 from tests.support.pages import exists
 
 # A file that is part of a URL belongs to another project.
@@ -15,7 +15,9 @@ FILE = r"(?<![\w/-])(?:docs/|[Ss]ee )([a-z-]+)\.md(#[\w-]+)?"
 TOPIC = r"(?:pic help |command\('help'\)\} )([a-zA-Z][\w-]+)(#[\w-]+)?"
 # The source often has a section on a line of its own.
 SECTION = r"^pic/.*\" ?([a-z-]+)(#[a-z][a-z-]+[a-z])[.)]?\""
-NO_PAGES = {"notices", "REASON", "PAGE", "TOPIC", "for", "comment", *Reason}
+NO_PAGES = {"notices", "REASON", "PAGE", "TOPIC", "for", "NAME", "comment"}
+NO_PAGES |= {entry.name for entry in list_entries() if entry.kind not in ("page", "section")}
+NO_PAGES |= set(SHORT_NAMES)
 # These keep what releases have written, or name old topics on purpose.
 OLD = (":!tests", ":!pic/cli/manual/help_topics.py")
 

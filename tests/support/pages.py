@@ -17,5 +17,5 @@ def anchors(page: Path) -> set[str]:
 def exists(topic: str) -> bool:
     """Say whether `PAGE` or `PAGE#SECTION` is in today's manual, without the help of a redirect."""
     name, _, anchor = topic.partition("#")
-    page = ROOT / "docs" / f"{name}.md"
+    page = ROOT / ("CHANGELOG.md" if name == "changelog" else f"docs/{name}.md")
     return page.is_file() and anchor in {"", *anchors(page)}

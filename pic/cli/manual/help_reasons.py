@@ -1,9 +1,8 @@
 """Explains the reason of a notice, for `pic help REASON` and `pic help notices`."""
 
-import textwrap
 from collections.abc import Mapping
 
-from pic.cli.manual.help_tables import WIDTH
+from pic.cli.manual.help_tables import wrap_paragraph
 from pic.core import wording
 from pic.model.reasons import Level, Reason, ReasonOutcome
 
@@ -22,21 +21,13 @@ _OUTCOME_BY_ADDRESS = (
 )
 
 
-def find_reason(name: str) -> Reason | None:
-    """Return the reason of that name, in upper or lower case."""
-    for reason in Reason:
-        if reason.value.lower() == name.lower():
-            return reason
-    return None
-
-
 def format_reason_page(reason: Reason) -> str:
     """Return the text of `pic help REASON`."""
-    paragraphs = [f"# {reason.value} ({_KINDS[reason.level]})", *describe_reason(reason)]
-    return "\n\n".join(map(_wrap_paragraph, paragraphs)) + "\n"
+    paragraphs = [f"# {reason.value} ({_KINDS[reason.level]})", *_describe_reason(reason)]
+    return "\n\n".join(map(wrap_paragraph, paragraphs)) + "\n"
 
 
-def describe_reason(reason: Reason) -> list[str]:
+def _describe_reason(reason: Reason) -> list[str]:
     """Return paragraphs with the cause of a notice, its effect on a host, and the remedy."""
     advice = reason.advice
     paragraphs = [advice.cause]
@@ -59,8 +50,4 @@ def format_reason_list() -> str:
     for level, kind in _KINDS.items():
         names = sorted(reason.value for reason in Reason if reason.level is level)
         paragraphs += [f"## {kind.capitalize()}s", ", ".join(names)]
-    return "\n\n".join(map(_wrap_paragraph, paragraphs)) + "\n"
-
-
-def _wrap_paragraph(text: str) -> str:
-    return textwrap.fill(text, WIDTH, break_long_words=False, break_on_hyphens=False)
+    return "\n\n".join(map(wrap_paragraph, paragraphs)) + "\n"

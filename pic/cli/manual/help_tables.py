@@ -25,6 +25,11 @@ def lay_out_tables(lines: Sequence[str]) -> Iterator[str]:
             yield from part
 
 
+def wrap_paragraph(text: str) -> str:
+    """Return a paragraph in lines that are as wide as the tables."""
+    return _wrap_text(text, "", "").rstrip("\n")
+
+
 def _split_cells(line: str) -> list[str]:
     inner = line.strip().removeprefix("|").removesuffix("|")
     return [cell.strip().replace("\\|", "|") for cell in _BAR.split(inner)]

@@ -6,6 +6,20 @@ to another page under the same heading needs no entry, because `pic help` finds 
 
 from collections.abc import Mapping
 
+from pic.cli.manual import help_pages
+
+# The words that a reader is likely to try for a page.
+SHORT_NAMES: Mapping[str, str] = {
+    "approve": "held-changes",
+    "gateway": "gateway-api",
+    "helm": "install-with-helm",
+    "holds": "held-changes",
+    "migrate": "migrating",
+    "review": "review-a-pull-request",
+    "schedule": "run-on-a-schedule",
+    "uninstall": "upgrading",
+    "upgrade": "upgrading",
+}
 MOVED: Mapping[str, str] = {
     "access#how-requests-are-forwarded": "routing#paths",
     "access#what-needs-an-acknowledgement": "held-changes#what-pic-holds",
@@ -14,6 +28,7 @@ MOVED: Mapping[str, str] = {
     "admission": "safety#admission",
     "adoption": "operator#from-the-go-controller",
     "approve-a-held-change": "held-changes",
+    "architecture#the-operator": "architecture#targets",
     "argo-cd-and-flux": "deploying#argo-cd-and-flux",
     "automation": "pulumi-up#deploy-from-python-with-the-automation-api",
     "backends": "state",
@@ -28,7 +43,6 @@ MOVED: Mapping[str, str] = {
     "deploying#uninstall": "upgrading#remove-pic",
     "expose-an-application": "tutorial#5-expose-the-web-server",
     "gateway-api#which-rule-kept-my-route-out": "gateway-api#set-up",
-    "helm": "deploying#with-helm",
     "httproute-conformance": "gateway-api#straight-to-the-services",
     "httproute-reference": "gateway-api#straight-to-the-services",
     "ingress-to-gateway-api": "gateway-api#from-ingress-to-gateway-api",
@@ -46,6 +60,7 @@ MOVED: Mapping[str, str] = {
     "pangolin-api#actions-of-the-api-key": "pangolin-api#create-an-api-key",
     "pangolin-api#set-up": "pangolin-api",
     "pangolin-api#take-over-a-resource": "migrating#take-over-a-host",
+    "pihole#stacks-with-the-same-id": "pihole#which-records-belong-to-pic",
     "pipeline-secrets": "pipelines#secrets",
     "pipelines#accounts": "run-on-a-schedule#the-jobs-account",
     "ports": "routing#open-a-port",
@@ -66,3 +81,21 @@ MOVED: Mapping[str, str] = {
     "tutorial-operator": "operator#try-it",
     "ways-to-run": "concepts#ways-to-run",
 }
+
+
+def resolve_topic(asked: str) -> str | None:
+    """Return today's `PAGE` or `PAGE#SECTION` for a topic; None if the manual has no such place."""
+    pages = help_pages.find_pages()
+    redirects = {**MOVED, **SHORT_NAMES}
+    name, _, section = redirects.get(asked, asked).partition("#")
+    page = redirects.get(name, name).partition("#")[0]
+    if page not in pages:
+        return None
+    if not section:
+        return page
+    if help_pages.has_anchor(pages[page], section):
+        return f"{page}#{section}"
+    others = [other for other, path in pages.items() if help_pages.has_anchor(path, section)]
+    if len(others) == 1:
+        return f"{others[0]}#{section}"  # The section has moved to that page.
+    return None

@@ -49,8 +49,8 @@ def test_a_typo_names_the_nearest_word(capsys: Capture, line: str, facts: list[s
 
 
 def test_each_listed_page_is_shown_with_its_title(capsys: Capture) -> None:
-    listed = run_pic(capsys, "help")[1].partition("\n\n")[0]
-    titles = dict(line.split(maxsplit=1) for line in listed.splitlines())
+    listed = run_pic(capsys, "help")[1]
+    titles = dict(re.findall(r"^  (\S+) +(.+)", listed, re.MULTILINE))
 
     pages = {name: run_pic(capsys, "help", name)[1] for name in titles}
 
