@@ -5,16 +5,16 @@ around the tables is in dev/pages, where `$name` stands for a table.
 """
 
 import re
-import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from string import Template
 
+import yaml
+
 from dev.manual import chart, keywords
 from dev.manual.watch_permissions import watch_permissions
-from pic.cli.manual import help_reasons
 from pic.model.pass_through import OPTIONS, SSO_PROVIDER
-from pic.model.reasons import Level, Reason
+from pic.model.reasons import Level, Reason, ReasonOutcome
 from pic.planning.dns import requests as dns_requests
 from pic.planning.sources import annotations
 from pic.settings.parse import build_settings_table, parse
@@ -23,7 +23,6 @@ from pic.targets.registry import list_write_permissions
 
 DOCS = Path(__file__).resolve().parents[2] / "docs"
 _TEMPLATES = Path(__file__).resolve().parents[1] / "pages"
-_PAGE_WIDTH = 140
 
 # The rows of each table. `make docs` fails if an annotation or a setting is in none of them.
 _ANNOTATIONS = {
@@ -37,18 +36,18 @@ _ANNOTATIONS = {
     "ports": "tcp-ports udp-ports",
 }
 _SETTINGS = {
-    "common": "targets pangolinUrl pangolinOrg defaultTunnel registerNamespace defaultLogin"
-    " hostPolicy",
-    "sources": "ingressClasses namespaces sources gateways controllers foreignProtection",
-    "pangolin": "readSecrets portPolicy takeOver tunnelClassMapping domains backendScheme"
-    " addressPolicy allowExternalName clusterSites pangolinCa deepReadHours",
-    "approvals": "autoApprove tenants maxWeakened maxMoves moveAfter maxRemovals maxRemovalRatio"
-    " removalWindow"
+    "common": "targets pangolinUrl pangolinOrg defaultTunnel registerNamespace autoApprove"
+    " foreignProtection",
+    "sources": "ingressClasses namespaces sources gateways controllers",
+    "pangolin": "defaultLogin readSecrets hostPolicy portPolicy addressPolicy takeOver"
+    " ingressStatus pangolinCa",
+    "pihole": "piholeUrl piholeTargetIp piholeTakeOver piholeCa piholeServerName",
+    "advanced": "clusterId stackId adoptFrom context kubeconfig clusterDomain events"
+    " tunnelClassMapping domains backendScheme allowExternalName clusterSites"
+    " piholeAllowAddresses piholeAnnotate piholeInsecure piholeApi"
+    " logLevel resyncPeriod quietMs quietMaxMs deepReadHours fullHours keepHistory lockTimeout",
+    "approvals": "tenants maxWeakened maxMoves moveAfter maxRemovals maxRemovalRatio removalWindow"
     " maxRetargeted ephemeral acknowledge",
-    "cluster": "clusterId stackId context kubeconfig clusterDomain events ingressStatus adoptFrom",
-    "runs": "logLevel resyncPeriod quietMs quietMaxMs fullHours keepHistory lockTimeout",
-    "pihole": "piholeUrl piholeTargetIp piholeAllowAddresses piholeTakeOver piholeAnnotate piholeCa"
-    " piholeServerName piholeInsecure piholeApi",
     "operator": "tunnelNamespace tunnelNamespaces ownerReferences unpublish operatorLimit"
     " pathRouting resourceSchema adopt",
 }
@@ -61,6 +60,7 @@ _TYPES = {
     r"(?:one or more )?(.*) patterns, where \* and \? match, as a list .*": r"list of \1 patterns",
     r"(?:one or more of )?(.*), as a list or separated by commas": r"list of \1",
 }
+_OUTCOMES = {ReasonOutcome.DELETED: "removed", ReasonOutcome.HELD: "stays"}
 
 _ACCOUNTS = ("preview", "up", "watch")
 _RECOMMENDED = {"targets": "pangolin-api", "registerNamespace": "pic"}
@@ -144,22 +144,26 @@ def _marked(text: str) -> str:
 
 
 def _notices(level: Level) -> str:
-    """Return a section for each reason of a level, with the text of `pic help REASON`."""
-    sections = []
-    for reason in sorted(it for it in Reason if it.level is level):
-        sections.append(f"### {reason.value}")
-        sections += map(_advice_as_markdown, help_reasons.describe_reason(reason))
-    return "\n\n".join(sections)
+    """Return the table of the reasons of a level. Released messages link to its anchors."""
+    written = yaml.safe_load((_TEMPLATES / "notices.yaml").read_text(encoding="utf-8"))
+    summaries = {Reason(name): summary for name, summary in written.items()}
+    heads = ["reason", "meaning"]
+    if level is Level.WARNING:
+        heads.append("exposed host")
+    rows = []
+    for reason in sorted(Reason, key=str.lower):
+        if reason.level is level:
+            first_sentence = re.split(r"(?<=\.) ", reason.advice.cause)[0]
+            meaning = _marked(summaries.get(reason, first_sentence))
+            row = [f'<a id="{reason.lower()}"></a>`{reason}`', meaning, _name_outcome(reason)]
+            rows.append(row[: len(heads)])
+    return _table(heads, rows)
 
 
-def _advice_as_markdown(text: str) -> str:
-    # A terminal needs the folder or the command that leads to a page. Here a link does that.
-    text = re.sub(r"docs/([a-z-]+\.md)", r"\1", text)
-    text = re.sub(r"pic help ([a-z-]+)(#[a-z-]+)", r"\1.md\2", text)
-    code = r"(?:pic|pulumi) (?:up|init|plan|status|doctor)\b|--[a-z-]+|[a-z0-9.]+\.io/[a-z-]+"
-    # The first alternative takes what is code already, so that no backticks are nested.
-    text = re.sub(rf"`[^`]*`|(?<!\w)(?:{code})", lambda it: f"`{it[0].strip('`')}`", text)
-    return textwrap.fill(_marked(text), _PAGE_WIDTH, break_long_words=False, break_on_hyphens=False)
+def _name_outcome(reason: Reason) -> str:
+    if reason is Reason.EXTERNAL_NAME_REFUSED:
+        return "removed, unless its old addresses are allowed"
+    return _OUTCOMES.get(reason.advice.outcome, "")
 
 
 def _permissions() -> dict[str, str]:
