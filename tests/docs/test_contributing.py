@@ -87,11 +87,20 @@ def test_the_files_of_the_first_change_exist():
     assert files
 
 
-def test_make_help_lists_each_target_once_and_under_a_heading():
-    phony = re.findall(r"^\.PHONY: (.*)", (ROOT / "Makefile").read_text(), re.MULTILINE)[0]
-    words = ["make", "--no-print-directory", "help"]
+def list_targets(goal):
+    words = ["make", "--no-print-directory", goal]
+    shown = subprocess.check_output(words, cwd=ROOT, text=True)
+    return re.findall(r"^  \x1b\[1m(\S+) ", shown, re.MULTILINE)
 
-    shown = subprocess.run(words, cwd=ROOT, capture_output=True, text=True, check=True).stdout
 
-    assert sorted(re.findall(r"^  \x1b\[1m(\S+) ", shown, re.MULTILINE)) == sorted(phony.split())
-    assert shown.startswith("Start here\n")
+def test_make_help_lists_only_the_everyday_targets():
+    everyday = ["setup", "try", "demo", "practice", "fmt", "lint", "test", "test-python"]
+
+    assert list_targets("help") == [*everyday, "help-all"]
+
+
+def test_make_help_all_lists_each_target_once():
+    rules = "".join(file.read_text() for file in (ROOT / "Makefile", *ROOT.glob("dev/make/*.mk")))
+    phony = " ".join(re.findall(r"^\.PHONY: (.*)", rules, re.MULTILINE)).split()
+
+    assert sorted(["help", *list_targets("help-all")]) == sorted(phony)
