@@ -1,10 +1,10 @@
 """Checks the architecture page against the linter and the folders, and the links of all pages."""
 
 import re
-import tomllib
 from pathlib import Path
 
 import pytest
+from importlinter.api import read_configuration
 
 from dev.harness.workspace import ROOT
 from tests.support.pages import anchors
@@ -24,8 +24,7 @@ def is_valid(page: Path, path: str, anchor: str) -> bool:
 
 
 def test_the_page_draws_the_layers_that_the_linter_enforces() -> None:
-    config = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
-    contract = config["tool"]["importlinter"]["contracts"][0]
+    contract = read_configuration(str(ROOT / ".importlinter"))["contracts_options"][0]
     drawing = ARCHITECTURE.partition("```text")[2].partition("```")[0]
 
     assert (contract["type"], [layer.strip() for layer in drawing.split("→")]) == (

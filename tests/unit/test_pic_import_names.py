@@ -6,11 +6,11 @@ through a table first, so this test looks at every string, and takes the layers 
 
 import ast
 import re
-import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from importlinter.api import read_configuration
 
 ROOT = Path(__file__).parents[2]
 # A whole string such as "pic.cli.main" or "pic.cli.main:run", or the start of f"pic.cli.{name}".
@@ -24,8 +24,7 @@ NEVER_IMPORTED = {
 
 def forbidden_imports() -> Iterator[tuple[str, str]]:
     """Yield each package of a contract with each package that the contract forbids it."""
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
-    for contract in project["tool"]["importlinter"]["contracts"]:
+    for contract in read_configuration(str(ROOT / ".importlinter"))["contracts_options"]:
         for container in contract.get("containers", ()):
             above: list[str] = []
             for layer in contract["layers"]:
