@@ -15,9 +15,10 @@ from hypothesis import HealthCheck, is_hypothesis_test, settings
 from xdist.remote import Producer
 from xdist.scheduler import LoadScopeScheduling
 
+from dev.pihole import dnsmasq
 from pic.core import private_folder, wording
 from pic.core.supervisor import PS
-from tests.support.installed import MISSING, skip_without
+from tests.support.installed import MISSING, end_without, skip_without
 from tests.support.planted import leaks
 from tests.support.systems import System, simulate
 
@@ -131,6 +132,12 @@ def _runtime_folder(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv(private_folder.VARIABLE, str(folder))
         yield
+
+
+@pytest.fixture(scope="session")
+def needs_dnsmasq() -> None:
+    if dnsmasq() is None:
+        end_without("dnsmasq")
 
 
 @pytest.fixture(scope="session")

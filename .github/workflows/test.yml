@@ -38,5 +38,6 @@ jobs:
       - if: startsWith(matrix.arguments, 'test-runners')
         run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
       # make servers unpacks some packages, and can refresh their lists only as root.
-      - run: sudo apt-get update
+      # The runner's image has Chromium and PostgreSQL.
+      - run: sudo apt-get update && sudo apt-get install --yes dnsmasq-base
       - run: make ${{ matrix.arguments }}

@@ -43,6 +43,7 @@ jobs:
       - if: matrix.arguments == 'test-all'
         run: |
           sudo apt-get update
+          sudo apt-get install --yes dnsmasq-base
           sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
       - name: Print the command that repeats this job
         run: echo "make ${{ matrix.arguments }} SEED=$SEED" | tee --append "$GITHUB_STEP_SUMMARY"

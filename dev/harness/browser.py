@@ -1,8 +1,7 @@
 """Drives an installed Chromium, for tests and measurements of pages.
 
 Debian's packages chromium and chromium-driver provide both programs. The driver speaks the protocol
-of W3C WebDriver, and a few requests of it are enough here, so no library is needed. axe-core, which
-checks that people with disabilities can use a page, comes from npm into the cache of the toolchain.
+of W3C WebDriver, and a few requests of it are enough here, so no library is needed.
 """
 
 import base64
@@ -11,12 +10,10 @@ import http.client
 import json
 import os
 import re
-import shutil
 import subprocess
 import sys
-import tarfile
 import tempfile
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -24,7 +21,6 @@ from dev.harness.workspace import SUPERVISOR
 from dev.toolchain.context import Context
 
 PROGRAMS = {"driver": ("chromedriver",), "browser": ("chromium", "chromium-browser")}
-AXE = "axe-core@4.14.1"
 _STARTED = re.compile(r"started successfully on port (\d+)")
 _SECONDS = 60.0
 # Tests run as root in containers, where Chromium has no sandbox of its own.
@@ -174,34 +170,3 @@ def _port(process: "subprocess.Popen[str]") -> int:
         if match := _STARTED.search(line):
             return int(match[1])
     raise BrowserError(f"the driver did not start: {''.join(lines)}")
-
-
-def axe() -> str:
-    """Return the script of axe-core.
-
-    Raises:
-        BrowserError: It is not in the cache, and npm cannot fetch it.
-    """
-    file = Context().cache / AXE.replace("@", "-") / "axe.min.js"
-    if not file.exists():
-        _fetch_axe(file)
-    return file.read_text(encoding="utf-8")
-
-
-def _fetch_axe(file: Path) -> None:
-    npm = shutil.which("npm")
-    if npm is None:
-        raise BrowserError("npm not found: it provides axe-core")
-    with tempfile.TemporaryDirectory(prefix="pic-axe-") as folder:
-        command: Sequence[str] = [npm, "pack", "--silent", AXE]
-        packed = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
-        archives = list(Path(folder).glob("*.tgz"))
-        if packed.returncode or not archives:
-            raise BrowserError(f"npm cannot fetch {AXE}: {packed.stderr.strip()[:500]}")
-        with tarfile.open(archives[0]) as archive:
-            script = archive.extractfile("package/axe.min.js")
-            content = script.read() if script else b""
-    file.parent.mkdir(parents=True, exist_ok=True)
-    half = file.with_suffix(".half")
-    half.write_bytes(content)
-    half.replace(file)

@@ -1,11 +1,13 @@
 """Unpacks Debian's dnsmasq with its libraries, without an installation."""
 
+import os
 import shlex
 import shutil
 import subprocess
 import sys
 import tempfile
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from dev.controlplane.echo import echo
@@ -39,6 +41,10 @@ def _fetch() -> None:
     echo(f"servers: unpacking {PACKAGE} into {UNPACKED.parent}")
     with tempfile.TemporaryDirectory(prefix="pic-dnsmasq-") as folder:
         work = Path(folder)
+        # A new machine has no lists of packages. If one source fails, the others may still do.
+        if os.getuid() == 0:
+            with suppress(subprocess.SubprocessError):
+                _run(["apt-get", "update", "-qq"], work)
         packages = libraries(_run(_depends(PACKAGE), work))
         _run(["apt-get", "download", "-qq", PACKAGE, *packages], work)
         for archive in sorted(work.glob("*.deb")):

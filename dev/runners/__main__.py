@@ -15,9 +15,9 @@ def main() -> None:
     """Prepare, and become pytest; an expected error prints one message and no traceback."""
     if obstacle := network.obstacle():
         problem = f"cannot make a network namespace ({obstacle})"
-        # `make ci` sets the variable, and must not lose these tests in silence.
-        if os.geteuid() == 0 and os.environ.get("PIC_NEEDS_PROGRAMS"):
-            sys.exit(f"test-runners: {problem}")
+        # `make ci` and the workflows set the variable, and must not lose these tests in silence.
+        if os.environ.get("PIC_NEEDS_PROGRAMS"):
+            sys.exit(f"test-runners: this user {problem}. Run it as root, on Linux")
         print(f"test-runners: skipped, because this user {problem}. Run it as root, on Linux")
         return
     try:

@@ -98,7 +98,7 @@ class DebianProgram(Program):
 
 @dataclass(frozen=True)
 class NodeScript(Program):
-    """A package of npm whose program is one file, and has no dependencies. `node` runs it.
+    """A package of npm whose program is one file, and has no dependencies.
 
     Attributes:
         file: The path of the program in the package.
@@ -182,9 +182,17 @@ gitlab_ci_local = NodeScript(
     "dist/index.js",
     "ArmGX576uKqTgs4PMCH3FNPED+JhxDLb2Ocb893+aY88RA2sx9gP6L7GvpuHQJkFJRvA5KSq9fD0yyRLaLEydw==",
 )
+# It checks that people with disabilities can use a page, and runs in the browser.
+axe = NodeScript(
+    "axe-core",
+    "axe-core@4.14.1",
+    _SKIPPED,
+    "axe.min.js",
+    "FHfa+lmNjQZfJz1q8wKqIDwC6DExcHt/pkjNQb09a3NPjCKg2rhu5qb2S4r76ASyFNNtuFooJpZe37OgudVGtQ==",
+)
 _RENDERERS = (helm, helm3, kustomize, flux)
 _RUNNERS = (act, node, rsync, gitlab_ci_local)
 
 if __name__ == "__main__":
-    for program in (*_RENDERERS, traefik, actionlint, garage, gitea, promtool, lua, *_RUNNERS):
+    for program in (*_RENDERERS, traefik, actionlint, garage, gitea, promtool, lua, *_RUNNERS, axe):
         program.fetch(Context())

@@ -8,12 +8,14 @@ from pathlib import Path
 import pytest
 
 from dev.harness import browser as driving
-from dev.harness.browser import Browser, BrowserError
+from dev.harness.browser import Browser
+from dev.setup import programs
 from pic.planning.host_views import HostState
 from pic.report import page
 from pic.report.explain.exposure import ExposureReport, HostRow
 from tests.support import exposures
 from tests.support.facts import mentions, numbers
+from tests.support.installed import end_without, required
 
 pytestmark = pytest.mark.browser
 MANY = 300  # more than the page shows at once; `make bench-page` has 5,000
@@ -61,17 +63,14 @@ AXE = "return axe.run().then((it) => it.violations.map((one) => [one.id, one.nod
 @pytest.fixture(scope="module")
 def window() -> Iterator[Browser]:
     if reason := driving.missing():
-        pytest.skip(f"no browser: {reason}")
+        end_without(f"browser ({reason})")
     with driving.browser() as started:
         yield started
 
 
 @pytest.fixture(scope="module")
 def axe() -> str:
-    try:
-        return driving.axe()
-    except BrowserError as error:
-        pytest.skip(f"no axe-core: {error}")
+    return required(programs.axe).read_text(encoding="utf-8")
 
 
 @pytest.fixture(scope="module")

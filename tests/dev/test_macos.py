@@ -6,7 +6,6 @@ from pathlib import Path
 import pytest
 
 from dev.harness.workspace import ROOT
-from dev.pihole.dns import dnsmasq
 from tests.support.systems import System
 from tests.support.waiting import is_gone, until
 
@@ -61,7 +60,7 @@ print(ours.wait(), other.wait())
     assert macos.output(code) == "-9 -15"
 
 
-@pytest.mark.skipif(dnsmasq() is None, reason="needs dnsmasq: make servers")
+@pytest.mark.usefixtures("needs_dnsmasq")
 def test_the_resolver_takes_new_lines_without_inotify(macos: System, tmp_path: Path) -> None:
     code = f"""
 import contextlib, pathlib

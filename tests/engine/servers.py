@@ -13,11 +13,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import pytest
-
 from dev.setup.programs import garage
 from tests.support.daemons import as_unprivileged_user, free_port, give, running, until_match
-from tests.support.installed import required
+from tests.support.installed import end_without, required
 
 BUCKET = "states"
 DATABASE = "states"
@@ -144,7 +142,7 @@ def _postgres_programs() -> Path:
     for folder in folders:
         if (folder / "postgres").exists() and (folder / "initdb").exists():
             return folder
-    pytest.skip("no PostgreSQL server: run apt-get install postgresql")
+    return end_without("PostgreSQL server")
 
 
 def _no_libpq() -> dict[str, str]:

@@ -8,10 +8,9 @@ from pathlib import Path
 import pytest
 
 from dev.harness.workspace import ROOT
-from dev.pihole import dnsmasq
 
 
-@pytest.mark.skipif(dnsmasq() is None, reason="no dnsmasq: `make servers` gets it")
+@pytest.mark.usefixtures("needs_dnsmasq")
 @pytest.mark.weekly
 def test_the_demo_shows_what_it_says_and_leaves_nothing(tmp_path: Path) -> None:
     done = subprocess.run(

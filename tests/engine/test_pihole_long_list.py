@@ -3,7 +3,7 @@
 import pytest
 
 from dev.controlplane import ControlPlane
-from dev.pihole import PiHole, dnsmasq
+from dev.pihole import PiHole
 from dev.pihole.probing import Probe
 from dev.toolchain import Toolchain
 from pic.targets.pihole.client.lines import parse
@@ -13,7 +13,7 @@ STACK_ID = "0123456789abcdef"
 FOREIGN = tuple(f"10.1.0.{index} other-{index}.lan # {'x' * 230}" for index in range(1, 142))
 OLD, NEW = 150, 100
 
-pytestmark = pytest.mark.skipif(dnsmasq() is None, reason="no dnsmasq: run `make servers`")
+pytestmark = pytest.mark.usefixtures("needs_dnsmasq")
 
 
 def test_an_upgrade_from_a_line_for_each_name_with_an_old_marker_loses_no_name(

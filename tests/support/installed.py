@@ -4,6 +4,7 @@ import os
 import shutil
 from contextlib import contextmanager
 from pathlib import Path
+from typing import NoReturn
 
 import pytest
 
@@ -14,12 +15,17 @@ from dev.toolchain.context import Context
 MISSING = [name for name in ("git", "openssl", "unshare") if not shutil.which(name)]
 
 
+def end_without(missing: str) -> NoReturn:
+    """Skip a test that lacks a program of `make servers`. Under `make ci` it fails."""
+    end = pytest.fail if os.environ.get("PIC_NEEDS_PROGRAMS") else pytest.skip
+    end(f"no {missing}: run `make servers`")
+
+
 def required(program: Program) -> Path:
     """Return the path of a program. Without it the test is skipped, but fails under `make ci`."""
     path = program.find(Context())
     if path is None:
-        end = pytest.fail if os.environ.get("PIC_NEEDS_PROGRAMS") else pytest.skip
-        end(f"no {program.name} of {program.package}: run `make servers` with micromamba")
+        end_without(f"{program.name} of {program.package}")
     return path
 
 
