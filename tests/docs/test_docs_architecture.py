@@ -7,13 +7,14 @@ import pytest
 from importlinter.api import read_configuration
 
 from dev.harness.workspace import ROOT
+from dev.manual import sizes
 from tests.support.pages import anchors
 
 ARCHITECTURE = (ROOT / "docs" / "architecture.md").read_text(encoding="utf-8")
 PAGES = sorted(
     page for folder in ("docs", "deploy", "dev") for page in (ROOT / folder).rglob("*.md")
 )
-PAGES += [*sorted(ROOT.glob("*.md")), ROOT / "tests" / "README.md"]
+PAGES += [*sorted(ROOT.glob("*.md")), ROOT / "tests" / "README.md", ROOT / "bench" / "README.md"]
 LOCAL_LINK = re.compile(r"\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)")
 
 
@@ -31,6 +32,13 @@ def test_the_page_draws_the_layers_that_the_linter_enforces() -> None:
         "layers",
         contract["layers"],
     )
+
+
+def test_the_page_has_the_features_that_the_command_measures() -> None:
+    table = sizes.render_table(sizes.count_lines(sizes.PACKAGE))
+
+    # The figures are those of a release, so that not every change has to update them.
+    assert re.sub(r"[\d,]", "", table) in re.sub(r"[\d,]", "", ARCHITECTURE)
 
 
 def test_every_path_of_the_package_exists() -> None:
