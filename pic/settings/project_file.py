@@ -1,14 +1,13 @@
 """Reads the owner, the scheduled job and the backend of a Pulumi project, and sets its backend."""
 
 import json
-from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from pic.core import wording, yaml_text
+from pic.core import repository, wording, yaml_text
 from pic.core.errors import RefusedError, SettingsError
 from pic.core.yaml_text import YamlError
-from pic.settings import pulumi_yaml
+from pic.settings import pulumi_yaml, workflows
 from pic.settings.other_sources import PROJECT, PROJECT_FILES, find_project_file
 from pic.settings.readers import describe_value
 
@@ -39,6 +38,14 @@ def refuse_foreign(root: Path) -> None:
             )
 
 
+def is_own(root: Path) -> bool:
+    """Say whether a folder has a readable project of pic."""
+    try:
+        return not explain_foreign(yaml_text.read(root / NAME))
+    except (OSError, YamlError):
+        return False
+
+
 def explain_foreign(content: object) -> str:
     """Return the evidence that a project file's content is not pic's; empty if there is none."""
     project = content if isinstance(content, dict) else {}
@@ -60,17 +67,12 @@ def find_schedule(root: Path, stack: str) -> type[wording.Schedule] | None:
 
     With a shared state backend, users may deploy from their own machines too.
     """
-    name = f"pic-schedule-{stack}"
-    for path, renderer in (
-        (f".github/workflows/{name}.yml", wording.Schedule),
-        (f"{name}.gitlab-ci.yml", wording.GitLabSchedule),
-        (f".gitea/workflows/{name}.yml", wording.Schedule),
-        (f".forgejo/workflows/{name}.yml", wording.Schedule),
-    ):
-        file = root / path
-        with suppress(OSError):
-            if file.is_file() and b"--state-namespace=" in file.read_bytes():
-                return renderer
+    location = repository.locate(root)
+    name = workflows.choose_name(location, workflows.SCHEDULE, stack)
+    for path, text in workflows.read_files(location.top, workflows.SCHEDULE, name):
+        if "--state-namespace=" in text:
+            is_gitlab = path.endswith(workflows.GITLAB_SUFFIX)
+            return wording.GitLabSchedule if is_gitlab else wording.Schedule
     return None
 
 

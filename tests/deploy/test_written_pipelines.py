@@ -16,6 +16,7 @@ from pic.core import origin
 from pic.core.errors import SettingsError
 from pic.core.origin import Origin
 from pic.settings.parse import parse
+from pic.settings.stack_file import StackFile
 from tests.support.deployed import write_executable
 from tests.support.forge import KINDS, commit
 from tests.support.installed import required
@@ -39,6 +40,8 @@ def write(root: Path, forge: str, *stacks: str) -> str:
 def write_singles(root, forge):
     settings, _ = parse({"targets": "pangolin-api", "registerNamespace": "pic"}, {})
     for stack, url in (("2.10", "file://state"), ("acme/lab", "s3://states")):
+        (root / "stacks").mkdir(parents=True, exist_ok=True)
+        StackFile(root, stack).path.touch()
         list(single_workflows.write_review(root, stack, forge))
         list(
             single_workflows.write_schedule(
@@ -59,9 +62,10 @@ def texts(root: Path) -> dict[str, str]:
 def test_actionlint_finds_nothing(tmp_path: Path) -> None:
     program = required(actionlint)
     write(tmp_path, "github", "prod", "acme/1.10")
+    commit(tmp_path)
     if origin.find_origin() == PUBLIC:
         write_singles(tmp_path, "github")
-    commit(tmp_path)
+        write_singles(tmp_path / "infra/my pic", "github")
 
     result = subprocess.run([program], cwd=tmp_path, capture_output=True, text=True, check=False)
 
@@ -80,6 +84,8 @@ def test_the_files_are_valid_against_the_public_schema(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, forge: str, schema: list[str], pattern: str
 ) -> None:
     write_singles(tmp_path / "single", forge)
+    commit(tmp_path / "single")
+    write_singles(tmp_path / "single/infra/my pic", forge)
     write(tmp_path / "pinned", forge, "prod", "acme/1.10")
     monkeypatch.setattr(origin, "find_origin", lambda: WHEEL)
     write(tmp_path / "copied", forge, "prod", "acme/1.10")
@@ -113,9 +119,8 @@ def test_each_pipeline_pins_where_pic_came_from(tmp_path: Path, forge: str) -> N
         "./vendor/pangolin_ingress_controller-1-py3-none-any.whl",
         LINE % "https://git.example/acme/pic",
         LINE % "file:///srv/pic",
-        "pulumi==3",
     ],
-    ids=["vendored", "remote", "local", "absent"],
+    ids=["vendored", "remote", "local"],
 )
 def test_another_source_comes_from_the_requirements(tmp_path: Path, forge: str, line: str) -> None:
     (tmp_path / "requirements.txt").write_text(line)

@@ -33,11 +33,13 @@ class GitLabCiLocal:
 
     Attributes:
         secrets: The variables of the environments pic-read and pic-write.
+        artifacts: The names of the files that the last pipeline has kept.
     """
 
     def __init__(self, project: Project, source: Source, forge: FakeForge | None = None) -> None:
         self.project, self.source, self.forge = project, source, forge
         self.secrets: dict[str, str] = {}
+        self.artifacts: set[str] = set()
         self._kubeconfigs: dict[str, str] = {}
 
     def store_kubeconfig(self, scope: str, content: str) -> None:
@@ -70,6 +72,7 @@ class GitLabCiLocal:
         assert re.search(r" (PASS|FAIL) +pic-", result.log), "no job has run"
         hidden = [it for name, it in self.secrets.items() if "URL" not in name]
         assert not any(it in result.log for it in (READING, WRITING, *hidden)), "a secret is shown"
+        self.artifacts = {file.name for file in clone.glob(f"{_STATE}/artifacts/**/*.*")}
         if self.forge:
             artifacts = [it for it in clone.glob(f"{_STATE}/artifacts/*/*") if it.is_file()]
             self.forge.files |= {it.name: it.read_bytes() for it in artifacts}

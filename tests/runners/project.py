@@ -9,6 +9,9 @@ from tests.runners.machine import Machine
 from tests.support.forge import commit
 
 MAIN, BRANCH = "main", "change"
+SUBFOLDER = "infra/my pic"
+# What the repository of a platform team may have at its root.
+OTHER_FILES = {"requirements.txt": "no-such-package==1\n", ".gitignore": "vendor/\n*.whl\n"}
 
 
 class Project:
@@ -19,15 +22,17 @@ class Project:
         self.git("init", f"--initial-branch={MAIN}")
         commit(self.folder)
 
-    def init(self, pic: Path, *flags: str, **variables: str) -> None:
+    def init(self, pic: Path, *flags: str, subfolder: str = "", **variables: str) -> None:
         """Run `pic init`, and commit what it has written."""
-        assert self.machine.run([pic, "init", *flags], self.folder, variables).code == 0
+        folder = self.folder / subfolder
+        folder.mkdir(parents=True, exist_ok=True)
+        assert self.machine.run([pic, "init", *flags], folder, variables).code == 0
         self.commit()
 
     def commit(self, manifests: Mapping[str, object] | None = None) -> str:
         """Commit all changes and some more files, and return the commit."""
         for name, body in (manifests or {}).items():
-            (self.folder / name).parent.mkdir(exist_ok=True)
+            (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             (self.folder / name).write_text(body if isinstance(body, str) else json.dumps(body))
         return commit(self.folder, ".")
 

@@ -7,7 +7,7 @@ import pytest
 from pic.forge import offer
 from tests.runners.act import Act
 from tests.runners.gitlab_ci_local import GitLabCiLocal
-from tests.runners.project import Project
+from tests.runners.project import OTHER_FILES, SUBFOLDER, Project
 from tests.support import forge as forges
 from tests.support import gitea
 from tests.support.api import ingress
@@ -18,12 +18,23 @@ from tests.support.weekly import weekly
 HOST, FILE = "wiki.example.com", "deploy/wiki.json"
 PROTECTED, PUBLIC = {FILE: ingress("wiki", HOST, sso="true")}, {FILE: ingress("wiki", HOST)}
 BROKEN = {FILE: '{"kind": "Ingress", "apiVersion": ['}
+# With the default settings, the review would show this host too.
+OTHER_TEAM = {"deploy/other.json": ingress("other", "other.example.com", namespace="other")}
+STACK = {
+    "config": {
+        "pic:targets": "pangolin-api",
+        "pic:namespaces": PUBLIC[FILE]["metadata"]["namespace"],
+    }
+}
 
 
-def pull_request(machine, pic, forge):
+def pull_request(machine, pic, forge, subfolder=""):
     project = Project(machine)
     project.commit(PROTECTED)
-    project.init(pic, f"--ci={forge}", "--only=review")
+    if subfolder:
+        project.commit({"requirements.txt": OTHER_FILES["requirements.txt"]})
+        project.commit({f"{subfolder}/stacks/Pulumi.prod.yaml": STACK})
+    project.init(pic, f"--ci={forge}", "--only=review", subfolder=subfolder)
     project.open_pull_request()
     for module in ("venv", "pip", "json"):
         (project.folder / f"{module}.py").write_text("raise SystemExit('code of the branch ran')")
@@ -34,7 +45,7 @@ def pull_request(machine, pic, forge):
 def test_on_github_one_comment_follows_the_branch_even_without_pic(
     installs, machine, source, tmp_path
 ):
-    project = pull_request(machine, source.from_git, "github")
+    project = pull_request(machine, source.from_git, "github", SUBFOLDER)
     with forges.serving("github", tmp_path) as forge:
         runner = Act(project, source, forge)
 
@@ -45,11 +56,12 @@ def test_on_github_one_comment_follows_the_branch_even_without_pic(
         assert offer.is_about_commit(comment["body"], "prod", first)
         assert mentions(comment["body"], "new.example.com")
 
-        second = project.commit(PUBLIC)
+        second = project.commit(PUBLIC | OTHER_TEAM)
         assert runner.pull_request().code == 0
         (comment,) = forge.comments
         assert offer.is_about_commit(comment["body"], "prod", second)
         assert mentions(comment["body"], HOST, "becomes public")
+        assert "other.example.com" not in comment["body"]
 
         # The job no longer reaches pic's repository.
         machine.variables["GIT_CONFIG_COUNT"] = "0"
@@ -62,11 +74,11 @@ def test_on_github_one_comment_follows_the_branch_even_without_pic(
 
 
 def test_on_gitlab_a_schedule_posts_the_report_and_edits_it(machine, source, tmp_path):
-    project = pull_request(machine, source.from_wheel, "gitlab")
+    project = pull_request(machine, source.from_wheel, "gitlab", SUBFOLDER)
     with forges.serving("gitlab", tmp_path) as forge:
         runner = GitLabCiLocal(project, source, forge)
         for manifests, code, fact in ((PUBLIC, 0, "becomes public"), (BROKEN, 2, "failed")):
-            commit, forge.failed = project.commit(manifests), bool(code)
+            commit, forge.failed = project.commit(manifests | OTHER_TEAM), bool(code)
             forge.files.clear()
 
             assert (runner.pull_request().code, runner.comment().code) == (code, 0)
@@ -74,6 +86,7 @@ def test_on_gitlab_a_schedule_posts_the_report_and_edits_it(machine, source, tmp
             (comment,) = forge.comments
             assert offer.is_about_commit(comment["body"], "prod", commit)
             assert mentions(comment["body"], fact)
+            assert "other.example.com" not in comment["body"]
 
 
 def push(project, server, branch):

@@ -8,9 +8,10 @@ import pytest
 
 from tests.runners.act import Act
 from tests.runners.gitlab_ci_local import GitLabCiLocal
-from tests.runners.project import Project
+from tests.runners.project import OTHER_FILES, SUBFOLDER, Project
 from tests.support.api import ingress
 from tests.support.dashboard_rules import allow_path
+from tests.support.weekly import weekly
 
 WIKI, SHOP = "wiki.example.com", "shop.example.com"
 RUNNERS = {"github": Act, "gitlab": GitLabCiLocal}
@@ -22,17 +23,24 @@ def expose(plane, host, **annotations):
     plane.kubectl("apply", "--filename=-", input=json.dumps(body))
 
 
-@pytest.mark.parametrize("forge", RUNNERS)
-def test_a_dropped_login_is_held_until_a_start_by_hand_approves_it(
-    forge, machine, source, plane, pangolin
+# gitlab-ci-local keeps no artifact that has a space in its path.
+@pytest.mark.parametrize(
+    ("forge", "subfolder"),
+    [("github", SUBFOLDER), ("gitlab", "infra/pic"), weekly("github", ""), weekly("gitlab", "")],
+)
+def test_a_dropped_login_is_held_until_a_start_by_hand_approves_it(  # noqa: PLR0913, PLR0917 - four are fixtures
+    forge, subfolder, machine, source, plane, pangolin
 ):
     plane.kubectl("create", "service", "clusterip", "web", "--tcp=80")
     expose(plane, WIKI, sso="true")
     project, kubeconfig = Project(machine), machine.folder / "home/pic.kubeconfig"
+    if subfolder:
+        project.commit(OTHER_FILES)
     project.init(
         source.from_wheel,
         *(f"--ci={forge}", "--only=schedule", f"--job-kubeconfig={kubeconfig}", "--yes"),
         *(f"--pangolin-url={pangolin.url}", "--pangolin-org=home"),
+        subfolder=subfolder,
         KUBECONFIG=str(plane.kubeconfig),
         PANGOLIN_API_KEY=pangolin.key,
     )
@@ -46,6 +54,8 @@ def test_a_dropped_login_is_held_until_a_start_by_hand_approves_it(
         assert runner.schedule("up").code == 0
     assert pangolin.reach(WIKI) == "login"
     assert "pic-state-" in plane.kubectl("get", "configmaps", "--namespace=pic")
+    if forge == "gitlab":
+        assert "pic-summary.md" in runner.artifacts
 
     with allow_path(pangolin, WIKI):
         skipped = runner.schedule("up")

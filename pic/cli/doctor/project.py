@@ -2,16 +2,14 @@
 
 import os
 import platform
-import subprocess
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
 from pic.cli import foreign
-from pic.cli.project_files import environment_folder
-from pic.cli.project_files.requirements import NAMES_PIC
+from pic.cli.project_files import environment_folder, job_checks, requirements
 from pic.cli.setup import tenants
-from pic.core import wording, yaml_text
+from pic.core import yaml_text
 from pic.core.json_values import Raw, as_map
 from pic.core.yaml_text import YamlError
 from pic.engine.drive import loopback, selection
@@ -26,9 +24,6 @@ PROJECT_FILE = "Pulumi.yaml"
 NAME = "project"
 PLAIN_PULUMI = "plain pulumi"
 REQUIREMENTS = "requirements.txt"
-
-_MISSING = """import importlib.util, sys
-print(*(name for name in sys.argv[1:] if not importlib.util.find_spec(name)))"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,6 +116,9 @@ def read_stack(context: DoctorContext) -> tuple[CheckedStack, list[Finding]]:
         advice = "; ".join(notice.message for notice in remarks)
         yield found("stack", f"{file.display_path} has {len(stored)} {noun}", advice)
         yield from tenants.examine(settings)
+        for problem in job_checks.list_schedule_problems(file):
+            message, _, remedy = problem.partition(". ")
+            yield make_warning("schedule", message, _as_remedy(remedy))
 
     findings = run_check("stack", check_stack_file)
     return stack, findings
@@ -139,18 +137,18 @@ def examine_plain_pulumi(context: DoctorContext, project: Raw) -> Iterator[Findi
         return
     folder = context.root / str(name)
     brings_pic = _provides_pic(context.root)
-    anew = (
-        f"delete {REQUIREMENTS}, and run {wording.format_stack_command('init')} to write a new one"
-    )
+    anew = _as_remedy(requirements.advise_renewal(context.root))
     if not os.path.lexists(folder):
         # The CLI makes a missing environment from the requirements.
         if not brings_pic:
             message = f"there is no {name}, and {REQUIREMENTS} does not list pic"
             yield make_failure(PLAIN_PULUMI, message, anew, USAGE)
         return
-    if problem := _find_python_problem(folder / "bin" / "python", context):
+    if problem := environment_folder.find_problem(
+        context.root, str(name), context.environment, context.seconds
+    ):
         remedy = f"remove {name}, and run pulumi install"
-        remedy = remedy if brings_pic else f"{anew}; then {remedy}"
+        remedy = remedy if brings_pic else anew
         yield make_failure(
             PLAIN_PULUMI, f"pulumi up cannot run, because {name} {problem}", remedy, USAGE
         )
@@ -160,11 +158,11 @@ def examine_plain_pulumi(context: DoctorContext, project: Raw) -> Iterator[Findi
     elif not _is_checkout(context.root) and (
         other := environment_folder.find_version_mismatch(folder)
     ):
-        remedy = (
-            f"to use this pic there, delete {name} and {REQUIREMENTS}, and run"
-            f" {wording.format_stack_command('init')}"
-        )
-        yield make_warning(PLAIN_PULUMI, other, remedy)
+        yield make_warning(PLAIN_PULUMI, other, anew)
+
+
+def _as_remedy(sentences: str) -> str:
+    return sentences[:1].lower() + sentences[1:]
 
 
 def _is_checkout(root: Path) -> bool:
@@ -172,24 +170,4 @@ def _is_checkout(root: Path) -> bool:
 
 
 def _provides_pic(root: Path) -> bool:
-    file = root / REQUIREMENTS
-    lines = file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
-    return _is_checkout(root) or bool(NAMES_PIC.search(lines))
-
-
-def _find_python_problem(python: Path, context: DoctorContext) -> str:
-    try:
-        # Pulumi lists the packages with pip.
-        result = subprocess.run(  # noqa: S603 - the Python of the project, without a shell
-            [python, "-c", _MISSING, "pic", "pulumi", "pulumi_kubernetes", "pip"],
-            cwd=context.root,
-            env=context.environment,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            timeout=context.seconds,
-            check=True,
-        )
-    except (OSError, subprocess.SubprocessError):
-        return "has no working Python"
-    return f"lacks {', '.join(result.stdout.split())}" if result.stdout.strip() else ""
+    return _is_checkout(root) or bool(requirements.find_pic_line(requirements.read_file(root)))

@@ -9,17 +9,20 @@ import subprocess
 import sys
 import sysconfig
 import venv
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from importlib.util import find_spec
 from pathlib import Path
 
 from pic.cli import naming
+from pic.cli.project_files import requirements
 from pic.core import wording
 from pic.core.version import installed_version
 
 NAME = ".venv"
 _SECONDS = 30
 _WHERE = "import importlib.util as it; print(it.find_spec('pic').submodule_search_locations[0])"
+_MISSING = """import importlib.util, sys
+print(*(name for name in sys.argv[1:] if not importlib.util.find_spec(name)))"""
 
 
 def create(root: Path) -> Iterator[str]:
@@ -50,6 +53,44 @@ def repair(root: Path) -> Iterator[str]:
     link.unlink()
     _create_venv(link)
     yield f"replaced the link {NAME} by a folder, because pulumi install refuses a link"
+
+
+def find_problem(
+    root: Path, name: str, environment: Mapping[str, str], seconds: float = _SECONDS
+) -> str:
+    """Say why Pulumi cannot run pic in a project's environment, as in "lacks pip"; else empty."""
+    python = root / name / "bin" / "python"
+    try:
+        # Pulumi lists the packages with pip.
+        result = subprocess.run(  # noqa: S603 - the Python of the project, without a shell
+            [python, "-c", _MISSING, "pic", "pulumi", "pulumi_kubernetes", "pip"],
+            cwd=root,
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            timeout=seconds,
+            check=True,
+        )
+    except (OSError, subprocess.SubprocessError):
+        return "has no working Python"
+    return f"lacks {', '.join(result.stdout.split())}" if result.stdout.strip() else ""
+
+
+def describe_damage(root: Path, environment: Mapping[str, str]) -> str:
+    """Say that an existing environment cannot run pic, as after pic was uninstalled; else empty."""
+    folder = root / NAME
+    if not os.path.lexists(folder):
+        return ""
+    problem = find_problem(root, NAME, environment)
+    if not problem:
+        return ""
+    damage = f"Pulumi itself cannot deploy this project, because {NAME} {problem}"
+    written = requirements.read_file(root)
+    # Beside the requirements of another program, the environment is that program's too.
+    if written and not requirements.find_pic_line(written):
+        return damage
+    return f"{damage}. Remove {NAME}, and run {wording.format_stack_command('init')} again"
 
 
 def find_version_mismatch(folder: Path) -> str:

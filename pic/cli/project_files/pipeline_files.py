@@ -11,8 +11,8 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from pic.cli import shipped
-from pic.cli.project_files import forges, gitlab_stages
-from pic.core import origin, wording
+from pic.cli.project_files import forges, gitlab_stages, requirements
+from pic.core import origin, repository, wording
 from pic.core.errors import SettingsError
 
 _PIPELINE = "pic.gitlab-ci.yml"
@@ -31,7 +31,6 @@ _LEFT_OUT = {
     forges.FORGEJO: ("pic-snapshot.yml", "pic-comment.yml"),
 }
 _ON_GITHUB = re.compile(r"(?:https://|ssh://git@)github\.com/([\w.-]+/[\w.-]+?)(?:\.git)?/?")
-_REQUIREMENT = re.compile(r"^[^#\n]*pangolin.ingress.controller.*", re.IGNORECASE | re.MULTILINE)
 _ONLY_PIC = re.compile(r"include:\s*(?:- local: pic[\w.-]*\.gitlab-ci\.yml\s*)*")
 _AS_WRITTEN = re.compile(r"include:\n(?:  - local: pic[\w.-]*\.gitlab-ci\.yml\n)+")
 _STACK = re.compile(r"""^ +stack: ["']?([\w.-]+)""", re.MULTILINE)
@@ -54,6 +53,19 @@ def find_single_workflow_path(forge: str, part: str, stack: str, root: Path = Pa
     return f"{forges.find_workflow_folder(root, forge)}/pic-{part}-{stack}.yml"
 
 
+def find_full_workflow_path(forge: str, part: str, root: Path) -> str:
+    """Return the file of the first stack's full pipeline that does the work of a part."""
+    if forge == forges.GITLAB:
+        return _PIPELINE
+    return f"{forges.find_workflow_folder(root, forge)}/{_FULL_WORKFLOWS[part]}"
+
+
+def installs_requirements(forge: str) -> bool:
+    """Say whether the full pipeline gets pic from the project, and not from pic's repository."""
+    # pic's own action names other actions in a way that only GitHub is sure to resolve.
+    return forge in forges.LIKE_GITEA or not _find_github_commit()
+
+
 def refuse_duplicates(root: Path, stack: str, forge: str, only: str | None) -> None:
     """Refuse to give a stack one job twice. The two would differ in their comment or state.
 
@@ -61,21 +73,22 @@ def refuse_duplicates(root: Path, stack: str, forge: str, only: str | None) -> N
         SettingsError: The full pipeline would stand beside a workflow of `--only`.
     """
     name = stack.rpartition("/")[2]
+    location = repository.locate(root)
+    top = location.top
     with explain_file_errors():
         if only:
-            full = _PIPELINE
-            if forge != forges.GITLAB:
-                full = f"{forges.find_workflow_folder(root, forge)}/{_FULL_WORKFLOWS[only]}"
+            full = find_full_workflow_path(forge, only, top)
             paths = [Path(full), Path(full).with_name(_make_file_name(Path(full).name, name))]
-            found = [str(path) for path in paths if name in _STACK.findall(_read_text(root / path))]
+            found = [str(path) for path in paths if name in _STACK.findall(_read_text(top / path))]
         else:
             singles = (
-                find_single_workflow_path(forge, part, name, root) for part in _FULL_WORKFLOWS
+                find_single_workflow_path(forge, part, name, top) for part in _FULL_WORKFLOWS
             )
-            found = [path for path in singles if (root / path).exists()]
+            found = [path for path in singles if (top / path).exists()]
     if found:
         problem = f"stack {name} already has such a job, and would run it twice"
-        raise SettingsError([f"{problem}. To replace it, first delete {' and '.join(found)}"])
+        files = " and ".join(map(location.format_path, found))
+        raise SettingsError([f"{problem}. To replace it, first delete {files}"])
 
 
 @contextmanager
@@ -93,8 +106,7 @@ def explain_file_errors() -> Iterator[None]:
 
 def _write_pipelines(root: Path, stack: str, forge: str) -> Iterator[str]:
     organization, _, name = stack.rpartition("/")
-    # pic's own action names other actions in a way that only GitHub is sure to resolve.
-    pin = None if forge in forges.LIKE_GITEA else _find_github_commit()
+    pin = None if installs_requirements(forge) else _find_github_commit()
     second = name if is_second_stack(root, name, forge) else ""
     files = (
         _render_gitlab_pipeline(second, pin)
@@ -217,17 +229,18 @@ def _render_gitlab_pipeline(second: str, pin: tuple[str, str] | None) -> Mapping
 
 def add_gitlab_include(root: Path, file: str, *, may_append: bool = False) -> Iterator[str]:
     """Make GitLab read a file, or say how. A main file that the user has edited stays as it is."""
-    if not os.path.lexists(root / _MAIN):
-        yield create_file(root, _MAIN, f"include:\n  - local: {file}\n")
-    elif file in _read_text(root / _MAIN):
+    main_file = repository.locate(root).format_path(_MAIN)
+    if not os.path.lexists(root / main_file):
+        yield create_file(root, main_file, f"include:\n  - local: {file}\n")
+    elif file in _read_text(root / main_file):
         return
-    elif may_append and _AS_WRITTEN.fullmatch(_read_text(root / _MAIN)):
-        with (root / _MAIN).open("a", encoding="utf-8") as main:
+    elif may_append and _AS_WRITTEN.fullmatch(_read_text(root / main_file)):
+        with (root / main_file).open("a", encoding="utf-8") as main:
             main.write(f"  - local: {file}\n")
-        yield f"added {file} to {_MAIN}"
+        yield f"added {file} to {main_file}"
     else:
-        yield f"Add `- local: {file}` under the key `include` of {_MAIN}"
-        if not _ONLY_PIC.fullmatch(_read_text(root / _MAIN)):
+        yield f"Add `- local: {file}` under the key `include` of {main_file}"
+        if not _ONLY_PIC.fullmatch(_read_text(root / main_file)):
             yield (
                 "Before that, give your own jobs rules, or pic's schedules run them too,"
                 " and a merge request with a review can be merged although they fail. See"
@@ -253,14 +266,15 @@ def _provide_pic(root: Path, forge: str, pin: tuple[str, str] | None) -> Iterato
 
 def describe_installed_pic(root: Path) -> str:
     """Say which pic a job gets from the requirements of the project."""
-    line = _REQUIREMENT.search(_read_text(root / "requirements.txt"))
-    if (root / "pic/__main__.py").exists():
+    line = requirements.find_pic_line(requirements.read_file(root))
+    if requirements.is_clone(root):
         return "The jobs run the pic in this folder"
-    if line and not re.search(r"file://|ssh://", line[0]):
+    if not requirements.is_private(line):
         return "The jobs install the pic that requirements.txt names"
     return (
-        "The jobs cannot install pic yet. Give requirements.txt an address that they can"
-        f" reach, in the line `{origin.DISTRIBUTION} @ git+https://HOST/PATH@COMMIT`"
+        "requirements.txt names pic by a local path or an ssh address, so the runner needs that"
+        " folder or key. For a hosted runner, change the line to"
+        f" `{origin.DISTRIBUTION} @ git+https://HOST/PATH@COMMIT`"
     )
 
 

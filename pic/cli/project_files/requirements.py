@@ -6,6 +6,7 @@ installer does not read pic's lock, so the other packages get the versions that 
 
 import contextlib
 import hashlib
+import os
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -18,12 +19,15 @@ from pic.cli.project_files import wheel
 from pic.core import wording
 from pic.core.origin import DISTRIBUTION, Origin
 from pic.core.version import installed_version
+from pic.settings import project_file
 
 FILE = "requirements.txt"
 _PIN = re.compile(r"^([A-Za-z0-9][A-Za-z0-9._-]*)==([^\s;]+)\s*\\?$", re.MULTILINE)
-NAMES_PIC = re.compile(
-    rf"^[^#\n]*{DISTRIBUTION.replace('-', '[-_.]')}", re.MULTILINE | re.IGNORECASE
+_PIC_LINE = re.compile(
+    rf"^[^#\n]*{DISTRIBUTION.replace('-', '[-_.]')}.*", re.MULTILINE | re.IGNORECASE
 )
+# The first line of the file, as any release has written it.
+_OWN_HEAD = re.compile(r"# To .* delete this file.* run pic init again\.")
 
 
 @dataclass(frozen=True)
@@ -93,20 +97,65 @@ def render_file(root: Path, source: PackageSource, versions: Mapping[str, str]) 
     return f"{head}{source.line}\n{pinned}"
 
 
+def is_clone(root: Path) -> bool:
+    """Say whether a project has pic's code. A subfolder named pic may be a project instead."""
+    return (root / "pic/__main__.py").exists() and not (root / "pic" / project_file.NAME).exists()
+
+
+def read_file(root: Path) -> str:
+    """Return the text of a project's requirements; empty if it has none."""
+    path = root / FILE
+    return path.read_text(encoding="utf-8", errors="replace") if path.is_file() else ""
+
+
+def find_pic_line(written: str) -> str:
+    """Return the line that names pic; empty if there is none."""
+    found = _PIC_LINE.search(written)
+    return found[0] if found else ""
+
+
+def find_wheel_path(line: str) -> str:
+    """Return the wheel in the project that a line names; empty if it names another source."""
+    found = re.match(r"\./(\S+\.whl)", line)
+    return found[1] if found else ""
+
+
+def is_private(line: str) -> bool:
+    """Say whether a line needs a folder or an ssh key, which a hosted runner lacks."""
+    return "file://" in line or "ssh://" in line
+
+
+def advise_renewal(root: Path) -> str:
+    """Say how a project gets requirements with this pic. Only pic's own file may be deleted."""
+    written = read_file(root)
+    init = wording.format_stack_command("init")
+    if not os.path.lexists(root / FILE):
+        return f"To write {FILE}, run {init}"
+    if _OWN_HEAD.match(written):
+        return f"To use this pic, delete {FILE} and .venv, and run {init} again"
+    if find_pic_line(written):
+        return f"Correct that line, or {_propose_subfolder(root)}"
+    return f"Keep that file, and {_propose_subfolder(root)}"
+
+
+def _propose_subfolder(root: Path) -> str:
+    if not (root / project_file.NAME).exists():
+        return "repeat this command in a new subfolder, such as infra/pic"
+    return (
+        f"move pic's project ({project_file.NAME}, __main__.py, plugins, stacks, and state if you"
+        " have it) to a new subfolder, such as infra/pic. Then run"
+        f" {wording.format_stack_command('init')} there"
+    )
+
+
 def find_problem(written: str, source: PackageSource, commit: str) -> str:
     """Say why an existing file does not give a clone the running pic; empty if it does."""
-    remedy = (
-        f"To use this pic, delete {FILE} and .venv, and run"
-        f" {wording.format_stack_command('init')} again"
-    )
-    if not NAMES_PIC.search(written):
-        return f"{FILE} does not list pic, so a plain pulumi up fails in a clone. {remedy}"
+    if not find_pic_line(written):
+        return f"{FILE} does not list pic, so a plain pulumi up fails in a clone"
     # By the commit alone, because one colleague uses ssh and another https.
     if (commit or source.line) not in written:
-        return f"{FILE} names another installation of pic than this one. {remedy}"
-    if difference := find_plugin_mismatch(written):
-        return f"{difference}. {remedy}"
-    return ""
+        return f"{FILE} names another installation of pic than this one"
+    return find_plugin_mismatch(written)
 
 
 def find_plugin_mismatch(written: str) -> str:

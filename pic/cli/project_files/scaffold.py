@@ -7,17 +7,34 @@ from pathlib import Path
 from pic.cli import shipped
 from pic.cli.project_files import environment_folder, requirements, wheel
 from pic.cli.project_files.pipeline_files import create_file, explain_file_errors
-from pic.core import wording
+from pic.core import repository, wording
 from pic.core.origin import find_origin
 
 PROJECT_FILE = "Pulumi.yaml"
 _PROGRAM = "__main__.py"
-_COPIED = (
-    *(_PROGRAM, "stacks/Pulumi.example.yaml", "plugins/start.sh"),
+_PLUGINS = (
+    "plugins/start.sh",
     *(f"plugins/{name}/pulumi-resource-{name}" for name in ("pangolin", "pihole")),
+)
+_COPIED = (
+    *(_PROGRAM, "stacks/Pulumi.example.yaml", *_PLUGINS),
     # Last, so that a second `pic init` completes a project that the first could not.
     PROJECT_FILE,
 )
+_IGNORED = ".venv\n.pulumi/\n__pycache__/\n"
+_EXEMPTED = """\
+# A job needs these files, whatever the rest of the repository ignores.
+!/Pulumi.yaml
+!/__main__.py
+!/requirements.txt
+!/plugins/
+!/plugins/**
+!/stacks/
+!/stacks/Pulumi.*.yaml
+!/vendor/
+!/vendor/**
+
+"""
 
 
 def write(root: Path, *, for_job: bool = False) -> Iterator[str]:
@@ -28,19 +45,43 @@ def write(root: Path, *, for_job: bool = False) -> Iterator[str]:
     Raises:
         SettingsError: A file cannot be written.
     """
-    choose = requirements.choose_job_source if for_job else requirements.choose_source
     with explain_file_errors():
-        source = choose(find_origin())
+        source = choose_source(for_job=for_job)
         if not (root / PROJECT_FILE).exists():
             yield from _write_project(root, source)
+            yield from _report_requirements(root)
         # A checkout of pic is a project too, and its program imports the folder next to it.
         elif (root / _PROGRAM).exists() and not (root / "pic" / "__init__.py").exists():
             yield from _write_requirements(root, source)
+            yield from _report_requirements(root)
             yield from _update_environment(root)
+        elif for_job:
+            yield from _write_requirements(root, source)
+
+
+def choose_source(*, for_job: bool) -> requirements.PackageSource:
+    """Return the source of pic that new requirements name."""
+    choose = requirements.choose_job_source if for_job else requirements.choose_source
+    return choose(find_origin())
+
+
+def will_exempt_files(root: Path) -> bool:
+    """Say whether `write` will exempt the project's files from the repository's ignore rules."""
+    if (root / PROJECT_FILE).exists() or os.path.lexists(root / ".gitignore"):
+        return False
+    return bool(repository.locate(root).subfolder)
+
+
+def list_job_files(root: Path) -> list[str]:
+    """Return the files that a job needs besides its stack file, whether or not they exist yet."""
+    line = requirements.find_pic_line(requirements.read_file(root))
+    packed = requirements.find_wheel_path(line or choose_source(for_job=True).line)
+    return [PROJECT_FILE, requirements.FILE, *_PLUGINS, *([packed] if packed else [])]
 
 
 def _write_project(root: Path, source: requirements.PackageSource) -> Iterator[str]:
-    yield create_file(root, ".gitignore", b".venv\n.pulumi/\n__pycache__/\n")
+    exempted = _EXEMPTED if will_exempt_files(root) else ""
+    yield create_file(root, ".gitignore", exempted + _IGNORED)
     yield from _write_requirements(root, source)
     for name in _COPIED:
         yield create_file(root, name, (shipped.ROOT / name).read_bytes())
@@ -62,9 +103,15 @@ def _update_environment(root: Path) -> Iterator[str]:
     yield from environment_folder.create(root)
 
 
+def _report_requirements(root: Path) -> Iterator[str]:
+    # If this pic is no package, a new file would be no better.
+    if choose_source(for_job=False).line and (problem := _find_requirements_problem(root)):
+        yield f"{problem}. {requirements.advise_renewal(root)}"
+
+
 def _find_requirements_problem(root: Path) -> str:
     installed = find_origin()
-    written = (root / requirements.FILE).read_text(encoding="utf-8", errors="replace")
+    written = requirements.read_file(root)
     packed = requirements.choose_job_source(installed)
     if packed.is_wheel and packed.line in written:
         return requirements.find_problem(written, packed, "")
@@ -74,10 +121,7 @@ def _find_requirements_problem(root: Path) -> str:
 
 
 def _write_requirements(root: Path, source: requirements.PackageSource) -> Iterator[str]:
-    path = root / requirements.FILE
-    if os.path.lexists(path):
-        if problem := _find_requirements_problem(root):
-            yield problem
+    if os.path.lexists(root / requirements.FILE):
         return
     if source.is_wheel:
         yield create_file(root, source.line.removeprefix("./"), wheel.pack())

@@ -3,22 +3,33 @@
 import hashlib
 import os
 import re
+import shlex
 from collections.abc import Iterator, Mapping
 from pathlib import Path
+from urllib.parse import quote
 
 from pic.backend import location, stores
 from pic.cli import shipped
-from pic.cli.project_files import flux, forges, gitlab_stages, pipeline_files, requirements, wheel
-from pic.core import origin, wording
+from pic.cli.project_files import (
+    flux,
+    forges,
+    git_files,
+    gitlab_stages,
+    pipeline_files,
+    requirements,
+    subfolder,
+    wheel,
+)
+from pic.core import origin, repository, wording
 from pic.core.errors import SettingsError
-from pic.settings import project_file
+from pic.settings import project_file, workflows
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings
-from pic.settings.stack_file import shorten_stack_name
+from pic.settings.stack_file import StackFile, list_stacks, shorten_stack_name
 from pic.settings.targets import TargetName
 
-REVIEW = "review"
-SCHEDULE = "schedule"
+REVIEW = workflows.REVIEW
+SCHEDULE = workflows.SCHEDULE
 # The credentials of a state backend, by the scheme of its URL.
 _CREDENTIALS = {
     "s3": ("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"),
@@ -35,26 +46,54 @@ _SECRET = re.compile(r"\{\{ *secrets\.(\w+)")
 _STATE_NAMESPACE = re.compile(r"""^[^#\n]*--state-namespace[= ]["']?([a-z0-9-]+)""", re.MULTILINE)
 
 
+def find_reviewed_project(folder: Path, stack: str) -> Path:
+    """Return the project whose settings a review gets: this one, or the repository's only one.
+
+    If `stack` is not empty, only projects with that stack count. Without a match, this returns
+    the folder.
+    """
+    if list_stacks(folder):
+        return folder
+    top = repository.locate(folder).top
+    if list_stacks(top):
+        return top
+    projects = git_files.list_projects(top)
+    if stack:
+        projects = [project for project in projects if StackFile(project, stack).path.exists()]
+    return projects[0] if len(projects) == 1 else folder
+
+
 def write_review(root: Path, stack: str, forge: str) -> Iterator[str]:
     """Write the review; yield a line for each file, then the next steps.
 
     Raises:
         SettingsError: A job could not install this pic, or a file cannot be written.
     """
+    here = repository.locate(root)
+    top = here.top
+    file = StackFile(find_reviewed_project(here.project, stack), stack)
+    subfolder.check_name(repository.locate(file.root).subfolder)
     name = shorten_stack_name(stack)
+    if file.path.exists():
+        name = _choose_name(file.root, stack, REVIEW)
     with pipeline_files.explain_file_errors():
         values = {}
         entry = ""
-        if not os.path.lexists(
-            root / pipeline_files.find_single_workflow_path(forge, REVIEW, name, root)
-        ):
-            values["PIC"], lines = _provide_pic(root)
-            entry = flux.find_entry_folder(root)
+        path = _find_path(root, name, forge, REVIEW)
+        if not os.path.lexists(here.project / path):
+            _refuse_ignored_file(here, path)
+            if file.path.exists():
+                _refuse_ignored_file(here, here.format_path(str(file.path)))
+            values["PIC"], lines = _provide_pic(here, file.root)
+            entry = flux.find_entry_folder(top)
             yield from lines
         text = _fill_template(
-            forge, REVIEW, NAME=name, STAGE=gitlab_stages.choose(root, "test"), **values
+            forge, REVIEW, NAME=name, STAGE=gitlab_stages.choose(top, "test"), **values
         )
         text = flux.with_flate(text, forges.choose_template_forge(forge), entry) if entry else text
+        # `--stack` finds only the file of that name at the root.
+        if file.path.exists() and file.path != StackFile(top, name).path:
+            text = subfolder.adapt_review(text, file.path.relative_to(top).as_posix())
         yield from _write_workflow(root, name, forge, REVIEW, text)
     if entry:
         yield (
@@ -69,34 +108,47 @@ def write_review(root: Path, stack: str, forge: str) -> Iterator[str]:
         "To read only the folders with manifests, name them in the workflow, as in"
         " --manifests deploy charts. Other flags there can name a renderer"
     )
-    yield _advise_review_settings(root, name)
+    yield _advise_review_settings(here, file, name)
     if forge == "gitlab":
         yield (
             "A merge request links to its report. Its job posts no comment, because a branch could"
             " read the token. An optional schedule can post the comments"
         )
+    yield from _advise_git_add(root, name, forge, REVIEW)
     yield (
         f"Commit, and open a pull request. See {wording.format_command('help')}"
         " review-a-pull-request"
     )
 
 
-def _advise_review_settings(root: Path, name: str) -> str:
+def _advise_review_settings(here: repository.Location, file: StackFile, name: str) -> str:
     """Return where the review gets the settings that decide what a deployment holds."""
-    file = f"stacks/Pulumi.{name}.yaml"
-    if (root / file).is_file():
+    if not file.path.is_file():
         return (
-            f"The review reads the stack's settings from {file}, so commit that file too. To use"
-            " another file, add --settings FILE to pic diff in the workflow"
+            "Without the stack's settings, such as autoApprove, the review cannot tell which"
+            f" changes need an approval. Copy your project's {file.display_path} to the same path"
+            " at the root of the repository, or add --settings FILE to pic diff in the workflow."
+            " FILE is a stack file or the chart's values"
         )
+    shown = here.format_path(str(file.path))
+    for path, text in workflows.read_files(here.top, REVIEW, name):
+        if workflows.find_project(here.top, text, shorten_stack_name(file.stack)) != file.root:
+            return (
+                f"Warning: {here.format_path(path)} does not read the settings in {shown}. Delete"
+                " that workflow, and repeat this command"
+            )
     return (
-        "Without the stack's settings, such as autoApprove, the review cannot tell which changes"
-        f" need an approval. Copy your project's {file} to the same path here, or add --settings"
-        " FILE to pic diff in the workflow. FILE is a stack file or the chart's values"
+        f"The review reads the stack's settings from {shown}, so commit that file too. To use"
+        " another file, name it in the flag --settings of pic diff in the workflow"
     )
 
 
-def _provide_pic(root: Path) -> tuple[str, list[str]]:
+def _refuse_ignored_file(here: repository.Location, path: str) -> None:
+    if problem := git_files.describe_ignored_file(here, [path]):
+        raise SettingsError([f"{problem}. pic wrote nothing"])
+
+
+def _provide_pic(here: repository.Location, project: Path) -> tuple[str, list[str]]:
     """Return pic's requirement for a review, and the lines for the user. This may write a wheel."""
     found = origin.find_origin()
     is_usable = bool(_PLAIN_REQUIREMENT.fullmatch(found.requirement))
@@ -106,12 +158,12 @@ def _provide_pic(root: Path) -> tuple[str, list[str]]:
     # A runner has neither the folders of this machine nor its key for ssh.
     source = requirements.choose_source(origin.Origin("wheel"))
     if source.is_wheel:
-        path = source.line.removeprefix("./")
-        content = wheel.pack()
-        said = pipeline_files.create_file(root, path, content)
+        path = (project / source.line).relative_to(here.top).as_posix()
+        _refuse_ignored_file(here, here.format_path(path))
+        said = pipeline_files.create_file(here.project, here.format_path(path), wheel.pack())
         # pip checks the hash, so a pull request that replaces the wheel gets no code run.
-        digest = hashlib.sha256((root / path).read_bytes()).hexdigest()
-        return f"{origin.DISTRIBUTION} @ file://$PWD/{path}#sha256={digest}", [said]
+        digest = hashlib.sha256((here.top / path).read_bytes()).hexdigest()
+        return f"{origin.DISTRIBUTION} @ file://$PWD/{quote(path, '/+')}#sha256={digest}", [said]
     line = requirements.choose_source(found).line
     if _PLAIN_REQUIREMENT.fullmatch(line):
         remedy = "If the runner cannot reach that, put git+https://HOST/PATH@COMMIT in its place"
@@ -128,7 +180,7 @@ def write_schedule(
     Raises:
         SettingsError: A file cannot be read or written.
     """
-    name = shorten_stack_name(stack)
+    name = _choose_name(root, stack, SCHEDULE)
     backend = _find_shared_backend(root, environment)
     flags = f"--stack={stack}"
     namespace = choose_register_namespace(settings)
@@ -142,7 +194,8 @@ def write_schedule(
     with pipeline_files.explain_file_errors():
         is_second = _is_second_stack(root, name, forge)
         scope = f"pic-{name}-write" if is_second else "pic-write"
-        stage = gitlab_stages.choose(root, "deploy")
+        here = repository.locate(root)
+        stage = gitlab_stages.choose(here.top, "deploy")
         text = _fill_template(
             forge, SCHEDULE, NAME=name, FLAGS=flags, ENVIRONMENT=scope, STAGE=stage
         )
@@ -153,6 +206,7 @@ def write_schedule(
             text = _with_secrets(
                 text, secrets, pipeline_files.make_secret_suffix(name) if is_second else ""
             )
+        text = subfolder.adapt_schedule(text, forge, here.subfolder)
         yield from _write_workflow(root, name, forge, SCHEDULE, text)
         yield pipeline_files.describe_installed_pic(root)
     # A file that existed has been kept, and may name another namespace than the settings.
@@ -175,7 +229,7 @@ def describe_needed_secrets(
     Raises:
         SettingsError: The file cannot be read.
     """
-    name = shorten_stack_name(stack)
+    name = _choose_name(root, stack, SCHEDULE)
     text = _read_schedule(root, name, forge)
     if not text:
         return
@@ -192,6 +246,7 @@ def describe_needed_secrets(
             place = "the repository, where everyone who may push can read them"
         names = ", ".join(dict.fromkeys(_SECRET.findall(text)))
         todo = f"Store the secrets {names} in {place}. Then commit and push"
+    yield from _advise_git_add(root, name, forge, SCHEDULE)
     yield f"{todo}. See {wording.format_command('help')} run-on-a-schedule"
 
 
@@ -205,10 +260,10 @@ def check_schedules(
     Raises:
         SettingsError: A file cannot be read.
     """
-    name = shorten_stack_name(stack)
+    name = _choose_name(root, stack, SCHEDULE)
     seen = set()
     for forge in forges.ALL:
-        path = pipeline_files.find_single_workflow_path(forge, SCHEDULE, name, root)
+        path = _find_path(root, name, forge, SCHEDULE)
         text = _read_schedule(root, name, forge)
         # Gitea and Forgejo also read GitHub's folder. Only their workflows name actions by URL.
         if not text or path in seen or (forge == forges.GITHUB and "uses: https://" in text):
@@ -253,20 +308,22 @@ def _check_secrets(text: str, settings: Settings) -> Iterator[str]:
 
 def _read_schedule(root: Path, name: str, forge: str) -> str:
     """Return the text of a stack's schedule; empty if there is none."""
-    file = root / pipeline_files.find_single_workflow_path(forge, SCHEDULE, name, root)
+    file = root / _find_path(root, name, forge, SCHEDULE)
     with pipeline_files.explain_file_errors():
         return file.read_text(encoding="utf-8", errors="replace") if file.is_file() else ""
 
 
 def read_state_namespace(root: Path, stack: str, forge: str) -> str:
     """Return where the written schedule keeps its state; empty if it uses a shared backend."""
-    found = _STATE_NAMESPACE.search(_read_schedule(root, shorten_stack_name(stack), forge))
+    found = _STATE_NAMESPACE.search(
+        _read_schedule(root, _choose_name(root, stack, SCHEDULE), forge)
+    )
     return found[1] if found else ""
 
 
 def describe_kubeconfig_secret(root: Path, stack: str, forge: str) -> str:
     """Say under which name the written schedule expects its kubeconfig."""
-    name = shorten_stack_name(stack)
+    name = _choose_name(root, stack, SCHEDULE)
     if forge == forges.GITLAB:
         return "the variable KUBECONFIG"
     ending = pipeline_files.make_secret_suffix(name) if _is_second_stack(root, name, forge) else ""
@@ -308,13 +365,13 @@ def _list_state_secrets(root: Path, backend: str, environment: Mapping[str, str]
 
 def _is_second_stack(root: Path, name: str, forge: str) -> bool:
     """Say whether the secrets need the name of the stack, because another stack came first."""
-    own = root / pipeline_files.find_single_workflow_path(forge, SCHEDULE, name, root)
+    own = root / _find_path(root, name, forge, SCHEDULE)
     if own.is_file():
         text = own.read_text(encoding="utf-8", errors="replace")
         return (
             f"WRITE{pipeline_files.make_secret_suffix(name)}" in text or f"pic-{name}-write" in text
         )
-    return pipeline_files.is_second_stack(root, name, forge)
+    return pipeline_files.is_second_stack(repository.locate(root).top, name, forge)
 
 
 def _select_install_lines(text: str, root: Path, backend: str) -> str:
@@ -322,7 +379,7 @@ def _select_install_lines(text: str, root: Path, backend: str) -> str:
     if not backend.startswith(("s3://", "postgres://")):
         # With those packages, pic deletes old history.
         text = re.sub(r".*/backends.txt\n", "", text)
-    if (root / "pic/__main__.py").exists():
+    if requirements.is_clone(root):
         # A clone needs no package of pic, and has the lock files itself.
         return re.sub(r".*/dev/stdin\n|__FILES__/", "", text)
     return text.replace("__FILES__", ".venv/lib/*/site-packages/pic_files")
@@ -346,11 +403,37 @@ def _fill_template(forge: str, part: str, **values: str) -> str:
     return re.sub(r"__([A-Z]+)__", lambda match: values.get(match[1], match[0]), text)
 
 
+def find_schedule_path(root: Path, stack: str, forge: str) -> str:
+    """Return the path from a project to the schedule of its stack."""
+    return _find_path(root, _choose_name(root, stack, SCHEDULE), forge, SCHEDULE)
+
+
+def _choose_name(root: Path, stack: str, part: str) -> str:
+    return workflows.choose_name(repository.locate(root), part, shorten_stack_name(stack))
+
+
+def _find_path(root: Path, name: str, forge: str, part: str) -> str:
+    here = repository.locate(root)
+    return here.format_path(pipeline_files.find_single_workflow_path(forge, part, name, here.top))
+
+
 def _write_workflow(root: Path, name: str, forge: str, part: str, text: str) -> Iterator[str]:
-    path = pipeline_files.find_single_workflow_path(forge, part, name, root)
+    here = repository.locate(root)
+    path = _find_path(root, name, forge, part)
     yield pipeline_files.create_file(root, path, forges.adapt_workflow(text, forge))
-    yield from forges.describe_workflow_obstacles(root, forge)
+    yield from forges.describe_workflow_obstacles(here.top, forge)
     if forge == "gitlab":
-        yield from pipeline_files.add_gitlab_include(root, path, may_append=True)
-    if not (root / ".git").exists():
-        yield "This folder is not the root of a git repository. The workflow runs only from there"
+        yield from pipeline_files.add_gitlab_include(root, Path(path).name, may_append=True)
+    if not repository.find_top(here.project):
+        yield "This folder is in no git repository. The workflow expects you to run git init here"
+
+
+def _advise_git_add(root: Path, name: str, forge: str, part: str) -> Iterator[str]:
+    here = repository.locate(root)
+    if not here.subfolder:
+        return
+    paths = [".", _find_path(root, name, forge, part)]
+    if forge == forges.GITLAB:
+        paths.append(here.format_path(gitlab_stages.MAIN))
+    yield "The workflow is outside this folder, so add both to your commit:"
+    yield f"  git add {shlex.join(paths)}"

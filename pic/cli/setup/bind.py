@@ -60,7 +60,7 @@ class BindResult:
     warning: Sequence[str] = ()
 
 
-def bind_stack(  # noqa: PLR0913 - the last five are optional
+def bind_stack(  # noqa: PLR0913 - the last six are optional
     root: Path,
     stack: str,
     overrides: Mapping[str, object],
@@ -71,6 +71,7 @@ def bind_stack(  # noqa: PLR0913 - the last five are optional
     asked: Sequence[str] = (),
     next_verbs: Sequence[str] = NEXT_VERBS,
     has_job: bool = False,
+    offers_pulumi: bool = True,
 ) -> BindResult:
     """Write the stack file of a stack, and check its cluster.
 
@@ -84,6 +85,7 @@ def bind_stack(  # noqa: PLR0913 - the last five are optional
         asked: The questions so far, to which `ask` adds. Flags may have left none to ask.
         next_verbs: The verbs to suggest if the stack is ready.
         has_job: The account of a job is set up next, and with it the namespace of the register.
+        offers_pulumi: The next steps may include a plain `pulumi up`.
 
     Raises:
         SettingsError: The settings are invalid, or the stack belongs to another cluster.
@@ -131,6 +133,7 @@ def bind_stack(  # noqa: PLR0913 - the last five are optional
         next_verbs=next_verbs,
         environment=environment,
         has_job=has_job,
+        offers_pulumi=offers_pulumi,
         objection=partial(
             _check_deployable, file, environment, is_new=not file.path.exists(), has_job=has_job
         ),
@@ -199,7 +202,7 @@ def _choose_target(
     return target.offer(given, settings, ask, has_operator=has_operator)
 
 
-def write_stack_file(  # noqa: PLR0913 - the last eight are optional
+def write_stack_file(  # noqa: PLR0913 - the last nine are optional
     file: StackFile,
     overrides: Mapping[str, object],
     settings: Settings,
@@ -212,6 +215,7 @@ def write_stack_file(  # noqa: PLR0913 - the last eight are optional
     next_verbs: Sequence[str] = NEXT_VERBS,
     environment: Mapping[str, str] = {},
     has_job: bool = False,
+    offers_pulumi: bool = True,
     objection: Callable[[], BindResult | None] = lambda: None,
 ) -> BindResult:
     """Write the stack file for a connected cluster, and check that cluster.
@@ -281,7 +285,7 @@ def write_stack_file(  # noqa: PLR0913 - the last eight are optional
         # A stack that was bound before may have hosts, and moving those is a migration.
         needed = [*needed, *_suggest_integration_api()]
     awaited = () if found is None else tunnels.describe_missing_tunnel(found, settings)
-    next_steps = _list_next_steps(file.stack, next_verbs, environment)
+    next_steps = _list_next_steps(file.stack, next_verbs, environment, offers_pulumi=offers_pulumi)
     result = _build_result(lines, missing, needed or awaited, review, next_steps)
     if result.is_ready and (refused := objection()):
         notes = ["", *review.notes] if review.notes else []
@@ -363,7 +367,7 @@ def _write_settings(file: StackFile, values: Mapping[str, object]) -> Sequence[s
 
 
 def _list_next_steps(
-    stack: str, verbs: Sequence[str], environment: Mapping[str, str]
+    stack: str, verbs: Sequence[str], environment: Mapping[str, str], *, offers_pulumi: bool
 ) -> Sequence[str]:
     if not verbs:
         return ()
@@ -372,8 +376,11 @@ def _list_next_steps(
             f"  {wording.format_stack_command('diff')}",
             f"Then commit, push, and run {wording.name_deployer()}.",
         )
+    commands = [f"  {wording.format_stack_command(verb)}" for verb in verbs]
+    if not offers_pulumi:
+        return commands
     return (
-        *(f"  {wording.format_stack_command(verb)}" for verb in verbs),
+        *commands,
         "Or deploy with Pulumi itself:",
         *list_pulumi_setup(stack, environment),
         f"  pulumi up --stack {stack}",

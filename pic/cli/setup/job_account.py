@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from pic.cli.project_files import pipeline_files, single_workflows
+from pic.cli.project_files import single_workflows
 from pic.cli.setup import job_kubeconfig, job_objects, job_steps, job_token, register
 from pic.cli.setup.job_steps import JobAction, JobStep
 from pic.cluster import listing, proxies
@@ -17,7 +17,7 @@ from pic.run import stack_config
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings
 from pic.settings.permissions import Permission
-from pic.settings.stack_file import StackFile, shorten_stack_name
+from pic.settings.stack_file import StackFile
 
 QUESTION = "Set up this account? [y/N] "
 _HALFWAY = (
@@ -52,9 +52,7 @@ def describe_how_to_set_up(stack: StackFile, forge: str, settings: Settings) -> 
     if choose_register_namespace(settings) != register.DEFAULT:
         return f"If the job has no account yet, {repeat}"
     # A job should not write there, and the workflow names that namespace for its state.
-    part = single_workflows.SCHEDULE
-    name = shorten_stack_name(stack.stack)
-    workflow = pipeline_files.find_single_workflow_path(forge, part, name, stack.root)
+    workflow = single_workflows.find_schedule_path(stack.root, stack.stack, forge)
     return (
         f"If the job has no account yet, delete {workflow}, and {repeat} --register-namespace"
         f" {USUAL_NAMESPACE}"

@@ -12,7 +12,15 @@ from pathlib import Path
 from pic.backend import location
 from pic.backend.command import Command
 from pic.cli import common, foreign, naming, screen
-from pic.cli.project_files import forges, pipeline_files, scaffold, single_workflows
+from pic.cli.project_files import (
+    environment_folder,
+    forges,
+    job_checks,
+    pipeline_files,
+    requirements,
+    scaffold,
+    single_workflows,
+)
 from pic.cli.setup import (
     backend,
     bind,
@@ -64,117 +72,113 @@ def add(verbs: common.Verbs) -> None:
     verb = common.add_verb(
         verbs,
         "init",
-        "Create a stack for the current cluster, in the file stacks/Pulumi.NAME.yaml. The file"
-        " records the id of the cluster, so that a wrong kubeconfig cannot remove your hosts. pic"
-        " adds the settings of --config to the file, and keeps those that the file already has."
-        f" The stack is called {DEFAULT_STACK}, unless you pass --stack.\n\n"
-        "In a folder without Pulumi.yaml, pic also writes the files of a project. It overwrites"
-        " no file. In a Python project of your own, pic changes nothing, and prints the lines that"
-        " add pic.Exposure to your program.\n\n"
-        "At a terminal, pic asks for what it cannot find out, and asks again after a bad answer."
-        " It writes no new stack while an answer is missing that the stack needs to expose a host."
-        " A new stack for which pic has asked gets pic:foreignProtection: hold. For such a"
-        " stack, pic also proposes pic:autoApprove: explicit."
-        " Without a terminal, pic asks nothing. Pangolin's Integration API is the recommended"
-        " target. Choose it with --pangolin-url and --pangolin-org. The variables PANGOLIN_URL and"
-        " PANGOLIN_ORG choose it too, except with --tunnel-namespace, or in a script if the cluster"
-        " has a PangolinTunnel. A script then gets a stack for the operator. If PIHOLE_URL is"
-        " set, and nothing names a Pangolin, the new stack only keeps records in Pi-hole.\n\n"
-        "Finally, pic checks the cluster. If PANGOLIN_API_KEY is set, pic checks Pangolin too. It"
-        f" also asks whether {pic} up would refuse the stack, and names a written schedule that no"
-        " longer fits the settings. If"
-        " the stack cannot expose a host yet, pic says that it is not ready, and what to run next."
-        " pic exits with code 5 if a check fails. If only the API key or a tunnel is still missing,"
-        " pic exits with code 0. Nothing changes in Pangolin. For a new stack at a terminal, pic"
-        " creates the namespace pic if the register goes there. Otherwise the cluster changes only"
-        " with --job-kubeconfig.",
-        f"  {pic} init          asks for what it cannot find out\n"
-        f"  {pic} init --pangolin-url https://api.example.com --pangolin-org home"
-        " --install-pulumi\n"
-        f"  {pic} init --ci github --only review\n"
+        "Set up pic for the current cluster. Run this in an empty folder, with your API key in"
+        " PANGOLIN_API_KEY, and answer the questions. The folder may be anywhere in a Git"
+        " repository.\n\n"
+        f"pic writes a Pulumi project with a stack named {DEFAULT_STACK}, unless you pass --stack."
+        " Then it checks the cluster and Pangolin, and says what to run next. It may create the"
+        " namespace pic, and changes nothing in Pangolin.\n\n"
+        "You can repeat the command. It keeps your files, and stores the settings of its flags,"
+        " including --config, in stacks/Pulumi.NAME.yaml.\n\n"
+        "In a script, pic asks nothing. For the settings that it proposes at a terminal, add"
+        " --config autoApprove=explicit and --config foreignProtection=hold. pic exits with code 5"
+        " if a check fails, but with code 0 if only the API key is still missing.",
+        f"  {pic} init\n"
+        f"  {pic} init --pangolin-url https://api.example.com --pangolin-org home\n"
         f"  {pic} init --ci github --only schedule --job-kubeconfig ~/pic.kubeconfig\n"
-        f"  {pic} init --stack prod --tunnel-namespace pangolin --config context=prod-cluster",
+        f"  {pic} init --ci github --only review",
     )
-    verb.add_argument(
-        "--tunnel-namespace",
-        metavar="NAMESPACE",
-        help="for an operator, the namespace of the PangolinTunnels. Only the platform team should"
-        " be able to create tunnels there (default: pic asks)",
-    )
-    verb.add_argument(
-        "--register-namespace",
-        metavar="NAMESPACE",
-        help="the namespace in which pic records who owns which host. Only the platform team should"
-        " be able to write there. pic's roles expect the namespace pic (default at a terminal: pic,"
-        " or where the other stacks have their registers. In a script: pic once those roles are"
-        " applied, and otherwise kube-system, or the namespace of an operator's tunnels)",
-    )
-    verb.add_argument(
-        "--tenants",
-        choices=tuple(map(str, Tenants)),
-        help="how many teams use the cluster. With many, no namespace can take a host from another."
-        " With one, hosts move between namespaces without approval. They can then also lose"
-        " their login without approval, unless you add --config maxWeakened=0 (default: many)",
-    )
-    verb.add_argument(
+    _add_project_flags(verb)
+    _add_job_flags(verb)
+    _add_rare_flags(verb)
+    # The chart's pod passes this, to write its stack file and create its sites.
+    verb.add_argument("--from-chart", type=Path, metavar="FILE", help=argparse.SUPPRESS)
+    verb.set_defaults(run=run)
+
+
+def _add_project_flags(verb: argparse.ArgumentParser) -> None:
+    group = verb.add_argument_group("Pangolin and Pulumi")
+    group.add_argument(
         "--pangolin-url",
         metavar="URL",
-        help="use Pangolin's Integration API at this URL. pic reads the key from PANGOLIN_API_KEY",
+        help="the URL of Pangolin's Integration API (default: PANGOLIN_URL)",
     )
-    verb.add_argument("--pangolin-org", metavar="ID", help="the id of the organisation in Pangolin")
-    verb.add_argument(
+    group.add_argument(
+        "--pangolin-org",
+        metavar="ID",
+        help="the id of your organisation in Pangolin (default: PANGOLIN_ORG)",
+    )
+    group.add_argument(
         "--site",
         metavar="NAME",
         help="the site in Pangolin that reaches this cluster (default: the only site)",
     )
-    verb.add_argument(
+    group.add_argument(
         "--backend",
         metavar="URL",
-        help="record this state backend in Pulumi.yaml, such as s3://my-states/pic (default: the"
-        " one that Pulumi is logged in to, or else file://state)",
+        help="where Pulumi keeps its state, such as s3://my-states/pic (default: the backend that"
+        " Pulumi is logged in to. Without one, pic proposes this folder)",
     )
-    verb.add_argument(
+    group.add_argument(
         "--install-pulumi",
         action="store_true",
-        help="let Pulumi's installer download the CLI and its Kubernetes plugin, if missing",
+        help="download the Pulumi CLI and its Kubernetes plugin, if they are missing",
     )
-    verb.add_argument(
+
+
+def _add_job_flags(verb: argparse.ArgumentParser) -> None:
+    group = verb.add_argument_group("CI jobs")
+    group.add_argument(
         "--ci",
         choices=forges.ALL,
-        help="also write pipelines that review pull requests, and deploy on a schedule",
+        help="also write workflows for this service. Without --only, pic writes the full pipeline,"
+        " which needs the project at the root of the repository",
     )
-    verb.add_argument(
+    group.add_argument(
         "--only",
         choices=(single_workflows.REVIEW, single_workflows.SCHEDULE),
-        help="with --ci, write just one workflow. The review compares two commits, and needs no"
-        " cluster, project or secret. The schedule deploys what the Ingresses in the cluster ask"
-        " for",
+        help="write one workflow. The schedule deploys every hour. The review shows what a pull"
+        " request exposes, and needs no cluster, project or secret",
     )
-    verb.add_argument(
+    group.add_argument(
         job_kubeconfig.FLAG,
         type=Path,
         metavar="FILE",
-        help="with --only schedule, also create the job's account in the cluster, with the"
-        " permissions that the stack's settings need, and write its kubeconfig to this file outside"
-        " the repository. pic shows what it will create, and asks first",
+        help="create the schedule's account in the cluster, and write its kubeconfig to this file"
+        " outside the repository. pic asks first",
     )
-    verb.add_argument(
-        "--yes", action="store_true", help="with --job-kubeconfig, create it without asking"
+    group.add_argument(
+        "-y", "--yes", action="store_true", help="create that account without asking"
     )
-    verb.add_argument(
+
+
+def _add_rare_flags(verb: argparse.ArgumentParser) -> None:
+    group = verb.add_argument_group("less common")
+    group.add_argument(
+        "--register-namespace",
+        metavar="NAMESPACE",
+        help="where pic records who owns which host. Only the platform team should be able to"
+        " write there (default: usually pic at a terminal, and kube-system in a script)",
+    )
+    group.add_argument(
+        "--tenants",
+        choices=tuple(map(str, Tenants)),
+        help="how many teams use the cluster. With one, a host can move to another namespace or"
+        " lose its login without approval. To still hold a lost login, add --config maxWeakened=0"
+        " (default: many)",
+    )
+    group.add_argument(
+        "--tunnel-namespace",
+        metavar="NAMESPACE",
+        help="use a Pangolin operator, whose PangolinTunnels are in this namespace. Only the"
+        " platform team should be able to create them there",
+    )
+    group.add_argument(
         "--plugins",
         action="store_true",
         help="only install pic's two Pulumi providers. On a new machine, pulumi destroy and"
         " pulumi refresh need them for a pic.Exposure",
     )
-    verb.add_argument(
-        "--from-chart",
-        type=Path,
-        metavar="FILE",
-        help="only write the stack file and create the sites that this file of the Helm chart"
-        " describes. The chart's pod runs this before it starts",
-    )
-    verb.set_defaults(run=run)
 
 
 def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
@@ -196,6 +200,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         _refuse_foreign(file, environment)
         if options.ci:
             pipeline_files.refuse_duplicates(root, stack, options.ci, options.only)
+            check = job_checks.check_schedule if options.only else job_checks.check_full_pipeline
+            check(file, options.ci)
         if options.job_kubeconfig:
             job_kubeconfig.resolve_safe_path(options.job_kubeconfig, root)
         return _set_up_stack(file, options, environment)
@@ -220,8 +226,9 @@ def _choose_stack_name(
 
 def _write_review(root: Path, options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     _refuse_flags(options, "--only review writes no stack")
+    project = single_workflows.find_reviewed_project(root, options.stack or "")
     # This checks the name, which becomes part of a path and of a script.
-    file = StackFile(root, _choose_stack_name(root, options, environment))
+    file = StackFile(project, _choose_stack_name(project, options, environment))
     pipeline_files.refuse_duplicates(root, file.stack, options.ci, options.only)
     _print_lines(single_workflows.write_review(root, file.stack, options.ci))
     return 0
@@ -294,6 +301,7 @@ def _set_up_stack(
     is_clone = _is_clone_without_command(root, environment)
     has_backend = bool(url) or backend.is_configured(root, environment)
     deploys_here = has_backend and not is_schedule
+    damage = environment_folder.describe_damage(root, environment)
     common.print_progress(options, "checking the cluster")
     try:
         result = bind.bind_stack(
@@ -306,11 +314,13 @@ def _set_up_stack(
             asked=ask.questions,
             next_verbs=bind.NEXT_VERBS if deploys_here and not is_clone else (),
             has_job=bool(options.job_kubeconfig),
+            offers_pulumi=not damage,
         )
     except ClusterError as error:
         raise ClusterError(f"{error}\n{NO_CLUSTER}") from error
     _print_lines(result.warning)
-    _print_lines(scaffold.write(root, for_job=is_schedule))
+    _print_lines(scaffold.write(root, for_job=_has_job_with_requirements(options)))
+    _print_lines([damage] if damage else [])
     if url:
         _print_lines(backend.record_url(root, url, has_schedule=is_schedule))
     if is_full_pipeline and file.path.exists():
@@ -325,18 +335,27 @@ def _set_up_stack(
     _warn_of_outdated_schedules(file, environment)
     if is_schedule:
         _write_schedule(file, options, environment, result)
+    _print_paragraph(f"Warning: {problem}" for problem in job_checks.list_schedule_problems(file))
     if is_clone:
         _print_lines(
-            _list_clone_advice(stack, environment, deploys_next=result.is_ready and deploys_here)
+            _list_clone_advice(
+                stack, environment, deploys_next=result.is_ready and deploys_here and not damage
+            )
         )
     _warn_if_not_ready(stack, result)
     return result.exit_code
 
 
+def _has_job_with_requirements(options: argparse.Namespace) -> bool:
+    if not options.ci:
+        return False
+    return bool(options.only) or pipeline_files.installs_requirements(options.ci)
+
+
 def _is_clone_without_command(root: Path, environment: Mapping[str, str]) -> bool:
     """Say whether pic runs only from its clone. A `pic` on the path may be groff's."""
     is_installed = shutil.which(naming.SECOND, path=environment.get("PATH", ""))
-    return (root / "pic/__main__.py").exists() and not is_installed
+    return requirements.is_clone(root) and not is_installed
 
 
 def _list_clone_advice(

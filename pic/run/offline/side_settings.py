@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from enum import Enum
 from pathlib import Path
 
-from pic.core import wording
+from pic.core import repository, wording
 from pic.core.errors import SettingsError
 from pic.core.json_values import Raw
 from pic.model.notices import Notice, Reason, Ref
@@ -201,9 +201,10 @@ def _find_project_folders(sides: Sides) -> tuple[Path, Path] | None:
 
 def _walk_up_checkout(path: Path) -> Iterator[Path]:
     """Yield a path and its parents, up to the top of its checkout."""
+    top = repository.find_top(path)
     for folder in (path, *path.parents):
         yield folder
-        if os.path.lexists(folder / ".git"):
+        if folder == top:
             return
 
 

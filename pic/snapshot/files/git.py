@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from pic.core.errors import SettingsError
+from pic.core.repository import find_top
 
 _SUBMODULE_MODE = "160000"
 _ORIGIN = "origin"
@@ -165,7 +166,5 @@ class Repository:
 
 def find_repository(path: Path) -> Repository | None:
     """Return the checkout that contains an absolute path, which need not exist."""
-    for folder in (path, *path.parents):
-        if os.path.lexists(folder / ".git"):
-            return Repository(folder)
-    return None
+    top = find_top(path)
+    return Repository(top) if top else None

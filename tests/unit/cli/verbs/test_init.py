@@ -2,6 +2,7 @@
 
 import io
 import json
+import shutil
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
@@ -476,3 +477,22 @@ def test_a_plain_init_names_the_schedule_that_its_flag_has_outdated(root, capsys
     _, out, _ = run_pic(capsys, *words, "--register-namespace", "pic", HOME=str(root), PATH="")
 
     assert "pic-schedule-prod.yml no longer fits" in out
+
+
+@pytest.mark.parametrize("kind", ["path file", "symbolic link"])
+def test_init_proposes_no_pulumi_up_while_the_environment_leads_nowhere(kind, root, capsys, api):
+    is_ready(api)
+    words = ("init", "--tunnel-namespace", "net")
+    machine = equipped(root / "home")
+    assert "pulumi up --stack" in run_pic(capsys, *words, **machine)[1]
+    if kind == "path file":
+        (link,) = root.glob(".venv/lib/*/site-packages/pic-init.pth")
+        link.write_text(f"{root}/uninstalled\n")
+    else:
+        shutil.rmtree(root / ".venv")
+        (root / ".venv").symlink_to("uninstalled")
+
+    code, out, _ = run_pic(capsys, *words, **machine)
+
+    assert (code, "pic up" in out, "pulumi up" in out) == (0, True, False)
+    assert says(lines_with(out, ".venv"), "pic init")

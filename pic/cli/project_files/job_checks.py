@@ -1,0 +1,128 @@
+"""Finds what would keep a deploying job from working. This writes nothing.
+
+`pic init` asks before it writes a file or connects to the cluster, and `pic doctor` asks later.
+"""
+
+import os
+from collections.abc import Iterator
+from pathlib import Path
+
+from pic.cli.project_files import git_files, pipeline_files, requirements, scaffold, subfolder
+from pic.core import repository, wording
+from pic.core.errors import SettingsError
+from pic.settings import workflows
+from pic.settings.stack_file import StackFile, shorten_stack_name
+from pic.settings.workflows import SCHEDULE
+
+
+def check_schedule(file: StackFile, forge: str) -> None:
+    """Refuse a schedule that could not work.
+
+    Raises:
+        SettingsError: It could not.
+    """
+    location = repository.locate(file.root)
+    subfolder.check_name(location.subfolder)
+    name = workflows.choose_name(location, SCHEDULE, shorten_stack_name(file.stack))
+    path = pipeline_files.find_single_workflow_path(forge, SCHEDULE, name, location.top)
+    with pipeline_files.explain_file_errors():
+        _refuse(_find_schedule_problem(file, path))
+
+
+def check_full_pipeline(file: StackFile, forge: str) -> None:
+    """Refuse a full pipeline that could not work.
+
+    Raises:
+        SettingsError: It could not.
+    """
+    location = repository.locate(file.root)
+    singles = "In a subfolder, use --only schedule to deploy, and --only review for pull requests"
+    if location.subfolder:
+        _refuse(
+            "the full pipeline needs its project at the root of the repository, which is"
+            f" {location.top}. {singles}"
+        )
+    with pipeline_files.explain_file_errors():
+        path = pipeline_files.find_full_workflow_path(forge, SCHEDULE, file.root)
+        if pipeline_files.installs_requirements(forge):
+            is_new = not os.path.lexists(file.root / path)
+            if problem := _find_install_problem(file.root, is_new=is_new):
+                _refuse(f"{problem}. {singles}")
+        _refuse(_find_ignored_file(file, path))
+
+
+def list_schedule_problems(file: StackFile) -> Iterator[str]:
+    """Yield why each written schedule of a stack cannot work, with the cure."""
+    location = repository.locate(file.root)
+    stack = shorten_stack_name(file.stack)
+    name = workflows.choose_name(location, SCHEDULE, stack)
+    paths = [path for path, _ in workflows.read_files(location.top, SCHEDULE, name)]
+    for path in paths:
+        with pipeline_files.explain_file_errors():
+            if problem := _find_schedule_problem(file, path):
+                yield problem
+    if not location.subfolder:
+        return
+    for path, _ in workflows.read_files(location.project, SCHEDULE, stack):
+        cure = "Delete it"
+        if not paths:
+            cure += f", and run {wording.format_stack_command('init')} --ci FORGE --only schedule"
+        yield f"the workflow {path} cannot run from a subfolder of the repository. {cure}"
+
+
+def _refuse(problem: str) -> None:
+    if problem:
+        raise SettingsError([f"{problem}. pic wrote nothing"])
+
+
+def _find_schedule_problem(file: StackFile, path: str) -> str:
+    location = repository.locate(file.root)
+    workflow = location.top / path
+    shown = location.format_path(path)
+    if workflow.is_file():
+        text = workflow.read_text(encoding="utf-8", errors="replace")
+        project = workflows.find_project(location.top, text, shorten_stack_name(file.stack))
+        if project != location.project:
+            return (
+                f"the workflow {shown} runs in {project}, and not in this folder. If the project"
+                f" has moved here, delete that workflow, and let {wording.format_command('init')}"
+                " write it again. Otherwise rename that workflow"
+            )
+    problem = _find_install_problem(file.root, is_new=not workflow.is_file())
+    return problem or _find_ignored_file(file, shown)
+
+
+def _find_install_problem(root: Path, *, is_new: bool) -> str:
+    if requirements.is_clone(root):
+        return ""
+    cannot = "the job could not install pic, because"
+    source = scaffold.choose_source(for_job=True)
+    if not os.path.lexists(root / requirements.FILE):
+        if source.line:
+            return ""
+        return f"{cannot} this pic is not a package. Install pic from its git URL or from a wheel"
+    line = requirements.find_pic_line(requirements.read_file(root))
+    wheel = requirements.find_wheel_path(line)
+    if not line:
+        cause = "does not list it"
+    elif wheel and not (root / wheel).is_file():
+        cause = f"names {wheel}, which is missing"
+    # A runner of the user's may have that folder or key. So the address is accepted for a job that
+    # exists already, and if this pic has no better one to offer.
+    elif is_new and requirements.is_private(line) and not requirements.is_private(source.line):
+        cause = "names it by a local path or an ssh address"
+    else:
+        return ""
+    return f"{cannot} {requirements.FILE} {cause}. {requirements.advise_renewal(root)}"
+
+
+def _find_ignored_file(file: StackFile, workflow: str) -> str:
+    location = repository.locate(file.root)
+    if scaffold.will_exempt_files(file.root):
+        # No exemption reaches into a folder that git ignores as a whole.
+        above = repository.Location(location.top, location.top)
+        if problem := git_files.describe_ignored_file(above, [location.subfolder]):
+            return f"in the repository {location.top}, {problem}"
+        return git_files.describe_ignored_file(location, [workflow])
+    paths = [workflow, file.display_path, *scaffold.list_job_files(file.root)]
+    return git_files.describe_ignored_file(location, paths)
