@@ -10,7 +10,7 @@ from pic.core.origin import DISTRIBUTION, REPOSITORY
 
 @pytest.mark.parametrize(
     "pattern",
-    [f"{DISTRIBUTION}/pic", rf"install( -\S+)* ['\"]?{DISTRIBUTION}(\[[a-z0-9,]+\])?(['\"`=]|$)"],
+    [f"{DISTRIBUTION}/pic", rf"\binstall( -\S+)* ['\"]?{DISTRIBUTION}(\[[a-z0-9,]+\])?(['\"`=]|$)"],
     ids=["repository", "index"],
 )
 def test_no_tracked_file_has_a_name_that_is_not_published(pattern: str) -> None:
