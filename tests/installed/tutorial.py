@@ -20,8 +20,14 @@ from dev.setup.programs import helm
 from dev.toolchain import Toolchain
 from dev.toolchain.context import Context
 from pic.core.origin import DISTRIBUTION
-from tests.support.practice_steps import BEFORE_IMPORT, BEFORE_PULUMI_UP, WITH_OPERATOR
-from tests.support.typed_pages import GUIDES, Command, File, last_script, steps
+from tests.support.practice_steps import (
+    BEFORE_IMPORT,
+    BEFORE_PULUMI_UP,
+    BEFORE_REVIEW,
+    INTO_REPOSITORY,
+    WITH_OPERATOR,
+)
+from tests.support.typed_pages import GUIDES, Command, File, steps
 
 CHECKOUT = Command(f"cd {shlex.quote(str(ROOT))}")
 # These replace an answer to Pulumi or to pic, or spare a preview.
@@ -72,13 +78,15 @@ def _as_watcher() -> Iterator[Command]:
 
 
 def _ways_to_run() -> Iterator[File | Command]:
-    """Yield three guides in one cluster, and then hand the first stack to a job and a watcher."""
+    """Yield the guides to deploy by hand and to review, and hand the stack to a job and a pod."""
     *deploy, destroy = _as_reader("pulumi-up")
     yield from BEFORE_PULUMI_UP
     yield from deploy
+    yield INTO_REPOSITORY
     yield Command("by_hand=$PWD")
     yield from _as_reader("run-on-a-schedule")
-    yield last_script("review-a-pull-request")
+    yield from BEFORE_REVIEW
+    yield from steps("review-a-pull-request")
     yield Command('cd "$by_hand"')
     yield from _as_reader("state")
     yield from _as_watcher()

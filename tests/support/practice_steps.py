@@ -16,6 +16,26 @@ BEFORE_PULUMI_UP = (
     Command("kubectl -n apps annotate ingress wiki pangolin.ingress.k8s.io/sso=true"),
 )
 
+# The reader of docs/run-on-a-schedule.md moves that project into a repository with other things.
+# A job cannot install pic from a local git URL, so `pic init` has to write such a file again.
+INTO_REPOSITORY = Command(
+    "cd .. && git init --quiet && echo flask > requirements.txt && mkdir infra &&"
+    " mv hosts infra/pic && cd infra/pic &&"
+    " if grep -q git+file requirements.txt; then rm requirements.txt; fi"
+)
+
+# The reader of docs/review-a-pull-request.md has deleted a login on a branch.
+BEFORE_REVIEW = (
+    Command('cd "$(mktemp -d)" && git init --quiet && mkdir deploy'),
+    Command(
+        "kubectl -n default create ingress wiki --class pangolin"
+        " --rule 'wiki.example.com/*=wiki:80' --annotation pangolin.ingress.k8s.io/sso=true"
+        " --dry-run=client --output yaml > deploy/wiki.yaml"
+    ),
+    Command('git add deploy && git commit --quiet --message "Add the wiki"'),
+    Command("git update-ref refs/remotes/origin/main HEAD && sed -i /sso/d deploy/wiki.yaml"),
+)
+
 # The reader of docs/migrating.md has made this resource in Pangolin's dashboard.
 BEFORE_IMPORT = Command("create_by_hand legacy.example.com")
 

@@ -37,13 +37,6 @@ def steps(name: str) -> list[File | Command]:
     return found
 
 
-def last_script(name: str) -> Command:
-    """Return the last `sh` block of a page as one command. A guide ends with its example."""
-    page = (ROOT / "docs" / f"{name}.md").read_text(encoding="utf-8")
-    *_, script = re.findall(r"^```sh\n(.*?)^```", page, re.DOTALL | re.MULTILINE)
-    return Command(f"{{\n{script}}}")
-
-
 def comparable(text: str) -> str:
     """Return a text without its digest and the widths of its columns, which vary."""
     return " ".join(re.sub(r"\b[0-9a-f]{16}\b", "DIGEST", text).split())

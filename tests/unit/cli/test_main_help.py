@@ -56,7 +56,7 @@ def test_each_listed_page_is_shown_with_its_title(capsys: Capture) -> None:
 
     assert {name: page.strip().splitlines()[0][2:] for name, page in pages.items()} == titles
     assert titles["tutorial"] == "Tutorial"
-    assert "(pic help state)" in pages["concepts"]
+    assert "(pic help state)" in pages["pulumi-up"]
     assert "(pic help state#a-lost-state)" in pages["run-on-a-schedule"]
     assert [name for name, page in pages.items() if re.search(r"\]\((\.\./|#)", page)] == []
 
