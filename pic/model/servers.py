@@ -1,7 +1,7 @@
 """Names the servers that pic itself talks to. No I/O.
 
 Whoever gets a public host or a DNS record of such a name gets pic's requests, and the credentials
-in them (docs/held-changes.md#names-that-pic-depends-on).
+in them (docs/shared-clusters.md#names-that-pic-depends-on).
 """
 
 import hashlib

@@ -20,7 +20,7 @@ BEFORE_PULUMI_UP = (
 # A job cannot install pic from a local git URL, so `pic init` has to write such a file again.
 INTO_REPOSITORY = Command(
     "cd .. && git init --quiet && echo flask > requirements.txt && mkdir infra &&"
-    " mv hosts infra/pic && cd infra/pic &&"
+    " mv hosts infra/pic && cd infra/pic && pulumi stack select prod &&"
     " if grep -q git+file requirements.txt; then rm requirements.txt; fi"
 )
 
