@@ -7,7 +7,6 @@ import os
 import re
 import shlex
 import sys
-import textwrap
 import traceback
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import redirect_stdout
@@ -18,7 +17,7 @@ from types import ModuleType
 from typing import Any, NoReturn
 
 from pic.cli import abbreviations, exits, naming, renderers
-from pic.cli.verbs import GROUPS, SUMMARIES
+from pic.cli.verbs import DAILY, GROUPS, HIDDEN_FLAGS, SUMMARIES
 from pic.core import logs, runner_commands, windows, wording
 from pic.core.errors import EXIT_CODES, INTERRUPTED, PicError, RefusedError, SettingsError
 from pic.core.logs import LogFormat
@@ -106,13 +105,8 @@ def format_epilog() -> str:
     """Return the first steps and the exit codes, for `pic --help`."""
     pic = wording.get_renderer().program
     lines = [
-        "first steps:",
-        f"  {pic} init --stack prod      create a stack for the current cluster",
-        f"  {pic} doctor --stack prod    check that everything is in place",
-        f"  {pic} diff --stack prod      show what a deployment would change",
-        f"  {pic} up --stack prod        deploy the changes",
-        "",
-        f"Run {pic} VERB --help for the flags and examples of a verb, and {pic} help for guides.",
+        f"To start, run {pic} init in an empty folder, and then {pic} up.",
+        f"Run {pic} VERB --help for flags and examples, and {pic} help for the manual.",
         "",
         "exit codes:",
         *(f"  {code:<4} {meaning}" for code, meaning in EXIT_CODES.items()),
@@ -176,13 +170,22 @@ class _Version(argparse.Action):
         parser.exit()
 
 
-def _format_verb_group(title: str) -> str:
-    """Return a group of verbs as `pic --help` shows it."""
-    lines = (
-        textwrap.fill(summary, 80, initial_indent=f"  {name:<13}", subsequent_indent=" " * 15)
-        for name, summary in GROUPS[title].items()
-    )
-    return "\n".join([f"{title}:", *lines])
+def _format_verbs() -> str:
+    """Return the daily verbs with their summaries, and then the names of the others."""
+    lines = [f"{DAILY}:"]
+    lines += [f"  {name:<13}{summary}" for name, summary in GROUPS[DAILY].items()]
+    lines += ["", "more verbs:"]
+    for title, names in GROUPS.items():
+        if title != DAILY:
+            lines.append(f"  {title + ':':<13}{', '.join(names)}")
+    return "\n".join(lines)
+
+
+def _hide_flags(verb: argparse.ArgumentParser, flags: Sequence[str]) -> None:
+    """Leave flags out of help, completion and suggestions. The verb still accepts them."""
+    for flag in flags:
+        action = verb._option_string_actions[flag]  # noqa: SLF001 - argparse has no public name for it
+        action.help = argparse.SUPPRESS
 
 
 def build_parser(argv: Sequence[str]) -> Parser:
@@ -196,7 +199,7 @@ def build_parser(argv: Sequence[str]) -> Parser:
     top = Parser(
         prog=naming.get_program_name(),
         usage="%(prog)s [-h] [--version] VERB ...",
-        description=None if alone else "\n\n".join([DESCRIPTION, *map(_format_verb_group, GROUPS)]),
+        description=None if alone else f"{DESCRIPTION}\n\n{_format_verbs()}",
         epilog=format_epilog(),
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
@@ -208,6 +211,7 @@ def build_parser(argv: Sequence[str]) -> Parser:
     for name, summary in SUMMARIES.items():
         if chosen in (name, "completion"):
             import_module(f"pic.cli.verbs.{name}").add(verbs)
+            _hide_flags(verbs.choices[name], HIDDEN_FLAGS.get(name, ()))
         elif not alone:
             verbs.add_parser(name, help=summary)
     top.add_argument("--version", action=_Version, nargs=0, help="print the version of pic")

@@ -194,7 +194,7 @@ def _as_stored(body: Object) -> None:
 
 
 def only_pic_judges(body: Object, found: set[Reason]) -> bool:
-    """Say whether `pic admission --help` lists the Ingress as one that only pic can judge."""
+    """Say whether only pic can judge the Ingress. `pic admission --help` sums these cases up."""
     values: Mapping[str, str] = body["metadata"].get("annotations") or {}
     moved = any(f"{PREFIX}{name}" in values for name in ("domain-name", "subdomain"))
     text = "".join(values.values())

@@ -2,7 +2,6 @@
 
 import inspect
 import json
-import re
 import subprocess
 import sys
 from pathlib import Path
@@ -32,7 +31,8 @@ def test_no_verb_flag_setting_annotation_or_reason_is_gone(release: Path) -> Non
     for verb, flags in old["verbs"].items():
         parser = main.build_parser([verb]).verb
         assert parser is not None, verb
-        assert set(flags.split()) <= set(re.findall(r"--?[\w-]+", parser.format_help())), verb
+        accepted = set(parser._option_string_actions)  # noqa: SLF001 - the help lacks hidden flags
+        assert set(flags.split()) <= accepted, verb
     for key, names in old["settings"].items():
         assert set(names.split()) <= variables[key], key
     assert set(old["annotations"].split()) <= set(NAMES)

@@ -25,13 +25,10 @@ def add(verbs: common.Verbs) -> None:
         "The policy gives early feedback to the people who write Ingresses. pic checks every"
         " Ingress itself, with or without the policy. Apply the policy again after you change the"
         " settings. The cluster needs Kubernetes 1.30 or later.\n\n"
-        "The policy does not check unknown annotations, the details of access rules, or whether"
-        " roles and users exist. It does not check the host of an Ingress that has the annotation"
-        " subdomain or domain-name, or names with non-ASCII letters in annotations. It lets an"
-        " invalid IPv6 address or a forbidden address of a DNS record pass, and a list of ports"
-        " with comments or brackets. It skips an Ingress without a class that is older than the"
-        " default IngressClass. Unlike pic, it rejects a value that begins or ends with one of"
-        " the characters U+001C to U+001F.",
+        "The policy lets some mistakes pass, such as an unknown annotation, a faulty access rule,"
+        " an unknown role or user, and some invalid names, addresses and ports. It does not check"
+        " the host of an Ingress that has the annotation subdomain or domain-name. It skips an"
+        " Ingress without a class that is older than the default IngressClass.",
         f"  {pic} admission --stack prod --action warn | kubectl apply -f -   # at first\n"
         f"  {pic} admission --stack prod | kubectl apply -f -",
     )

@@ -26,7 +26,7 @@ def add(verbs: common.Verbs) -> None:
         " then posts the file comment.md.\n\n"
         "pic reads the report as plain text from the artifacts of the pull request. It needs"
         " neither the cluster nor a checkout. If the review failed, the comment says so.",
-        f"  {pic} comment --stack prod\n  {pic} comment --stack prod --report comment.md",
+        f"  {pic} comment --stack prod",
     )
     verb.add_argument(
         "--report",

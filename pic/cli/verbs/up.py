@@ -27,14 +27,13 @@ def add(verbs: common.Verbs) -> None:
         verbs,
         "up",
         "Deploy what the Ingresses ask for. pic reads the cluster, and lets Pulumi create, change"
-        " and delete what differs. If nothing differs, Pulumi does not start.\n\n"
-        "pic holds a change that would drop a login, move a host to another namespace, or remove"
-        " too many hosts. That host stays as it is, all other hosts are deployed, and pic exits"
-        f" with code 8. To approve a held change, run {pic} up again with --acknowledge and its"
-        " digest. If a run would remove every host, pic deploys only what keeps visitors out,"
-        " and exits with code 3.\n\n"
+        " and delete what differs.\n\n"
+        "pic holds a risky change, such as a login that vanishes, a move to another namespace, or"
+        " too many removals. It deploys the other changes, and exits with code 8. To approve a held"
+        f" change, run {pic} up again with --acknowledge and its digest. If a run would remove"
+        " every host, pic deploys only what keeps visitors out, and exits with code 3.\n\n"
         "At a terminal, pic shows the changes, offers to approve each held change, and asks before"
-        " it deploys. It asks nothing with --yes, --report, --log-format or --log-only, with the"
+        " it deploys. It asks nothing with --yes, --report or --log-format, with the"
         " variable CI set, or without a terminal.",
         f"  {pic} up --stack prod\n"
         f"  {pic} up --stack prod --acknowledge 3f1c9a5d0e77b2a4   approve a held change\n"

@@ -48,11 +48,10 @@ def add(verbs: common.Verbs) -> None:
         verbs,
         "watch",
         f"Watch the cluster, and run {pic} up whenever there is something to deploy. pic checks"
-        " 0.1 s after a single change, 2 s after a burst of changes or a removal, and every"
-        " pic:resyncPeriod. Only one run is active at a time.\n\n"
-        "pic retries a failed run after 30 s, and doubles the delay up to 5 min. If a target"
-        " limits its requests, pic waits at least 60 s. A run that was refused, or that had"
-        " invalid settings, is retried only after a change.\n\n"
+        " within seconds of a change, and every pic:resyncPeriod. Only one run is active at a"
+        " time.\n\n"
+        "pic retries a failed run after 30 s, and doubles the delay up to 5 min. A run that was"
+        " refused, or that had invalid settings, is retried only after a change.\n\n"
         "On SIGTERM, the watcher stops its run cleanly and exits with code 0. When the stack file"
         " changes, the watcher restarts with the new settings.\n\n"
         "In a project without a stack file, such as pic's image, the variables PIHOLE_URL,"

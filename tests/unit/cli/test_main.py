@@ -100,7 +100,7 @@ def test_the_help_names_every_verb_and_every_exit_code(capsys: Capture) -> None:
     assert code == 0
     assert text.endswith(main.format_epilog() + "\n")
     verbs = text.partition("\noptions:\n")[0]
-    assert sorted(re.findall(r"^  (\w+) ", verbs, re.MULTILINE)) == sorted(VERBS)
+    assert set(VERBS) <= set(re.findall(r"\w+", verbs))
     codes = text[text.index(main.format_epilog()) :]
     assert re.findall(r"^  (\d+) +(.+)$", codes, re.MULTILINE) == [
         (str(code), meaning) for code, meaning in EXIT_CODES.items()
@@ -110,16 +110,14 @@ def test_the_help_names_every_verb_and_every_exit_code(capsys: Capture) -> None:
 def test_the_help_shows_the_daily_verbs_first_and_all_in_groups(capsys: Capture) -> None:
     text = help_text(capsys)[1].partition("\noptions:\n")[0]
 
-    groups = re.findall(r"^(.+):\n((?:  .+\n)+)", text, re.MULTILINE)
+    groups = dict(re.findall(r"^(.+):\n((?:  .+\n)+)", text, re.MULTILINE))
+    first, more = groups.values()
+    daily = re.findall(r"^  (\w+)", first, re.MULTILINE)
+    others = re.findall(r"[:,] +(\w+)", more)
 
-    assert [re.findall(r"^  (\w+)", lines, re.MULTILINE) for _, lines in groups] == [
-        ["diff", "up", "status", "explain", "acknowledge", "plan", "preview"],
-        ["import", "init", "site", "doctor", "admission", "completion", "help", "version"],
-        ["history", "drift", "page"],
-        ["watch", "snapshot", "comment"],
-        ["destroy"],
-    ]
-    assert says(title for title, _ in groups)
+    assert daily == ["init", "diff", "up", "status", "explain", "acknowledge", "doctor", "destroy"]
+    assert sorted(daily + others) == sorted(VERBS)
+    assert says(more)
     assert max(map(len, text.splitlines())) <= 80
 
 

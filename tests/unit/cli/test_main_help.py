@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 
+from dev.harness.workspace import ROOT
 from pic.cli import main
 from pic.cli.manual import help_tables
-from pic.cli.verbs import SUMMARIES
+from pic.cli.verbs import HIDDEN_FLAGS, SUMMARIES
 from pic.core.version import installed_version
 from tests.support.deploying import Capture
 from tests.support.fakes import run_pic
@@ -121,6 +122,9 @@ def test_a_table_becomes_columns_or_paragraphs(page: str, shown: str) -> None:
     [
         ("sta", "status"),
         ("up --ack", "--acknowledge"),
+        ("up --log", "--log-format"),
+        ("status --p", "--probe"),
+        ("comment --r", ""),
         ("up --stack p", "prod"),
         ("up -s ''", "prod"),
         ("help annot", "annotations"),
@@ -148,6 +152,43 @@ def test_bash_completes_verbs_flags_stacks_pages_and_files(
 @pytest.mark.parametrize("shell", ["zsh", "fish"])
 def test_other_shells_get_the_flags_of_all_verbs(capsys: Capture, shell: str) -> None:
     assert "allow-held" in run_pic(capsys, "completion", shell)[1]
+
+
+@pytest.mark.parametrize("shell", ["zsh", "fish"])
+def test_other_shells_get_no_hidden_flag(capsys: Capture, shell: str) -> None:
+    script = run_pic(capsys, "completion", shell)[1]
+
+    assert re.findall(r"from-chart|log-only|quick|page-listen", script) == []
+
+
+@pytest.mark.parametrize(
+    ("line", "value"),
+    [
+        ("init --from-chart setup.json", "setup.json"),
+        ("up --log-only", "True"),
+        ("status --publish", "True"),
+        ("page --quick", "True"),
+        ("watch --page-listen 127.0.0.1:8081", "('127.0.0.1', 8081)"),
+        ("comment --report comment.md", "comment.md"),
+    ],
+)
+def test_a_flag_of_pics_own_files_is_hidden_and_accepted(line: str, value: str) -> None:
+    words = line.split()
+    flag = words[1]
+    parser = main.build_parser(words)
+    assert parser.verb
+
+    options = parser.parse_args(words)
+
+    assert flag not in parser.verb.format_help()
+    assert str(getattr(options, flag[2:].replace("-", "_"))) == value
+
+
+def test_no_command_in_the_manual_has_a_hidden_flag() -> None:
+    manual = "".join(page.read_text(encoding="utf-8") for page in ROOT.glob("docs/*.md"))
+
+    for verb, flags in HIDDEN_FLAGS.items():
+        assert re.findall(rf"pic {verb} [^`\n]*(?:{'|'.join(flags)})", manual) == []
 
 
 def test_the_bare_command_prints_the_help_and_fails(capsys):
