@@ -41,8 +41,8 @@ site:
   # the count or change the name, delete the old site in the dashboard afterwards, and its Secret.
   count: 1
 
-# The tunnel of each site. Kubernetes restarts a newt whose tunnel stays down for five minutes, or
-# does not come up within eleven. At its start, newt asks its makers whether there is an update.
+# newt connects each site. Kubernetes restarts a newt that stays disconnected for five minutes, or
+# does not connect within eleven. At its start, newt asks its makers whether there is an update.
 newt:
   image:
     repository: fosrl/newt

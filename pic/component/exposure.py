@@ -133,20 +133,20 @@ class Exposure(pulumi.ComponentResource):
                 namespace names, as a list or separated by commas.
             default_tunnel: The site through which Pangolin reaches the Ingresses of the class
                 pangolin, and of every other class that does not start with pangolin-. With an
-                operator, this is the name of a PangolinTunnel. Allowed: the name of a tunnel, the
-                niceId or name of a site, or a list of sites.
+                operator, this is the name of a PangolinTunnel. Allowed: the niceId or name of a
+                site, a list of sites, or the name of a PangolinTunnel.
             tunnel_class_mapping: The site for each class pangolin-SUFFIX. With office: berlin, the
                 class pangolin-office uses the site berlin. Without that entry, it uses the site
-                office. Allowed: a map from class suffix to tunnel name, or suffix=tunnel pairs, one
-                per line or separated by commas.
+                office. Allowed: a map from class suffix to site or PangolinTunnel, or suffix=name
+                pairs, one per line or separated by commas.
             tunnel_namespace: The namespace of the operator's tunnels. Only the platform team should
                 create tunnels there. If it is not set, existing hosts keep their tunnels, and a new
                 host needs a tunnel in tunnel_namespaces. Allowed: a namespace name.
-            tunnel_namespaces: More namespaces that contain tunnels. pic looks for a tunnel in
-                tunnel_namespace first, then in these namespaces in order, and last in the namespace
-                of the Ingress if the list has ".". An annotation can select a tunnel in any of them
-                as namespace/name. Allowed: namespace names, as a list or separated by commas; "."
-                is the namespace of the Ingress.
+            tunnel_namespaces: More namespaces that contain the operator's tunnels. pic looks for a
+                tunnel in tunnel_namespace first, then in these namespaces in order, and last in the
+                namespace of the Ingress if the list has ".". An annotation can select a tunnel in
+                any of them as namespace/name. Allowed: namespace names, as a list or separated by
+                commas; "." is the namespace of the Ingress.
             backend_scheme: The protocol that Pangolin speaks to backends, unless an annotation or
                 the Service says otherwise. Allowed: http or https.
             cluster_domain: The DNS domain of the cluster, which is the last part of each Service

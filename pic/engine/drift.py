@@ -302,17 +302,19 @@ def _format_object_line(drifted: DriftedObject, kind: HostKind) -> str:
         return f"- {name} is missing"
     if drifted.kind is DriftKind.GOING:
         return f"- {name} is being deleted"
-    parts = [_describe_field_change(field) for field in drifted.fields if field.path != IN_FORCE]
+    parts = [
+        _describe_field_change(field, kind) for field in drifted.fields if field.path != IN_FORCE
+    ]
     parts += (make_visible(gap.message) for gap in drifted.gaps)
     if drifted.kind is DriftKind.UNTRACKED:
         return f"? {name} {'; '.join((UNTRACKED, *parts))}"
     return f"~ {name}: {'; '.join(parts)}"
 
 
-def _describe_field_change(field: FieldChange) -> str:
+def _describe_field_change(field: FieldChange, kind: HostKind) -> str:
     declared = format_visible_value(field.new)
     live = format_visible_value(field.old)
-    return f"{format_field_name(field.path)} was deployed as {declared}, and is now {live}"
+    return f"{format_field_name(field.path, kind)} was deployed as {declared}, and is now {live}"
 
 
 def as_json(drift: Drift) -> dict[str, object]:

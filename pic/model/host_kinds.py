@@ -14,7 +14,8 @@ class HostKind:
         name: Its name in a notice.
         object_kind: The kind of its object in the cluster; empty if it has none.
         place: Where it is, as a template for its namespace and name.
-        tunnel: The term for its connection to the backends.
+        tunnel: The term for its connection to the backends. Every text about a host takes the
+            word from here. Names in JSON, settings and annotations say `tunnel` for both kinds.
         exists: Says that it is there and has no problem.
         absent: Says that a host has none.
         unfinished: The advice if it stays unfinished; empty if the target gives its own.

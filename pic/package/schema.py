@@ -60,7 +60,7 @@ _TRUSTED: tuple[Raw, str] = (
 )
 _OF_GATEWAY = {
     "gateway": (_STRING, "A pattern for the namespace/name of Gateways."),
-    "tunnel": (_STRING, "The tunnel of their hosts. The default is defaultTunnel."),
+    "tunnel": (_STRING, "The site or PangolinTunnel of their hosts. The default is defaultTunnel."),
     "target": (_STRING, "Where Pangolin sends requests: routes or gateway."),
     "service": (_STRING, "The Gateway's Service as name:port. Only for the target gateway."),
     "scheme": (_STRING, "The protocol that Pangolin speaks to the backends: http or https."),
@@ -70,7 +70,7 @@ _OF_GATEWAY = {
 _OF_CONTROLLER = {
     "class": (_STRING, "The ingress class."),
     "service": (_STRING, "The controller's Service as namespace/name:port."),
-    "tunnel": (_STRING, "The tunnel of its hosts. The default is defaultTunnel."),
+    "tunnel": (_STRING, "The site or PangolinTunnel of its hosts. The default is defaultTunnel."),
     "scheme": (_STRING, "The protocol of that port, if its number and name do not tell."),
     "trusted": _TRUSTED,
 }

@@ -55,9 +55,8 @@ _COLUMNS = (
     PageColumn("backends", "Backends"),
     PageColumn("sources", "Ingress"),
     PageColumn("namespace", "Namespace", filtered=True),
-    PageColumn("tunnel", "Tunnel", filtered=True),
-    PageColumn("since", "Since"),
 )
+_SINCE = PageColumn("since", "Since")
 _CHANGE = PageColumn("change", "Change", filtered=True)
 _WHO = PageColumn("access", "Who gets in", filtered=True)
 
@@ -69,7 +68,10 @@ def render(shown: ExposureReport, review: Review | None = None) -> str:
         shown: The content of the page.
         review: The changes that it is about; None for a page of the live hosts.
     """
-    columns = _COLUMNS if review is None else (*_COLUMNS[:1], _CHANGE, *_COLUMNS[1:])
+    tunnel = PageColumn("tunnel", shown.kind.tunnel.capitalize(), filtered=True)
+    columns: tuple[PageColumn, ...] = (*_COLUMNS, tunnel, _SINCE)
+    if review is not None:
+        columns = (columns[0], _CHANGE, *columns[1:])
     has_who = review is None and any(row.who for row in shown.rows)
     if has_who:
         columns = (columns[0], _WHO, *columns[2:])
@@ -118,6 +120,7 @@ def render_review(review: Review) -> str:
         sources=review.sources,
         footer=summary.format_footer(review),
         unread=review.changes.unread,
+        kind=review.kind,
     )
     return render(shown, review)
 
@@ -232,4 +235,6 @@ def _build_sections(shown: ExposureReport, review: Review | None) -> Sequence[Se
 
 def _build_history_rows(shown: ExposureReport) -> Sequence[Mapping[str, str]]:
     """Return the latest rows of the history."""
-    return list(history.build_rows(shown.past.happenings[:MOST_HAPPENINGS])) if shown.past else []
+    if not shown.past:
+        return []
+    return list(history.build_rows(shown.past.happenings[:MOST_HAPPENINGS], shown.kind))

@@ -172,7 +172,7 @@ class Settings:
         "default",
         Values(
             readers.parse_tunnel,
-            "the name of a tunnel, the niceId or name of a site, or a list of sites",
+            "the niceId or name of a site, a list of sites, or the name of a PangolinTunnel",
         ),
         "The site through which Pangolin reaches the Ingresses of the class pangolin, and of"
         " every other class that does not start with pangolin-. With an operator, this is the name"
@@ -183,8 +183,8 @@ class Settings:
         {},
         Values(
             readers.make_assignments_reader(_CLASS_SUFFIX, readers.parse_tunnel),
-            "a map from class suffix to tunnel name, or suffix=tunnel pairs, one per line or"
-            " separated by commas",
+            "a map from class suffix to site or PangolinTunnel, or suffix=name pairs, one per line"
+            " or separated by commas",
         ),
         "The site for each class pangolin-SUFFIX. With office: berlin, the class pangolin-office"
         " uses the site berlin. Without that entry, it uses the site office.",
@@ -206,7 +206,7 @@ class Settings:
             f'{_NAMESPACES}; "." is the namespace of the Ingress',
         ),
         lambda: (
-            "More namespaces that contain tunnels."
+            "More namespaces that contain the operator's tunnels."
             f" pic looks for a tunnel in {wording.name_setting('tunnelNamespace')} first,"
             " then in these namespaces in order, and"
             ' last in the namespace of the Ingress if the list has ".". An annotation can select a'

@@ -31,7 +31,7 @@
 {{- fail "with pangolin.url, settings.targets must contain pangolin-api" }}
 {{- end }}
 {{- if hasKey $settings "defaultTunnel" }}
-{{- fail "with pangolin.url the tunnel is a site: set site.name in place of settings.defaultTunnel" }}
+{{- fail "with pangolin.url, set site.name in place of settings.defaultTunnel" }}
 {{- end }}
 {{- range include "pic.ownSites" . | fromJsonArray }}
 {{- if not (regexMatch "^[a-z0-9]([a-z0-9-]{0,40}[a-z0-9])?$" .) }}

@@ -21,7 +21,7 @@ metadata:
   namespace: {{ quote .Release.Namespace }}
   labels: {{ $labels }}
 spec:
-  # Pangolin drops a site's tunnel when a second newt connects, so two must never overlap.
+  # Pangolin drops a site's connection when a second newt connects, so two must never overlap.
   replicas: 1
   strategy: {type: Recreate}
   # The first pod waits until pic has created the site.

@@ -20,7 +20,7 @@ from pic.targets.base.setup import Ask
 _NAME = "app.kubernetes.io/name"
 _HTTPS = 443
 WARNING = (
-    "The controller sees every visitor with the address of the tunnel, which is inside the",
+    "The controller sees every visitor with the address of newt, which is inside the",
     "cluster. pic cannot see an address allow list in the controller's global configuration. Such",
     "a list, and any application that trusts private addresses, will trust every visitor.",
     "pic reads the policies only of Traefik, ingress-nginx and Envoy Gateway.",

@@ -14,6 +14,7 @@ from pic.cluster import listing
 from pic.core import windows, wording
 from pic.core.errors import ClusterError, SettingsError
 from pic.core.text import format_json, make_visible
+from pic.model.host_kinds import HostKind
 from pic.model.register import Register
 from pic.planning.explain import past
 from pic.planning.explain.past import HostHistory
@@ -23,10 +24,10 @@ from pic.settings.kinds import CONFIG_MAP
 from pic.settings.stack_file import PROJECT
 from pic.snapshot.register import read as read_registers
 
-FORMATS: Mapping[str, Callable[[HostHistory], str]] = {
-    "text": lambda known: f"{report.render(known, screen.read_width(sys.stdout))}\n",
-    "json": lambda known: format_json(report.as_json(known)) + "\n",
-    "csv": report.as_csv,
+FORMATS: Mapping[str, Callable[[HostHistory, HostKind], str]] = {
+    "text": lambda known, kind: f"{report.render(known, screen.read_width(sys.stdout), kind)}\n",
+    "json": lambda known, _: format_json(report.as_json(known)) + "\n",
+    "csv": lambda known, _: report.as_csv(known),
 }
 MOST = 1000
 USUAL = 50
@@ -105,9 +106,10 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.host:
         known = _select_host_history(known, options.host)
     recent = tuple(happening for happening in known.happenings if happening.time >= options.since)
-    if options.output == "text" and not config.settings.capabilities.host_kind.object_kind:
+    kind = config.settings.capabilities.host_kind
+    if options.output == "text" and not kind.object_kind:
         recent = tuple(map(report.without_object, recent))
-    sys.stdout.write(FORMATS[options.output](replace(known, happenings=recent)))
+    sys.stdout.write(FORMATS[options.output](replace(known, happenings=recent), kind))
     return 0
 
 

@@ -121,6 +121,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         explainer.plan.unread,
         {} if stack_status.context.lacks_hosts else absent | label_hosts(explainer.plan.statuses),
         stack,
+        explainer.settings.capabilities.host_kind,
     )
     reporting.write_report(page.render(shown), options.out)
     require_read(explainer.plan.unread)

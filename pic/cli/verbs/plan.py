@@ -33,7 +33,9 @@ from pic.settings.parse import Settings
 FORMATS: Mapping[str, Callable[[Plan, View], str]] = {
     "text": lambda plan, view: f"{text_report.render_plan(plan, view)}\n",
     "json": lambda plan, view: format_json(_serialise_plan(plan, view)) + "\n",
-    "markdown": lambda plan, view: markdown.render_plan(plan, everything=view.sources),
+    "markdown": lambda plan, view: markdown.render_plan(
+        plan, everything=view.sources, kind=view.kind
+    ),
 }
 
 

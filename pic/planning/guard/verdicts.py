@@ -13,6 +13,7 @@ from dataclasses import replace
 from pic.core import wording
 from pic.model.access_control.policy import OPEN, Part
 from pic.model.access_control.widening import find_widenings
+from pic.model.host_kinds import HostKind
 from pic.model.notices import Verdict
 from pic.model.plan import LiveRecord, LiveResource, Plan, Record
 from pic.planning.changes import compute_changes
@@ -370,7 +371,8 @@ class Verdicts:
             if subject.id in moving or self._is_closed_port(subject):
                 continue
             if addresses := subject.find_address_change():
-                yield _make_retarget_change(subject, addresses)
+                kind = self._request.settings.capabilities.host_kind
+                yield _make_retarget_change(subject, addresses, kind)
 
     def _find_held_removals(self) -> Iterator[GuardedChange]:
         """Yield the removals to hold, because they are outside `pic:namespaces` or over the limit.
@@ -473,7 +475,7 @@ class Verdicts:
         return replace(change, reason=f"{cause.text}{but} {change.reason}")
 
 
-def _make_retarget_change(subject: Subject, addresses: Difference) -> GuardedChange:
+def _make_retarget_change(subject: Subject, addresses: Difference, kind: HostKind) -> GuardedChange:
     """Return the change by which a host gets other backends, or a DNS record another address.
 
     `addresses` has the old and the new ones as text. The report of a host adds its tunnels if they
@@ -482,7 +484,7 @@ def _make_retarget_change(subject: Subject, addresses: Difference) -> GuardedCha
     """
     if isinstance(subject, HostSubject):
         difference = subject.describe_backends_with_tunnels(addresses)
-        problem = "too many hosts would change their backend or tunnel"
+        problem = f"too many hosts would change their backend or {kind.tunnel}"
     else:
         difference = addresses
         problem = "too many records would change"

@@ -19,6 +19,7 @@ from pic.model.access_control.policy import (
     refuses_everyone,
 )
 from pic.model.backends import CHECK_OFF, Backend
+from pic.model.host_kinds import HostKind
 from pic.model.pass_through import OPTIONS, Option, OptionValues, Value
 from pic.planning.hosts.claims import Claim
 from pic.planning.hosts.rules import ResolvedTunnel
@@ -241,7 +242,7 @@ def _split_at_denials(
     return tuple(first), [rest for rest in rests if rest]
 
 
-def find_conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
+def find_conflicts(claims: Sequence[Claim], kind: HostKind) -> Iterator[tuple[str, str]]:
     """Yield each annotation on which a host's claims disagree, with the outcome as text.
 
     An example is `("block-access", "true wins")`. The oldest claim is first in `claims`.
@@ -256,7 +257,7 @@ def find_conflicts(claims: Sequence[Claim]) -> Iterator[tuple[str, str]]:
         ("sso", sso_values, "true wins" if has_sso(options) else _ONLY_COMMON_METHODS),
         (VISIBILITY, {source_options.access.private for source_options in options}, "private wins"),
         ("block-access", {source_options.block_access for source_options in options}, "true wins"),
-        ("tunnel", set(map(_make_tunnel_key, claims)), oldest_decides),
+        (kind.tunnel, set(map(_make_tunnel_key, claims)), oldest_decides),
         ("domain", {(claim.domain, claim.subdomain) for claim in claims}, oldest_decides),
     ):
         if len(values) > 1:

@@ -599,7 +599,7 @@ def _make_no_rules_problem(ingress: Ingress) -> Problem:
 def _make_unverified_problem(host: str) -> Problem:
     """Return the problem of a renamed host that no verified domain covers."""
     message = (
-        f"no verified domain of the tunnel's organisation covers {host}, so the existing hosts of"
+        f"no verified domain of the organisation covers {host}, so the existing hosts of"
         " the Ingress stay unchanged"
     )
     return Problem(Reason.DOMAIN_NOT_VERIFIED, message, host)

@@ -327,7 +327,7 @@ def _report_tcp_checks(routes: Routes) -> None:
         check = route.backend.health
         if check and check.path != "/" and check.port is None and route.backend.method == "h2c":
             message = (
-                f"the tunnel cannot request {check.path} from an h2c backend, so it checks only"
+                f"the site cannot request {check.path} from an h2c backend, so it checks only"
                 f" that the port is open. Set {PREFIX}health-check-port to a port that speaks"
                 " HTTP/1.1"
             )

@@ -391,7 +391,9 @@ class _Reader:
         self.report_unknown_keys()
         options = IngressOptions(
             enabled=self.parse_switch("enabled"),
-            tunnel=self.parse_text("tunnel-name", lists.format_with_commas, "the name of a tunnel"),
+            tunnel=self.parse_text(
+                "tunnel-name", lists.format_with_commas, "the name of a site or PangolinTunnel"
+            ),
             domain=self.parse_text("domain-name", names.normalise_public_host, "a domain"),
             subdomain=self.parse_text("subdomain", _parse_subdomain, "one or more DNS labels"),
             sso=self.parse_login(),

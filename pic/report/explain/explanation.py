@@ -8,6 +8,7 @@ from pic.core.text import make_visible
 from pic.model import serialise
 from pic.model.access_control.policy import UNKNOWN
 from pic.model.backends import Backend
+from pic.model.host_kinds import HostKind
 from pic.model.knowledge import Basis
 from pic.model.names import DNS_REGISTER, SERVICE
 from pic.model.notices import Ending, Notice, Reason, SourceAccount
@@ -89,10 +90,10 @@ def list_entries(explained: Explanation, steps: Sequence[LinkResult] = ()) -> It
         yield "record", _describe_unmanaged_record(explained)
     for claimant in explained.claimants:
         yield "source", _describe_claimant(claimant, explained)
-        yield from map(_make_fact_entry, claimant.facts)
+        yield from (_make_fact_entry(fact, explained.kind) for fact in claimant.facts)
     for fact in explained.facts:
         if fact.origin != DEFAULT or fact.name not in _RARE:
-            yield _make_fact_entry(fact)
+            yield _make_fact_entry(fact, explained.kind)
     if explained.kind.object_kind and (shown := explained.live or explained.resource):
         yield "object", f"{explained.kind.object_kind} {'/'.join(shown.key)}"
     # The register calls a host removed that has left pic, and is still in Pangolin.
@@ -255,7 +256,9 @@ def _describe_next_deployment(explained: Explanation, steps: Sequence[LinkResult
     if any(isinstance(step, HostProblem) and step.remedy == Deploy("--full") for step in steps):
         run = "a full deployment"
     # The changed fields are named as in the Ingress.
-    names = dict.fromkeys(map(ingress_words.format_field_name, explained.change.fields))
+    names = dict.fromkeys(
+        ingress_words.format_field_name(path, explained.kind) for path in explained.change.fields
+    )
     text = f"{run} changes {', '.join(names)}" if names else explained.change.text
     after = describe_planned_access(explained, resource)
     return text if after == now else f"{text}, and sets the access to {after}"
@@ -282,8 +285,9 @@ def _describe_claimant(claimant: Claimant, explained: Explanation) -> str:
     return f"{source.about.title}{origin}, {noun} {claimant.rule}{outcome}"
 
 
-def _make_fact_entry(fact: Fact) -> Entry:
-    return fact.name, f"{fact.value} ({fact.origin})"
+def _make_fact_entry(fact: Fact, kind: HostKind) -> Entry:
+    label = kind.tunnel if fact.name == "tunnel" else fact.name
+    return label, f"{fact.value} ({fact.origin})"
 
 
 def _list_path_entries(explained: Explanation, steps: Sequence[LinkResult]) -> Iterator[Entry]:

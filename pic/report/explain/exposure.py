@@ -12,6 +12,7 @@ from datetime import timedelta
 from pic.core.remedies import get_offered_digest
 from pic.core.text import make_visible
 from pic.model.access_control.policy import AccessLevel
+from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.notices import Ending, Level, Notice, SourceAccount, Verdict
 from pic.model.plan import LiveResource, Resource
 from pic.model.read_failures import ReadFailure, are_hosts_unread
@@ -125,6 +126,7 @@ class ExposureReport:
         unread: The targets that were not read.
         labels: The state of each host that is not simply exposed and live.
         stack: The stack to name in a command; empty for files alone.
+        kind: The kind of its hosts.
     """
 
     title: str
@@ -138,6 +140,7 @@ class ExposureReport:
     unread: tuple[ReadFailure, ...] = ()
     labels: Mapping[str, str] = field(default_factory=dict)
     stack: str = ""
+    kind: HostKind = OF_OPERATOR
 
 
 # Returns the state of a host in `pic status`, and the steps of a request to it.

@@ -8,6 +8,7 @@ from itertools import groupby
 
 from pic.core.text import make_visible, render_table
 from pic.model.access_control.policy import AccessLevel
+from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.plan import FieldChange
 from pic.model.register import GoneBy
 from pic.model.serialise import Json
@@ -29,12 +30,12 @@ _ONLY_OF_PIC = (
 _FORMULA = ("=", "+", "-", "@", "\t", "\r")
 
 
-def render(past: HostHistory, width: int = 0) -> str:
+def render(past: HostHistory, width: int = 0, kind: HostKind = OF_OPERATOR) -> str:
     """Return the past as a table, the latest line first, and how far back it goes."""
     has_public = any(happening.access == AccessLevel.PUBLIC for happening in past.happenings)
     caveat = _ONLY_OF_PIC if has_public else ""
     parts = [
-        render_table(list(build_rows(past.happenings)), width),
+        render_table(list(build_rows(past.happenings, kind)), width),
         *past.remarks,
         caveat,
         describe_horizon(past),
@@ -74,13 +75,15 @@ def describe_horizon(past: HostHistory) -> str:
     )
 
 
-def build_rows(happenings: Sequence[Happening]) -> Iterator[dict[str, str]]:
+def build_rows(
+    happenings: Sequence[Happening], kind: HostKind = OF_OPERATOR
+) -> Iterator[dict[str, str]]:
     """Yield a line for each happening, and one for each run that was given a digest.
 
     Nothing records which host a digest approved, so the line of a host never shows one.
     """
     for made, did in groupby(happenings, key=lambda happening: happening.deployment):
-        yield from map(build_row, did)
+        yield from (build_row(happening, kind) for happening in did)
         if made and made.acknowledged:
             yield {
                 "TIME": made.time or "earlier",
@@ -91,7 +94,7 @@ def build_rows(happenings: Sequence[Happening]) -> Iterator[dict[str, str]]:
             }
 
 
-def build_row(happening: Happening) -> dict[str, str]:
+def build_row(happening: Happening, kind: HostKind = OF_OPERATOR) -> dict[str, str]:
     """Return the cells of one line, by the titles of their columns."""
     what = f"{happening.what} ({happening.access})" if happening.access else happening.what.value
     if happening.has_left:
@@ -103,7 +106,7 @@ def build_row(happening: Happening) -> dict[str, str]:
         "HOST": f"{happening.host} (DNS)" if happening.is_record else happening.host,
         "WHAT": what,
         "BY": _describe_actor(happening) or ABSENT,
-        "DETAILS": "; ".join(_list_details(happening)) or ABSENT,
+        "DETAILS": "; ".join(_list_details(happening, kind)) or ABSENT,
     }
 
 
@@ -124,10 +127,10 @@ def _describe_run(made: Deployment) -> str:
     return ", ".join(filter(None, (actor, commit, made.pipeline, failed)))
 
 
-def _list_details(happening: Happening) -> list[str]:
+def _list_details(happening: Happening, kind: HostKind) -> list[str]:
     changes = happening.fields if happening.shown is None else happening.shown
     fields = [
-        ingress_words.format_named_change(_join_name_lists(change))
+        ingress_words.format_named_change(_join_name_lists(change), kind)
         for change in changes[: text.MAX_FIELDS]
     ]
     if more := len(changes) - len(fields):

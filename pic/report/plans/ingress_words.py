@@ -7,6 +7,7 @@ from pic.model import field_paths
 from pic.model.access_control.access import CREDENTIALS
 from pic.model.access_control.policy import AccessLevel
 from pic.model.backends import UNKNOWN_PORT, Backend, MatchType
+from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.ingress import Owner, parse_service_addresses
 from pic.model.pass_through import OPTIONS
 from pic.model.plan import UNKNOWN_ACCESS, FieldChange, LiveResource, Resource
@@ -22,7 +23,6 @@ _ROUTING = frozenset({"ip", "port", "method", "path", "pathMatchType", "priority
 _NAMES = {
     field_paths.BLOCK_ACCESS: "block-access",
     field_paths.DOMAIN: "domain",
-    field_paths.SITE_NAME: "tunnel",
     field_paths.SITE_NAMESPACE: "namespace of the tunnel",
     field_paths.make_access_path("emails"): "whitelist",
     field_paths.make_access_path("responseHeaders"): "response headers",
@@ -120,8 +120,10 @@ def describe_ways_in(host: Resource) -> Iterator[str]:
         yield f"rules: {groups.format_first_names([str(rule) for rule in access.rules])}"
 
 
-def format_field_name(path: str) -> str:
+def format_field_name(path: str, kind: HostKind = OF_OPERATOR) -> str:
     """Return the path of a field as the author of an Ingress knows it, such as `block-access`."""
+    if path == field_paths.SITE_NAME:
+        return kind.tunnel
     backend = field_paths.parse_backend_field(path)
     if backend is None:
         return _NAMES.get(path) or field_paths.strip_section(path)
@@ -158,7 +160,7 @@ def describe_differences(update: Update) -> list[str]:
     others = [change for change in fields if change not in of_backends and change not in of_object]
     return [
         *([_describe_source_change(update)] if of_object or update.source_move else []),
-        *map(format_named_change, others),
+        *(format_named_change(change, update.live.kind) for change in others),
         # A difference that the short form hides, such as a priority, is shown as it is.
         *(
             list(_describe_backend_changes(update, of_backends))
@@ -174,9 +176,9 @@ def _describe_source_change(update: Update) -> str:
     return "The labels or owner references of this host are updated."
 
 
-def format_named_change(change: FieldChange) -> str:
+def format_named_change(change: FieldChange, kind: HostKind) -> str:
     """Return a field that changed, by the name that the author of an Ingress knows."""
-    return format_field_change(change, format_field_name(change.path))
+    return format_field_change(change, format_field_name(change.path, kind))
 
 
 def _describe_backend_changes(update: Update, fields: Sequence[FieldChange]) -> Iterator[str]:

@@ -11,6 +11,7 @@ from pic.model import field_paths
 from pic.model.access_control.access import CREDENTIALS
 from pic.model.access_control.secrets import Stamp
 from pic.model.backends import Backend
+from pic.model.host_kinds import OF_OPERATOR, HostKind
 from pic.model.host_status import WAITING, PlanState
 from pic.model.notices import Notice
 from pic.model.plan import (
@@ -115,10 +116,10 @@ def describe_collected_host(entry: HostEntry) -> str:
     return f"Kubernetes deleted its object together with {source}"
 
 
-def build_plan_sections(plan: Plan) -> list[Section]:
+def build_plan_sections(plan: Plan, kind: HostKind = OF_OPERATOR) -> list[Section]:
     """Return the tables of a plan that have rows."""
     sections = (
-        fold_long_section(_build_hosts_section(plan)),
+        fold_long_section(_build_hosts_section(plan, kind)),
         fold_long_section(_build_records_section(plan)),
         *build_notice_sections("Notices", plan.notices),
     )
@@ -163,13 +164,13 @@ def format_record_address(record: Record, state: PlanState | None = None) -> str
     return f"{record.ip} ({state})" if state in WAITING else record.ip
 
 
-def _build_hosts_section(plan: Plan) -> Section:
+def _build_hosts_section(plan: Plan, kind: HostKind) -> Section:
     return _build_section(
         "Hosts",
         (
             Column("Host"),
             Column("Source"),
-            Column("Tunnel"),
+            Column(kind.tunnel.capitalize()),
             Column("Access", literal=False),
             Column("Backends"),
         ),

@@ -147,7 +147,7 @@ def _render_hosts(plan: Plan, view: View) -> str:
             "HOST": resource.host,
             "SOURCE": ingress_words.describe_source(resource),
             **({"OBJECT": tables.format_place(resource)} if view.objects else {}),
-            "TUNNEL": tables.format_tunnel(resource),
+            view.kind.tunnel.upper(): tables.format_tunnel(resource),
             "ACCESS": tables.describe_access(resource, plan.get_state(resource)),
             "BACKENDS": "\n".join(ingress_words.format_routes(resource)),
         }
@@ -156,13 +156,13 @@ def _render_hosts(plan: Plan, view: View) -> str:
     text = render_table(rows)
     if not view.width or all(len(line) <= view.width for line in text.splitlines()):
         return text
-    return blocks.format_section("Hosts", list(map(_build_host_block, rows)), whole=True)
+    host_blocks = [_build_host_block(row, view.kind) for row in rows]
+    return blocks.format_section("Hosts", host_blocks, whole=True)
 
 
-def _build_host_block(row: Mapping[str, str]) -> Block:
-    others = (
-        f"{column.lower()}: {row[column]}" for column in ("TUNNEL", "OBJECT") if row.get(column)
-    )
+def _build_host_block(row: Mapping[str, str], kind: HostKind) -> Block:
+    columns = (kind.tunnel.upper(), "OBJECT")
+    others = (f"{column.lower()}: {row[column]}" for column in columns if row.get(column))
     details = (*row["BACKENDS"].splitlines(), *others)
     return Block("*", row["HOST"], row["ACCESS"], row["SOURCE"], details)
 

@@ -368,7 +368,7 @@ _NO_ADDRESS = f"!{{}}.matches({cel.quote(cel.LIKE_ADDRESS)})"
 # allowed.
 _GRAMMAR = (
     ("enabled", _IS_SWITCH, "true or false"),
-    ("tunnel-name", "{} != ''", "the name of a tunnel"),
+    ("tunnel-name", "{} != ''", "the name of a site or PangolinTunnel"),
     ("domain-name", _format_name_test(cel.DOMAIN, _LONGEST, _NO_ADDRESS), "a domain"),
     ("subdomain", _format_name_test(cel.LABELS, _LONGEST - _BELOW), "one or more DNS labels"),
     ("sso", _IS_SWITCH, "true or false"),

@@ -84,7 +84,7 @@ class ApiRules(HostRules):
             "/" in name and not (published and published.find_sites_by_name(name)) for name in names
         ):
             return _make_tunnel_problem(
-                f"tunnel {reference} names a namespace, but Pangolin's sites have none. Name"
+                f"site {reference} names a namespace, but Pangolin's sites have none. Name"
                 " the site alone"
             )
         if not is_one and not all(names):

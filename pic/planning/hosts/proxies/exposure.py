@@ -115,7 +115,7 @@ def make_bypassed_list_notice(
     `outcome` is a text such as "is not exposed". The message names only the first of `lists`.
     """
     why = (
-        f"The {virtual_host.proxy.noun} sees only the address of the tunnel, so the list cannot"
+        f"The {virtual_host.proxy.noun} sees only the address of newt, so the list cannot"
         " tell a stranger from a local visitor. Add a login that no allow rule skips, or move the"
         f" list into rules that end with {_DENY_ALL}"
     )
@@ -205,7 +205,7 @@ def check_filters(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -
         # pic stores every range in which no pods usually run as the placeholder `ELSEWHERE`. The
         # two IPv6 ranges are left out, because they admit no IPv4 pod.
         refuses_pods = set(address_list.filter.ranges) - {"::/0", "::1/128"} == {ELSEWHERE}
-        message = f"{address_list}, which must admit the address of the tunnel's pod"
+        message = f"{address_list}, which must admit the address of newt's pod"
         if address_list.filter.detail == CERTIFICATE:
             message = f"{address_list}. {_NO_CERTIFICATES}"
             refuses_pods = True
@@ -213,6 +213,6 @@ def check_filters(virtual_host: VirtualHost, policy: AccessPolicy, about: Ref) -
             message = (
                 f"{address_list}, which has no usual range of pods."
                 f" The {virtual_host.proxy.noun} will probably refuse every visitor."
-                " Add the address of the tunnel's pod to the list"
+                " Add the address of newt's pod to the list"
             )
         yield Notice(Reason.TUNNEL_FILTERED, about, message, host, urgent=refuses_pods)

@@ -173,7 +173,7 @@ class VirtualHost:
 
         `source` must be a key of `outages`. pic only suspects the outage, so the host stays READY.
         """
-        message = f"the tunnel leads to {self.proxy.address}, which {self.outages[source]}"
+        message = f"the host leads to {self.proxy.address}, which {self.outages[source]}"
         advice = self.describe_remedy(source)
         # `may_stop` marks the remark as a possible cause of failing requests.
         problem = HostProblem(Link.PROXY, ReadyState.READY, message, advice=advice, may_stop=True)

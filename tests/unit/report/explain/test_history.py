@@ -4,6 +4,7 @@ import csv
 import io
 from dataclasses import replace
 
+from pic.model.host_kinds import IN_PANGOLIN, OF_OPERATOR
 from pic.model.plan import FieldChange
 from pic.model.register import Register
 from pic.planning.explain.past import (
@@ -108,3 +109,11 @@ def test_a_remark_is_a_detail_and_no_actor() -> None:
     cells = history.build_row(OLD)
 
     assert (cells["BY"], REGISTER in cells["DETAILS"]) == (history.ABSENT, True)
+
+
+def test_a_changed_site_has_the_word_of_the_target():
+    moved = replace(CHANGED, fields=(FieldChange("spec.tunnelRef.name", "home", "attic"),))
+    past = HostHistory((moved,))
+
+    assert "site: home → attic" in history.render(past, kind=IN_PANGOLIN)
+    assert "tunnel: home → attic" in history.render(past, kind=OF_OPERATOR)
