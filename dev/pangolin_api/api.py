@@ -174,6 +174,7 @@ def _table(installation: Installation) -> list[tuple[str, str, str, Handler]]:
         ("GET", "org/{}/domains", "listOrgDomains", listing.domains),
         ("GET", "org/{}/sites", "listSites", listing.sites),
         ("GET", "site/{}", "getSite", Sites(installation).get),
+        ("GET", "org/{}/pick-site-defaults", "createSite", Sites(installation).pick_defaults),
         ("PUT", "org/{}/site", "createSite", Sites(installation).create),
         ("GET", "org/{}/roles", "listRoles", listing.roles),
         ("GET", "org/{}/users", "listUsers", listing.users),

@@ -9,7 +9,6 @@ for, as `ORGANISATION/ID`.
 
 import ssl
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from urllib.parse import urlsplit
 
 from pic.cluster.newt_secrets import NewtCredentials, NewtSecret
@@ -34,6 +33,8 @@ TIMEOUTS = PangolinTimeouts(connect=5.0, retries=1)
 _LARGEST = 2**20
 _GET_SITE = "getSite"
 _UNKNOWN_NICE_ID = 'Unrecognized key: "niceId"'
+_NO_EXIT_NODE = "No available exit node"
+_CREATE_ATTEMPTS = 3
 
 
 def connect_to_pangolin(settings: Settings, environment: Mapping[str, str]) -> Reader:
@@ -198,6 +199,38 @@ def _has_newt(reader: Reader, site: Site, credentials: NewtCredentials) -> bool 
 
 def _create_site(reader: Reader, name: str, credentials: NewtCredentials) -> Site:
     """Create a newt site with the given credentials, and return it as Pangolin lists it."""
+    conflict = None
+    for _ in range(_CREATE_ATTEMPTS):
+        try:
+            _send_site(reader, name, credentials)
+        except ConflictError as error:
+            # Another pod, or a request of a killed one, may have created it with the same
+            # credentials. Otherwise another site or a client has just taken the address.
+            conflict = error
+        else:
+            conflict = None
+        if site := _find_site(reader.fetch_sites(), name):
+            return site
+        if conflict is None:
+            break
+    raise conflict or PangolinError(
+        f"Pangolin does not list the new site {name}, so see the log of Pangolin"
+    )
+
+
+def _fetch_free_address(reader: Reader) -> str:
+    """Return an address at which clients can reach a new site; empty if Pangolin offers none."""
+    path = f"{reader.org_path}/pick-site-defaults"
+    response = reader.connection.send("GET", path)
+    # Until gerbil has registered, Pangolin proposes nothing, but it still creates sites.
+    if response.status == 500 and _NO_EXIT_NODE in responses.quote_message(response):
+        return ""
+    defaults = responses.require_data(response, f"GET {path}", "createSite")
+    return str(defaults.get("clientAddress") or "")
+
+
+def _send_site(reader: Reader, name: str, credentials: NewtCredentials) -> None:
+    """Ask Pangolin to create a site. Raise `ConflictError` if its niceId or address is taken."""
     path = f"{reader.org_path}/site"
     body = {
         "name": name,
@@ -206,17 +239,16 @@ def _create_site(reader: Reader, name: str, credentials: NewtCredentials) -> Sit
         "newtId": credentials.id,
         "secret": credentials.secret,
     }
+    # Pangolin stores an address of its own choice without a prefix length. newt rejects that, and
+    # then serves no private host.
+    if address := _fetch_free_address(reader):
+        body["address"] = address
     response = reader.connection.send("PUT", path, body)
     if response.status == 400 and _UNKNOWN_NICE_ID in responses.quote_message(response):
         raise make_invalid_error(
             "this Pangolin is too old for pic to create a site, so update it to 1.18 or later, or"
             f" create the site in the dashboard and {wording.advise(UseSite())}"
         )
-    # Another pod, or a request of a killed one, may have created it with the same credentials.
-    with suppress(ConflictError):
-        responses.require_data(
-            responses.mask_secret(response, credentials.secret), f"PUT {path}", "createSite"
-        )
-    if site := _find_site(reader.fetch_sites(), name):
-        return site
-    raise PangolinError(f"Pangolin does not list the new site {name}, so see the log of Pangolin")
+    responses.require_data(
+        responses.mask_secret(response, credentials.secret), f"PUT {path}", "createSite"
+    )

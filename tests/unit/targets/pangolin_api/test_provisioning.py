@@ -96,6 +96,57 @@ def test_two_pods_at_once_share_one_secret_and_one_site(world):
     assert world.newt_can_connect()
 
 
+def test_a_site_gets_a_free_address_with_the_prefix_length_that_newt_needs(world):
+    world.server.store.sites[1]["address"] = "100.90.128.0/24"
+    world.server.store.client("home", "laptop")
+
+    world.provide()
+
+    assert world.site["address"] == "100.90.128.2/24"
+
+
+def answer_defaults(world, status, body, times):
+    for _ in range(times):
+        world.server.inject(Fault("answer", path=".*/pick-site-defaults", status=status, body=body))
+
+
+def propose_taken_address(world, times):
+    world.server.store.sites[1]["address"] = "100.90.128.0/24"
+    answer_defaults(world, 200, {"data": {"clientAddress": "100.90.128.0"}}, times)
+
+
+def test_an_address_that_was_taken_meanwhile_is_replaced(world):
+    propose_taken_address(world, times=1)
+
+    world.provide()
+
+    assert (world.site["address"], len(world.server.writes)) == ("100.90.128.1/24", 2)
+
+
+def test_a_conflict_that_lasts_is_shown(world):
+    propose_taken_address(world, times=3)
+
+    with pytest.raises(PangolinError, match="already exists in sites"):
+        world.provide()
+
+
+def test_a_pangolin_without_an_exit_node_still_gets_the_site(world):
+    answer_defaults(world, 500, {"message": "No available exit node"}, times=2)
+
+    world.provide()
+
+    assert world.site["address"] == "100.90.128.0"
+
+
+def test_another_failure_to_get_an_address_creates_no_site(world):
+    answer_defaults(world, 500, {"message": "An error occurred"}, times=2)
+
+    with pytest.raises(PangolinError, match="pick-site-defaults"):
+        world.provide()
+
+    assert world.server.writes == []
+
+
 def test_a_site_without_its_secret_stops_every_start(world):
     world.provide()
     world.stored.objects.clear()
