@@ -71,3 +71,16 @@ def test_a_held_change_of_many_sites_says_site():
 
     assert TUNNEL.findall(result.out + result.err) == []
     assert "backend or site" in result.out
+
+
+def test_a_site_that_was_changed_in_the_dashboard_is_drift_of_the_site():
+    with new_lab() as lab:
+        lab.expose("a")
+        lab.up()
+        (target,) = lab.server.store.targets.values()
+        target["siteId"] = lab.server.store.site("home", "cellar")
+
+        report = lab.pic("drift").out
+
+    assert TUNNEL.findall(report) == []
+    assert "site was deployed as home" in report
