@@ -146,7 +146,7 @@ def _marked(text: str) -> str:
 def _notices(level: Level) -> str:
     """Return the table of the reasons of a level. Released messages link to its anchors."""
     written = yaml.safe_load((_TEMPLATES / "notices.yaml").read_text(encoding="utf-8"))
-    summaries = {Reason(name): summary for name, summary in written.items()}
+    summaries = {Reason(name): str(summary) for name, summary in written.items()}
     heads = ["reason", "meaning"]
     if level is Level.WARNING:
         heads.append("exposed host")
