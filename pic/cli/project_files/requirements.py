@@ -134,11 +134,12 @@ def advise_renewal(root: Path) -> str:
     if _OWN_HEAD.match(written):
         return f"To use this pic, delete {FILE} and .venv, and run {init} again"
     if find_pic_line(written):
-        return f"Correct that line, or {_propose_subfolder(root)}"
-    return f"Keep that file, and {_propose_subfolder(root)}"
+        return f"Correct that line, or {propose_subfolder(root)}"
+    return f"Keep that file, and {propose_subfolder(root)}"
 
 
-def _propose_subfolder(root: Path) -> str:
+def propose_subfolder(root: Path) -> str:
+    """Return the advice to give pic's project a folder of its own."""
     if not (root / project_file.NAME).exists():
         return "repeat this command in a new subfolder, such as infra/pic"
     return (

@@ -15,6 +15,7 @@ from pic.cli.project_files import (
     forges,
     git_files,
     gitlab_stages,
+    occupied_folder,
     pipeline_files,
     requirements,
     subfolder,
@@ -158,6 +159,7 @@ def _provide_pic(here: repository.Location, project: Path) -> tuple[str, list[st
     # A runner has neither the folders of this machine nor its key for ssh.
     source = requirements.choose_source(origin.Origin("wheel"))
     if source.is_wheel:
+        occupied_folder.check_wheel_folder(project)
         path = (project / source.line).relative_to(here.top).as_posix()
         _refuse_ignored_file(here, here.format_path(path))
         said = pipeline_files.create_file(here.project, here.format_path(path), wheel.pack())

@@ -16,6 +16,7 @@ from pic.cli.project_files import (
     environment_folder,
     forges,
     job_checks,
+    occupied_folder,
     pipeline_files,
     requirements,
     scaffold,
@@ -202,6 +203,8 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
             pipeline_files.refuse_duplicates(root, stack, options.ci, options.only)
             check = job_checks.check_schedule if options.only else job_checks.check_full_pipeline
             check(file, options.ci)
+        source = scaffold.choose_source(for_job=_has_job_with_requirements(options))
+        occupied_folder.check_new_project(root, source)
         if options.job_kubeconfig:
             job_kubeconfig.resolve_safe_path(options.job_kubeconfig, root)
         return _set_up_stack(file, options, environment)

@@ -90,6 +90,38 @@ def test_a_job_that_its_user_has_adapted_is_accepted(top, folder, step):
     assert list(job_checks.list_schedule_problems(StackFile(top / folder, "prod"))) == []
 
 
+@pytest.mark.parametrize(
+    ("file", "flags"),
+    [
+        ("__main__.py", ()),
+        ("__main__.py", SCHEDULE),
+        ("go.mod", ()),
+        ("go.mod", SCHEDULE),
+        ("go.mod", ("--ci=github", "--only=review")),
+    ],
+)
+def test_beside_another_program_a_subfolder_is_proposed(file, flags, read_refusal):
+    write_files({file: "import pickle\n"})
+
+    assert says(read_refusal(".", *flags), file, "subfolder")
+
+
+def test_a_program_that_calls_pic_gets_as_far_as_the_cluster(top):
+    write_files({"__main__.py": "from pic.program import run\n"})
+
+    assert main(["init", *SCHEDULE], {"HOME": str(top)}) == 5
+
+
+def test_the_review_of_a_go_module_keeps_its_wheel_in_the_proposed_subfolder(top):
+    write_files({"go.mod": "", "infra/pic/.keep": ""})
+
+    with chdir("infra/pic"):
+        assert main(["init", "--ci=github", "--only=review"], {"HOME": str(top)}) == 0
+
+    (packed,) = top.glob("infra/pic/vendor/*/*.whl")
+    assert str(packed.relative_to(top)) in Path(".github/workflows/pic-review-prod.yml").read_text()
+
+
 def test_the_full_pipeline_is_refused_in_a_subfolder(read_refusal):
     assert says(read_refusal("infra", "--ci=gitlab"), "root", "--only schedule")
 
