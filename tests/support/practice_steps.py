@@ -1,4 +1,4 @@
-"""Commands that the tests type in the practice environment, and that no page shows."""
+"""Commands that the tests type in the practice environment, and that the manual leaves out."""
 
 from tests.support.typed_pages import Command
 
