@@ -21,7 +21,7 @@ _MOST_SUGGESTIONS = 5
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class HelpEntry:
     """One thing that the manual explains.
 
     Attributes:
@@ -39,25 +39,25 @@ class Entry:
     is_offered: bool = True
 
 
-def list_entries() -> Iterator[Entry]:
+def list_entries() -> Iterator[HelpEntry]:
     """Yield all entries. Of several with one name, the first is shown, so whole pages lead."""
     for name in (*sorted(help_pages.find_pages()), *SHORT_NAMES):
-        yield Entry("page", name, name, partial(_render_place, name))
+        yield HelpEntry("page", name, name, partial(_render_place, name))
     for reason in Reason:
         explain = partial(help_reasons.format_reason_page, reason)
-        yield Entry("notice", reason.value, f"notices#{reason.value}", explain)
+        yield HelpEntry("notice", reason.value, f"notices#{reason.value}", explain)
     for prefix, keys in (
         (annotations.PREFIX, annotations.KEYS),
         (dns_requests.PREFIX, dns_requests.KEYS),
     ):
         for key in keys:
             explain = partial(help_keys.format_annotation, prefix, key)
-            yield Entry("annotation", key.name, prefix + key.name, explain)
+            yield HelpEntry("annotation", key.name, prefix + key.name, explain)
     for row in build_settings_table():
-        yield Entry("setting", row[0], f"pic:{row[0]}", partial(help_keys.format_setting, row))
+        yield HelpEntry("setting", row[0], f"pic:{row[0]}", partial(help_keys.format_setting, row))
     places = {str(stop): find_stop_topic(stop) for stop in (*Verdict, *Ignored)}
     for name, place in {**places, **MOVED}.items():
-        yield Entry("section", name, place, partial(_render_place, place), is_offered=False)
+        yield HelpEntry("section", name, place, partial(_render_place, place), is_offered=False)
 
 
 def render_topic(asked: str) -> str:
@@ -83,7 +83,7 @@ def render_topic(asked: str) -> str:
     return _append_hints(first.render(), hints)
 
 
-def _find_entries(asked: str) -> list[Entry]:
+def _find_entries(asked: str) -> list[HelpEntry]:
     entries = [
         entry
         for entry in list_entries()
@@ -95,7 +95,7 @@ def _find_entries(asked: str) -> list[Entry]:
     )
 
 
-def _list_names(entry: Entry) -> Sequence[str]:
+def _list_names(entry: HelpEntry) -> Sequence[str]:
     # Several old names may lead to one place, which is no further name of each.
     return (entry.name, entry.full_name) if entry.is_offered else (entry.name,)
 
