@@ -126,7 +126,7 @@ def test_the_help_of_a_verb_fits_a_terminal_and_has_examples(capsys: Capture, ve
     code, text = help_text(capsys, verb)
 
     assert code == 0
-    description, example, _ = text.partition(f":\n  pic {verb} ")
+    description, example, _ = text.partition(f":\n  pic {verb}")
     assert example
     assert max(map(len, description.splitlines())) <= 80
 
