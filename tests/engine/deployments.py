@@ -4,6 +4,8 @@
 
 writes the project and the deployment to tests/releases/COMMIT. The API server gives every object a
 new uid, and the servers have new ports. `restore` replaces these values, and nothing else.
+
+Without a target, it keeps only the project, the interface, the chart's values and the reports.
 """
 
 import io
@@ -124,6 +126,13 @@ def record(commit: str, targets: list[str]) -> None:
             _keep_interface(old, folder.parent)
 
 
+def record_interface(commit: str) -> None:
+    """Keep what a release offers, without the deployment that its reports are about."""
+    with running(commit, f"r{commit}-pangolin") as old, tempfile.TemporaryDirectory() as unkept:
+        _deploy(old, ["pangolin", "pihole"], (), Path(unkept))
+        _keep_interface(old, RELEASES / commit)
+
+
 @contextmanager
 def running(commit: str, name: str, pangolin: Pangolin | None = None) -> Iterator[World]:
     """Prepare a world whose project and package are those of a release, and keep the project."""
@@ -225,4 +234,7 @@ def _keep_interface(old: World, release: Path) -> None:
 
 
 if __name__ == "__main__":
-    record(sys.argv[1], sys.argv[2:])
+    if sys.argv[2:]:
+        record(sys.argv[1], sys.argv[2:])
+    else:
+        record_interface(sys.argv[1])

@@ -1,4 +1,4 @@
-"""Records what a release stores beside the register. Each sequel continues a full deployment."""
+"""Records what a release stores beside the register. Each sequel continues a deployment."""
 
 import base64
 import json
@@ -20,6 +20,7 @@ from tests.support.waiting import until
 
 # Runs in the source of the release, as if that had been installed from a git URL.
 _WORKFLOWS = """
+import subprocess
 import sys
 from pathlib import Path
 try:
@@ -47,6 +48,16 @@ for forge, backend in (("github", "file://state"), ("gitlab", "s3://states")):
 )
 for forge in ("github", "gitlab"):
     list(write_review(root, "flux", forge))
+# From 0.7.0 on, a project can be in a subfolder. These two have a stack of the same name.
+if hasattr(single_workflows, "subfolder"):
+    subprocess.run(["git", "init", "--quiet", root], check=True)
+    shared = {"PULUMI_BACKEND_URL": "s3://states"}
+    for project in (root / "clusters/home", root / "clusters/my lab"):
+        (project / "stacks").mkdir(parents=True)
+        (project / "stacks/Pulumi.nested.yaml").write_text("config: {}")
+        for forge in ("github", "gitlab"):
+            list(write_review(project, "nested", forge))
+            list(write_schedule(project, "nested", forge, settings, shared))
 """
 
 

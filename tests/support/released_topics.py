@@ -30,6 +30,8 @@ _POINTERS = (
 _HEADING = r'"([^"]+)" in `pic help ([^`]+)`'
 # These come from prose, such as "pic help lists the pages".
 _NO_TOPICS = {"for", "lists", "page#anchor"}
+# `pic help` also explains settings and annotations, which a release's interface.json has.
+_KEYS = {"autoApprove", "sso-roles"}
 
 
 def read_record() -> list[str]:
@@ -84,7 +86,7 @@ def find_topics(files: dict[str, str]) -> set[str]:
     codes = re.findall(r'^    (\d+): "', files.get("pic/core/errors.py", ""), re.MULTILINE)
     unfinished = {topic for topic in topics if topic.endswith("#exit-code-")}
     topics.update(topic + code for topic in unfinished for code in codes)
-    return topics - unfinished - _NO_TOPICS
+    return topics - unfinished - _NO_TOPICS - _KEYS
 
 
 def main(commits: list[str]) -> None:

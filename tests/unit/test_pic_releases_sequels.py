@@ -13,7 +13,9 @@ import pytest
 from dev.harness.workspace import ROOT
 from pic.cli import main
 from pic.cluster import listing
+from pic.core.repository import Location
 from pic.run import stack_config
+from pic.settings import workflows
 from pic.settings.parse import Settings
 from pic.settings.stack_file import StackFile
 from pic.watch.inputs.approvals import PendingApprovals
@@ -152,6 +154,22 @@ def test_the_next_job_of_a_schedule_finds_its_state(world, tmp_path, monkeypatch
 
     assert import_module(module).run(words, {"HOME": str(tmp_path), **secrets}) == 0
     assert all(host in found[0] for host in world.state.resources)
+
+
+@pytest.mark.parametrize("part", [workflows.REVIEW, workflows.SCHEDULE])
+def test_each_project_in_a_subfolder_finds_its_written_workflows(tmp_path, part):
+    recorded = ROOT / "tests/releases/cad9118c/unfinished-pangolin-api/workflows.json"
+    names = {"clusters/home": "nested", "clusters/my lab": "nested-clusters-my-lab"}
+    stack_files = {f"{folder}/stacks/Pulumi.nested.yaml": "" for folder in names}
+    for path, text in (json.loads(recorded.read_text())["files"] | stack_files).items():
+        (tmp_path / path).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / path).write_text(text)
+
+    for folder, name in names.items():
+        project = tmp_path / folder
+        texts = dict(workflows.read_files(tmp_path, part, name)).values()
+        assert workflows.choose_name(Location(project, tmp_path), part, "nested") == name
+        assert [workflows.find_project(tmp_path, text, "nested") for text in texts] == [project] * 2
 
 
 @each_with("pod.json")
