@@ -64,6 +64,15 @@ def test_a_register_is_read_as_it_was_written() -> None:
     assert register.read(config_maps(FULL)) == {"pic.prod": FULL}
 
 
+@pytest.mark.parametrize(
+    "flag", ["sso", "block_access", "requires_login", "login_by_default", "withheld", "reopened"]
+)
+def test_each_flag_of_a_host_is_read_as_it_was_written(flag: str) -> None:
+    flagged = memories.register([entry(A, **{flag: True}), entry(B)])
+
+    assert register.read(config_maps(flagged)) == {"pic.prod": flagged}
+
+
 def test_what_is_known_of_an_organisation_is_read_as_it_was_written() -> None:
     full = replace(FULL, known=KNOWN)
 

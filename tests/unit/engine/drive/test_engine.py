@@ -220,6 +220,20 @@ def test_the_environment_can_set_the_number_of_parallel_steps() -> None:
     assert cli.environment["PULUMI_PARALLEL"] == "1"
 
 
+@pytest.mark.parametrize(
+    ("urns", "targets"),
+    [([], ["urn:pulumi:*::*::pic:index:Nothing::*"]), (["urn:b", "urn:a"], ["urn:a", "urn:b"])],
+    ids=["none", "some"],
+)
+def test_a_targeted_update_always_names_a_target(urns: list[str], targets: list[str]) -> None:
+    # Without one, the engine would delete every resource that the program leaves out.
+    cli = FakeCli(CliAnswer())
+
+    make_engine(cli).up_targeted(empty_program, urns)
+
+    assert re.findall(r"--target (\S+)", cli.command_lines[0]) == targets
+
+
 def test_a_refresh_reads_only_the_given_resources() -> None:
     cli = FakeCli(one_step("refresh", urn(A)))
 

@@ -313,3 +313,25 @@ def test_a_live_object_is_remembered_like_a_resource() -> None:
 
 def test_a_plan_without_a_register_changes_no_bucket() -> None:
     assert next_register.list_changed_buckets(None, register([entry(A)])) == ()
+
+
+@pytest.mark.parametrize(
+    ("stored", "serial"),
+    [
+        ([entry(A, serial=4)], 5),
+        ([entry(A, serial=4, sso=True)], 5),
+        ([entry(A, serial=0, sso=True)], 2),
+        ([], 1),
+    ],
+    ids=["unchanged", "changed", "from-the-state", "new"],
+)
+def test_an_approval_raises_the_serial_of_its_host_once(
+    stored: list[HostEntry], serial: int
+) -> None:
+    memory = remembering(register([*stored, entry(B, serial=4)]))
+    builder = RegisterBuilder(memory, Inventory((), memory), SETTINGS, CLUSTER, {}, approved={A})
+
+    written = builder.build({host: resource(entry(host)) for host in (A, B)}, {}, {})
+
+    assert written is not None
+    assert (written.hosts[A].serial, written.hosts[B].serial) == (serial, 4)
