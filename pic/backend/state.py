@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 
 from pic.backend import obstacles
 from pic.backend.obstacles import Obstacles
+from pic.core.ip_addresses import normalise_ip
 from pic.core.json_values import Raw, as_list, as_map, as_str
 from pic.model import names
 from pic.model.names import BUCKET_TYPE
@@ -221,7 +222,7 @@ def _list_contexts(listed: Sequence[object]) -> Iterator[str]:
 def _parse_record(entry: Raw) -> StateRecord:
     outputs = as_map(entry.get("outputs") or {}, "outputs")
     host = as_str(outputs.get("host"))
-    ip = as_str(outputs.get("ip"))
+    ip = normalise_ip(as_str(outputs.get("ip")))
     return StateRecord(as_str(entry.get("urn")), host, ip, as_str(outputs.get("marker")))
 
 

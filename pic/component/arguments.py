@@ -16,6 +16,7 @@ from pic.backend.components import SEPARATOR
 from pic.component.wire import GroupMembers
 from pic.core import component_wording, wording
 from pic.core.errors import SettingsError
+from pic.core.ip_addresses import format_ip
 from pic.engine.declare import engine_log
 from pic.settings.field import Field
 from pic.settings.fields import FIELDS, Settings
@@ -168,7 +169,7 @@ def _convert_scalar(value: object) -> object:
         case os.PathLike():
             return os.fspath(value)
         case IPv4Address() | IPv6Address() | IPv4Network() | IPv6Network():
-            return str(value)
+            return format_ip(value)
         case float() if value.is_integer():
             return int(value)
         case _:

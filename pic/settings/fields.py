@@ -14,6 +14,7 @@ from datetime import timedelta
 from enum import StrEnum
 
 from pic.core import wording
+from pic.core.ip_addresses import format_ip
 from pic.model import names
 from pic.settings import addresses, ports, readers
 from pic.settings.field import (
@@ -122,7 +123,7 @@ def _parse_ingress_status(value: object) -> str:
     if value is False or parse_text(value).lower() in ("", "off", "false"):
         return ""
     try:
-        return str(ipaddress.ip_address(parse_text(value)))
+        return format_ip(ipaddress.ip_address(parse_text(value)))
     except ValueError:
         return readers.parse_domain(value)
 

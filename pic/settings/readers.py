@@ -14,6 +14,7 @@ from typing import NoReturn, TypeVar
 from urllib.parse import urlsplit
 
 from pic.core import lists
+from pic.core.ip_addresses import format_ip
 from pic.core.text import is_visible
 from pic.model.names import LONGEST_NAME
 
@@ -365,7 +366,7 @@ def parse_ipv4(value: object) -> str:
 
 def parse_network(value: object) -> str:
     """Read an IP address, or a network such as 169.254.0.0/16."""
-    return str(_convert_text(ip_network, parse_text(value)))
+    return format_ip(_convert_text(ip_network, parse_text(value)))
 
 
 def parse_url(value: object) -> str:

@@ -10,6 +10,7 @@ from dataclasses import replace
 from functools import cached_property
 from typing import Any, TypeVar
 
+from pic.core.ip_addresses import normalise_ip
 from pic.core.json_values import MalformedError, Raw, as_int, as_map, as_str
 from pic.model import bucket_data, names
 from pic.model.access_control import access, unmanaged
@@ -378,7 +379,7 @@ def _parse_record_entries(host: str, value: Raw) -> Iterator[RecordEntry]:
             entry = as_map(value[family], family)
             yield RecordEntry(
                 f"{host}/{family}",
-                as_str(entry.get("ip")),
+                normalise_ip(as_str(entry.get("ip"))),
                 as_str(entry.get("namespace")),
                 as_str(entry.get("source")),
                 since=as_str(entry.get("since")),

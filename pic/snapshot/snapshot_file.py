@@ -15,6 +15,7 @@ from typing import BinaryIO
 
 from pic.core import wording
 from pic.core.errors import ManifestError, PiholeError, SettingsError
+from pic.core.ip_addresses import normalise_ip
 from pic.core.json_values import MalformedError, Raw, as_str
 from pic.model.access_control.secrets import Secret, Stamp
 from pic.model.operators import Schema
@@ -291,7 +292,10 @@ def _parse_records(value: object) -> tuple[LiveRecord, ...] | None:
     if any(record.get("maker", "") not in _MAKERS for record in records):
         raise MalformedError("records contains an unknown maker")
     return tuple(
-        LiveRecord(**{**record, "maker": Maker(record.get("maker", ""))}) for record in records
+        LiveRecord(
+            **{**record, "ip": normalise_ip(record["ip"]), "maker": Maker(record.get("maker", ""))}
+        )
+        for record in records
     )
 
 

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from urllib.parse import urlsplit
 
 from pic.cluster.proxies import parse_ip
+from pic.core.ip_addresses import format_ip, unmap_ip
 from pic.core.resolver import Resolver
 from pic.model.names import is_under
 from pic.model.plan import Family, Plan
@@ -45,7 +46,7 @@ def examine(plan: Plan, settings: Settings, resolve: Resolver) -> Iterator[Findi
     asked = _choose_sample_hosts(hosts)
     address = parse_ip(pangolin)
     addresses_by_host = resolve({*asked, *([] if address else [pangolin])}, SECONDS)
-    expected = frozenset([str(address)]) if address else addresses_by_host.get(pangolin)
+    expected = frozenset([format_ip(address)]) if address else addresses_by_host.get(pangolin)
     if expected is None:
         yield make_skip(NAME, f"the resolver did not answer for {pangolin}, the name of Pangolin")
     elif not expected:
@@ -125,7 +126,7 @@ def _format_with_addresses(name: str, addresses: frozenset[str]) -> str:
 def _is_internal(name: str) -> bool:
     """Say whether a name or an address means something only on this machine or in a cluster."""
     if address := parse_ip(name):
-        return address.is_loopback
+        return unmap_ip(address).is_loopback
     return "." not in name or _is_within(name, _INTERNAL)
 
 

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from enum import Enum, auto
 
+from pic.core.ip_addresses import normalise_ip
 from pic.model.access_control import rule_values
 
 
@@ -65,7 +66,7 @@ _ROWS = (
     RuleKind(
         pangolin_name="IP",
         parse=rule_values.parse_ip,
-        normal=rule_values.normalise_ip,
+        normal=normalise_ip,
         phrase="from",
         first_version="",
         looks_at=Trait.ADDRESS,

@@ -10,6 +10,8 @@ import re
 from contextlib import suppress
 from ipaddress import ip_address, ip_network
 
+from pic.core.ip_addresses import format_ip
+
 _ISO_3166 = """
     AD AE AF AG AI AL AM AO AQ AR AS AT AU AW AX AZ BA BB BD BE BF BG BH BI BJ BL BM BN BO BQ BR
     BS BT BV BW BY BZ CA CC CD CF CG CH CI CK CL CM CN CO CR CU CV CW CX CY CZ DE DJ DK DM DO DZ
@@ -43,36 +45,29 @@ def parse_cidr(value: str) -> str:
     if "/" not in value:
         raise ValueError("not an address range. Use ip, or add a prefix length such as /32")
     try:
-        return str(ip_network(value))
+        return format_ip(ip_network(value))
     except ValueError:
         pass
     try:
         enclosing_range = ip_network(value, strict=False)
     except ValueError:
         raise ValueError("not an address range, such as 10.0.0.0/8 or 2001:db8::/32") from None
-    raise ValueError(f"an address inside a range. Write {enclosing_range}")
+    raise ValueError(f"an address inside a range. Write {format_ip(enclosing_range)}")
 
 
 def normalise_cidr(value: str) -> str:
     """Return an address range without host bits. A value that cannot be read stays."""
     with suppress(ValueError):
-        return str(ip_network(value, strict=False))
+        return format_ip(ip_network(value, strict=False))
     return value
 
 
 def parse_ip(value: str) -> str:
     """Return an IP address in normal form."""
     try:
-        return str(ip_address(value))
+        return format_ip(ip_address(value))
     except ValueError:
         raise ValueError("not an IP address, such as 192.0.2.7") from None
-
-
-def normalise_ip(value: str) -> str:
-    """Return an IP address in its shortest form. A value that cannot be read stays."""
-    with suppress(ValueError):
-        return str(ip_address(value))
-    return value
 
 
 def parse_path(value: str) -> str:

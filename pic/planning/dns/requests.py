@@ -13,6 +13,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from pic.core import lists, wording
+from pic.core.ip_addresses import format_ip, unmap_ip
 from pic.model import names
 from pic.model.ingress import Ingress, Owner, parse_managed_hosts
 from pic.model.names import SOURCE_KINDS, UnusableHostError, is_under, normalise_host
@@ -450,13 +451,13 @@ def _parse_addresses(
         return problem
     if len(addresses) > 1 and not settings.pihole_has_ipv6:
         message = (
-            f"{addresses[1]} gets no record: {wording.name_setting('piholeApi')} dns-local supports"
-            " IPv4 addresses only"
+            f"{format_ip(addresses[1])} gets no record: {wording.name_setting('piholeApi')}"
+            " dns-local supports IPv4 addresses only"
         )
         notices.add(ingress, Problem(Reason.IPV6_UNSUPPORTED, message, annotation=TARGET_IP))
         del addresses[1:]
     # The canonical spelling of an IPv6 address, because live records are compared as text.
-    return tuple(str(address) for address in addresses)
+    return tuple(format_ip(address) for address in addresses)
 
 
 def check_default_address(request: DnsRequest, settings: Settings) -> Problem | None:
@@ -533,9 +534,9 @@ def _with_usable_addresses(status: ProxyAddresses, settings: Settings) -> ProxyA
         except ValueError:
             continue  # the name of a load balancer
         if problem := describe_address_problem(address, settings):
-            why_unusable = f"{address} {problem}"
+            why_unusable = f"{format_ip(address)} {problem}"
         elif "%" not in text:  # A zone, as in fe80::1%eth0, means nothing to other machines.
-            canonical[text] = str(address)
+            canonical[text] = format_ip(address)
     if Family.A not in map(Family.of, canonical):
         raise NoAddressError(f"{status.where} has no usable IPv4 address ({why_unusable})")
     trusted = frozenset(canonical[text] for text in canonical.keys() & status.trusted)
@@ -569,8 +570,7 @@ def describe_address_problem(address: _Address, settings: Settings) -> str:
     allowed = (ipaddress.ip_network(text) for text in settings.pihole_allow_addresses)
     if any(address in network for network in allowed):
         return ""
-    # ::ffff:127.0.0.1 is 127.0.0.1 to a client.
-    plain = getattr(address, "ipv4_mapped", None) or address
+    plain = unmap_ip(address)
     for applies, kind in (
         (plain.is_unspecified, "is not the address of any machine"),
         (plain.is_loopback, "is a loopback address"),

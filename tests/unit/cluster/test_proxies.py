@@ -16,6 +16,8 @@ PROXY, SERVER = "http://proxy:3128", "https://api.example.com:6443"
         ("http://api.example.com", {}, ""),
         ("https://localhost:6443", {}, ""),
         ("https://[::1]:6443", {}, ""),
+        ("https://[::ffff:127.0.0.1]:6443", {}, ""),
+        ("https://[::ffff:192.0.2.1]:6443", {}, PROXY),
         (SERVER, {"NO_PROXY": "a, Example.com"}, ""),
         (SERVER, {"NO_PROXY": "*.example.com"}, ""),
         (SERVER, {"NO_PROXY": ".api.example.com,ample.com"}, PROXY),

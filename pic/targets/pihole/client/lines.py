@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from functools import lru_cache
 from itertools import takewhile
 
+from pic.core.ip_addresses import format_ip
 from pic.core.text import is_visible
 from pic.model.plan import Family
 
@@ -23,7 +24,7 @@ class Line:
     """The content of a line.
 
     Attributes:
-        ip: The address in its shortest form.
+        ip: The address in its normal form.
         names: In lower case, without a trailing dot and without duplicates.
         comment: The text after a space and `#`, stripped; None without a comment.
     """
@@ -127,9 +128,9 @@ def compact(lines: Sequence[str], marker: str) -> tuple[str, ...]:
 
 
 def normalise_address(text: str) -> str | None:
-    """Return an address in its shortest form; None if it is none."""
+    """Return an address in its normal form; None if it is none."""
     try:
-        return str(ipaddress.ip_address(text))
+        return format_ip(ipaddress.ip_address(text))
     except ValueError:
         return None
 

@@ -3,6 +3,7 @@
 import ipaddress
 from collections.abc import Iterator, Mapping, Sequence
 
+from pic.core.ip_addresses import format_ip, normalise_ip
 from pic.model import names
 from pic.model.plan import Family, LiveRecord
 from pic.model.resource_types import RECORD_TYPE, REPAIRS
@@ -71,7 +72,7 @@ def _parse_ip(value: object) -> str:
     if "%" in text:
         # Pi-hole refuses it too, but only when the record is written.
         raise ValueError(f"{text[:80]!r} has a zone, which has no meaning on another host")
-    return str(address)
+    return format_ip(address)
 
 
 def _require_text(value: object) -> str:
@@ -101,7 +102,7 @@ def find_differences(
     """Yield each property that differs, and whether it needs a new resource."""
     if old.get("host") != new.get("host"):
         yield "host", True
-    if old.get("ip") != new.get("ip"):
+    if normalise_ip(str(old.get("ip"))) != normalise_ip(str(new.get("ip"))):
         # The id of a resource names the family, and an update cannot change the id.
         families = {Family.of(str(properties.get("ip"))) for properties in (old, new)}
         yield "ip", len(families) > 1
@@ -133,5 +134,7 @@ def find_live(
         and (legacy or not record.legacy)
         and record.key == key
     ]
+    if isinstance(state_ip, str):
+        state_ip = normalise_ip(state_ip)
     differing = [record for record in ours if record.is_outdated(state_ip)]
     return next(iter([*differing, *ours]), None)
