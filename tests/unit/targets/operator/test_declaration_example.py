@@ -9,6 +9,7 @@ import yaml
 
 from dev.harness.workspace import ROOT
 from pic.planning.ownership.owner_kinds import Ownership
+from pic.run.stack_config import format_stack_label
 from pic.settings.parse import parse
 from pic.snapshot.files.branch import read_offline_snapshot
 from pic.targets.operator.declaration import build_declaration
@@ -53,8 +54,9 @@ def test_the_ingress_of_the_page_becomes_the_object_of_the_page(tmp_path: Path) 
     (tmp_path / "cluster.yaml").write_text(f"{yaml.safe_dump(ingress)}---{CLUSTER}")
     settings, _ = parse(SETTINGS, {})
     snapshot = read_offline_snapshot([str(tmp_path)], settings, complete=True)
+    label = format_stack_label("prod")
 
-    plan = build_plan(snapshot, settings, "prod", Ownership("prod", stack_id=settings.stack_id))
+    plan = build_plan(snapshot, settings, label, Ownership(label, stack_id=settings.stack_id))
 
     assert list(plan.notices) == []
     assert [build_declaration(resource, settings).inputs for resource in plan.resources] == [shown]
