@@ -15,6 +15,8 @@ SHORT_NAMES: Mapping[str, str] = {
     "helm": "install-with-helm",
     "holds": "held-changes",
     "migrate": "migrating",
+    "pangolinresource": "operator",
+    "pangolinresources": "operator",
     "review": "review-a-pull-request",
     "schedule": "run-on-a-schedule",
     "uninstall": "upgrading",

@@ -40,6 +40,8 @@ def test_each_setting_is_found_with_and_without_its_prefix():
         ("schedule", "run-on-a-schedule"),
         ("Review", "review-a-pull-request"),
         ("upgrade", "upgrading"),
+        ("PangolinResource", "operator"),
+        ("pangolinresources", "operator"),
         ("Pi-hole", "pihole"),
         ("CHANGELOG.md", "changelog"),
         ("https://git.example.com/pic/blob/main/docs/backends.md#locks", "state#locks"),
