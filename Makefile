@@ -45,7 +45,7 @@ $(VENV)/.ready $(TRY)/.ready $(PUBLISHING)/.ready:
 try: $(TRY)/.ready ## Shows what pic would expose for example files; MANIFESTS=FOLDER
 	$(TRY)/bin/python -m pic plan --offline --manifests $(MANIFESTS) $(ARGS)
 
-demo: setup ## Exposes two hosts and holds a dropped login, on a temporary cluster
+demo: setup ## Creates, updates and deletes hosts, on a temporary cluster
 	@$(PY) -m dev.demos.demo
 
 practice: toolchain ## Runs a cluster and a simulated Pangolin for the tutorial

@@ -1,4 +1,4 @@
-# The applications of `make demo`: a public shop, and an admin page with a login.
+# What the cluster of `make demo` has before the first step. The Ingress is in the folder shop.
 apiVersion: v1
 kind: Namespace
 metadata: {name: pic}
@@ -14,32 +14,8 @@ spec: {ports: [{port: 80}]}
 ---
 apiVersion: v1
 kind: Service
-metadata: {name: admin, namespace: apps}
+metadata: {name: api, namespace: apps}
 spec: {ports: [{port: 80}]}
----
-apiVersion: networking.k8s.io/v1
-kind: Ingress
-metadata: {name: shop, namespace: apps}
-spec:
-  ingressClassName: pangolin
-  rules:
-    - host: shop.example.com
-      http:
-        paths: [{path: /, pathType: Prefix, backend: {service: {name: shop, port: {number: 80}}}}]
----
-apiVersion: networking.k8s.io/v1
-kind: Ingress
-metadata:
-  name: admin
-  namespace: apps
-  annotations:
-    pangolin.ingress.k8s.io/sso-roles: Member
-spec:
-  ingressClassName: pangolin
-  rules:
-    - host: admin.example.com
-      http:
-        paths: [{path: /, pathType: Prefix, backend: {service: {name: admin, port: {number: 80}}}}]
 ---
 # Only the last step needs these two, which belong to a Pangolin operator.
 apiVersion: tunnel.pangolin.io/v1alpha1

@@ -26,11 +26,6 @@ def say(*lines: str) -> None:
     print(*lines, sep="\n", flush=True)
 
 
-def print_command(*command: str) -> None:
-    """Print a command as a user would type it."""
-    say("", f"$ {shlex.join(command)}")
-
-
 @contextmanager
 def step(title: str) -> Iterator[None]:
     """Print the title of a step, and at its end how long it took."""
@@ -63,6 +58,10 @@ class Steps:
         """Print what the system that pic changes has."""
         raise NotImplementedError
 
+    def print_command(self, *command: str) -> None:
+        """Print a command as a user would type it."""
+        say("", f"$ {shlex.join(command)}")
+
     def settings(self, **values: str) -> None:
         """Write settings into the stack file and print them."""
         StackFile(self.project.path, self.stack).write_settings(values)
@@ -71,7 +70,7 @@ class Steps:
 
     def kubectl(self, *arguments: str) -> str:
         """Print and run a kubectl command."""
-        print_command("kubectl", *arguments)
+        self.print_command("kubectl", *arguments)
         return self.plane.kubectl(*arguments)
 
     def report_ready(self, namespace: str, domain: str) -> None:
@@ -92,7 +91,7 @@ class Steps:
 
     def run(self, *command: str, code: int = 0) -> str:
         """Print and run a command in the project, and check its exit code."""
-        print_command(*command)
+        self.print_command(*command)
         arguments = command
         if command[0] == "pic":
             arguments = (str(self.project.python), "-m", *command)

@@ -1,6 +1,7 @@
 """Runs the whole demo as `make demo` does, and interrupts it."""
 
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -40,21 +41,29 @@ def processes(tmp_path: Path) -> list[str]:
 
 
 def test_the_demo_proves_its_claims_and_leaves_nothing(tmp_path: Path) -> None:
-    with demo(tmp_path) as process:
-        printed, errors = process.communicate(timeout=180)
+    # The project, its state and the kubeconfig are below this folder.
+    folder = tmp_path / "with space"
+    folder.mkdir()
+    with demo(folder) as process:
+        printed, errors = process.communicate(timeout=360)
 
     assert process.returncode == 0, printed + errors
-    assert len(printed.splitlines()) < 70, printed
-    assert printed.index("simulated") < printed.index("302") < printed.index("Held")
+    assert len(printed.splitlines()) <= 100, printed
+    assert re.findall(r"(?m)^  ([-+~]) +\S+:(\w+Resource) ", printed) == [
+        *((sign, "PublicResource") for sign in "++~-~"),
+        *((sign, "PangolinResource") for sign in "++-"),
+    ]
+    story = ["simulated", "gets 200", "pic diff --offline", "gets 404", "Held", "gets 302"]
+    assert sorted(story, key=printed.index) == story
     assert "--skip-preview" not in printed
-    assert (list(tmp_path.iterdir()), processes(tmp_path)) == ([], [])
+    assert (list(folder.iterdir()), processes(tmp_path)) == ([], [])
 
 
 @pytest.mark.weekly
 def test_an_interrupted_demo_leaves_nothing(tmp_path: Path) -> None:
     with demo(tmp_path) as process:
         assert process.stdout
-        command = "$ pulumi up --stack demo --yes\n"
+        command = "$ pulumi up --yes\n"
         assert any(line == command for line in process.stdout), "it prints the command"
         process.send_signal(signal.SIGINT)
         _, errors = process.communicate(timeout=60)
