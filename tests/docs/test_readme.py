@@ -1,4 +1,4 @@
-"""Checks the README: without its annotation, its Ingress gets the review that it shows."""
+"""Checks that the example of the README gets the plan, the hold and the limit that it names."""
 
 import os
 import re
@@ -8,19 +8,23 @@ import sys
 from pathlib import Path
 
 from dev.harness.workspace import ROOT
+from pic.settings.parse import parse
 from pic.settings.stack_file import StackFile
 from tests.support.api import CLUSTER, REGISTER_NAMESPACE, STACK_ID
 from tests.support.published_manifests import apply
 from tests.support.publishing import SITE, publishing
-from tests.support.typed_pages import comparable
 
 README = (ROOT / "README.md").read_text(encoding="utf-8")
-SERVICE = """
+SHOP = ROOT / "dev" / "demos" / "shop"
+SERVICES = [
+    f"""
 apiVersion: v1
 kind: Service
-metadata: {name: web, namespace: apps}
-spec: {ports: [{port: 80}]}
+metadata: {{name: {name}, namespace: apps}}
+spec: {{ports: [{{port: 80}}]}}
 """
+    for name in ("web", "shop", "api")
+]
 SETTINGS = {
     "clusterId": CLUSTER,
     "stackId": STACK_ID,
@@ -36,16 +40,15 @@ def block(kind: str) -> str:
     return text
 
 
-def test_the_review_is_what_pic_prints_for_the_ingress_without_its_login(tmp_path: Path) -> None:
+def test_the_plan_is_what_pic_prints_for_the_three_edits(tmp_path: Path) -> None:
     command, *shown = block("console").splitlines()
     with publishing(tmp_path) as publisher:
         StackFile(tmp_path, "prod").write_settings(
             {**SETTINGS, "pangolinUrl": publisher.server.url}
         )
-        apply(publisher, SERVICE, block("yaml"))
-        assert list(publisher.deploy().plan.notices) == []
-        assert publisher.server.reach("admin.example.com") == "login"
-        apply(publisher, SERVICE, re.sub(r"  annotations:\n.*\n", "", block("yaml")))
+        apply(publisher, *SERVICES, (SHOP / "1-two-hosts.yaml").read_text())
+        publisher.deploy()
+        apply(publisher, *SERVICES, (SHOP / "3-one-host.yaml").read_text(), block("yaml"))
 
         result = subprocess.run(
             [sys.executable, "-m", *shlex.split(command.removeprefix("$ "))],
@@ -57,4 +60,26 @@ def test_the_review_is_what_pic_prints_for_the_ingress_without_its_login(tmp_pat
         )
 
     assert result.returncode == 0, result.stderr
-    assert comparable("\n".join(shown)) in comparable(result.stdout), result.stdout
+    assert shown == result.stdout.splitlines(), result.stdout
+
+
+def test_the_login_stays_when_its_annotation_is_deleted(tmp_path: Path) -> None:
+    with publishing(tmp_path) as publisher:
+        apply(publisher, *SERVICES, block("yaml"))
+        assert list(publisher.deploy().plan.notices) == []
+        apply(publisher, *SERVICES, re.sub(r"  annotations:\n.*\n", "", block("yaml")))
+
+        assert [change.host for change in publisher.deploy().plan.held] == ["admin.example.com"]
+        assert publisher.server.reach("admin.example.com") == "login"
+
+
+def test_the_limit_on_removals_is_the_default() -> None:
+    defaults, _ = parse({}, {})
+    ((hours, hosts, percent),) = re.findall(r"(\d+) hours\D+(\d+) hosts\D+(\d+) %", README)
+    named = {
+        "removalWindow": f"{hours}h",
+        "maxRemovals": hosts,
+        "maxRemovalRatio": str(int(percent) / 100),
+    }
+
+    assert parse(named, {})[0] == defaults
