@@ -5,6 +5,8 @@ VENV := .venv
 PY := $(VENV)/bin/python
 ARGS ?=
 MANIFESTS ?= dev/try
+# One path may have a space. The shell expands any other value, such as several paths or a pattern.
+MANIFEST_PATHS = $(if $(shell test -e "$(MANIFESTS)" 2> /dev/null && echo yes),"$(MANIFESTS)",$(MANIFESTS))
 SEED ?= 1
 PUBLISHING := .toolchain/publishing
 TRY := .toolchain/try
@@ -43,7 +45,7 @@ $(VENV)/.ready $(TRY)/.ready $(PUBLISHING)/.ready:
 	@touch $@
 
 try: $(TRY)/.ready ## Shows what pic would expose for example files; MANIFESTS=FOLDER
-	$(TRY)/bin/python -m pic plan --offline --manifests $(MANIFESTS) $(ARGS)
+	$(TRY)/bin/python -m pic plan --offline --manifests $(MANIFEST_PATHS) $(ARGS)
 
 demo: setup ## Creates, updates and deletes hosts, on a temporary cluster
 	@$(PY) -m dev.demos.demo

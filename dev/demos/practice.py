@@ -113,7 +113,8 @@ def run() -> None:
         FILE.parent.mkdir(exist_ok=True)
         write_private(FILE, f"{script(values, tools.bin)}\n{functions(pangolin)}\n")
         try:
-            echo(f"Both run until Ctrl-C. In another terminal, type: source {FILE}")
+            command = shlex.join(["source", str(FILE)])
+            echo(f"Both run until Ctrl-C. In another terminal, type: {command}")
             while not stop.wait(1):
                 plane.check()
         finally:

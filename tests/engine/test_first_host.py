@@ -19,7 +19,7 @@ EXAMPLE = ROOT / "dev" / "examples" / "01-one-host"
 
 @pytest.mark.weekly
 def test_init_diff_and_up_reach_a_host_and_a_passphrase_stays(tmp_path: Path) -> None:
-    tools, root = toolchain.resolve(echo=lambda _: None), tmp_path / "project"
+    tools, root = toolchain.resolve(echo=lambda _: None), tmp_path / "my project"
     root.mkdir()
     with (
         ControlPlane(crds="targets", binaries=tools.controlplane) as plane,

@@ -1,0 +1,41 @@
+"""Checks that the first commands of the manual pass on a path with a space as one argument."""
+
+import re
+import shlex
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from dev.harness.workspace import ROOT
+
+
+@pytest.mark.parametrize("page", ["README.md", "docs/install.md", "docs/tutorial.md"])
+def test_pip_gets_the_path_of_the_constraints_as_one_argument(page: str, tmp_path: Path) -> None:
+    checkout = tmp_path / "my projects"
+    checkout.mkdir()
+    (typed,) = re.findall(r"--pip-args (.*)", (ROOT / page).read_text(encoding="utf-8"))
+
+    expanded = subprocess.check_output(
+        ["/bin/sh", "-c", f"printf %s {typed}"], cwd=checkout, text=True
+    )
+
+    # pipx splits the value once more, as a shell would.
+    assert shlex.split(expanded) == ["--constraint", f"{checkout}/dev/constraints.txt"]
+
+
+@pytest.mark.parametrize("names", [["my manifests"], ["shop", "wiki"]])
+def test_make_try_takes_one_folder_with_a_space_or_several_folders(
+    names: list[str], tmp_path: Path
+) -> None:
+    for name in names:
+        (tmp_path / name).mkdir()
+    (tmp_path / "dev").symlink_to(ROOT / "dev")
+    (tmp_path / "requirements.txt").touch()
+    make = ["make", "--dry-run", "--no-print-directory", f"--file={ROOT / 'Makefile'}"]
+
+    commands = subprocess.check_output(
+        [*make, "try", f"MANIFESTS={' '.join(names)}", "ARGS="], cwd=tmp_path, text=True
+    )
+
+    assert shlex.split(commands.partition("--manifests")[2]) == names
