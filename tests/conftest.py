@@ -1,12 +1,15 @@
 """Fails every test that prints a secret, and says where tests run and which ones measure coverage.
 
-The secrets are those in tests/support/planted.py. The locks and records of runs are in a temporary
-folder.
+The secrets are those in tests/support/planted.py.
 """
 
+# ruff: noqa: E402 - without a package, one of the imports would end in a traceback
+
+from tests.support.packages import is_checkout_installed, require_packages
+
+require_packages()
+
 import gc
-import resource
-import signal
 from collections.abc import Generator, Iterator
 from pathlib import Path
 
@@ -16,13 +19,13 @@ from xdist.remote import Producer
 from xdist.scheduler import LoadScopeScheduling
 
 from dev.pihole import dnsmasq
-from pic.core import private_folder, wording
+from pic.core import wording
 from pic.core.supervisor import PS
 from tests.support.installed import MISSING, end_without, skip_without
 from tests.support.planted import leaks
 from tests.support.systems import System, simulate
 
-pytest_plugins = ["tests.support.no_cluster", "tests.support.parts", "tests.support.wording"]
+pytest_plugins = ["tests.support.surroundings", "tests.support.parts", "tests.support.wording"]
 
 # By default, Hypothesis draws other examples in each run, and fails one that takes over 0.2 s.
 settings.register_profile(
@@ -31,7 +34,6 @@ settings.register_profile(
 settings.load_profile("pic")
 
 HERE = Path(__file__).parent
-OPEN_FILES = 10_000
 # Tests of these folders cover every branch of pic/. Tracing any others would only slow them down.
 MEASURED = ("unit", "scenarios", "program")
 # The slow tests of these files take the same paths many times, and tracing slows them down.
@@ -84,15 +86,6 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 def pytest_configure() -> None:
     gc.set_threshold(50_000)  # the default collects thousands of times while tests are imported
-    # A Pulumi program keeps its connections until its process ends, and one process of the tests
-    # runs hundreds of programs. Many systems allow only 1,024 open files by default.
-    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if 0 <= soft < OPEN_FILES:
-        allowed = OPEN_FILES if hard == resource.RLIM_INFINITY else min(OPEN_FILES, hard)
-        resource.setrlimit(resource.RLIMIT_NOFILE, (allowed, hard))
-    # A shell starts a background job with SIGINT ignored, and every child would inherit that.
-    if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
-        signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
 def pytest_collection_finish() -> None:
@@ -126,18 +119,16 @@ def _renderer() -> Iterator[None]:
         yield
 
 
-@pytest.fixture(scope="session", autouse=True)
-def _runtime_folder(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
-    folder = tmp_path_factory.mktemp("runtime")
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv(private_folder.VARIABLE, str(folder))
-        yield
-
-
 @pytest.fixture(scope="session")
 def needs_dnsmasq() -> None:
     if dnsmasq() is None:
         end_without("dnsmasq")
+
+
+@pytest.fixture(scope="session")
+def needs_installed_pic() -> None:
+    if not is_checkout_installed():
+        end_without("installed pic", "pip install --no-deps --editable .")
 
 
 @pytest.fixture(scope="session")

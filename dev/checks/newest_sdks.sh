@@ -22,13 +22,12 @@ for installer in pip uv; do
   echo "$installer has installed pic beside $after"
 done
 
-with_uv --constraint <(grep -oE '^(pytest|pytest-cov|pytest-xdist|syrupy|hypothesis|dnspython)==\S+' requirements-dev.txt) \
-  pytest pytest-cov pytest-xdist syrupy hypothesis dnspython
+with_uv --constraint <(grep -oE '^(pytest|pytest-cov|pytest-xdist|syrupy|hypothesis|dnspython)==\S+' requirements-dev.txt) ".[dev]"
 run_tests() { "$folder/uv/bin/python" -m pytest -q "$@"; }
 
 run_tests tests/program tests/unit/engine/drive tests/unit/package tests/unit/targets/{base,*/provider}
 echo "PIC_FAST_REGISTRATION=false"
-PIC_FAST_REGISTRATION=false run_tests tests/program
+run_tests --setenv=PIC_FAST_REGISTRATION=false tests/program
 
 # Only a real engine calls the providers and the driver as Pulumi does. The toolchain has the plugin of just one pulumi-kubernetes.
 # Pulumi asks pip for the installed packages.

@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from dev.harness.environment import make_environment
 from dev.toolchain import Engine, Toolchain
 from dev.toolchain.model import plugin_binary
 from pic.core import private_folder
@@ -52,10 +53,8 @@ class Workspace:
 
     def environment(self) -> dict[str, str]:
         """Return the environment of the commands, without the user's Pulumi and cluster."""
-        personal = ("PULUMI_", "PIC_", "KUBE", "PANGOLIN_", "PIHOLE_")
-        rest = {key: value for key, value in os.environ.items() if not key.startswith(personal)}
         return {
-            **rest,
+            **make_environment(os.environ),
             **self.tools.environment(),
             "KUBECONFIG": str(self.kubeconfig),
             "PULUMI_BACKEND_URL": f"file://{self.state}",

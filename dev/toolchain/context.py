@@ -8,6 +8,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from dev.harness.environment import read_installer_variables
 from dev.toolchain import versions
 from dev.toolchain.model import Echo
 
@@ -29,7 +30,9 @@ class Context:
     """Holds the environment, the checkout, the free disk space and where messages go."""
 
     echo: Echo = print
-    environ: Mapping[str, str] = field(default_factory=lambda: dict(os.environ))
+    environ: Mapping[str, str] = field(
+        default_factory=lambda: os.environ | read_installer_variables()
+    )
     checkout: Path = CHECKOUT
     modules: Path = Path(__file__).parent
     python: str = sys.executable

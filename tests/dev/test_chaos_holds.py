@@ -84,7 +84,6 @@ def test_the_counts_come_from_the_lines_that_watchers_write(tmp_path):
 
 
 def test_only_a_failed_run_keeps_its_logs_and_says_where(tmp_path, monkeypatch):
-    monkeypatch.delenv("CHAOS_LOGS", raising=False)
     monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
     printed = []
 

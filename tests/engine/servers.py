@@ -123,7 +123,7 @@ def _serve(programs: Path, folder: Path, password: str) -> Iterator[Backend]:
     # SIGINT: a fast shutdown, which frees the shared memory.
     with running(command, folder / "log", signal.SIGINT, folder / "data" / "postmaster.pid"):
         until_match(r"(ready to accept connections)", folder / "log")
-        credentials = {**_no_libpq(), "PGPASSWORD": password}
+        credentials = {"PGPASSWORD": password}
         address = ["--host", "127.0.0.1", "--port", str(port), "--username", "pulumi"]
         subprocess.run(
             [str(programs / "createdb"), *address, DATABASE],
@@ -143,8 +143,3 @@ def _postgres_programs() -> Path:
         if (folder / "postgres").exists() and (folder / "initdb").exists():
             return folder
     return end_without("PostgreSQL server")
-
-
-def _no_libpq() -> dict[str, str]:
-    """Return an environment without the variables of the user's own databases."""
-    return {name: "" for name in os.environ if name.startswith("PG")}

@@ -62,12 +62,10 @@ def test_a_failed_adoption_is_tried_again(stage: Stage) -> None:
 
 @pytest.mark.weekly
 def test_a_stack_outlives_a_proxy_a_kill_damage_a_lost_passphrase_and_a_rename(
-    stage: Stage, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    stage: Stage, tmp_path: Path
 ) -> None:
     stage.ingress("web", "www")
     stage.ingress("old", "old")
-    for name in ("grpc_proxy", "https_proxy", "no_grpc_proxy"):
-        monkeypatch.delenv(name, raising=False)
     # The simulator is only a server of this test that is no proxy.
     with Pangolin() as server:
         run = stage.pic("up", http_proxy=server.url, no_proxy="example.com")

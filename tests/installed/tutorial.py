@@ -15,6 +15,7 @@ from pathlib import Path
 
 from dev.controlplane import ControlPlane
 from dev.demos import practice
+from dev.harness.environment import read_installer_variables
 from dev.harness.workspace import ROOT, workspace
 from dev.setup.programs import helm
 from dev.toolchain import Toolchain
@@ -187,9 +188,10 @@ def type_commands(plane: ControlPlane, tools: Toolchain, folder: Path) -> Typed:
     script = [f'kubectl() {{ command {kubectl} "$@"; }}', AT_TERMINAL]
     script += [f'pipx() {{ {shlex.quote(sys.executable)} -m pipx "$@"; }}']
     script += ["unset PULUMI_BACKEND_URL PULUMI_CONFIG_PASSPHRASE"]
-    # No login and no git settings of the user count.
-    variables = {"PULUMI_CREDENTIALS_PATH": str(folder), "GIT_CONFIG_GLOBAL": os.devnull}
-    variables |= {"TMPDIR": str(folder), "PYTHONPATH": "", **COMMITTER, **_confine_pipx(folder)}
+    # pipx needs the user's home for pip's settings, but no login to Pulumi may count.
+    variables = read_installer_variables() | tools.environment()
+    variables["PULUMI_CREDENTIALS_PATH"] = str(folder)
+    variables |= {"TMPDIR": str(folder), **COMMITTER, **_confine_pipx(folder)}
     with practice.create_pangolin() as pangolin:
         script += [practice.functions(pangolin), *_lines()]
         variables |= practice.variables(pangolin)

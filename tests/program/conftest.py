@@ -13,12 +13,6 @@ from tests.support.engine import ProgramRun
 from tests.support.programs import BOUND, RunProgram, StateEngine
 
 
-@pytest.fixture(autouse=True)
-def _no_login(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Hide the developer's own backend, whose history the program would prune."""
-    monkeypatch.setenv("HOME", str(tmp_path))
-
-
 @pytest.fixture
 def api() -> Iterator[Api]:
     with serving() as api:

@@ -1,7 +1,6 @@
 """A git repository with manifests, and the offline review of its working tree."""
 
 import json
-import os
 import subprocess
 from types import SimpleNamespace
 
@@ -46,9 +45,8 @@ class Repository:
 
     def git(self, *words):
         identity = ["-c", "user.name=test", "-c", "user.email=test@example.com"]
-        environment = {**os.environ, "GIT_CONFIG_GLOBAL": os.devnull}
         command = ["git", "-C", str(self.root), *identity, *words]
-        return subprocess.run(command, check=True, capture_output=True, env=environment).stdout
+        return subprocess.run(command, check=True, capture_output=True).stdout
 
     def write(self, name, content):
         path = self.root / name

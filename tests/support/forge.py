@@ -348,7 +348,7 @@ def serving(kind: str, folder: Path, stack: str = "prod") -> Iterator[FakeForge]
 
 def commit(folder: Path, *paths: str) -> str:
     """Commit these paths of a folder, and return the commit."""
-    settings = ("user.name=Test", "user.email=test@example.com", "commit.gpgsign=false")
+    settings = ("user.name=Test", "user.email=test@example.com")
     git = ["git", "-C", str(folder), *(word for it in settings for word in ("-c", it))]
     for words in (["init"], ["add", *paths], ["commit", "--allow-empty", "-m", "Change"]):
         subprocess.run([*git, *words], check=True, capture_output=True)

@@ -15,10 +15,10 @@ from dev.toolchain.context import Context
 MISSING = [name for name in ("git", "openssl", "unshare") if not shutil.which(name)]
 
 
-def end_without(missing: str) -> NoReturn:
-    """Skip a test that lacks a program of `make servers`. Under `make ci` it fails."""
+def end_without(missing: str, remedy: str = "make servers") -> NoReturn:
+    """Skip a test that lacks a program. Under `make ci` it fails."""
     end = pytest.fail if os.environ.get("PIC_NEEDS_PROGRAMS") else pytest.skip
-    end(f"no {missing}: run `make servers`")
+    end(f"no {missing}: run `{remedy}`")
 
 
 def required(program: Program) -> Path:

@@ -17,6 +17,8 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Literal
 
+import pytest
+
 from dev.harness.workspace import ROOT
 from tests.support.deployed import write_executable
 
@@ -67,6 +69,8 @@ class System:
 
 def simulate(platform: Platform, parent: Path) -> System:
     """Write the files of a simulation into a new folder."""
+    if sys.platform != "linux":
+        pytest.skip("only Linux can simulate another system")
     folder = parent / platform
     script = PYTHON.format(python=shlex.quote(sys.executable), folder=shlex.quote(str(folder)))
     python = write_executable(folder / "python", script)

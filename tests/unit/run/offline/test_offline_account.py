@@ -202,12 +202,11 @@ def test_what_the_branch_leaves_alone_gives_no_warning(repo):
     assert [it["reason"] for it in repo.report()["notices"]].count("FileSkipped") == 1
 
 
-def test_a_file_of_git_lfs_is_not_downloaded(repo, monkeypatch):
+def test_a_file_of_git_lfs_is_not_downloaded(repo):
     # As Git LFS does without its objects, this filter fails unless it is told to skip the file.
     repo.git("config", "filter.lfs.smudge", '[ "$GIT_LFS_SKIP_SMUDGE" = 1 ] && cat')
     repo.git("config", "filter.lfs.clean", "sha256sum")
     repo.git("config", "filter.lfs.required", "true")
-    monkeypatch.delenv("GIT_LFS_SKIP_SMUDGE", raising=False)
     repo.write(".gitattributes", "*.bin filter=lfs")
     repo.write("deploy/data.bin", "first")
     repo.commit()
