@@ -2,7 +2,6 @@
 
 import difflib
 from itertools import zip_longest
-from os.path import commonprefix
 
 WIDTH = 160
 
@@ -31,7 +30,9 @@ def shortened(lines, most):
     shown = []
     for line in lines[:most]:
         opposite = {"-": "+", "+": "-"}.get(line[:1])
-        same = [len(commonprefix([line[1:], it[1:]])) for it in lines if it[:1] == opposite]  # noqa: RUF071 - no paths
+        same = [
+            _count_common_start(line[1:], other[1:]) for other in lines if other[:1] == opposite
+        ]
         start = max(same, default=0) - WIDTH // 4
         text = line
         if len(line) > WIDTH and start > 0:
@@ -40,3 +41,10 @@ def shortened(lines, most):
     if len(lines) > most:
         shown.append(f"and {len(lines) - most} more lines")
     return shown
+
+
+def _count_common_start(first, second):
+    for index, (one, other) in enumerate(zip_longest(first, second)):
+        if one != other:
+            return index
+    return len(first)

@@ -90,6 +90,7 @@ def test_dns_dies_with_the_server() -> None:
         assert (pihole.ask("a.lan"), pihole.dns_port) == (["1.2.3.4"], port)
 
 
+@pytest.mark.linux
 def test_the_resolver_dies_with_its_parent_process() -> None:
     owner = subprocess.Popen(
         [sys.executable, "-c", OWNER],

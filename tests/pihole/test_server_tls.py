@@ -12,7 +12,7 @@ from dev.pihole import PiHole
 
 def test_the_certificate_is_for_one_name_only() -> None:
     with PiHole(tls=True) as pihole:
-        context = ssl.create_default_context(cafile=str(pihole.ca))
+        context = trust_authority(pihole)
 
         with pytest.raises(URLError, match=r"not valid for '127\.0\.0\.1'"):
             urlopen(f"{pihole.url}/api/auth", context=context)  # noqa: S310
@@ -24,11 +24,18 @@ def test_the_certificate_is_for_one_name_only() -> None:
         assert status(pihole) == 401
 
 
+def trust_authority(pihole):
+    context = ssl.create_default_context(cafile=str(pihole.ca))
+    # From Python 3.13, the default refuses an authority without a key usage. pic accepts one.
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    return context
+
+
 def status(pihole: PiHole) -> int:
     with urllib3.HTTPSConnectionPool(
         "127.0.0.1",
         pihole.port,
-        ca_certs=str(pihole.ca),
+        ssl_context=trust_authority(pihole),
         server_hostname="pi.hole",
         assert_hostname="pi.hole",
     ) as pool:

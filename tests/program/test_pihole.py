@@ -73,7 +73,8 @@ def test_a_record_is_a_resource_of_a_provider_without_a_secret(
 
     assert (registered.error, registered.log, registered.outputs["resources"]) == (None, [], 0)
     assert says(registered.plans[0][1], "1 DNS record to add")
-    assert registered.order == ["pihole", "cluster", "register-7", f"{A}/A"]
+    assert set(registered.order[:2]) == {"pihole", "cluster"}  # they are registered at once
+    assert registered.order[2:] == ["register-7", f"{A}/A"]
     # The register is in the cluster, so its provider is declared as well.
     assert [resource for resource in registered.resources if resource["name"] != "cluster"] == [
         {

@@ -3,6 +3,7 @@
 import contextlib
 import os
 import platform
+import shlex
 import signal
 import subprocess
 import sys
@@ -373,7 +374,7 @@ def test_a_provider_does_not_outlive_a_host_that_is_killed(
 
 @pytest.mark.slow
 def test_a_host_ends_at_once_if_its_engine_has_already_ended(script: Path) -> None:
-    program = script.read_text().split(" -P ")[1].split(" --parent")[0]
+    program = shlex.split(script.read_text().split(" -P ")[1])[0]
 
     process = subprocess.run(
         [sys.executable, "-P", program, "--runner=none", "--parent", "1", NO_ENGINE],

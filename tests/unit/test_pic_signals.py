@@ -18,10 +18,11 @@ MOMENTS = {
 }
 
 
+@pytest.mark.linux
 @pytest.mark.parametrize("moment", MOMENTS)
 @pytest.mark.parametrize("number", ["SIGTERM", "SIGINT"])
 def test_a_signal_during_the_start_ends_process_1(tmp_path, moment, number):
-    if sys.platform != "linux" or subprocess.run([*UNSHARE, "true"], check=False).returncode:
+    if subprocess.run([*UNSHARE, "true"], check=False).returncode:
         pytest.skip("no pid namespace without more rights")
     number = signal.Signals[number].value
     (tmp_path / MOMENTS[moment]).write_text(f"import os; os.kill(os.getpid(), {number})")

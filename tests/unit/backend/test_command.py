@@ -108,6 +108,7 @@ def test_the_third_signal_ends_an_engine_that_does_not_stop(
     assert is_gone(int(lines[0]))
 
 
+@pytest.mark.linux
 def test_a_killed_engine_leaves_no_process_running(
     make_command: MakeCommand, tmp_path: Path
 ) -> None:

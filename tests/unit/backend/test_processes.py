@@ -54,6 +54,7 @@ def test_a_system_that_does_not_tell_has_no_machine(tmp_path: Path) -> None:
     assert processes.read_state(OURS, tmp_path) is ProcessState.UNKNOWN
 
 
+@pytest.mark.linux
 def test_the_real_system_tells_running_processes_from_ended_ones() -> None:
     machine, start = processes.identify_machine(), processes.read_start_ticks(os.getpid())
 

@@ -331,6 +331,7 @@ def garbage_collection() -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("garbage_collection")
+@pytest.mark.usefixtures("needs_installed_pic")
 def test_the_installed_command_collects_no_garbage(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("sys.argv", ["pic", "plan"])
     (script,) = entry_points(group="console_scripts", name="pic")

@@ -2,6 +2,7 @@
 
 import json
 import os
+import shlex
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
@@ -18,7 +19,7 @@ from tests.support.wording import says
 pytestmark = pytest.mark.slow
 
 HOST = "app.example.com"
-OFFLINE = f"--offline --manifests {ROOT / 'dev' / 'try'}"
+OFFLINE = f"--offline --manifests {shlex.quote(str(ROOT / 'dev' / 'try'))}"
 REFUSED = ("init", "doctor", "preview", "up", "history", "drift", "watch", "destroy")
 # Command lines, each with a word of its output.
 RUNNING = {
@@ -41,14 +42,14 @@ RUNNING = {
     "admission": "ValidatingAdmissionPolicy",
 }
 EACH = """
-import contextlib, io, json, sys
+import contextlib, io, json, shlex, sys
 from pic.cli.main import main
 results = []
 for line in sys.argv[1:]:
     out, err = (io.TextIOWrapper(io.BytesIO(), write_through=True) for _ in range(2))
     with contextlib.redirect_stdout(out), contextlib.redirect_stderr(err):
         try:
-            code = main(line.split())
+            code = main(shlex.split(line))
         except SystemExit as end:
             code = end.code
     results.append([code, *(it.buffer.getvalue().decode() for it in (out, err))])

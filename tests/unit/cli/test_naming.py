@@ -64,6 +64,7 @@ def test_completion_is_for_it(shell: str, capsys: Capture) -> None:
     assert re.search(r"(?m)^(complete .*|#compdef) picctl\b", capsys.readouterr().out)
 
 
+@pytest.mark.usefixtures("needs_installed_pic")
 def test_it_is_installed_and_in_the_image(tmp_path: Path) -> None:
     installed, in_image = Path(sys.executable).with_name("picctl"), tmp_path / "picctl"
     in_image.symlink_to(ROOT / "deploy/image/command.py")

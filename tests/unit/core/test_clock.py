@@ -8,6 +8,7 @@ import pytest
 from pic.core.clock import read_boot_clock
 
 
+@pytest.mark.linux
 @pytest.mark.parametrize(
     ("platform", "clock"),
     [("linux", "CLOCK_BOOTTIME"), ("darwin", "CLOCK_MONOTONIC_RAW"), ("aix", "CLOCK_MONOTONIC")],

@@ -17,6 +17,7 @@ def refusal(folder: Path) -> str:
     return str(caught.value)
 
 
+@pytest.mark.linux
 def test_the_folder_is_the_same_whatever_session_starts_a_run() -> None:
     uid, temporary = os.getuid(), Path(tempfile.gettempdir())
 

@@ -7,6 +7,7 @@ import ctypes
 import json
 import os
 import runpy
+import shlex
 import signal
 import subprocess
 import sys
@@ -22,6 +23,8 @@ from pic.core import supervisor
 from pic.core.supervisor import SystemCalls
 from tests.support.waiting import end, is_gone, pid_in, until
 from tests.support.wording import says
+
+pytestmark = pytest.mark.linux
 
 SUPERVISOR = [sys.executable, "-I", "-S", supervisor.__file__]
 
@@ -42,7 +45,7 @@ def test_a_missing_program_and_an_ended_parent_are_errors() -> None:
 def test_the_death_of_the_parent_ends_every_process(tmp_path: Path) -> None:
     file = tmp_path / "pid"
     inner = f"setsid sleep 20 & echo $! > {file}; wait"
-    outer = f'{" ".join(SUPERVISOR)} $$ sh -c "$0"; true'
+    outer = f'{shlex.join(SUPERVISOR)} $$ sh -c "$0"; true'
     with subprocess.Popen(["sh", "-c", outer, inner]) as parent:
         pid = pid_in(file)
         parent.kill()

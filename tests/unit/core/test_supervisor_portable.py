@@ -1,6 +1,7 @@
 """The supervisor on a system without a subreaper and without /proc."""
 
 import os
+import shlex
 import signal
 import subprocess
 from collections.abc import Iterator
@@ -27,7 +28,7 @@ STARTED = "until [ -s pid ]; do sleep 0.01; done"
 
 
 def supervised(system: System, parent: str) -> str:
-    return f"{system.python} -I -S {supervisor.__file__} {parent}"
+    return f"{system.python} -I -S {shlex.quote(supervisor.__file__)} {parent}"
 
 
 @contextmanager
@@ -109,6 +110,7 @@ def test_a_family_has_descendants_and_their_sessions_and_keeps_orphans() -> None
     assert (first, later) == ({11: 1, 12: 11, 13: 1}, {13: 1, 14: 1})
 
 
+@pytest.mark.linux
 def test_the_table_has_the_parent_and_the_session_of_a_process_and_no_zombie() -> None:
     with subprocess.Popen(["sleep", "60"], start_new_session=True) as child:
         row = read_process_table()[child.pid]
@@ -118,6 +120,7 @@ def test_the_table_has_the_parent_and_the_session_of_a_process_and_no_zombie() -
         assert (row, child.pid in read_process_table()) == ((os.getpid(), child.pid), False)
 
 
+@pytest.mark.linux
 def test_without_ps_the_program_is_still_ended(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(supervisor, "PS", "/no/such/ps")
     program = os.posix_spawnp("sleep", ["sleep", "60"], os.environ)

@@ -47,6 +47,7 @@ def test_no_file_is_overwritten_and_no_link_is_followed(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("needs_installed_pic")
 def test_without_a_pip_to_share_the_environment_gets_its_own(tmp_path, monkeypatch) -> None:
     monkeypatch.setattr(environment_folder, "find_spec", lambda name: name != "pip")
 
@@ -134,6 +135,7 @@ def runs_pic(root: Path) -> bool:
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("needs_installed_pic")
 def test_the_environment_is_a_folder_with_the_packages_of_pic(tmp_path: Path) -> None:
     list(scaffold.write(tmp_path))
 
@@ -142,6 +144,7 @@ def test_the_environment_is_a_folder_with_the_packages_of_pic(tmp_path: Path) ->
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("needs_installed_pic")
 def test_a_deleted_environment_is_made_again(tmp_path: Path) -> None:
     list(scaffold.write(tmp_path))
     shutil.rmtree(tmp_path / ".venv")
@@ -172,6 +175,7 @@ def earlier_project(root: Path, target: str) -> Path:
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("needs_installed_pic")
 def test_the_link_of_an_earlier_release_becomes_a_folder(tmp_path: Path) -> None:
     link = earlier_project(tmp_path, sys.prefix)
 

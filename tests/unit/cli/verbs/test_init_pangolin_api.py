@@ -150,6 +150,7 @@ def test_a_wrong_organisation_is_asked_again_and_the_url_stays(
     assert (settings["pangolinUrl"], settings["defaultTunnel"]) == (pangolin.url, "home")
 
 
+@pytest.mark.usefixtures("needs_installed_pic")
 def test_a_new_stack_without_a_tunnel_can_change_to_the_api_as_init_says(
     init: Init, api: Api, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

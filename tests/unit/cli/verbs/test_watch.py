@@ -7,7 +7,7 @@ import re
 import signal
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, redirect_stderr, suppress
+from contextlib import ExitStack, redirect_stderr
 from pathlib import Path
 from typing import Self
 from urllib.error import HTTPError
@@ -15,6 +15,7 @@ from urllib.request import urlopen
 
 import pytest
 
+from dev.harness.workspace import ROOT
 from pic.cli import common, main
 from pic.cli.verbs import watch
 from pic.cluster.listing import CORE, NETWORKING, PANGOLIN
@@ -30,7 +31,7 @@ from tests.support.wording import says
 
 LEASE = "/apis/coordination.k8s.io/v1/namespaces/ops/leases/pic-prod"
 NOTE = f"{CORE}/namespaces/{REGISTER_NAMESPACE}/configmaps/pic-prod-watcher"
-WITHOUT_PULUMI = {**ENVIRONMENT, "PATH": "/nowhere"}
+WITHOUT_PULUMI = {**ENVIRONMENT, "PATH": "/nowhere", "PYTHONPATH": str(ROOT)}
 ANY_PORT = {r"\b\d{4,5}\b": "<port>"}
 
 
@@ -284,8 +285,11 @@ def test_the_watcher_serves_the_page_if_asked(tmp_path: Path) -> None:
 
     def is_served(text: str) -> bool:
         if ports := re.findall(r"port (\d+)", "".join(lines_with(text, "/metrics"))):
-            with suppress(HTTPError), urlopen(f"http://127.0.0.1:{ports[0]}/", timeout=60) as page:
-                pages.append(page.read().decode())
+            try:
+                with urlopen(f"http://127.0.0.1:{ports[0]}/", timeout=60) as page:
+                    pages.append(page.read().decode())
+            except HTTPError as error:
+                error.close()
         return bool(pages)
 
     with Terminal(tmp_path, is_served) as terminal:
