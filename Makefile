@@ -64,13 +64,13 @@ lint: types types-darwin ## Checks the style, the types and the imports
 	@$(PY) -m dev.checks.marks
 
 test: setup ## Runs the quick tests that need only Python
-	@$(PYTHON_TESTS) --part=quick -m "not ($(HEAVY))" $(ARGS)
-	@echo "make test-python adds most runs against simulated servers, the slow tests, and those of the chart, the manual and the tools."
+	@$(PYTHON_TESTS) -m "not ($(HEAVY))" $(ARGS)
+	@echo "make test-python adds the slow tests, and those of the command line, rarer features, the chart, the manual and the tools."
 	@echo "make test-all adds those, the tests on the real engine, the real API server and a browser, and the tutorial."
 	@echo "It also installs programs such as helm, flux and dnsmasq, without which some tests are skipped."
 
 test-python: setup ## Runs all tests that need only Python; ARGS=tests/histories
-	@$(PYTHON_TESTS) -m "not ($(HEAVY))$(UNLESS_WEEKLY)" $(ARGS)
+	@$(PYTHON_TESTS) --part=all -m "not ($(HEAVY))$(UNLESS_WEEKLY)" $(ARGS)
 
 LIST_TARGETS = awk -F ':.*\#\# ' '/^\#\#@ / {printf "%s%s\n", gap, substr($$0, 5); gap = "\n"} \
   /^[a-z-]+:.*\#\# / {printf "  \033[1m%-17s\033[0m %s\n", $$1, $$2}'

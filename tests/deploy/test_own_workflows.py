@@ -79,7 +79,7 @@ def test_make_ci_runs_both_parts_of_the_python_tests_and_not_the_whole_again():
 
     parts = [re.findall(r"--part=(\w+)", command) for command in commands if "worksteal" in command]
 
-    assert sorted(parts) == [["quick"], ["rest"]]
+    assert sorted(parts) == [[], ["rest"]]  # without the flag, pytest runs the quick part
 
 
 @pytest.mark.parametrize("name", ["test.yml", "weekly.yml"])

@@ -1,75 +1,101 @@
-"""Divides the tests into the quick part, which `make test` runs, and the rest.
+"""Divides the tests into the quick part, which `make test` and a bare `pytest` run, and the rest.
 
-Most of the time goes to whole runs of pic. Their files stand among the other unit tests, so no
-folder separates them, but each imports a harness.
+The nearest listed folder above a test decides, unless the test has one of the marks below.
 """
 
-import re
 from functools import cache
 from pathlib import Path
 
 import pytest
 
 TESTS = Path(__file__).parents[1]
-ALWAYS_QUICK = "whole_runs"
-QUICK_WITHOUT_HARNESS = ("unit", "scenarios", "cases")
-HARNESSES = {
-    *TESTS.glob("histories/*.py"),
-    *(TESTS / "support" / name for name in ("fakes.py", "pangolin_server.py", "released.py")),
-}
+QUICK_FOLDERS = (
+    "cases",
+    "scenarios",
+    "whole_runs",
+    "unit/backend",
+    "unit/cluster",
+    "unit/core",
+    "unit/engine",
+    "unit/model",
+    "unit/planning",
+    "unit/report",
+    "unit/run/offline",
+    "unit/run/status_checks",
+    "unit/settings",
+    "unit/snapshot",
+    "unit/targets",
+    "unit/targets/pangolin_api/client",
+)
+# These lie within quick folders, but test optional features, or make many whole runs.
+LEFT_OUT_FOLDERS = (
+    "unit/planning/explain",
+    "unit/planning/hosts/controllers",
+    "unit/planning/hosts/gateway",
+    "unit/planning/hosts/public_ports",
+    "unit/snapshot/files",
+    "unit/targets/pangolin_api",
+    "unit/targets/pihole",
+)
+LEFT_OUT_MARKS = {"slow", "weekly", "engine", "cluster", "browser"}
 
 
-def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--part", choices=("quick", "rest"), help="run only this part of the tests")
+def pytest_addoption(parser):
+    parser.addoption(
+        "--part",
+        choices=("quick", "rest", "all"),
+        help="the tests to run; by default all of a named file or folder, and otherwise quick",
+    )
 
 
-def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    if config.getoption("part") != "quick" or not collection_path.match("test_*.py"):
+def pytest_report_header(config):
+    if _read_part(config) == "quick":
+        return "Running the quick tests. Name a file or a folder to run all its tests."
+    return None
+
+
+def pytest_ignore_collect(collection_path, config):
+    if _read_part(config) != "quick" or not collection_path.is_relative_to(TESTS):
         return None
+    if collection_path.is_dir():
+        is_needed = is_quick_folder(collection_path) or _contains_quick_folder(collection_path)
+    else:
+        is_needed = is_quick_folder(collection_path.parent)
     # False would overrule --ignore.
-    return None if is_quick_file(collection_path) else True
+    return None if is_needed else True
 
 
 @pytest.hookimpl(trylast=True)
-def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    part = config.getoption("part")
-    if part is None:
+def pytest_collection_modifyitems(config, items):
+    part = _read_part(config)
+    if part == "all":
         return
     config.hook.pytest_deselected(items=[item for item in items if _choose_part(item) != part])
     items[:] = [item for item in items if _choose_part(item) == part]
 
 
-def _choose_part(item: pytest.Item) -> str:
-    if item.get_closest_marker("slow") or item.get_closest_marker("weekly"):
+@cache
+def is_quick_folder(folder):
+    """Say whether the files in a folder are quick, unless a mark says otherwise."""
+    if TESTS not in folder.parents:
+        return False
+    name = folder.relative_to(TESTS).as_posix()
+    if name in LEFT_OUT_FOLDERS:
+        return False
+    return name in QUICK_FOLDERS or is_quick_folder(folder.parent)
+
+
+def _contains_quick_folder(folder):
+    return any((TESTS / name).is_relative_to(folder) for name in QUICK_FOLDERS)
+
+
+def _read_part(config):
+    if part := config.getoption("part"):
+        return part
+    return "all" if config.getoption("file_or_dir") else "quick"
+
+
+def _choose_part(item):
+    if any(mark.name in LEFT_OUT_MARKS for mark in item.iter_markers()):
         return "rest"
-    # Whoever names a file in `make test ARGS=FILE` wants its tests.
-    if is_quick_file(item.path) or item.session.isinitpath(item.path):
-        return "quick"
-    return "rest"
-
-
-@cache
-def is_quick_file(file: Path) -> bool:
-    """Say whether the tests of a file are quick, unless a marker says otherwise."""
-    folder = file.relative_to(TESTS).parts[0]
-    if folder in QUICK_WITHOUT_HARNESS:
-        return not _reaches_harness(file)
-    return folder == ALWAYS_QUICK
-
-
-def _reaches_harness(file: Path) -> bool:
-    return file in HARNESSES or any(map(_reaches_harness, _list_helpers(file)))
-
-
-@cache
-def _list_helpers(file: Path) -> list[Path]:
-    """Return the modules of tests/ that a file imports. Parsing all files would take seconds."""
-    helpers = []
-    text = file.read_text(encoding="utf-8")
-    for source, names in re.findall(r"\nfrom tests\.(\S+) import (\([^)]+|.+)", text):
-        path = TESTS.joinpath(*source.split("."))
-        if path.is_dir():
-            helpers += [path / f"{name}.py" for name in re.findall(r"\w+", names)]
-        else:
-            helpers.append(path.with_suffix(".py"))
-    return [helper for helper in helpers if helper.exists()]
+    return "quick" if is_quick_folder(item.path.parent) else "rest"

@@ -1,29 +1,62 @@
-"""Tests which files belong to `make test`."""
+"""Tests which tests a call of pytest runs."""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
 
 import pytest
 
-from tests.support.parts import HARNESSES, TESTS, is_quick_file
+from tests.support.parts import LEFT_OUT_FOLDERS, QUICK_FOLDERS, TESTS, is_quick_folder
+
+FILES = {
+    "unit/model/test_one.py": "def test_quick(): ...\n@pytest.mark.slow\ndef test_marked(): ...",
+    "engine/test_two.py": "def test_elsewhere(): ...",
+}
 
 
 @pytest.mark.parametrize(
     ("name", "is_quick"),
     [
-        ("whole_runs/test_targets.py", True),
-        ("scenarios/test_scenarios.py", True),
-        ("cases/test_cases.py", True),
-        ("scenarios/test_deployed.py", False),
-        ("deploy/test_chart.py", False),
+        ("whole_runs", True),
+        ("unit/planning/guard/proxies", True),
+        ("unit/run/status_checks", True),
+        ("unit/targets/pangolin_api/client", True),
+        ("unit/targets/pangolin_api/importing", False),
+        ("engine", False),
     ],
 )
-def test_the_folder_and_the_imports_of_a_file_decide(name, is_quick):
-    assert is_quick_file(TESTS / name) == is_quick
+def test_the_nearest_listed_folder_decides(name, is_quick):
+    assert is_quick_folder(TESTS / name) == is_quick
 
 
-def test_each_harness_exists():
-    assert [harness for harness in HARNESSES if not harness.exists()] == []
+def test_each_listed_folder_has_tests():
+    for name in (*QUICK_FOLDERS, *LEFT_OUT_FOLDERS):
+        assert list((TESTS / name).glob("test_*.py")), name
 
 
-def test_no_common_helper_takes_most_unit_tests_out_of_the_quick_part():
-    files = list(TESTS.glob("unit/**/test_*.py"))
+@pytest.mark.parametrize(
+    ("arguments", "expected"),
+    [
+        ([], {"quick"}),
+        (["--part=rest"], {"marked", "elsewhere"}),
+        (["--part=all"], {"quick", "marked", "elsewhere"}),
+        (["tests/unit/model/test_one.py"], {"quick", "marked"}),
+        (["tests/engine"], {"elsewhere"}),
+    ],
+)
+def test_a_bare_call_runs_the_quick_tests_and_a_path_all_its_tests(tmp_path, arguments, expected):
+    for name, text in FILES.items():
+        (tmp_path / "tests" / name).parent.mkdir(parents=True)
+        (tmp_path / "tests" / name).write_text(f"import pytest\n{text}\n")
+    support = tmp_path / "tests/support"
+    support.mkdir()
+    shutil.copy(TESTS / "support/parts.py", support)
+    environment = os.environ | {"PYTHONPATH": str(support), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+    environment["PYTEST_ADDOPTS"] = "-p parts --collect-only -q"
 
-    assert sum(map(is_quick_file, files)) > len(files) / 2
+    command = [sys.executable, "-m", "pytest", *arguments]
+    printed = subprocess.check_output(command, cwd=tmp_path, env=environment, text=True)
+
+    assert set(re.findall(r"::test_(\w+)", printed)) == expected

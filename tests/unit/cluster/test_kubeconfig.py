@@ -35,6 +35,7 @@ def test_a_process_of_its_own_reads_the_same_of_a_provider() -> None:
     assert kubeconfig.fetch_authorization_in_subprocess(pinned, os.environ) == f"Bearer {token}"
 
 
+@pytest.mark.slow
 def test_a_provider_without_a_token_is_an_error_also_in_a_process_of_its_own() -> None:
     pinned = pinned_of({"auth-provider": {"name": "unknown"}})
     with pytest.raises(ClusterError) as in_subprocess:

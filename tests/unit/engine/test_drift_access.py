@@ -7,6 +7,8 @@ from tests.histories.pangolin import ANN
 from tests.support.narrowing import HOST, NO_REMOVALS, PASSWORD, TEAM, new_host
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 SSO = {"sso": "true"}
 OPS = {"sso_roles": "Ops"}
 

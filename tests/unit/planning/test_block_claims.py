@@ -7,6 +7,8 @@ import pytest
 from tests.histories.replaying import new_world
 from tests.histories.steps import Apply, Delete, Edit, Forbid, Set, Up
 
+pytestmark = pytest.mark.slow
+
 FACT = re.compile(r"pic blocks|(is|stays) blocked|is closed to|access true \(live")
 PLAN = re.compile(r"pic plans to block|is to be (kept )?(blocked|closed)|the access to blocked")
 REPORTS = ("diff", "diff --output markdown", "status", "explain a.example.com", "page")

@@ -218,6 +218,7 @@ def test_a_malformed_object_does_not_prevent_a_plan(
     assert as_text(planned(world, settings, schema))
 
 
+@pytest.mark.slow
 @FEW
 @given(st.lists(st.dictionaries(st.text(max_size=8), st.text(max_size=8), max_size=2), max_size=2))
 def test_malformed_files_do_not_prevent_a_snapshot(bodies: list[Raw]) -> None:

@@ -32,6 +32,8 @@ from tests.support.strategies import (
     worlds,
 )
 
+pytestmark = pytest.mark.slow
+
 AUTO = Settings()
 # What is wrong with the way in which a file writes an annotation cannot be wrong in a cluster.
 ONLY_IN_FILES = frozenset({Reason.ANNOTATION_NOT_TEXT, Reason.DUPLICATE_KEY})
@@ -53,7 +55,6 @@ def outcome(raw: RawSnapshot, settings: Settings, stack: str = STACK) -> tuple[P
     return planned, text_report.render_changes(difference), difference.digest
 
 
-@pytest.mark.slow
 @FEW
 @given(damaged_worlds() | worlds(), all_settings, all_schemas)
 def test_a_snapshot_file_plans_like_the_cluster(
@@ -113,7 +114,6 @@ def salted(value: object, at: str = "") -> object:
     return {**inner, **dict.fromkeys(("data", "tls", "token", APPLIED, UNKNOWN), SECRET)}
 
 
-@pytest.mark.slow
 @FEW
 @given(worlds())
 def test_a_file_contains_nothing_that_planning_does_not_read(world: World) -> None:

@@ -11,6 +11,8 @@ from pic.model.pass_through import OPTIONS, SSO_PROVIDER
 from pic.planning.sources import annotations
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 # A provider needs a login, which not every operator has. So it has a row in the table.
 PLAIN = [it.annotation for it in OPTIONS if it is not SSO_PROVIDER]
 PASSED_ON = [it for it in FEATURES if any(name in it.options for name in PLAIN)]

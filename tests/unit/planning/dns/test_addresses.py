@@ -10,6 +10,8 @@ from tests.histories.site import PIHOLE_URL
 from tests.support.controllers import HOST, stack_with_traefik
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 ONE, TWO, THREE = "192.0.2.1", "192.0.2.2", "192.0.2.3"
 HELD = 8  # the exit code
 

@@ -6,6 +6,8 @@ from tests.histories import dashboard
 from tests.support.gateway_stack import HOST, PROXY, printed_digests, stack_with_gateway
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 DIGESTS = {"[0-9a-f]{16}": "DIGEST"}
 CHECK = {"extAuth": {"http": {"backendRefs": [{"name": "auth", "port": 80}]}}}
 DEVS, WIDER = {"sso_roles": "Devs"}, {"sso_roles": "Ops", "rules": "allow path /api/*"}

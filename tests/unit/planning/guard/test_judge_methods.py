@@ -19,6 +19,8 @@ from tests.support.hand_made import WEB, HandMade
 from tests.support.publishing import HOST, LABEL, publishing
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 METHODS = {
     "sso": {"sso": "true"},
     "whitelist": {"whitelist_emails": "a@example.com"},
@@ -135,7 +137,6 @@ def stamp(context):
     return context.plan.register.hosts[HOST].access.password
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("first", "second", "stays"),
     [
@@ -154,7 +155,6 @@ def test_a_method_that_joins_or_replaces_a_login_waits(world, first, second, sta
     assert world.methods() == ({first, second} if stays else {second})
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("first", ["password", "whitelist"])
 def test_roles_beside_another_method_wait(world, first):
     world.ask(METHODS[first])
@@ -174,7 +174,6 @@ def test_a_public_host_gets_any_methods_at_once_and_loses_all_but_the_last(world
     assert world.methods() == {"password"}
 
 
-@pytest.mark.slow
 def test_the_last_method_stays_with_its_stamp_until_its_end_is_acknowledged(world):
     before = stamp(world.ask(LOCK))
     world.rotate("2")
@@ -207,7 +206,6 @@ def test_a_rotation_that_has_failed_is_tried_again(world, noted):
     assert world.publisher.read_context().changes.names == {HOST}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "methods"),
     [(None, None), ({}, set()), (LOCK, {"password"}), (METHODS["sso"], {"sso"})],
@@ -225,7 +223,6 @@ def test_a_missing_secret_changes_no_login_and_says_what_that_means(world, befor
     assert OTHER in context.plan.register.hosts
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "other",
     [{"password_secret_ref": "gate"}, *(METHODS[it] for it in ("sso", "whitelist", "pincode"))],
@@ -239,7 +236,6 @@ def test_an_ingress_with_another_login_never_widens_a_host(world, other):
     assert says(said(context, Reason.ANNOTATION_CONFLICT))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("other", "methods"),
     [({}, {"password", "sso"}), (LOCK, {"password"}), (METHODS["sso"], {"sso"})],
@@ -250,7 +246,6 @@ def test_a_host_has_the_methods_that_each_of_its_logins_has(world, other, method
     assert world.methods() == methods
 
 
-@pytest.mark.slow
 def test_a_credential_that_was_set_by_hand_stays_and_counts_as_a_login(world):
     world.ask({})
     ours = HandMade(world.publisher.client.reader, world.publisher.id_of(), "")
@@ -261,7 +256,6 @@ def test_a_credential_that_was_set_by_hand_stays_and_counts_as_a_login(world):
     assert (held(world.ask(LOCK)), world.methods()) == (["password added"], {"pincode"})
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("asked", "waits"), [({}, "public"), (LOCK, "password added"), (METHODS["sso"], None)]
 )
@@ -276,7 +270,6 @@ def test_a_resource_that_is_taken_over_keeps_who_passes(world, asked, waits):
     assert (world.row().id, world.methods()) == (made.id, {"sso"})
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("asked", "level", "methods"),
     [
@@ -296,7 +289,6 @@ def test_a_private_host_becomes_public_by_one_acknowledgement(world, asked, leve
     assert world.methods() == methods
 
 
-@pytest.mark.slow
 def test_neither_a_lost_resource_nor_time_makes_a_private_host_public(world):
     world.ask(PRIVATE)
     world.delete(world.row().id)
@@ -315,7 +307,6 @@ def test_a_private_host_whose_ingress_comes_back_as_a_public_one_waits(world):
     assert (len(held(world.ask({}))), world.methods()) == (1, None)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "before", [{}, {"sso_roles": "Devs", **LOCK}, {"rules": "- deny ip 192.0.2.1"}]
 )
@@ -325,7 +316,6 @@ def test_a_host_becomes_private_at_once(world, before):
     assert (held(world.ask(PRIVATE)), world.methods()) == ([], {"private"})
 
 
-@pytest.mark.slow
 def test_a_host_that_would_be_private_for_others_stays_as_it_is(world):
     world.ask(LOCK)
 
@@ -337,7 +327,6 @@ def test_a_host_that_would_be_private_for_others_stays_as_it_is(world):
     assert world.methods() == {"private"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("before", "methods"), [({}, {"sso"}), (LOCK, {"password"})])
 @pytest.mark.parametrize("flaw", [{"tunnel_name": "none"}, {"rules": "- deny ip 192.0.2.1"}])
 def test_a_host_that_cannot_become_private_has_a_login_and_says_so(world, before, methods, flaw):
@@ -349,7 +338,6 @@ def test_a_host_that_cannot_become_private_has_a_login_and_says_so(world, before
     assert says(said(context, Reason.PROTECTION_UNSUPPORTED), HOST)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("asked", [{"tunnel_name": "none", **LOCK}, MISSING, {"visibility": "x"}])
 def test_a_held_private_host_stays_private(world, asked):
     world.ask(PRIVATE)
@@ -357,7 +345,6 @@ def test_a_held_private_host_stays_private(world, asked):
     assert (bool(world.ask(asked).changes), world.methods()) == (False, {"private"})
 
 
-@pytest.mark.slow
 def test_the_move_of_a_private_host_names_its_visibility_and_needs_one_acknowledgement(world):
     world.ask(PRIVATE)
 
@@ -368,7 +355,6 @@ def test_the_move_of_a_private_host_names_its_visibility_and_needs_one_acknowled
     assert world.methods() == set()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "asked", "methods"),
     [
@@ -401,7 +387,6 @@ def with_ports(world, listed, namespace="prod", **settings):
     return world.deploy(**settings)
 
 
-@pytest.mark.slow
 def test_ports_count_against_the_limit_of_removals(world):
     with_ports(world, ",".join(f"{5000 + it}:80" for it in range(7)))
 
@@ -441,7 +426,6 @@ def test_a_public_host_that_gets_sso_beside_a_missing_secret_is_told_so(world):
     assert says(said(context, Reason.SECRET_UNUSABLE), HOST, "sso")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "after", "outcome"),
     [

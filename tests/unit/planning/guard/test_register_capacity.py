@@ -30,6 +30,8 @@ from tests.support.memories import CLUSTER, NOW, OURS, STACK_ID, entry, register
 from tests.support.publishing import publishing
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 SETTINGS = Settings(stack_id=STACK_ID, register_namespace="pic")
 
 
@@ -100,7 +102,6 @@ def reread(written):
     return stored_form.read([body(data)])[OURS.stack]
 
 
-@pytest.mark.slow
 def test_a_bucket_of_ten_thousand_hosts_with_a_hundred_rules_each_forgets_nothing() -> None:
     # A sixteenth is 625; the fullest bucket has some more.
     plan = planned([resource(it, "prod", addresses(it)) for it in hosts(700)])
@@ -116,7 +117,6 @@ def filled():
     return wanted, planned(wanted)
 
 
-@pytest.mark.slow
 def test_a_tenant_who_fills_a_bucket_waits_and_others_do_not(filled) -> None:
     wanted, first = filled
     others = [resource(it, "shop", addresses(it)) for it in hosts(8, "shop")]

@@ -16,6 +16,8 @@ from tests.support.pangolin_server import on_each_profile
 from tests.support.publishing import HOST, publishing
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 NEW = "new.example.com"
 SHOP = service() | {"metadata": {"name": "shop", "namespace": "prod"}}
 OFFICE = ("allow cidr 10.0.0.0/8", "deny cidr 0.0.0.0/0", "deny cidr ::/0")
@@ -228,7 +230,6 @@ def test_a_host_that_the_same_run_takes_over_counts(publisher):
     assert NEW in deploy(publisher, imported, ALIAS, take_over=("a.example.com",))
 
 
-@pytest.mark.slow
 def test_the_watcher_sees_a_password_that_is_newer_than_its_last_reading():
     protected = Apply("red/a"), Watch(), Edit("a", "password", value=True)
 
@@ -266,7 +267,6 @@ def add_gateway(stack, target):
     stack.settings |= {"sources": ["ingress", "httproute"], "gateways": [entry]}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("way", "old_route"),
     [
@@ -305,7 +305,6 @@ def test_namespace_and_backend_are_those_of_the_route(way, old_route, part, valu
         assert NEW not in [held["host"] for held in stack.diff()["held"]]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("other_route", ["stays", "goes"])
 def test_a_second_name_that_exposes_another_route_needs_one_approval(other_route):
     with controllers.stack_with_traefik() as stack:

@@ -18,6 +18,7 @@ def edit_last_rule(store, **fields):
     policy.rules[max(policy.rules)].update(fields)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("way", "match", "value"),
     [

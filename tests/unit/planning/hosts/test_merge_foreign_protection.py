@@ -152,6 +152,7 @@ def put_with_login(lab, name, path="/"):
     lab.put("Ingress", "red", name, with_metadata(body, annotations=LOGIN))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("setting", ["", "hold"])
 @pytest.mark.parametrize(("from_dashboard", "stays_closed"), [("link", True), ("password", False)])
 def test_a_closed_host_does_not_return_as_a_public_one(

@@ -18,6 +18,8 @@ from tests.histories.steps import (
 )
 from tests.support.commits import stack_file
 
+pytestmark = pytest.mark.slow
+
 SSO, PASSWORD = {"sso": "true"}, {"password-secret-ref": "door"}
 
 
@@ -41,7 +43,6 @@ def test_an_organisation_without_a_status_hides_no_opening(repo):
     assert reasons(repo) == []
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "lack", "remedy"),
     [

@@ -5,6 +5,8 @@ import pytest
 from tests.support.commits import ingress, stack_file
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 AUTH_URL = "nginx.ingress.kubernetes.io/auth-url"
 
 

@@ -4,6 +4,8 @@ import pytest
 
 from tests.support.commits import ingress
 
+pytestmark = pytest.mark.slow
+
 QUIET = "--expect-no-changes"
 FLUX = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nspec: "
 ARGO = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nspec: "
@@ -13,7 +15,6 @@ OF_ARGO = {"app.yaml": ARGO + "{source: {path: deploy/shop}, destination: {names
 OVERLAYS = {f"{it}/kustomization.yaml": f"namespace: {it}\nresources: [../shop]" for it in "ab"}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "namespace"),
     [

@@ -6,6 +6,8 @@ import pytest
 
 from tests.support.commits import ingress, stack_file
 
+pytestmark = pytest.mark.slow
+
 STACK = "stacks/Pulumi.prod.yaml"
 PANGOLIN = {"url": "https://p.example.com", "apiUrl": "https://api.example.com", "org": "acme"}
 bases = pytest.mark.parametrize("base", ["main", "../main/deploy"])

@@ -7,6 +7,8 @@ import pytest
 
 from tests.support.commits import ingress
 
+pytestmark = pytest.mark.slow
+
 
 def test_what_the_target_branch_has_gained_is_not_removed(repo):
     repo.git("branch", "feature")
@@ -73,7 +75,6 @@ def test_a_shallow_clone_is_named(repo, monkeypatch, base):
     assert "shallow" in repo.error(base=base)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("depth", ["--depth=1", "--single-branch"])
 @pytest.mark.parametrize("base", ["origin/main", "origin/main~1", "main", "its hash"])
 def test_the_advised_fetch_works_in_a_clone_of_one_branch(repo, monkeypatch, depth, base):
@@ -96,7 +97,6 @@ def test_the_advised_fetch_works_in_a_clone_of_one_branch(repo, monkeypatch, dep
     assert repo.changes(base=other or base) == {"created": ["shop"]}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("base", "manifests", "cause"),
     [

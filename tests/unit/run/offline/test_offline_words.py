@@ -4,6 +4,8 @@ import pytest
 
 from tests.support.commits import PREFIX, ingress, stack_file
 
+pytestmark = pytest.mark.slow
+
 ALLOW_LIST = "[allow cidr 203.0.113.0/24, deny cidr 0.0.0.0/0, deny cidr ::/0]"
 
 
@@ -13,7 +15,6 @@ def change(repo, before, after):
     repo.write("deploy/web.yaml", after)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "after", "opens"),
     [

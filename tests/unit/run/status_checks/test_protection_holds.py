@@ -8,6 +8,8 @@ from tests.histories import objects
 from tests.support.controllers import HOST, MIDDLEWARES, stack_with_traefik
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 OTHER = "b.example.com"
 WITH_PLUGIN = {MIDDLEWARES: "red-plugin@kubernetescrd"}
 PASSWORD = {"password": "made by hand"}

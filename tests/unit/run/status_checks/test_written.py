@@ -90,6 +90,7 @@ DASHBOARD_EDITS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("enter_state", [delete_the_ingress, delete_the_annotations])
 @pytest.mark.parametrize("edit", DASHBOARD_EDITS)
 def test_the_deployed_access_counts_while_nothing_else_is_written(host, enter_state, edit):
@@ -104,6 +105,7 @@ def test_the_deployed_access_counts_while_nothing_else_is_written(host, enter_st
     assert host.check_status() == FAILS
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("enter_state", [delete_the_ingress, delete_the_annotations])
 @pytest.mark.parametrize("edit", DASHBOARD_EDITS)
 def test_an_edit_does_not_become_the_deployed_access_during_a_hold(host, enter_state, edit):
@@ -129,6 +131,7 @@ def test_a_role_from_the_dashboard_goes_while_the_loss_of_the_login_is_held(host
     assert host.admitted == {"ops"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("login", [SSO, {"sso_roles": "Ops"}])
 def test_the_access_of_a_deleted_gateway_counts_as_written(host, login):
     host.way = "gateway"

@@ -14,6 +14,8 @@ from tests.support.controllers import ADDRESS, HOST, PORTS, TRAEFIK, stack_with_
 from tests.support.fakes import run_pic
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 OPEN = ("open", ADDRESS)
 SSO, ENABLED, REGISTER = f"{PREFIX}sso", f"{PREFIX}enabled", "pihole.io/register"
 LOOK_ALIKES = [f"{PREFIX}allowed-emails", "pangolin.io/sso", "pangolin.io/auth-secret", "sso"]

@@ -214,6 +214,7 @@ def test_a_route_of_another_namespace_never_blocks_the_host(stack):
     assert (stack.up(), stack.route(), stack.pic("status").code) == (0, OPEN, 6)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("days", [0, 10])
 @pytest.mark.parametrize("key", ["red/web", "blue/main"])
 def test_a_host_does_not_return_without_its_login(stack, key, days):
@@ -227,6 +228,7 @@ def test_a_host_does_not_return_without_its_login(stack, key, days):
     assert (stack.up(acknowledge=digest), stack.notices(), stack.route()) == (0, {}, OPEN)
 
 
+@pytest.mark.slow
 def test_the_holds_of_a_host_that_is_not_live_say_that_they_pass_only_together(stack):
     stack.site.delete("Ingress", "red", "web")
     stack.up()

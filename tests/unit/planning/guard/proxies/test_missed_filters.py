@@ -7,6 +7,8 @@ import pytest
 from tests.support.controllers import ADDRESS, HOST, MIDDLEWARES, TRAEFIK, stack_with_traefik
 from tests.support.gateway_stack import stack_with_gateway
 
+pytestmark = pytest.mark.slow
+
 OPEN, BLOCKED = ("open", ADDRESS), ("blocked", ADDRESS)
 LOST, FILE = "ProxyLoginLost", "authelia@file"
 CHECK = {"forwardAuth": {"address": "http://auth"}}

@@ -8,6 +8,8 @@ from pic.model.register import choose_bucket
 from tests.support.controllers import ADDRESS, HOST, MIDDLEWARES, stack_with_traefik
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 OPEN = ("open", ADDRESS)
 PLUGIN = {MIDDLEWARES: "red-bouncer@kubernetescrd"}
 DIGESTS = {"[0-9a-f]{16}": "DIGEST"}
