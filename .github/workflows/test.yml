@@ -18,6 +18,7 @@ jobs:
         arguments:
           - lint docs-site
           - servers test test-rest
+          - test-stranger # installs the newest Python, and runs make test on it
           - test-engine TESTS='tests/engine/test_[a-l]*.py'
           - test-engine TESTS='tests/engine/test_[!a-l]*.py'
           - test-engine WEEKLY=no TESTS='tests/cluster tests/browser tests/toolchain'
@@ -34,8 +35,8 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-python@ece7cb06caefa5fff74198d8649806c4678c61a1 # v6.3.0
         with: {python-version: "3.11"}
-      # Without this, Ubuntu gives the tests of the runners no network namespace.
-      - if: startsWith(matrix.arguments, 'test-runners')
+      # Without this, Ubuntu gives these jobs no network namespace.
+      - if: startsWith(matrix.arguments, 'test-runners') || matrix.arguments == 'test-stranger'
         run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
       # make servers unpacks some packages, and can refresh their lists only as root.
       # The runner's image has Chromium and PostgreSQL.

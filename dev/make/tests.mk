@@ -1,6 +1,6 @@
 ##@ More checks (tests/README.md)
 
-.PHONY: ci ci-start ci-rest test-all test-rest test-engine types types-darwin tutorial cases compare test-fast test-newest test-traefik test-runners test-node test-pangolin record-pangolin
+.PHONY: ci ci-start ci-rest test-all test-rest test-engine types types-darwin tutorial cases compare test-fast test-newest test-stranger test-traefik test-runners test-node test-pangolin record-pangolin
 
 # The modules whose server can be a real Pangolin. The tests of safety make thousands of changes, in the simulated one.
 REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
@@ -8,7 +8,7 @@ REAL := tests/dev/test_pangolin_api.py tests/dev/test_pangolin_api_routes.py \
   tests/engine/test_component.py tests/engine/test_job_account.py --ignore-glob '*/test_*_safety.py'
 
 ci: export PIC_NEEDS_PROGRAMS = 1
-ci: setup ## Runs lint, docs-site and test-all, without coverage, test-newest and the weekly tests
+ci: setup ## Runs lint, docs-site, test-stranger and test-all, without coverage, test-newest and the weekly tests
 	@$(MAKE) --no-print-directory ci-start
 	@$(MAKE) --no-print-directory test
 	@$(MAKE) --no-print-directory ci-rest
@@ -18,6 +18,7 @@ ci-start: setup ## Runs the steps of ci before make test
 	@$(MAKE) --no-print-directory --jobs 3 engine lint servers docs-site
 
 ci-rest: ## Runs the steps of ci after make test
+	@$(MAKE) --no-print-directory test-stranger
 	@$(MAKE) --no-print-directory test-all PYTHON_STEP=test-rest WEEKLY=no
 
 test-all: toolchain servers ## Runs test-python with coverage, and the tests on the real engine; needs Linux and Go
@@ -50,6 +51,9 @@ test-fast: test ## Is another name for test
 
 test-newest: toolchain ## Tests the program, the providers and the driver with the newest Pulumi SDKs
 	@dev/checks/newest_sdks.sh
+
+test-stranger: setup ## Runs make test on the newest Python, in awkward surroundings; ARGS="--python 3.13"
+	@$(PY) -m dev.checks.stranger $(ARGS)
 
 test-traefik: toolchain servers ## Compares plans with a real Traefik; SETUPS=500 SEED=1
 	@$(PY) -m tests.traefik --count $(or $(SETUPS),500) --seed $(SEED) $(ARGS)
