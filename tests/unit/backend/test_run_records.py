@@ -62,6 +62,7 @@ def test_a_record_has_an_owner_once_the_supervisor_has_added_it(
     assert run_records.read(folder, OTHER) == ()
 
 
+@pytest.mark.linux
 def test_the_first_event_of_the_engine_ends_the_time_in_which_it_took_its_lock(
     folder: Path,
 ) -> None:

@@ -161,6 +161,7 @@ def record(checkout: FakeCheckout, pid: int, start: int | None) -> None:
     (folder / "runs" / name).write_text(json.dumps(fields))
 
 
+@pytest.mark.linux
 def test_the_lock_of_a_process_that_has_ended_is_a_failure(checkout: FakeCheckout) -> None:
     pid = ended_process_id()
     record(checkout, pid, 1)
@@ -170,6 +171,7 @@ def test_the_lock_of_a_process_that_has_ended_is_a_failure(checkout: FakeCheckou
     assert fails(findings(checkout)[2], "locks", *facts, varying=without(pid))
 
 
+@pytest.mark.linux
 def test_the_lock_of_a_running_process_passes(checkout: FakeCheckout) -> None:
     record(checkout, os.getpid(), processes.read_start_ticks(os.getpid()))
     checkout.lock("one", lock(os.getpid()))

@@ -136,6 +136,7 @@ def test_a_new_stack_is_not_selected() -> None:
     assert error_of(make_engine(cli).create) == (EngineError, "no access")
 
 
+@pytest.mark.linux
 def test_a_run_saves_its_state_once_and_reports_progress_for_each_event() -> None:
     cli = FakeCli(one_step("create", urn(A)))
     progress: list[int] = []

@@ -86,6 +86,7 @@ def engine_of(cli: FakeCli, runtime: Path, url: str = ELSEWHERE) -> Engine:
     return replace(make_engine(cli, {"PULUMI_BACKEND_URL": url}), runtime_folder=runtime)
 
 
+@pytest.mark.linux
 def test_a_lock_of_a_live_or_unknown_run_is_an_error(runtime: Path) -> None:
     here, pid = HERE, os.getpid()
     cli = FakeCli(
@@ -102,6 +103,7 @@ def test_a_lock_of_a_live_or_unknown_run_is_an_error(runtime: Path) -> None:
     assert says(unnamed, *WAYS_OUT)
 
 
+@pytest.mark.linux
 def test_only_a_lock_whose_run_pic_sees_is_called_live(tmp_path: Path) -> None:
     runtime = record_ended(tmp_path, ELSEWHERE, "2100-01-01")
     (path,) = (runtime / "runs").iterdir()
@@ -115,6 +117,7 @@ def test_only_a_lock_whose_run_pic_sees_is_called_live(tmp_path: Path) -> None:
     assert says(message, "prod", *owner(HERE, os.getpid()), varying=THIS_RUN)
 
 
+@pytest.mark.linux
 def test_where_pic_reaches_no_locks_all_must_be_dead_and_the_cli_removes_them(
     runtime: Path,
 ) -> None:
@@ -124,6 +127,7 @@ def test_where_pic_reaches_no_locks_all_must_be_dead_and_the_cli_removes_them(
     assert cli.command_lines == [UP, "cancel --yes --stack prod", UP]
 
 
+@pytest.mark.linux
 def test_dead_locks_are_removed_only_once(runtime: Path) -> None:
     cli = FakeCli(locked((HERE, ENDED)), CliAnswer(), locked((HERE, ENDED)))
     stuck = FakeCli(locked((HERE, ENDED)), CliAnswer(err="error: no access", code=255))
@@ -138,6 +142,7 @@ def test_dead_locks_are_removed_only_once(runtime: Path) -> None:
     )
 
 
+@pytest.mark.linux
 def test_only_the_dead_lock_goes_where_pic_reaches_the_locks(tmp_path: Path) -> None:
     url = f"file://{tmp_path}"
     runtime = record_ended(tmp_path, url, "2100-01-01")
@@ -156,6 +161,7 @@ def test_only_the_dead_lock_goes_where_pic_reaches_the_locks(tmp_path: Path) -> 
     assert cli.command_lines == [UP, UP]
 
 
+@pytest.mark.linux
 def test_an_abandoned_lock_of_an_unknown_run_is_removed_only_with_an_age_limit(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -178,6 +184,7 @@ def test_an_abandoned_lock_of_an_unknown_run_is_removed_only_with_an_age_limit(
 
 
 @pytest.mark.parametrize(("code", "left"), [(0, 0), (255, 1)])
+@pytest.mark.linux
 def test_a_record_goes_with_a_run_that_succeeds(tmp_path: Path, code: int, left: int) -> None:
     cli = FakeCli(CliAnswer(code=code))
     folder = private_folder.prepare(tmp_path / "pic")
