@@ -99,3 +99,12 @@ def test_a_login_that_waits_lets_the_same_visitors_pass(sso: bool, access: Acces
     assert verdicts(planned) == [(Verdict.WEAKENED, "public")]
     assert planned.register is not None
     assert planned.register.hosts[HOST] == stays
+
+
+def test_a_host_whose_password_cannot_be_kept_in_place_is_not_published() -> None:
+    # pic has not read this resource from Pangolin, so it cannot rely on a block.
+    protected = entry(HOST, access=Access(password="prod/door@1"))  # noqa: S106 - a Secret's name
+
+    planned = plan(cluster([ingress(HOST)], [live(HOST)], [protected]))
+
+    assert (verdicts(planned), planned.resources) == ([(Verdict.WEAKENED, "public")], ())

@@ -2,8 +2,11 @@
 
 import pytest
 
+from pic.run.status_checks.written import WrittenAccessReader
 from tests.histories import dashboard
 from tests.histories.pangolin import ANN
+from tests.support.deployed import make_context, make_live, wanted
+from tests.support.memories import entry
 from tests.support.narrowing import HOST, NO_REMOVALS, PASSWORD, TEAM, UNRELATED_MISTAKE, new_host
 from tests.support.rebuilding import digest
 
@@ -191,3 +194,12 @@ def test_a_change_in_pangolin_that_defeats_no_annotation_is_no_error(host, enter
 
     host.lab.up()
     assert host.read_status()[1]["state"] != "error"
+
+
+def test_a_host_without_a_source_has_to_meet_only_its_deployed_access():
+    live, remembered = make_live(wanted(HOST)), entry(HOST, sso=True)
+    reader = WrittenAccessReader(make_context((live,), ()))
+
+    [expected] = reader.list_expectations(live, remembered, None)
+
+    assert (expected.is_deployed, expected.policy) == (True, remembered.declared)

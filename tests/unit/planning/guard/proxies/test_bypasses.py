@@ -1,9 +1,12 @@
 """A new class must not lead visitors around what the proxy has asked of them."""
 
 import json
+from types import SimpleNamespace
 
 import pytest
 
+from pic.model.register import ProxyEntry
+from pic.planning.guard.proxies.bypasses import make_filter_entry
 from tests.support.controllers import ADDRESS, HOST, MIDDLEWARES, TRAEFIK, stack_with_traefik
 from tests.support.wording import says
 
@@ -84,3 +87,17 @@ def test_another_port_with_the_same_login_is_no_detour(stack):
     stack.up()
 
     assert stack.held(controllers=[{**TRAEFIK, "service": "edge/traefik:80"}]) == {}
+
+
+@pytest.mark.parametrize(
+    ("address", "expected"),
+    [
+        ("traefik:443", ProxyEntry("traefik:443", logins=("door",), filters=("lan",))),
+        ("nginx:443", ProxyEntry("nginx:443")),
+    ],
+)
+def test_filters_are_remembered_only_for_their_own_proxy(address, expected):
+    before = ProxyEntry("traefik:443", logins=("door",), filters=("lan",))
+    without_filters = SimpleNamespace(proxy=SimpleNamespace(address=address), filters=())
+
+    assert make_filter_entry(without_filters, before) == expected

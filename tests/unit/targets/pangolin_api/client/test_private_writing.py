@@ -1,4 +1,4 @@
-"""Private resources are created as they are wanted."""
+"""Private resources are created as they are wanted, and really deleted."""
 
 import pytest
 
@@ -47,3 +47,16 @@ def test_only_a_429_is_repeated_and_not_for_ever(status: int, attempts: int) -> 
             private_writing.create_resource(client.reader, wanted(private=True), lambda _: None)
 
         assert len(server.writes) == attempts
+
+
+def test_a_deletion_counts_only_once_the_resource_is_gone() -> None:
+    with pangolin() as (server, client):
+        number = private_writing.create_resource(client.reader, wanted(private=True))
+        server.inject(Fault("answer", method="DELETE", status=200, body={"data": None}))
+
+        with pytest.raises(PangolinError):
+            private_writing.delete_resource(client.reader, number)
+        assert [row.id for row in private.fetch_resources(client.reader)] == [number]
+
+        private_writing.delete_resource(client.reader, number)
+        assert list(private.fetch_resources(client.reader)) == []
