@@ -4,7 +4,6 @@ import base64
 import json
 import os
 import re
-import select
 import signal
 import socket
 import ssl
@@ -21,6 +20,7 @@ from dev.controlplane import ControlPlane, ControlPlaneError
 from dev.controlplane.ports import ReservedPort
 from dev.controlplane.workdir import WorkDir
 from dev.toolchain import ControlPlaneBinaries, resolve_controlplane
+from tests.support.waiting import is_gone, until
 
 ROOT = Path(__file__).parents[2]
 SECONDS = 20
@@ -241,6 +241,7 @@ with ControlPlane(crds=None) as plane:
 """
 
 
+@pytest.mark.linux
 def test_nothing_outlives_a_killed_process(tmp_path: Path) -> None:
     with subprocess.Popen(
         [sys.executable, "-c", OWNER],
@@ -250,15 +251,12 @@ def test_nothing_outlives_a_killed_process(tmp_path: Path) -> None:
         stdout=subprocess.PIPE,
     ) as owner:
         assert owner.stdout is not None
-        handles = [os.pidfd_open(pid) for pid in json.loads(owner.stdout.readline())]
+        pids = json.loads(owner.stdout.readline())
+        assert [is_gone(pid) for pid in pids] == [False] * 3
         owner.kill()
 
-    ended = [select.select([handle], [], [], SECONDS)[0] for handle in handles]
+    until(lambda: all(map(is_gone, pids)), "the control plane has ended")
 
-    assert ended == [[handle] for handle in handles]
-    assert len(ended) == 3
-    for handle in handles:
-        os.close(handle)
     assert [path.name[:17] for path in tmp_path.iterdir()] == ["pic-controlplane-"]
     workdir = WorkDir(tmp_path)  # the next control plane does the same
     assert list(tmp_path.iterdir()) == [workdir.path]
