@@ -75,7 +75,7 @@ def test_the_login_stays_when_its_annotation_is_deleted(tmp_path: Path) -> None:
 
 def test_the_limit_on_removals_is_the_default() -> None:
     defaults, _ = parse({}, {})
-    ((hours, hosts, percent),) = re.findall(r"(\d+) hours\D+(\d+) hosts\D+(\d+) %", README)
+    ((hosts, hours, percent),) = re.findall(r"(\d+) hosts\D+(\d+) hours\D+(\d+) %", README)
     named = {
         "removalWindow": f"{hours}h",
         "maxRemovals": hosts,
