@@ -1,6 +1,7 @@
 """Says why a run failed. Apart from `common`, so that `pic --help` loads no planning."""
 
 import argparse
+import os
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -42,6 +43,18 @@ def silence_memory_errors() -> Iterator[None]:
         yield
     finally:
         sys.unraisablehook = before
+
+
+def discard_unwritable_output() -> None:
+    """Drop the output that a closed pipe or a full disk does not take.
+
+    Python would try again at exit, and then replace the run's exit code by 120.
+    """
+    try:
+        if sys.stdout is not None:
+            sys.stdout.flush()
+    except OSError:
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
 
 
 def log_failure(

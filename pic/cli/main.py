@@ -325,8 +325,7 @@ def _run_verb(options: argparse.Namespace, environment: Mapping[str, str]) -> in
         exits.log_failure(options, exits.format_error(error, options), error.exit_code, digest)
         return error.exit_code
     except BrokenPipeError:
-        # The reader, such as `head`, has closed the pipe. Python would flush into it at exit.
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        # The reader, such as `head`, has closed the pipe.
         return 0
     except MemoryError as error:
         # The frames hold what has filled the memory.
@@ -342,6 +341,8 @@ def _run_verb(options: argparse.Namespace, environment: Mapping[str, str]) -> in
             raise
         logs.log(logs.ERROR, "unexpected error", error=traceback.format_exc(), exit_code=1)
         return 1
+    finally:
+        exits.discard_unwritable_output()
     return exit_code
 
 
