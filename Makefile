@@ -44,6 +44,8 @@ $(VENV)/.ready $(TRY)/.ready $(PUBLISHING)/.ready:
 	@$(if $(filter pyproject.toml,$^),dev/setup/install.sh $(@D) --no-build-isolation --editable .)
 	@touch $@
 
+# Other programs read this variable too, and accept levels that pic refuses.
+try: export LOG_LEVEL = info
 try: $(TRY)/.ready ## Shows what pic would expose for example files; MANIFESTS=FOLDER
 	$(TRY)/bin/python -m pic plan --offline --manifests $(MANIFEST_PATHS) $(ARGS)
 
