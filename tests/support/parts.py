@@ -10,11 +10,8 @@ import pytest
 
 TESTS = Path(__file__).parents[1]
 QUICK_FOLDERS = (
-    "cases",
     "scenarios",
     "whole_runs",
-    "unit/backend",
-    "unit/cluster",
     "unit/core",
     "unit/engine",
     "unit/model",
@@ -29,11 +26,18 @@ QUICK_FOLDERS = (
 )
 # These lie within quick folders, but test optional features, or make many whole runs.
 LEFT_OUT_FOLDERS = (
+    "unit/planning/dns",
     "unit/planning/explain",
     "unit/planning/hosts/controllers",
     "unit/planning/hosts/gateway",
+    "unit/planning/hosts/proxies",
     "unit/planning/hosts/public_ports",
+    "unit/planning/sources/foreign",
+    "unit/report/explain",
+    "unit/report/policies",
     "unit/snapshot/files",
+    "unit/snapshot/gateways",
+    "unit/snapshot/proxies",
     "unit/targets/pangolin_api",
     "unit/targets/pihole",
 )

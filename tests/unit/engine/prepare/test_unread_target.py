@@ -9,6 +9,8 @@ import pytest
 from tests.histories.site import PANGOLIN_URL, PIHOLE_URL
 from tests.support.rebuilding import digest, host, new_lab
 
+pytestmark = pytest.mark.slow
+
 A, B, C = map(host, "abc")
 ELSEWHERE = {"piholeTargetIp": "192.168.0.10", "maxRetargeted": 0}
 
@@ -35,7 +37,6 @@ def down_until_the_engine_runs(lab, url):
         yield
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("loses_state", [False, True])
 def test_pihole_gets_no_write_and_pangolin_its_changes(lab, loses_state):
     lines, held = lab.lines, lab.up(**ELSEWHERE)

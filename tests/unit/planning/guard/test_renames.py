@@ -12,6 +12,8 @@ from tests.support.publishing import publishing
 from tests.support.routes import THROUGH, World
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 NEW, STAYS = "new.example.com", ingress("stays", "stays.example.com")
 SHOP = service() | {"metadata": {"name": "shop", "namespace": "prod"}}
 
@@ -128,7 +130,6 @@ def test_a_rename_is_no_way_to_the_name_of_a_server(publisher):
     assert [it.verdict for plan in plans for it in of_new_names(plan)] == [Verdict.SHADOWING] * 2
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("keeps_login", "code"), [(True, 0), (False, 8)])
 def test_the_login_of_a_proxy_is_inherited(keeps_login, code):
     with stack_with_traefik() as stack:

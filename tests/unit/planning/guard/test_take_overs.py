@@ -13,6 +13,8 @@ from tests.support.hand_made import ELSEWHERE, HOST, WEB, HandMade
 from tests.support.publishing import SITE, publishing
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 HOOK = {"path": "/hook", "pathMatchType": "prefix"}
 TRAEFIK = {"ip": "traefik.edge.svc", "port": 443, "method": "https"}
 
@@ -219,7 +221,6 @@ def test_another_host_header_led_to_other_routes_of_the_proxy(stack, header, is_
     assert bool(stack.held()) is is_held
 
 
-@pytest.mark.slow
 def test_one_digest_approves_the_new_paths_and_a_shared_route(stack):
     made = by_hand(stack, [TRAEFIK | HOOK])
     stack.ingress("blue/web2")

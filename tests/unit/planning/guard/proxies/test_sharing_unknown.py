@@ -5,6 +5,8 @@ import pytest
 from tests.support.controllers import ADDRESS, HOST, MIDDLEWARES, NGINX, TRAEFIK, stack_with_traefik
 from tests.support.wording import says
 
+pytestmark = pytest.mark.slow
+
 OPEN, BLOCKED = ("open", ADDRESS), ("blocked", ADDRESS)
 PLUGIN = {MIDDLEWARES: "red-bouncer@kubernetescrd"}
 DIGESTS = {"[0-9a-f]{16}": "DIGEST"}
@@ -21,7 +23,6 @@ def trusting(*names, **entry):
     return [{**TRAEFIK, **entry, "trusted": list(names)}]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", ["red-bouncer@kubernetescrd", "red-new@kubernetescrd", "a@file"])
 def test_a_new_host_waits_for_an_approval_or_for_the_settings(stack, name):
     stack.middleware("new", inventedNextYear={})
@@ -66,7 +67,6 @@ def test_a_public_route_that_gains_a_plugin_stays_with_a_warning(stack):
     assert [*stack.notices()] == ["UnknownFilter"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("way_out", ["approve", "vouch", "delete"])
 def test_a_new_route_of_the_owner_blocks_the_host_until_that_is_settled(stack, way_out):
     stack.exposed()
