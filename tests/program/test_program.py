@@ -303,7 +303,7 @@ def test_the_register_comes_first_and_no_host_follows_if_it_fails(api: Api, tmp_
         lambda: program.run(environment), BOUND, faults=Faults(fails="register-7")
     )
 
-    assert sorted(registered.order) == ["cluster", "register-7", "register-c"]
+    assert registered.order == ["cluster", "register-7", "register-c"]
     assert UNREGISTERED in str(registered.error)
     assert [it["object"]["metadata"]["name"] for it in registered.register] == [
         "pic-prod-7",
