@@ -112,7 +112,7 @@ class Resources:
             raise schema.invalid("Cannot update proxyPort")
         self._refuse_name(row, body.get("niceId"))
         if body.get("stickySession"):
-            self._store.served = routes_of(self._store)
+            self._store.served = routes_of(self._store, self._version)
         self._store.erase_own(row["resourceId"])
         row.update(body)
         shown = self._row(row["resourceId"], is_bare=True)

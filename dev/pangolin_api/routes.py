@@ -12,6 +12,7 @@ from dataclasses import dataclass, replace
 from urllib.parse import unquote
 
 from dev.pangolin_api.messages import Row
+from dev.pangolin_api.profiles import V1_22, Version
 from dev.pangolin_api.store import PORTS, Store
 from dev.pangolin_api.visitors import Access, Gate, Reach, Visitor
 
@@ -103,7 +104,7 @@ def _matches(kind: str, value: str, host: str, path: str) -> bool:
             return re.search(value, path) is not None
 
 
-def routes_of(store: Store) -> tuple[Route, ...]:
+def routes_of(store: Store, version: Version) -> tuple[Route, ...]:
     """Return the routers of all resources, sorted by host, priority and rule."""
     resources, sites = store.resources, store.sites
     pools: dict[int, list[Row]] = {}
@@ -119,7 +120,8 @@ def routes_of(store: Store) -> tuple[Route, ...]:
         elif host not in gates:  # of two resources of one host, Badger finds the older one
             links = [row["accessToken"] for row in store.links_of(number)]
             policy = store.in_force(number)
-            gates[host] = Gate.of(policy, is_blocked=resource["blockAccess"], links=links)
+            gate = Gate.of(policy, is_blocked=resource["blockAccess"], links=links)
+            gates[host] = replace(gate, decodes_rules=version > V1_22)
         if resource["enabled"] and host and resource["mode"] == "http":
             routers += [
                 Route(

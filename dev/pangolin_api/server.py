@@ -167,7 +167,7 @@ class Pangolin:
     def routes(self) -> tuple[Route, ...]:
         """What the proxy serves now."""
         with self._change:
-            return routes_of(self.store)
+            return routes_of(self.store, self.version)
 
     def reach(self, host: str, path: str = "/", visitor: Visitor | None = None) -> Reach:
         """Say how far a visitor gets at a host and a path now; a port is the host `tcp:15432`.

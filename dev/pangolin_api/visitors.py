@@ -2,14 +2,16 @@
 
 `tests/dev/recordings/visitors-1.22.0.jsonl` has a real Pangolin's decisions. Client certificates,
 which are checked before all else, a visitor's origin and the rule METHOD follow its source alone.
+So does the decoding of a rule's path, which came after 1.22 (`server/lib/pathMatch.ts`, 0a1798b6).
 """
 
 import re
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from ipaddress import ip_address, ip_network
 from typing import Literal, Self
-from urllib.parse import unquote
+from urllib.parse import unquote, unquote_to_bytes
 
 from dev.pangolin_api.policies import LOCKS, Policy
 
@@ -71,6 +73,7 @@ class Gate:
         secrets: The kind and the value of each lock and share link.
         asks: How it asks for the login of a visitor who has tried no basic login.
         needs_certificate: Whether it denies every visitor without a client certificate.
+        decodes_rules: Whether it decodes the path of a rule, and resolves its dots.
     """
 
     access: Access
@@ -80,6 +83,7 @@ class Gate:
     secrets: frozenset[tuple[str, str]] = field(default=frozenset(), repr=False)
     asks: Prompt = "page"
     needs_certificate: bool = False
+    decodes_rules: bool = True
 
     @classmethod
     def of(cls, policy: Policy, *, is_blocked: bool, links: Iterable[str] = ()) -> Self:
@@ -105,7 +109,7 @@ class Gate:
         if self.needs_certificate and not visitor.certificate:
             return "denied"
         for action, match, value in self.rules:
-            if _concerns(match, value, path, visitor):
+            if _concerns(match, value, path, visitor, decodes_rules=self.decodes_rules):
                 if action == "PASS":
                     break
                 return "open" if action == "ACCEPT" else "denied"
@@ -130,14 +134,16 @@ def _asks(policy: Policy) -> Prompt:
     return "page" if has_page else "none"
 
 
-def _concerns(match: str, value: str, path: str, visitor: Visitor) -> bool:
+def _concerns(match: str, value: str, path: str, visitor: Visitor, *, decodes_rules: bool) -> bool:
     match match:
         case "CIDR":
             return ip_address(visitor.ip) in ip_network(value, strict=False)
         case "IP":
             return visitor.ip == value
         case "PATH":
-            return _glob(_resolved(path), _segments(value))
+            # The proxy decodes a request's path, and Pangolin does so again.
+            parts = _resolved(unquote(path.partition("?")[0]))
+            return _glob(parts, _resolved(value) if decodes_rules else _segments(value))
         case "METHOD":
             return visitor.method in (it.strip().upper() for it in value.split(","))
         case _:
@@ -161,10 +167,18 @@ def _segments(path: str) -> list[str]:
     return [segment for segment in path.split("/") if segment]
 
 
+def _decode(segment: str) -> str:
+    """Decode a segment as JavaScript does, which fails for the whole of it, or for none."""
+    if segment.count("%") == len(re.findall("%[0-9a-fA-F]{2}", segment)):
+        with suppress(UnicodeDecodeError):
+            return unquote_to_bytes(segment).decode()
+    return segment
+
+
 def _resolved(path: str) -> list[str]:
-    """Return the segments that rules see. The proxy decodes a path, and Pangolin does so again."""
+    """Return the segments of a path after Pangolin has decoded it, and resolved its dots."""
     parts: list[str] = []
-    for segment in _segments(unquote(unquote(path.partition("?")[0]))):
+    for segment in (part for raw in _segments(path) for part in _segments(_decode(raw))):
         if segment == "..":
             del parts[-1:]
         elif segment != ".":
@@ -177,5 +191,7 @@ def _glob(parts: Sequence[str], pattern: Sequence[str]) -> bool:
         return not parts and all(segment == "*" for segment in pattern)
     if pattern[0] == "*":  # any number of segments, so /admin/* is /admin too
         return any(_glob(parts[at:], pattern[1:]) for at in range(len(parts) + 1))
-    first = ".*".join(map(re.escape, pattern[0].split("*")))
+    # A question mark is a wildcard only in a segment that has a star.
+    wildcards = {"*": ".*", "?": "."} if "*" in pattern[0] else {}
+    first = "".join(wildcards.get(letter) or re.escape(letter) for letter in pattern[0])
     return re.fullmatch(first, parts[0]) is not None and _glob(parts[1:], pattern[1:])

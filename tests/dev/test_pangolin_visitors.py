@@ -26,8 +26,11 @@ def test_each_visitor_sees_what_the_real_pangolin_showed(line: Row) -> None:
 
 
 @pytest.mark.slow
-def test_the_newest_profile_decides_in_the_same_way() -> None:
-    assert [simulate(line["case"], V1_27) for line in LINES] == LINES
+def test_the_newest_profile_differs_only_by_decoding_a_rule() -> None:
+    newest = [simulate(line["case"], V1_27) for line in LINES]
+
+    [different] = (line for line in newest if line not in LINES)
+    assert (different["case"], different["refused"]) == ("deny path /my%20files", ["/my%20files"])
 
 
 def test_the_recording_is_of_the_present_table() -> None:
