@@ -54,6 +54,7 @@ class StatusRow(HostOrPort):
         owners: The namespaces that own the host. Behind a Gateway, `namespace` is the Gateway's.
         knowledge: How pic knows its `access` and its `paths`, each by its least certain part.
         age: The seconds since the oldest part was read; 0 for just now, or if pic cannot say.
+        has_login: Whether it has a login, even if its rules make it count as public.
     """
 
     host: str
@@ -74,6 +75,7 @@ class StatusRow(HostOrPort):
     owners: tuple[str, ...] = field(default=(), compare=False)
     knowledge: Mapping[str, Knowledge] = field(default_factory=dict, compare=False)
     age: int = field(default=0, compare=False)
+    has_login: bool = field(default=False, compare=False)
 
     def is_in_namespace(self, namespace: str) -> bool:
         """Say whether a namespace owns the host or has its object. An empty name stands for all."""

@@ -251,7 +251,7 @@ def _with_gaps(
     # A resource that another stack has adopted has no namespace, and pic has not read it.
     for expected in expectations if live.namespace else ():
         if expected.restricts and (gaps := tuple(find_gaps(expected, live))):
-            level = replace(expected.policy, unseen_login=expected.requires_login).level
+            level = replace(expected.policy, unseen_login=expected.requires_login).widest_level
             change = FieldChange(IN_FORCE, live.policy.label, level.value)
             return replace(drifted, fields=(*drifted.fields, change), gaps=gaps)
     return drifted

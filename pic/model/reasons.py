@@ -776,7 +776,8 @@ class Reason(StrEnum):
         "RuleDoubtful",
         "A rule probably lets in more visitors than you mean. `allow country NL` lets every"
         " stranger in that country skip the login, and `deny path /admin*` does not refuse"
-        " `/admin/users`. pic deploys the rule as it is written.",
+        " `/admin/users`. A `deny` has no effect below an `allow` that covers it, and Pangolin's"
+        " versions disagree on a path with `%20` or `..`. pic deploys the rule as it is written.",
         "Write the rules that the message shows, unless you mean the rule as it is.",
     )
     RULES_ONLY_ALLOW = _declare_warning(

@@ -8,13 +8,12 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum
 
-from pic.model.access_control.policy import AccessLevel
+from pic.model.access_control.policy import AccessLevel, opens_host
 from pic.model.host_status import NO_STATUS, PlanState
 from pic.model.notices import Verdict
 from pic.model.plan import LiveResource, OutsideChange, OutsideExposure, Resource
 from pic.planning.changes import Changes, Update
 
-WITHOUT_LOGIN = (AccessLevel.PUBLIC, AccessLevel.RULES_ONLY)
 # Digests name these two losses by their field, and reports by the protection.
 _PROTECTION = {"sso": "login", "blockAccess": "block"}
 
@@ -84,9 +83,11 @@ def classify_changes(changes: Changes) -> list[HostChange]:
         update: Update | None = None,
     ) -> HostChange:
         """Return the change of a host that is planned, and take its losses out of `losses`."""
-        before = live.policy.level if live else None
-        after = resource.policy.level
-        opens = action is not Action.KEEP and _opens_host(before, after)
+        before = live.policy.widest_level if live else None
+        after = resource.policy.widest_level
+        opens = action is not Action.KEEP and opens_host(
+            live.policy if live else None, resource.policy
+        )
         lost = tuple(losses.pop(resource.host, ()))
         why = changes.widening_reasons.get(resource.host, "") if lost or opens else ""
         state = changes.statuses.get(resource.host, NO_STATUS).exposure
@@ -112,7 +113,12 @@ def classify_changes(changes: Changes) -> list[HostChange]:
         awaits_move = live.host in held_moves
         found.append(
             HostChange(
-                Action.REMOVE, live, live, live.policy.level, why=why, awaits_move=awaits_move
+                Action.REMOVE,
+                live,
+                live,
+                live.policy.widest_level,
+                why=why,
+                awaits_move=awaits_move,
             )
         )
     return found
@@ -133,15 +139,5 @@ def opens_outside_host(exposure: OutsideExposure) -> bool:
         return False
     before = None
     if exposure.before and exposure.before.host == exposure.host:
-        before = exposure.before.policy.level
-    return _opens_host(before, exposure.resource.policy.level)
-
-
-def _opens_host(before: AccessLevel | None, after: AccessLevel) -> bool:
-    """Say whether a host changes to a level without a login: public, or guarded only by rules.
-
-    `before` is None for a new host. A host that was public is open already.
-    """
-    if before in (AccessLevel.PUBLIC, after):
-        return False
-    return after in WITHOUT_LOGIN
+        before = exposure.before.policy
+    return opens_host(before, exposure.resource.policy)

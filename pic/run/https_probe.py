@@ -210,6 +210,9 @@ def _with_result(row: StatusRow, result: ProbeResult) -> StatusRow:
     # without a page, such as basic authentication.
     may_refuse = row.ruled or row.access == AccessLevel.LOGIN
     is_expected = result.kind in _EXPECTED.get(row.access, set(ProbeOutcome))
+    # The rule for which a host with a login counts as public need not match this request.
+    if row.access == AccessLevel.PUBLIC and row.has_login and result.kind is ProbeOutcome.LOGIN:
+        return row
     # A private host need not exist on the internet at all.
     is_hidden = row.access == AccessLevel.PRIVATE and result.is_unreachable
     if is_expected and result.is_inconclusive and not is_hidden:

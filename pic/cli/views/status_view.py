@@ -12,14 +12,13 @@ from pic.core import wording
 from pic.core.errors import RefusedError
 from pic.core.remedies import Deploy
 from pic.core.text import make_visible
-from pic.model.access_control.policy import AccessLevel
+from pic.model.access_control.policy import WITHOUT_LOGIN, AccessLevel
 from pic.model.host_status import label_hosts
 from pic.model.notices import Ending, Held, Level, Notice, Reason, SourceAccount
 from pic.model.plan import Plan
 from pic.model.read_failures import ReadFailure, are_hosts_unread, serialise_read_failures
 from pic.model.register import RegisterStatus
 from pic.model.serialise import Json, dump_held
-from pic.planning.classification import WITHOUT_LOGIN
 from pic.planning.guard import refusals as guard
 from pic.planning.host_views import (
     build_host_views,

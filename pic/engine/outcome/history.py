@@ -257,7 +257,7 @@ def _format_time(seconds: object) -> str:
 def _list_earlier_exposures(after: StackState) -> Iterator[Happening]:
     """Yield the hosts and records that are older than every deployment that the backend has."""
     for host, resource in sorted(after.resources.items()):
-        level = _parse_spec(resource).policy.level
+        level = _parse_spec(resource).policy.widest_level
         yield Happening(
             "", host, What.EXPOSED, "/".join(resource.key), level, namespaces=resource.key[:1]
         )
@@ -327,7 +327,7 @@ def _find_host_change(
         )
         shown = differences.compare_host(*sides)
     return Happening(
-        *(deployment.time, host, what, place, spec.policy.level, fields),
+        *(deployment.time, host, what, place, spec.policy.widest_level, fields),
         deployment=deployment,
         shown=shown,
         namespaces=tuple(namespaces),

@@ -12,6 +12,7 @@ from ipaddress import ip_network
 from typing import Any, Protocol
 
 from pic.core.json_values import Raw, as_list, as_map, as_str
+from pic.model.access_control import rule_paths
 from pic.model.access_control.rule_kinds import RULE_KINDS, RuleKind, Trait
 from pic.model.access_control.rule_values import COUNTRIES, is_every_path
 from pic.model.backends import RewriteType
@@ -74,6 +75,16 @@ class AccessRule:
         return self.match == "path" and is_every_path(self.value)
 
     @property
+    def depends_on_version(self) -> bool:
+        """Whether Pangolin's versions disagree on the requests that it fits."""
+        return self.match == "path" and rule_paths.depends_on_version(self.value)
+
+    @property
+    def is_ambiguous(self) -> bool:
+        """Whether they disagree so much that it may fit every request, or none."""
+        return self.match == "path" and rule_paths.is_ambiguous(self.value)
+
+    @property
     def concerns_everyone(self) -> bool:
         """Whether it fits about every visitor from the internet, or pic cannot rule that out."""
         return self.kind is None or self.kind.fits_everyone(self.value)
@@ -116,6 +127,8 @@ class AccessRule:
         """
         if self.is_total or (self.match, self.value) == (other.match, other.value):
             return True
+        if self.is_ambiguous or other.is_ambiguous:
+            return False
         if self.match == other.match == "path":
             folder = self.value.removesuffix("*")
             # `/share/*` also fits `/share` itself.

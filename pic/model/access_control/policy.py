@@ -78,6 +78,9 @@ class AccessLevel(StrEnum):
     OFF = "off"
 
 
+WITHOUT_LOGIN = (AccessLevel.PUBLIC, AccessLevel.RULES_ONLY)
+
+
 @dataclass(frozen=True, slots=True)
 class AccessPolicy:
     """Everything that decides whether a visitor gets into a host or a port. It holds no secret.
@@ -156,9 +159,23 @@ class AccessPolicy:
         return _classify_login_and_rules(self)
 
     @property
+    def widest_level(self) -> AccessLevel:
+        """The level if each `allow` with an ambiguous path fits every request.
+
+        Use it for reports, and to judge a widening. It must not decide whether a source asks for
+        protection, because such a rule may just as well fit no request.
+        """
+        level = self.level
+        if level is AccessLevel.LOGIN_OR_RULE:
+            rules = select_reachable_rules(self.rules)
+            if any(rule.action == ALLOW and rule.is_ambiguous for rule in rules):
+                return AccessLevel.PUBLIC
+        return level
+
+    @property
     def label(self) -> str:
         """The level as reports show it: unknown if something that pic has not read may decide."""
-        level = self.level
+        level = self.widest_level
         if level in (AccessLevel.OFF, AccessLevel.BLOCKED) and not self.get_unread_reason(
             Part.BLOCKED
         ):
@@ -255,6 +272,20 @@ def make_declared_policy(
 def is_bypassed(in_force: AccessPolicy, asked: AccessPolicy) -> bool:
     """Say whether anyone gets into a host, although a protection is asked for."""
     return in_force.level is AccessLevel.PUBLIC and asked.level is not AccessLevel.PUBLIC
+
+
+def opens_host(before: AccessPolicy | None, after: AccessPolicy) -> bool:
+    """Say whether a host changes to a level without a login: public, or guarded only by rules.
+
+    `before` is None for a new host. A host that was public is open already.
+    """
+    if before is None:
+        return after.widest_level in WITHOUT_LOGIN
+    # A host that only may have been public, because of an ambiguous path, can still lose its login.
+    readings = ((before.level, after.level), (before.widest_level, after.widest_level))
+    return any(
+        new in WITHOUT_LOGIN and old not in (AccessLevel.PUBLIC, new) for old, new in readings
+    )
 
 
 def drop_origin_rules(policy: AccessPolicy) -> AccessPolicy:

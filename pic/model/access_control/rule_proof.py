@@ -6,10 +6,10 @@ assumes that any two rules may fit the same request, and so fails for some lists
 """
 
 from dataclasses import dataclass
-from fnmatch import fnmatchcase
 from functools import lru_cache
 from itertools import product
 
+from pic.model.access_control import rule_paths
 from pic.model.access_control.access import ALLOW, OPENNESS, PASS, AccessRule
 from pic.model.access_control.policy import DENY_EVERY_ADDRESS
 from pic.model.access_control.rule_lists import Rules
@@ -52,7 +52,7 @@ def list_new_allow_rules(old: Rules, new: Rules) -> list[AccessRule]:
     return [
         rule
         for rule in list_deciding_allow_rules(new)
-        if not any(_includes(former, rule) for former in allowed_before)
+        if not any(includes(former, rule) for former in allowed_before)
     ]
 
 
@@ -80,12 +80,12 @@ def _find_last_position(rules: Rules, fitting: AccessRule | None) -> int:
     unseen_denials = set(DENY_EVERY_ADDRESS)
     for position, rule in enumerate(rules):
         unseen_denials.discard(rule)
-        if not unseen_denials or (fitting and _includes(rule, fitting)):
+        if not unseen_denials or (fitting and includes(rule, fitting)):
             return position
     return len(rules)
 
 
-def _includes(outer: AccessRule, inner: AccessRule) -> bool:
+def includes(outer: AccessRule, inner: AccessRule) -> bool:
     """Say whether `outer` fits every request that `inner` fits, however a visitor writes the path.
 
     `AccessRule.covers` cannot take these cases, because the phrases in digests depend on it.
@@ -94,23 +94,9 @@ def _includes(outer: AccessRule, inner: AccessRule) -> bool:
         # A very long path gets around even `path /*`, but not around a rule of another kind.
         if inner.match != "path":
             return False
-        return outer.covers(inner) or _includes_path(outer.value, inner.value)
+        return outer.covers(inner) or rule_paths.includes(outer.value, inner.value)
     if outer.match == inner.match == "method":
         return set(outer.value.split(",")).issuperset(inner.value.split(","))
     if (outer.match, inner.match) == ("country-is-not", "country"):
         return outer.value != inner.value and "ALL" not in (outer.value, inner.value)
     return outer.covers(inner)
-
-
-def _includes_path(outer: str, inner: str) -> bool:
-    """Say whether a pattern includes another segment by segment, as `/admin*/*` does `/admin`."""
-    outer_segments = outer.removesuffix("/*").split("/")
-    inner_segments = inner.split("/")
-    if outer.endswith("/*"):
-        inner_segments = inner_segments[: len(outer_segments)]
-    # The segment `*` stands for any number of segments, and an empty one for none.
-    if len(outer_segments) != len(inner_segments) or {"*", ""}.intersection(inner_segments[1:]):
-        return False
-    if set("?[%").intersection(outer + inner):
-        return False  # Pangolin may read these otherwise than `fnmatchcase` does.
-    return all(map(fnmatchcase, inner_segments, outer_segments))

@@ -186,13 +186,21 @@ def _find_opened_rules(before: AccessPolicy, after: AccessPolicy) -> Iterator[Wi
     phrases = list(rule_lists.find_openings(old, new, has_login=before.has_login))
     if not phrases or rule_proof.admits_no_more(old, new, may_have_login=True):
         return
-    remark = ""
+    remark = _describe_ambiguous_rule(old, new)
     if not before.has_login and rule_proof.admits_no_more(old, new, may_have_login=False):
         if before.was_read_without_login:
             return
         remark = _LOGIN_UNREAD
     for phrase in phrases:
         yield Widening(Part.RULES, phrase, remark)
+
+
+def _describe_ambiguous_rule(old: rule_lists.Rules, new: rule_lists.Rules) -> str:
+    """Return a remark on the first added or removed rule with an ambiguous path; "" for none."""
+    for rule in (*new, *old):
+        if rule.is_ambiguous and (rule in old) != (rule in new):
+            return f"Pangolin's versions read {rule.value} differently, so it may match any request"
+    return ""
 
 
 def restrict_policy(before: AccessPolicy, wanted: AccessPolicy) -> AccessPolicy:

@@ -209,7 +209,7 @@ def _list_register_events(register: Register) -> Iterator[Happening]:
     for _, entry in sorted(register.hosts.items()):
         # The register has only the latest access level. A `serial` above 1 means that the entry has
         # changed, so the first level may have been different.
-        access = "" if entry.serial > 1 else entry.declared.level.value
+        access = "" if entry.serial > 1 else entry.declared.widest_level.value
         creation = Happening(
             entry.since,
             entry.host,

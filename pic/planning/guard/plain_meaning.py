@@ -3,9 +3,11 @@
 from dataclasses import replace
 
 from pic.model.access_control import rule_proof
-from pic.model.access_control.access import ALLOW
+from pic.model.access_control.access import ALLOW, DENY, OPENNESS, AccessRule
 from pic.model.access_control.coverage import is_open, measure_coverage
 from pic.model.access_control.policy import MEMBERS, AccessPolicy, Part
+from pic.model.access_control.rule_lists import Rules
+from pic.model.access_control.shadowed_rules import find_newly_shadowed_rules
 from pic.model.access_control.widening import LOGIN, Widening
 
 UNREAD = "pic could not read all of the host's access in Pangolin"
@@ -41,6 +43,8 @@ def has_allow_rule(policy: AccessPolicy) -> bool:
 
 def _describe_excess_of_rules(before: AccessPolicy, wanted: AccessPolicy) -> str:
     """Return a clause on the strangers whom new rules let in. Neither policy has a block."""
+    if ambiguous := _find_ambiguous_exception(before.rules, wanted.rules):
+        return f"pic cannot tell which requests {ambiguous} matches"
     if wanted.has_login:
         for rule in rule_proof.list_new_allow_rules(before.rules, wanted.rules):
             if rule.concerns_everyone:
@@ -51,4 +55,20 @@ def _describe_excess_of_rules(before: AccessPolicy, wanted: AccessPolicy) -> str
     reference = before if has_allow_rule(wanted) else replace(wanted, rules=before.rules)
     if measure_coverage(wanted) < measure_coverage(reference):
         return "the new rules would leave the host open to strangers"
+    for rule, allow in find_newly_shadowed_rules(before.rules, wanted.rules).items():
+        return f"{rule} would have no effect below {allow}"
     return ""
+
+
+def _find_ambiguous_exception(old: Rules, new: Rules) -> AccessRule | None:
+    """Return an `allow` or `pass` with an ambiguous path that is new, or gets further requests."""
+    for position, rule in enumerate(new):
+        if rule.action == DENY or not rule.is_ambiguous:
+            continue
+        if rule not in old:
+            return rule
+        stricter_actions = OPENNESS[: OPENNESS.index(rule.action)]
+        no_longer_above = set(old[: old.index(rule)]).difference(new[:position])
+        if any(earlier.action in stricter_actions for earlier in no_longer_above):
+            return rule
+    return None

@@ -22,6 +22,7 @@ from pic.model.access_control.policy import (
     AccessLevel,
     AccessPolicy,
     Part,
+    opens_host,
 )
 from pic.model.access_control.widening import (
     BLOCK,
@@ -245,7 +246,7 @@ class _WidenedHost:
         # So does any widening of a resource that `pic:takeOver` names (`offered`), since others
         # have protected it.
         is_taken_over = bool(self.host.current and self.host.current.offered)
-        opens = before.level is not AccessLevel.PUBLIC and self.wanted.label == AccessLevel.PUBLIC
+        opens = opens_host(before, self.wanted) and self.wanted.label == AccessLevel.PUBLIC
         own_credentials = self.host.entry.access.credentials
         unmanaged_credentials = [
             CREDENTIALS[credential]

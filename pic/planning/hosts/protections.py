@@ -36,16 +36,18 @@ def serialise_policy(policy: AccessPolicy) -> list[object]:
 def describe_policy(policy: AccessPolicy) -> str:
     """Return the text for a policy in a report, such as "private" or "public"."""
     # The `level` of a blocked or disabled host says only that, and not whether it has a login.
-    level = replace(policy, enabled=True, blocked=False).level
+    level = replace(policy, enabled=True, blocked=False).widest_level
     return _describe_with_block(_LEVEL_LABELS.get(level, LOGIN), policy)
 
 
 def describe_for_digest(policy: AccessPolicy) -> str:
     """Return the text that a digest has in place of `describe_policy`. It must never change.
 
-    The two differ only for a list that admits some countries, which a digest does not call public.
+    The two differ only for a list that admits some countries or an ambiguous path, which a digest
+    does not call public.
     """
-    return describe_policy(drop_origin_rules(policy))
+    level = replace(drop_origin_rules(policy), enabled=True, blocked=False).level
+    return _describe_with_block(_LEVEL_LABELS.get(level, LOGIN), policy)
 
 
 def _describe_with_block(label: str, policy: AccessPolicy) -> str:

@@ -3,21 +3,26 @@
 import re
 from collections.abc import Iterator
 
-from pic.model.access_control import rule_proof
+from pic.model.access_control import rule_paths, rule_proof
 from pic.model.access_control.access import DENY, AccessRule
 from pic.model.access_control.policy import DENY_EVERY_ADDRESS
 from pic.model.access_control.rule_kinds import Trait
 from pic.model.access_control.rule_lists import Rules
+from pic.model.access_control.shadowed_rules import find_shadowed_rules
 from pic.planning.sources.annotations import format_first_names
 
 # How globs and regular expressions say "and everything below", as in `/admin*` or `/admin/.*`.
 _OPEN_END = re.compile(r"\(?/?(\.?\*\*?|\.\+)\)?\$?$")
+# Some characters that a rule has to encode, with the wildcards beside them. A comma counts too,
+# because it separates the rules of an annotation.
+_UNWRITABLE = re.compile(r"[^-\w.~&=+!$'();:@]+", re.ASCII)
 
 
 def describe_doubts(rules: Rules, *, has_login: bool) -> Iterator[str]:
     """Yield a message on each doubtful rule of a host, with the rules that were probably meant."""
     if has_login:
         yield from _describe_skipped_login(rules)
+    yield from _describe_unreliable_rules(rules)
     for position, rule in enumerate(rules):
         meant = _guess_denied_folder(rule)
         if meant is None:
@@ -30,6 +35,58 @@ def describe_doubts(rules: Rules, *, has_login: bool) -> Iterator[str]:
                 " a * within a segment ends at the next slash, and a dot is only a dot. To refuse"
                 f" those paths, add {meant}"
             )
+
+
+def describe_dashboard_doubts(rules: Rules) -> Iterator[str]:
+    """Yield a message on each rule from Pangolin's dashboard that may not do what it says."""
+    for message in _describe_unreliable_rules(rules):
+        yield f"in Pangolin's dashboard, {message}"
+
+
+def _describe_unreliable_rules(rules: Rules) -> Iterator[str]:
+    """Yield a message on the rules that depend on Pangolin's version, or never have an effect."""
+    for rule in rules:
+        if rule.depends_on_version:
+            yield f"{_describe_readings(rule)}. {_advise_plain_path(rule)}"
+    shadowed = find_shadowed_rules(rules)
+    for allow in dict.fromkeys(shadowed.values()):
+        names = format_first_names([str(rule) for rule in shadowed if shadowed[rule] == allow])
+        yield (
+            f"no request gets to {names}, because the first rule that matches decides, and {allow}"
+            f" stands above. Move {allow} further down"
+        )
+
+
+def _describe_readings(rule: AccessRule) -> str:
+    effect = "match no request"
+    if rule.action == DENY:
+        effect = "stop nobody"
+    elif rule.is_ambiguous:
+        effect = "match every request, or none"
+    return (
+        f"{rule} may {effect}, because only versions of Pangolin after 1.22 decode the path of a"
+        " rule and resolve its dots"
+    )
+
+
+def _advise_plain_path(rule: AccessRule) -> str:
+    """Return how to write a rule so that every version of Pangolin reads it alike."""
+    # A wildcard matches further paths, which is safe to propose only for a `deny`.
+    if rule.action == DENY and (path := _make_plain_path(rule.value)):
+        return f"Write deny path {path} instead"
+    return (
+        "Write the path without escapes and dot segments. A * can stand for an escape, as in"
+        " /tax*returns/*, but matches other paths too"
+    )
+
+
+def _make_plain_path(path: str) -> str | None:
+    """Return a path with wildcards in place of its escapes; None if that would match far more."""
+    segments = rule_paths.resolve_path(path)
+    plain = [_UNWRITABLE.sub("*", segment) for segment in segments]
+    if plain.count("*") > segments.count("*") or set(plain) <= {"*"}:
+        return None
+    return "/" + "/".join(plain)
 
 
 def _describe_skipped_login(rules: Rules) -> Iterator[str]:
@@ -55,6 +112,8 @@ def _guess_denied_folder(rule: AccessRule) -> AccessRule | None:
     """Return `deny path /admin/*` for a rule that only looks like it; else None."""
     if (rule.action, rule.match) != (DENY, "path") or rule.value.endswith("/*"):
         return None
+    if rule.depends_on_version:
+        return None  # The guess would have the same flaw.
     folder = _OPEN_END.sub("", rule.value)
     # Without a folder, the rule is like `/.*`, which rightly refuses hidden files.
     if folder == rule.value or not folder.strip("/*"):

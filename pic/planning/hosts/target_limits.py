@@ -62,7 +62,7 @@ def with_rule_warnings(plan: Plan, desired: Desired, notices: NoticeLog) -> Plan
     # pic's own rules get no warning, but may let everyone past the login too.
     held_hosts = {change.host for change in plan.held}
     for resource in (resource for resource in plan.resources if resource.host in held_hosts):
-        if resource.policy.has_login and resource.policy.level is AccessLevel.PUBLIC:
+        if resource.policy.has_login and resource.policy.widest_level is AccessLevel.PUBLIC:
             hosts_with_skipped_login.add(resource.host)
     held = (
         replace(change, meanwhile="stays as it is, and a rule skips its login")
@@ -121,12 +121,17 @@ def _check_allow_only_lists(resources: Sequence[Resource], desired: Desired) -> 
 
 
 def _check_doubtful_rules(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
-    """Yield a doubt for each rule of an annotation that probably means something else."""
+    """Yield a doubt for each rule that probably means something else."""
     for resource in resources:
         if rules := resource.spec.access.rules:
-            source = _choose_notice_source(resource, desired)
-            for message in rule_doubts.describe_doubts(rules, has_login=resource.policy.has_login):
-                yield Notice(Reason.RULE_DOUBTFUL, source, message, resource.host)
+            messages = rule_doubts.describe_doubts(rules, has_login=resource.policy.has_login)
+        elif rules := resource.unmanaged.rules:
+            messages = rule_doubts.describe_dashboard_doubts(rules)
+        else:
+            continue
+        source = _choose_notice_source(resource, desired)
+        for message in messages:
+            yield Notice(Reason.RULE_DOUBTFUL, source, message, resource.host)
 
 
 def _check_skipped_logins(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
@@ -160,7 +165,7 @@ def describe_skipped_login_remedy(rules: Sequence[AccessRule]) -> str:
     """Return advice on rules from the dashboard that skip a login."""
     advice = "Delete the rule in Pangolin's dashboard"
     # A rule that allows everyone cancels the login, so keeping it is no option.
-    if any(rule.concerns_everyone for rule in rules):
+    if any(rule.concerns_everyone or rule.is_ambiguous for rule in rules):
         return advice
     return f"{advice}, or add it to the annotation {PREFIX}rules"
 

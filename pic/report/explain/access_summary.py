@@ -203,12 +203,14 @@ class AccessMethods:
         )
 
     def _describe_rule(self, rule: AccessRule, *, has_login: bool) -> str:
+        mark = self._format_foreign_mark(is_own=rule in self.own.rules)
+        if rule.depends_on_version:
+            return f"{_describe_uncertain_rule(rule, has_login=has_login)}{mark}"
         subject = f"requests that match {rule.match} {rule.value} (which pic does not know)"
         if rule.kind:
             subject = f"requests {rule.kind.phrase} {rule.value}"
         outcomes = {ALLOW: "get in without a login" if has_login else "get in", DENY: "are refused"}
         outcome = outcomes.get(rule.action, "must log in" if has_login else "get in")
-        mark = self._format_foreign_mark(is_own=rule in self.own.rules)
         return f"{'all remaining requests' if rule.is_total else subject} {outcome}{mark}"
 
     def _describe_login_methods(self) -> Iterator[str]:
@@ -273,6 +275,20 @@ class AccessMethods:
                 part: knowledge.why for part, knowledge in self._select_parts(Basis.UNKNOWN).items()
             },
         }
+
+
+def _describe_uncertain_rule(rule: AccessRule, *, has_login: bool) -> str:
+    """Describe a rule whose path Pangolin's versions read differently, and promise nothing."""
+    requests = "any request" if rule.is_ambiguous else "its requests"
+    if rule.action == DENY:
+        effect = "may stop nobody"
+    elif not has_login:
+        effect = f"may or may not let {requests} in"
+    elif rule.action == ALLOW:
+        effect = f"may or may not let {requests} in without a login"
+    else:
+        effect = f"may or may not send {requests} to the login"
+    return f"{rule} {effect} (that depends on Pangolin's version)"
 
 
 def _join_with_and(phrases: Sequence[str]) -> str:

@@ -86,7 +86,7 @@ class ChangeBlocks:
             details = self._describe_move(host, live)
             is_routine = False
         if change.opens:
-            label = host.policy.level.upper()
+            label = host.policy.widest_level.upper()
         lines = (*self._describe_access_change(change), *details, *self._describe_object(host))
         return Block(sign, host.host, label, source, lines, is_routine)
 

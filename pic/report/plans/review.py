@@ -383,10 +383,10 @@ def _serialise_outside(exposure: OutsideExposure) -> Json:
         "host": exposure.host or None,
         "namespace": exposure.namespace,
         "name": exposure.name,
-        "access": resource.policy.level if resource else None,
+        "access": resource.policy.widest_level if resource else None,
         "login": resource.policy.has_login if resource else None,
         "block": bool(resource.spec.http.block_access) if resource else None,
-        "accessBefore": before.policy.level if before else None,
+        "accessBefore": before.policy.widest_level if before else None,
         "remark": exposure.remark or None,
     }
 

@@ -44,7 +44,7 @@ def describe_access(resource: Resource, state: PlanState | None = None) -> str:
 
 def describe_access_level(resource: LiveResource | None) -> str:
     """Return the access level of a resource outside pic; `unknown` if pic cannot read it."""
-    return resource.policy.level if resource else "unknown"
+    return resource.policy.widest_level if resource else "unknown"
 
 
 def _describe_access_limits(resource: Resource) -> Iterator[str]:

@@ -90,6 +90,7 @@ def _build_row(
         access="" if live.access.why else live.policy.label,
         path=choose_served_path((live.spec if live.routing.is_read else planned).targets),
         ruled=bool(live.policy.rules or live.policy.shared),
+        has_login=live.policy.has_login,
         sites=tuple(sorted(sites.items())) if len(sites) > 1 else (),
         is_direct=True,
     ).with_problems(*problems)

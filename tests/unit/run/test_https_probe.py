@@ -269,6 +269,15 @@ def test_the_refusal_of_badger_is_told_from_that_of_a_backend() -> None:
     )
 
 
+@pytest.mark.parametrize("has_login", [True, False])
+def test_a_host_that_is_public_by_a_rule_may_still_ask_for_its_login(has_login) -> None:
+    report = StatusReport((row("public", ruled=True, has_login=has_login),))
+
+    probed = https_probe.read_and_probe(lambda: report, lambda *_: ANSWERS[ProbeOutcome.LOGIN])
+
+    assert probed.is_ready == has_login
+
+
 def test_a_public_host_with_rules_may_refuse_this_machine() -> None:
     report = StatusReport((row("public", ruled=True),))
 

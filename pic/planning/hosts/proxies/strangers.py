@@ -37,6 +37,8 @@ def _denies(rule: AccessRule, match: PathMatch) -> bool:
     """
     if (rule.action, rule.match) != (DENY, "path") or match.kind is MatchKind.EXPRESSION:
         return False
+    if rule.depends_on_version:
+        return False
     pattern = _split_path(rule.value)
     path = _split_path(match.path)
     # Without a final `*`, the rule denies a single path.
