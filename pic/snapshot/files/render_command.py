@@ -23,6 +23,7 @@ from pic.snapshot.files.manifests import FileOptions
 from pic.snapshot.files.producers import is_argo_application
 from pic.snapshot.files.rendering import ToolResult
 from pic.snapshot.files.sides import Sides
+from pic.snapshot.files.traces import Traces
 from pic.snapshot.files.vouching import Vouching
 from pic.snapshot.loose import get_api_group, get_map, walk_strings
 
@@ -172,15 +173,14 @@ def _find_passed_over_objects(
         *ASKING_KINDS
     }
     inputs = set(walk_strings([producer.body for side in outputs for producer in side.producers]))
+    traces = [Traces(side, output) for side, output in zip(files, outputs, strict=True)]
 
     def is_passed_over(about: Ref) -> bool:
         if about.kind == "Secret":  # no renderer can decrypt it
             return about.name in inputs
         if about.kind not in makers or "${" in about.name:
             return False
-        # A tool may add a prefix to a name, and a chart names its objects after the release.
-        kinds = (ref for ref in printed if ref.kind == about.kind or about.kind not in ASKING_KINDS)
-        return not any(f"-{about.name}-" in f"-{ref.name}-" for ref in kinds)
+        return not any(side.has_trace(about) for side in traces)
 
     unprinted = (
         change.about

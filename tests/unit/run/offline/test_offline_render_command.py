@@ -1,5 +1,7 @@
 """The offline review of what `--render-command` prints."""
 
+import json
+
 import pytest
 
 from tests.support.commits import ingress
@@ -98,6 +100,69 @@ def test_a_similar_name_in_the_output_does_not_stand_for_a_route(repo):
         repo.write(f"deploy/other/{name}.yaml", ingress(name))
 
     assert unreviewed(repo, render()) == ["log", "web"]
+
+
+PREFIXED = f"({CAT}) | sed 's/name: notes/name: prod-notes/'"
+
+
+@pytest.mark.parametrize(
+    ("name", "command"),
+    [
+        ("data", CAT),
+        ("notes", CAT),
+        ("notes-data", CAT),
+        ("notes-data", PREFIXED),
+        ("${APP}-data", f"({CAT}) | sed 's/[$]{{APP}}/notes/'"),
+    ],
+)
+def test_a_volume_of_the_files_is_no_trace_of_a_release(repo, name, command):
+    repo.write("deploy/volume.yaml", thing("v1", "PersistentVolumeClaim", f"apps/{name}"))
+    repo.commit()
+    repo.write("deploy/other/notes.yaml", release(values()))
+
+    assert unreviewed(repo, render(command)) == ["notes"]
+
+
+@pytest.mark.parametrize("command", [CAT, PREFIXED], ids=["plain", "prefixed"])
+@pytest.mark.parametrize(
+    "metadata", [{"name": "api"}, {"name": "notes-api"}, {"namespace": "staging"}], ids=str
+)
+def test_an_ingress_of_the_files_is_no_trace_of_another(repo, metadata, command):
+    neighbour = ingress("notes", "api.example.com")
+    neighbour["metadata"] |= metadata
+    repo.write("deploy/api.yaml", neighbour)
+    repo.write("deploy/other/notes.yaml", ingress("notes", sso="true"))
+    repo.commit()
+    repo.write("deploy/other/notes.yaml", ingress("notes", sso="false"))
+
+    assert unreviewed(repo, render(command)) == ["notes"]
+
+
+def test_a_prefix_leaves_the_trace_of_an_ingress(repo):
+    repo.write("deploy/api.yaml", ingress("notes-api"))
+    repo.write("deploy/notes.yaml", ingress("notes"))
+
+    assert unreviewed(repo, render(PREFIXED)) == []
+
+
+@pytest.mark.parametrize(
+    ("kind", "name", "expected"),
+    [
+        ("Service", "notes", []),
+        ("Service", "notes-web", []),
+        ("Service", "notes-db-primary", ["notes"]),
+        ("ConfigMap", "notes-values-5g7f9", ["notes"]),
+    ],
+)
+def test_the_output_of_another_release_or_a_generator_is_no_trace(repo, kind, name, expected):
+    generator = {"name": "notes-values", "literals": ["a=b"]}
+    repo.write("deploy/values/kustomization.yaml", {"configMapGenerator": [generator]})
+    repo.write("deploy/other/db.yaml", release({}, "notes-db"))
+    repo.commit()
+    repo.write("deploy/other/notes.yaml", release(values()))
+    printed = json.dumps(thing("v1", kind, f"apps/{name}"))
+
+    assert unreviewed(repo, render(f"{CAT}; echo ---; echo '{printed}'")) == expected
 
 
 def test_a_quoted_patch_of_a_secret_loses_its_values(repo):
