@@ -15,10 +15,11 @@ import time
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
+from pathlib import Path
 from typing import IO, TYPE_CHECKING, TypeAlias
 
 from pic.backend import installation, passphrase
-from pic.core import process_group, wording
+from pic.core import file_variables, process_group, wording
 from pic.core.errors import EngineError
 
 if TYPE_CHECKING:
@@ -106,10 +107,11 @@ class Command:
             EngineError: It printed nothing for `SILENCE_SECONDS`, and was stopped.
         """
         supervised = (sys.executable, "-I", "-S", process_group.SUPERVISOR, str(os.getpid()))
+        environment = {**self._environment, **additional_env, "PULUMI_AUTOMATION_API": "true"}
         process = subprocess.Popen(
             [*supervised, self.command, "--non-interactive", *args],
             cwd=cwd,
-            env={**self._environment, **additional_env, "PULUMI_AUTOMATION_API": "true"},
+            env=file_variables.hide_in_environment(environment, Path(cwd)),
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,

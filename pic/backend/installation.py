@@ -9,7 +9,7 @@ from http.client import HTTPException
 from importlib import metadata
 from pathlib import Path
 
-from pic.core import wording
+from pic.core import file_variables, wording
 from pic.core.errors import EngineError
 
 Version = tuple[int, int, int]
@@ -121,7 +121,7 @@ def try_command(
     """Run Pulumi's CLI, and return its last line of error; None if it succeeds."""
     result = subprocess.run(  # noqa: S603 - the user's CLI, without a shell
         command,
-        env={**environment, "PULUMI_SKIP_UPDATE_CHECK": "true"},
+        env={**file_variables.hide_in_environment(environment), "PULUMI_SKIP_UPDATE_CHECK": "true"},
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,

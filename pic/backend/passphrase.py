@@ -6,8 +6,10 @@ be empty. The CLI checks it against the salt of an existing stack, and leaves th
 
 from collections.abc import Mapping
 
+from pic.core import file_variables
+
 VARIABLE = "PULUMI_CONFIG_PASSPHRASE"
-FILE_VARIABLE = "PULUMI_CONFIG_PASSPHRASE_FILE"
+FILE_VARIABLE = file_variables.PASSPHRASE
 INCORRECT = "incorrect passphrase"
 MISSING = f"passphrase must be set with {VARIABLE} or {FILE_VARIABLE} environment variables"
 

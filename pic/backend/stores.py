@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any, Protocol
 from urllib.parse import SplitResult, parse_qsl, unquote, urlsplit
 
+from pic.core import file_variables
 from pic.core.errors import EngineError
 
 FILE = "file://"
@@ -338,7 +339,9 @@ def _translate_errors(kind: type[BaseException]) -> Iterator[None]:
     except kind as error:
         # obstore appends many lines of debug output.
         message, _, _ = str(error).partition("Debug source:")
-        raise EngineError(" ".join(message.split())) from error
+        # The packages read the variables of this process themselves.
+        message = file_variables.hide_in_text(message, os.environ)
+        raise EngineError(" ".join(message.split())) from None
 
 
 def build_bucket_options(parts: SplitResult, query: Query) -> dict[str, Any]:

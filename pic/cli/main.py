@@ -18,7 +18,7 @@ from typing import Any, NoReturn
 
 from pic.cli import abbreviations, exits, naming, renderers
 from pic.cli.verbs import DAILY, GROUPS, HIDDEN_FLAGS, SUMMARIES
-from pic.core import logs, runner_commands, windows, wording
+from pic.core import logs, named_files, runner_commands, windows, wording
 from pic.core.errors import EXIT_CODES, INTERRUPTED, PicError, RefusedError, SettingsError
 from pic.core.logs import LogFormat
 from pic.core.version import installed_version
@@ -36,6 +36,10 @@ API, or through a Pangolin operator in the cluster."""
 UNIX_VERBS = ("init", "doctor", "preview", "up", "history", "drift", "watch", "destroy")
 _DATA_VERBS = ("admission", "completion", "page", "site", "snapshot")
 _DATA_FORMATS = ("csv", "json", "yaml")
+# The flags and settings for the file of a credential, including flags that pic does not have.
+_FILE_ARGUMENT = re.compile(
+    r"--[\w-]*(kubeconfig|-ca|(key|password|passphrase|token)(-file)?)|(pic:)?(kubeconfig|\w+Ca)"
+)
 # As in kubectl and Pulumi. Every verb that has the long flag has the short one too.
 SHORT_FLAGS = {"--stack": "-s", "--namespace": "-n", "--output": "-o", "--yes": "-y"}
 
@@ -157,6 +161,25 @@ def _suggest_setting(flag: str, known: Sequence[str]) -> str:
     return key and f". pic:{key} is a setting. To set it for this run, use --config {key}=VALUE"
 
 
+def _describe_misplaced_content(parser: Parser) -> str:
+    """Return what replaces a usage error that could quote a credential; else an empty text.
+
+    A shell splits an unquoted value into many arguments, so no part of that error is kept.
+    """
+    for argument, following in pairwise([*parser.argv, ""]):
+        name, has_value, value = argument.removeprefix("--config=").partition("=")
+        if not has_value:
+            value = following
+        if not value or not _FILE_ARGUMENT.fullmatch(name) or named_files.is_plain_path(value):
+            continue
+        known = _list_long_flags(parser.verb or parser)
+        if name.startswith("--") and name not in known:
+            advice = _suggest_setting(name, known) or _suggest_nearest_name(name, known)
+            return f"there is no flag {name}{advice}"
+        return named_files.describe_needed_file(name, "the command line is invalid")
+    return ""
+
+
 def _suggest_nearest_name(argument: str, known: Iterable[str]) -> str:
     near = get_close_matches(argument, known, n=1, cutoff=0.7)
     return f". Did you mean {near[0]}?" if near else ""
@@ -247,10 +270,12 @@ def _parse_and_run(argv: Sequence[str], environment: Mapping[str, str]) -> int:
     if not argv:
         build_parser(argv).print_help(sys.stderr)
         return SettingsError.exit_code
+    parser = build_parser(argv)
     try:
-        options = build_parser(argv).parse_args(argv)
+        options = parser.parse_args(argv)
     except UsageError as error:
-        return _report_usage(error, argv)
+        message = _describe_misplaced_content(parser) or str(error)
+        return _report_usage(UsageError(error.prog, error.usage, message), argv)
     raw_stdout = runner_commands.get_raw_stream(sys.stdout)
     if isinstance(raw_stdout, io.TextIOWrapper):
         # The encoding of a terminal may lack the arrows in a report. That must not fail a run.

@@ -12,8 +12,14 @@ from pathlib import Path
 
 from pic.cluster import credentials, endpoint, kubeconfig
 from pic.cluster.endpoint import ServerAccess
-from pic.cluster.pinned import Pinned, make_no_access_error, pin_context
-from pic.core import wording
+from pic.cluster.pinned import (
+    Pinned,
+    format_files,
+    make_file_error,
+    make_no_access_error,
+    pin_context,
+)
+from pic.core import named_files, wording
 from pic.core.errors import ClusterError
 from pic.settings.parse import Settings
 
@@ -99,6 +105,9 @@ def resolve_access(
         ClusterError: The configuration is missing or unusable.
     """
     files = list_kubeconfig_files(settings, environment)
+    is_in_pod = endpoint.is_in_pod(environment, service_account)
+    if settings.kubeconfig or settings.context or not is_in_pod:
+        _require_named_file(files, settings, environment)
     if pinned := pin_context(files, settings.context):
 
         def fetch_provider_token(current: Pinned) -> str:
@@ -110,16 +119,32 @@ def resolve_access(
             return credentials.read(current, environment, fetch_provider_token)
 
         return ClusterAccess(pinned, read_credentials, lambda: pin_context(files, pinned.context))
-    if settings.kubeconfig or not endpoint.is_in_pod(environment, service_account):
+    if settings.kubeconfig or not is_in_pod:
         raise make_no_access_error(_describe_missing_context(files))
     return _make_pod_access(environment, service_account)
+
+
+def _require_named_file(
+    files: Sequence[Path], settings: Settings, environment: Mapping[str, str]
+) -> None:
+    """Refuse a setting or a KUBECONFIG of which no entry exists."""
+    value = settings.kubeconfig or environment.get("KUBECONFIG", "")
+    if not _split_paths(value) or any(map(named_files.exists, files)):
+        return
+    try:
+        files[0].stat()
+    except OSError as error:
+        name = wording.name_setting("kubeconfig") if settings.kubeconfig else "KUBECONFIG"
+        raise make_file_error(name, error, value) from None
 
 
 def list_kubeconfig_files(settings: Settings, environment: Mapping[str, str]) -> Sequence[Path]:
     """Return the kubeconfig files of a run, which need not exist."""
     if settings.kubeconfig:
         # Unlike KUBECONFIG, a setting gets no shell that would replace the tilde.
-        return [Path(path).expanduser() for path in _split_paths(settings.kubeconfig)]
+        # `Path.expanduser` would raise an error for a tilde before an unknown name.
+        expanded = map(os.path.expanduser, _split_paths(settings.kubeconfig))
+        return [Path(path) for path in expanded]
     if paths := environment.get("KUBECONFIG"):
         return [Path(path) for path in _split_paths(paths)]
     return [locate_home_kubeconfig(environment)]
@@ -146,6 +171,9 @@ def find_plugin_problems(
     or_up = "" if wording.is_component() else f", or use {wording.format_command('up')}"
     ambient = list_kubeconfig_files(replace(settings, kubeconfig=""), environment)
     if settings.kubeconfig and list_kubeconfig_files(settings, environment) != ambient:
+        if not named_files.is_plain_path(settings.kubeconfig):
+            name = wording.name_setting("kubeconfig")
+            return [named_files.describe_needed_file(name, "not found")]
         return [
             f"the engine's Kubernetes plugin does not know {wording.name_setting('kubeconfig')}:"
             f" run with KUBECONFIG={settings.kubeconfig}{or_up}"
@@ -165,8 +193,8 @@ def _split_paths(paths: str) -> list[str]:
 
 
 def _describe_missing_context(files: Sequence[Path]) -> str:
-    places = ", ".join(map(str, files))
-    if not any(file.exists() for file in files):
+    places = format_files(files)
+    if not any(map(named_files.exists, files)):
         return f"there is no kubeconfig at {places}"
     return f"there is no current context in {places}"
 

@@ -13,7 +13,13 @@ from urllib.parse import quote, urlsplit
 
 from pic.cluster import exec_plugin, proxies
 from pic.cluster.endpoint import REREAD, ServerAccess
-from pic.cluster.pinned import WRONG_FORM, Pinned, make_no_access_error, require_text
+from pic.cluster.pinned import (
+    WRONG_FORM,
+    Pinned,
+    make_file_error,
+    make_no_access_error,
+    require_text,
+)
 from pic.core.json_values import MalformedError, Raw, as_list, as_map
 
 MALFORMED_URL = "the URL of the server or of its proxy is malformed"
@@ -38,8 +44,6 @@ def read(
         # Like kubectl, pic sends no credentials over a network in clear.
         if access.server.startswith("https:") or proxies.is_local(access.server):
             return _read_user_credentials(access, pinned, environment, provider)
-    except OSError as error:
-        raise make_no_access_error(f"{error.filename} cannot be read: {error.strerror}") from error
     except ValueError:
         raise make_no_access_error(WRONG_FORM) from None
     return access
@@ -92,7 +96,9 @@ def _read_user_credentials(
         if not (access.authorization or certificate):
             return exec_plugin.run(plugin, access, pinned.cluster, environment)
     if user.get("auth-provider") and not access.authorization:
-        return replace(access, authorization=provider(pinned))
+        # The official client needs no key for a token, and would quote a path that it cannot find.
+        keyless = {name: value for name, value in user.items() if name != "client-key"}
+        return replace(access, authorization=provider(replace(pinned, user=keyless)))
     return access
 
 
@@ -115,9 +121,9 @@ def _read_token(user: Raw) -> str:
         return inline
     try:
         token = Path(file).read_text(encoding="utf-8").strip() or inline
-    except OSError:
+    except OSError as error:
         if not inline:
-            raise
+            raise make_file_error("tokenFile in the kubeconfig", error) from None
         return inline
     if not token:
         raise make_no_access_error(f"{file} is empty")
@@ -129,7 +135,11 @@ def _read_pem(values: Raw, key: str) -> str:
     file = require_text(values.get(key))
     if data and file:
         raise make_no_access_error(f"the context has both {key} and {key}-data: remove one")
-    content = Path(file).read_bytes() if file else base64.b64decode(data)
+    try:
+        content = Path(file).read_bytes() if file else base64.b64decode(data)
+    except OSError as error:
+        # With the kubeconfig's folder before it, any value looks like a path. So none is shown.
+        raise make_file_error(f"{key} in the kubeconfig", error) from None
     # Only comments between the blocks can have other characters.
     pem = content.decode("ascii", "ignore")
     if (data or file) and not pem.strip():

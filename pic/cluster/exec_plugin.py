@@ -16,7 +16,7 @@ from datetime import datetime
 
 from pic.cluster.endpoint import ServerAccess
 from pic.cluster.pinned import make_no_access_error, require_text
-from pic.core import yaml_text
+from pic.core import file_variables, yaml_text
 from pic.core.errors import ClusterError
 from pic.core.json_values import Raw, as_list, as_map
 
@@ -99,12 +99,13 @@ def run(
     if plugin.wants_cluster:
         spec["cluster"] = _build_cluster_info(access, cluster)
     info = json.dumps({"kind": _KIND, "apiVersion": plugin.version, "spec": spec}, default=str)
+    variables = file_variables.hide_in_environment({**environment, **plugin.variables})
     try:
         result = subprocess.run(  # noqa: S603 - the user's kubeconfig names it
             [program, *plugin.arguments],
             stdin=None if interactive else subprocess.DEVNULL,
             stdout=subprocess.PIPE,
-            env={**environment, **plugin.variables, "KUBERNETES_EXEC_INFO": info},
+            env={**variables, "KUBERNETES_EXEC_INFO": info},
             check=False,
             timeout=LOGIN_SECONDS if interactive else SECONDS,
         )

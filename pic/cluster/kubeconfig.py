@@ -11,7 +11,7 @@ import subprocess
 import sys
 from collections.abc import Mapping
 
-from pic.cluster.pinned import WRONG_FORM, Pinned, make_no_access_error
+from pic.cluster.pinned import WRONG_FORM, Pinned, make_file_error, make_no_access_error
 from pic.core import yaml_text
 from pic.core.errors import ClusterError
 
@@ -43,7 +43,8 @@ def _fetch_with_client(text: str) -> str:
     except config.ConfigException as error:
         raise make_no_access_error(str(error)) from error
     except OSError as error:
-        raise make_no_access_error(f"{error.filename} cannot be read: {error.strerror}") from error
+        name = "a path of the auth-provider"
+        raise make_file_error(name, error, str(error.filename)) from None
     except _MALFORMED:
         raise make_no_access_error(WRONG_FORM) from None
     # The client would go on anonymously.

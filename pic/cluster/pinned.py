@@ -12,7 +12,7 @@ from pathlib import Path
 
 import yaml
 
-from pic.core import wording, yaml_text
+from pic.core import named_files, wording, yaml_text
 from pic.core.errors import ClusterError
 from pic.core.json_values import MalformedError, Raw, as_list, as_map, as_str
 from pic.core.yaml_text import YamlError
@@ -77,6 +77,16 @@ def make_no_access_error(reason: str) -> ClusterError:
     return ClusterError(f"cannot connect to the cluster: {reason.rstrip('.')}. {remedy}")
 
 
+def make_file_error(name: str, error: OSError, value: str = "") -> ClusterError:
+    """Return the error for a value that names no readable file. See `describe_needed_file`."""
+    return make_no_access_error(named_files.describe_needed_file(name, str(error.strerror), value))
+
+
+def format_files(files: Sequence[Path]) -> str:
+    """Return the kubeconfig files for a message, without an entry that may be a credential."""
+    return ", ".join(dict.fromkeys(named_files.format_path(str(file)) for file in files))
+
+
 def require_text(value: object) -> str:
     """Return a text of a kubeconfig; empty if it is absent.
 
@@ -105,7 +115,7 @@ def pin_context(files: Sequence[Path], context: str) -> Pinned | None:
     name = context or merged.current
     if not name:
         return None
-    places = ", ".join(map(str, files))
+    places = format_files(files)
     if name not in merged.contexts:
         raise make_no_access_error(f"there is no context {name!r} in {places}")
     chosen = merged.contexts[name]
@@ -145,7 +155,7 @@ class _Merged:
         except FileNotFoundError:
             return
         except OSError as error:
-            raise make_no_access_error(f"{file} cannot be read: {error.strerror}") from error
+            raise make_file_error("the path of a kubeconfig", error, str(file)) from None
         except (YamlError, MalformedError) as error:
             raise make_no_access_error(f"{file} is no kubeconfig: {error}") from error
 

@@ -6,13 +6,15 @@ Kubernetes updates a mounted Secret, but never a variable. So each connection re
 from collections.abc import Mapping
 from pathlib import Path
 
+from pic.core import named_files
+
 API_KEY = "PANGOLIN_API_KEY"
 PIHOLE_PASSWORD = "PIHOLE_PASSWORD"  # noqa: S105 - the name of a variable
 PIHOLE_TOKEN = "PIHOLE_API_TOKEN"  # noqa: S105 - the name of a variable
 
 
 class UnreadableError(Exception):
-    """The file of a secret cannot be read. The text never quotes its content."""
+    """The file of a secret cannot be read. The text quotes neither its name nor its content."""
 
 
 def get_file_path(variable: str, environment: Mapping[str, str]) -> str:
@@ -44,7 +46,8 @@ def read(variable: str, environment: Mapping[str, str]) -> str:
     try:
         return Path(path).read_text(encoding="utf-8-sig")
     except OSError as error:
-        raise UnreadableError(f"{variable}_FILE is {path}: {error.strerror}") from error
+        problem = str(error.strerror)
     except UnicodeDecodeError:
-        # That error would show a part of the secret.
-        raise UnreadableError(f"{variable}_FILE is {path}: it is not text in UTF-8") from None
+        problem = "the file is not text in UTF-8"
+    # Both errors can show the secret, so neither becomes the cause.
+    raise UnreadableError(named_files.describe_needed_file(f"{variable}_FILE", problem))

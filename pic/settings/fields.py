@@ -750,3 +750,5 @@ class Settings:
 
 
 FIELDS = list_fields(Settings)
+# The settings that name a file. A user may have given its content instead.
+FILE_KEYS = frozenset(row.key for row in FIELDS if row.allowed == _PATH.allowed)

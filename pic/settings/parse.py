@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from fnmatch import fnmatchcase
 from typing import Any
 
-from pic.core import wording
+from pic.core import named_files, wording
 from pic.core.errors import SettingsError
 from pic.model.notices import Notice, Reason, Ref
 from pic.settings import other_sources, readers
@@ -26,7 +26,7 @@ from pic.settings.field import (
     Tenants,
     Unpublish,
 )
-from pic.settings.fields import FIELDS, Settings
+from pic.settings.fields import FIELDS, FILE_KEYS, Settings
 from pic.settings.readers import InvalidValueError, describe_value, format_value
 from pic.settings.targets import TargetName, merge_capabilities
 
@@ -181,11 +181,15 @@ class _Parsing:
         try:
             self.parsed[row.attribute] = row.reader(value)
         except InvalidValueError as error:
-            detail = f" ({error})" if str(error) else ""
-            self.problems.append(
-                f"{wording.name_setting(row.key)}{origin} is {describe_value(value)}{detail}."
-                f" The value must be {row.allowed}"
-            )
+            name = f"{wording.name_setting(row.key)}{origin}"
+            if row.key in FILE_KEYS:
+                problem = named_files.describe_needed_file(name, "not one line of text")
+            else:
+                detail = f" ({error})" if str(error) else ""
+                problem = (
+                    f"{name} is {describe_value(value)}{detail}. The value must be {row.allowed}"
+                )
+            self.problems.append(problem)
             return False
         return True
 

@@ -26,12 +26,13 @@ from pic.cli.setup import (
 from pic.cluster import listing
 from pic.cluster.listing import Transport
 from pic.cluster.review_access import CRDS, fetch_served_kinds, is_allowed
-from pic.core import wording
+from pic.core import named_files, wording
 from pic.core.errors import ClusterError, PicError, SettingsError
 from pic.core.remedies import Set
 from pic.planning.ownership import rebuild
 from pic.report.layout.blocks import format_sentence
 from pic.settings import plain_values
+from pic.settings.fields import FILE_KEYS
 from pic.settings.kinds import PANGOLIN, choose_register_namespace
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import StackFile
@@ -362,6 +363,8 @@ def _write_settings(file: StackFile, values: Mapping[str, object]) -> Sequence[s
             continue
         # A flag spells `true` as text, and the file may have a boolean.
         if old.lower() != str(_format_flag_value(value)).lower():
+            if key in FILE_KEYS:
+                old = named_files.format_path(old)
             lines.append(f"    This replaces {old}")
     return lines
 

@@ -9,6 +9,7 @@ from urllib.parse import urlsplit
 import yaml
 
 from pic.cluster.endpoint import ServerAccess
+from pic.core import named_files
 from pic.core.errors import SettingsError
 
 FLAG = "--job-kubeconfig"
@@ -34,10 +35,13 @@ def resolve_safe_path(named: Path, root: Path, account: str = "") -> Path:
         named = named.expanduser()
         file = named.parent.resolve() / named.name
         problem = _find_folder_problem(file.parent, root) or _find_file_problem(file, account)
-    except (OSError, RuntimeError) as error:
-        problem = f"cannot be used: {error}"
+    except OSError as error:
+        problem = f"cannot be used: {error.strerror}"
+    except RuntimeError:
+        problem = "has an unknown home folder or a loop of links"
     if problem:
-        raise SettingsError([f"{named} {problem}. Name another file in {FLAG}"])
+        shown = named_files.format_path(str(named))
+        raise SettingsError([f"{shown} {problem}. Name another file in {FLAG}"])
     return file
 
 

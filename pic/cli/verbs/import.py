@@ -11,11 +11,13 @@ from pathlib import Path
 from pic.cli import common, screen
 from pic.cli.setup import controllers
 from pic.cluster.listing import Transport
-from pic.core import wording
+from pic.core import named_files, wording
 from pic.core.errors import SettingsError
 from pic.report import import_report
 from pic.run import importing, stack_config
 from pic.run.importing import ImportRequest
+from pic.settings.fields import FILE_KEYS
+from pic.settings.other_sources import PREFIX
 from pic.settings.parse import Settings
 from pic.settings.proxy_entries import ControllerEntry
 from pic.settings.stack_file import list_stacks
@@ -92,7 +94,11 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     )
 
     flags = ["--stack", options.stack] if options.stack else []
-    flags += [argument for pair in options.config for argument in ("--config", pair)]
+    for pair in options.config:
+        key, _, value = pair.partition("=")
+        if value and key.removeprefix(PREFIX) in FILE_KEYS:
+            value = named_files.format_path(value)
+        flags += ["--config", f"{key}={value}"]
     flags += ["--site", sites] if sites else []
     flags += ["--namespace", options.namespace] if options.namespace else []
     steps = import_report.list_next_steps(

@@ -33,7 +33,7 @@ from pic.cli.setup import (
     tenants,
     tools,
 )
-from pic.core import logs, wording
+from pic.core import logs, named_files, wording
 from pic.core.errors import (
     ClusterError,
     EngineError,
@@ -44,6 +44,7 @@ from pic.core.errors import (
 from pic.engine.drive.engine import Engine
 from pic.run import stack_config
 from pic.settings import other_sources, project_file
+from pic.settings.fields import FILE_KEYS
 from pic.settings.parse import Tenants
 from pic.settings.stack_file import StackFile, list_stacks
 from pic.targets.base.setup import Ask
@@ -444,6 +445,7 @@ def _collect_overrides(options: argparse.Namespace, file: StackFile, ask: Ask) -
     overrides = stack_config.parse_overrides(
         [re.sub(r",\n\s*", ", ", pair) for pair in options.config]
     )
+    _refuse_file_contents(overrides)
     overrides.update(
         {key: value for flag, key in SETTINGS.items() if (value := getattr(options, flag))}
     )
@@ -451,6 +453,17 @@ def _collect_overrides(options: argparse.Namespace, file: StackFile, ask: Ask) -
         overrides["tenants"] = options.tenants
     overrides.update(tenants.choose({**stored, **overrides}, ask))
     return overrides
+
+
+def _refuse_file_contents(overrides: Mapping[str, object]) -> None:
+    """Keep what may be a credential out of the stack file, which the user will commit."""
+    problems = [
+        named_files.describe_needed_file(wording.name_setting(key), "not found")
+        for key, value in overrides.items()
+        if key in FILE_KEYS and not named_files.is_plain_path(str(value))
+    ]
+    if problems:
+        raise SettingsError(problems)
 
 
 def _refuse_foreign(file: StackFile, environment: Mapping[str, str]) -> None:

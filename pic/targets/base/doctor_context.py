@@ -13,7 +13,7 @@ from pathlib import Path
 
 from pic.backend.command import CommandResult
 from pic.cluster.listing import Transport
-from pic.core import process_group
+from pic.core import file_variables, process_group
 from pic.core.errors import EngineError, FailureClass, TargetError
 from pic.core.resolver import Resolver
 from pic.report.findings import UNREACHABLE, USAGE, Finding, make_failure
@@ -63,10 +63,11 @@ class DoctorContext:
         """
         if not self.pulumi:
             raise EngineError("there is no pulumi on PATH")
+        environment = file_variables.hide_in_environment(self.environment, self.root)
         process = subprocess.Popen(  # noqa: S603 - the CLI on the user's PATH, without a shell
             [self.pulumi, *arguments, "--non-interactive"],
             cwd=self.root,
-            env={**self.environment, "PULUMI_SKIP_UPDATE_CHECK": "true"},
+            env={**environment, "PULUMI_SKIP_UPDATE_CHECK": "true"},
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,

@@ -19,7 +19,7 @@ from pic.model.published import Site
 from pic.model.spec import parse_site_list
 from pic.settings.parse import Settings
 from pic.targets.pangolin_api.client import client, responses
-from pic.targets.pangolin_api.client.connection import PangolinTimeouts
+from pic.targets.pangolin_api.client.connection import PangolinTimeouts, make_ca_error
 from pic.targets.pangolin_api.client.errors import (
     ConflictError,
     NoRouteError,
@@ -63,11 +63,7 @@ def check_endpoint(url: str, ca: str, setting: str) -> None:
     try:
         context = http.make_tls_context(ca_file=ca) if urlsplit(url).scheme == "https" else None
     except OSError as error:
-        problem = (
-            f"{wording.name_setting('pangolinCa')} cannot be used ({error}),"
-            " so set it to certificates in PEM"
-        )
-        raise make_invalid_error(problem) from error
+        raise make_ca_error(ca, error) from None
     request = http.Request("GET", f"{url.rstrip('/')}/api/v1/", {"User-Agent": "pic"}, None)
     try:
         response = http.send(http.make_pool(context), http.Policy(TIMEOUTS, _LARGEST), request)

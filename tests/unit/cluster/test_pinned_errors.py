@@ -54,7 +54,7 @@ def test_a_kubeconfig_that_does_not_parse_is_not_quoted(tmp_path: Path, text: st
     [
         pytest.param({}, {"token": f"a\n{TOKEN}"}, id="line feed"),
         pytest.param({}, {"token": f"ü{TOKEN}"}, id="umlaut"),
-        pytest.param({}, {"tokenFile": "/none"}, id="no file"),
+        pytest.param({}, {"tokenFile": TOKEN}, id="no file"),
         pytest.param(
             {"server": "https://a", "certificate-authority-data": f"{TOKEN}ü"}, {}, id="authority"
         ),
@@ -77,5 +77,5 @@ def test_a_value_of_the_wrong_form_is_not_quoted(
 
     error = refusal(file, in_subprocess=in_subprocess)
 
-    assert says(error, user.get("tokenFile", ""), varying={os.strerror(errno.ENOENT): "<error>"})
+    assert says(error, *user.keys() & {"tokenFile"}, varying={os.strerror(errno.ENOENT): "<error>"})
     assert leaks(str(error)) == []

@@ -26,7 +26,9 @@ def test_the_file_wins_and_is_read_each_time(tmp_path, variable, read):
 
 @each_secret
 @pytest.mark.parametrize("content", [None, "a.secret".encode("utf-16")], ids=["absent", "UTF-16"])
-def test_an_unreadable_file_is_named(tmp_path, monkeypatch, variable, read, content):
+def test_only_the_variable_of_an_unreadable_file_is_named(
+    tmp_path, monkeypatch, variable, read, content
+):
     monkeypatch.chdir(tmp_path)
     if content:
         (tmp_path / "mounted").write_bytes(content)
@@ -35,4 +37,5 @@ def test_an_unreadable_file_is_named(tmp_path, monkeypatch, variable, read, cont
         read({f"{variable}_FILE": "mounted"})
 
     assert raised.value.kind is FailureClass.AUTH
-    assert says(raised.value, f"{variable}_FILE", "mounted")
+    assert says(raised.value, f"{variable}_FILE")
+    assert "mounted" not in str(raised.value)

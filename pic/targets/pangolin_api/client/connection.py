@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from threading import Lock, Semaphore
 from urllib.parse import urlencode, urlsplit
 
-from pic.core import credentials, http, wording
+from pic.core import credentials, http, named_files, wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
 from pic.core.remedies import Set
@@ -117,7 +117,7 @@ def read_api_key(environment: Mapping[str, str]) -> str:
         # A file that a secret is read from often ends with a line break.
         key = credentials.read(KEY, environment).strip()
     except credentials.UnreadableError as error:
-        problem = f"pic cannot read the API key ({error}), so put it into {place}"
+        problem = f"pic cannot read the API key. {error}. The key itself belongs in {place}"
         raise PangolinError(problem, kind=FailureClass.AUTH) from error
     if not key:
         step = f"Export your key as {KEY}" if place == KEY else "Put your key there"
@@ -271,14 +271,18 @@ def open_connection(url: str, key: str, timeouts: PangolinTimeouts, ca: str = ""
     try:
         context = http.make_tls_context(ca_file=ca) if urlsplit(base).scheme == "https" else None
     except OSError as error:
-        raise make_invalid_error(
-            f"{wording.name_setting('pangolinCa')} is {ca!r}: {error.strerror or error}."
-            " Set it to a PEM file of certificates"
-        ) from error
+        raise make_ca_error(ca, error) from None
     pool = http.make_pool(context, maxsize=IN_FLIGHT, block=True)
     return Connection(
         url=base, timeouts=timeouts, _key=key, _pool=pool, _patience=Patience(IN_FLIGHT)
     )
+
+
+def make_ca_error(ca: str, error: OSError) -> PangolinError:
+    """Return the error for a file of certificates that cannot be read."""
+    setting = wording.name_setting("pangolinCa")
+    problem = named_files.describe_needed_file(setting, str(error.strerror), ca)
+    return make_invalid_error(f"{problem}. Set it to a PEM file of certificates")
 
 
 def _describe_connection_failure(error: http.NoResponseError) -> str:

@@ -47,7 +47,10 @@ def read_password(environment: Environment) -> str:
     try:
         given = credentials.read(PASSWORD, environment)
     except credentials.UnreadableError as error:
-        problem = f"pic cannot read the password of Pi-hole ({error}), so set {place}"
+        problem = (
+            f"pic cannot read the password of Pi-hole. {error}."
+            f" The password itself belongs in {place}"
+        )
         raise PiholeError(problem, kind=FailureClass.AUTH) from error
     # A file that a secret is read from often ends with a line break.
     secrets = {secret.rstrip("\r\n") for secret in (given, environment.get(TOKEN, ""))} - {""}

@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from urllib.parse import urlsplit
 
-from pic.core import http, wording
+from pic.core import http, named_files, wording
 from pic.core.errors import FailureClass, PiholeError
 from pic.core.json_values import Raw
 from pic.targets.pihole.client.protocol import make_invalid_error
@@ -213,10 +213,9 @@ def _make_tls_context(trust: Trust) -> ssl.SSLContext:
     try:
         return http.make_tls_context(ca_file=trust.ca, verify=not trust.insecure, common_name=True)
     except OSError as error:
-        raise make_invalid_error(
-            f"{wording.name_setting('piholeCa')} is {trust.ca!r}: {error.strerror or error};"
-            " set it to a PEM file of certificates"
-        ) from error
+        setting = wording.name_setting("piholeCa")
+        problem = named_files.describe_needed_file(setting, str(error.strerror), trust.ca)
+        raise make_invalid_error(f"{problem}. Set it to a PEM file of certificates") from None
 
 
 def describe_certificate_remedy(code: int, name: str | None) -> str:

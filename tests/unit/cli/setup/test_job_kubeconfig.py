@@ -26,7 +26,8 @@ def root(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    "name", ["file", "new/file", "../../link/file", "../../to-file", "../../none/file", "../.."]
+    "name",
+    ["job.yaml", "new/job.yaml", "../../link/file", "../../to-file", "../../none/file", "../.."],
 )
 def test_a_token_goes_neither_into_the_project_nor_through_a_link(root, tmp_path, name):
     (tmp_path / "link").symlink_to(root)

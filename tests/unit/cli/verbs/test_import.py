@@ -144,7 +144,7 @@ def test_without_a_cluster_it_lists_who_gets_in_and_proposes_nothing(lab, output
     result = lab.imported("--output", output)
 
     assert "forgotten" not in result.out
-    assert prints(ended(result), 0, "1 open despite a login", "no kubeconfig at missing")
+    assert prints(ended(result), 0, "1 open despite a login", "KUBECONFIG")
 
 
 def test_the_cluster_of_another_stack_counts_as_not_read(lab):
