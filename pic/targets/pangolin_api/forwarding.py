@@ -4,7 +4,7 @@ When pic takes over a resource that others made, it reports which of these setti
 it deletes. The value of a header may be a secret, so only its name shows.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from pic.core.json_values import Raw, as_int, as_str
@@ -21,6 +21,7 @@ from pic.model.published import Published
 from pic.model.resource_id import ResourceId
 from pic.model.snapshot import Snapshot
 from pic.targets.pangolin_api import sites
+from pic.targets.pangolin_api.client import check_requests
 
 PROXY_PROTOCOL = "proxyProtocol"
 # No field of a resource. It stands for the health check's fields that pic's own check overwrites.
@@ -125,8 +126,10 @@ def list_kept_and_lost_settings(
     left_out.update(field for field, lines in headers.items() if lines is not None)
     placed = sites.spread_over_sites(published, resource, number) or ()
     planned = {_make_backend_key(site, backend): backend for site, backend in placed}
-    is_checked = any(backend.health and backend.health.enabled for backend in resource.spec.targets)
-    if not is_checked:
+    checked = [
+        backend for backend in resource.spec.targets if backend.health and backend.health.enabled
+    ]
+    if not checked:
         left_out.add(CHECK_REQUEST)
     keeps_checks = all(
         _keeps_check(backend, planned.get(_make_backend_key(site, backend)))
@@ -140,7 +143,7 @@ def list_kept_and_lost_settings(
     ]
     for site, backend in sites.list_enabled_backends(detail.targets):
         settings += _describe_health_check_outcome(
-            backend, planned.get(_make_backend_key(site, backend)), is_checked=is_checked
+            backend, planned.get(_make_backend_key(site, backend)), checked
         )
     disabled = (backend for backend in detail.targets if not backend.enabled)
     wanted = {(backend.ip, backend.port) for backend in resource.spec.targets}
@@ -189,17 +192,20 @@ def _keeps_check(live: Backend, planned: Backend | None) -> bool:
 
 
 def _describe_health_check_outcome(
-    live: Backend, planned: Backend | None, *, is_checked: bool
+    live: Backend, planned: Backend | None, checked: Sequence[Backend]
 ) -> Iterator[tuple[str, bool]]:
     """Yield a phrase for the health check of a live backend, with whether the check stays.
 
-    `planned` is None if the plan deletes the backend, and with it the check. `is_checked` says that
-    the plan has a health check of its own. On a backend that stays, such a check changes only the
+    `planned` is None if the plan deletes the backend, and with it the check. `checked` has the
+    planned backends with a health check. On a backend that stays, such a check changes only the
     fields that the annotations name.
     """
     check = f"the health check of {live.ip}:{live.port}"
-    if live.health and planned is None and is_checked:
-        yield f"{check} (the new check lacks its timeout, headers and thresholds)", False
+    if live.health and planned is None and checked:
+        lost = "timeout, headers and thresholds"
+        if all(check_requests.can_inherit_request(backend, live) for backend in checked):
+            lost = "timeout and thresholds"
+        yield f"{check} (the new check lacks its {lost})", False
     elif live.health and planned and planned.health not in (None, CHECK_OFF):
         yield f"any timeout, headers and thresholds of {check}", True
     elif live.health:

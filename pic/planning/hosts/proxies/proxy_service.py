@@ -96,16 +96,17 @@ def with_error(proxied: Selected, host: str, obstacle: Problem | None) -> Select
 def _without_http_check(options: IngressOptions, host: str, proxy: ProxyService) -> IngressOptions:
     """Return the options with a TCP health check in place of an HTTP check of the proxy.
 
-    Pangolin's HTTP check does not name the host, so the proxy would always answer 404.
+    Hosts behind a proxy are deployed with a TCP check. An HTTP check would have to pass the proxy's
+    own logins and redirects, so changing to one could take such a host down.
     """
     check = options.health
-    # The 404 comes only from ports that serve hosts, while another port may have a health endpoint.
+    # That concerns only ports that serve hosts, while another port may have a health endpoint.
     # A check whose port is None goes to the backend's port.
     ports_for_hosts = (None, proxy.backend and proxy.backend.port, *proxy.listening)
     if check is None or check.mode == "tcp" or check.port not in ports_for_hosts:
         return options
     message = (
-        f"an HTTP health check cannot name {host} to its {proxy.noun}, so pic checks only that the"
+        f"pic sends no HTTP health check for {host} to its {proxy.noun}, and checks only that the"
         f" {proxy.noun}'s port is open. Set {PREFIX}health-check-mode to tcp in place of path and"
         f" status, or {proxy.to_backends}"
     )

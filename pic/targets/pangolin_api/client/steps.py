@@ -19,7 +19,14 @@ from pic.core.json_values import Raw
 from pic.model.access_control.access import build_header_rows
 from pic.model.backends import Backend
 from pic.model.pass_through import SSO_PROVIDER
-from pic.targets.pangolin_api.client import credentials, naming, parse, rules, targets
+from pic.targets.pangolin_api.client import (
+    check_requests,
+    credentials,
+    naming,
+    parse,
+    rules,
+    targets,
+)
 from pic.targets.pangolin_api.client.errors import make_invalid_error
 from pic.targets.pangolin_api.client.model import (
     BLOCK,
@@ -113,12 +120,20 @@ def plan_update(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
         PangolinError: This Pangolin does not have a field that is needed.
     """
     rules.require_supported_matches(wanted.rules or (), dialect.matches)
-    change = targets.compute_changes(live.targets, wanted.targets, dialect.backend)
-    moves = bool(change.creates or change.updates or change.deletes)
+    names = check_requests.compare_names(live.fields, wanted.pass_through)
+    change = targets.compute_changes(live.targets, wanted.targets, dialect.backend, names)
+    moves = bool(change.renames or change.creates or change.updates or change.deletes)
     access = _AccessChange(live, wanted, moves=moves)
     neutral = _build_neutral_fields(live, wanted, dialect)
     reopen: list[WriteStep] = []
     neutral.pop(SSO_PROVIDER.field, None)
+    # The resource gets its new names after its checks. Otherwise the run after a kill would see no
+    # change of a name, and the checks would keep the old one.
+    late_names: Raw = {}
+    if change.renames:
+        late_names = {
+            option.field: neutral.pop(option.field) for option in names if option.field in neutral
+        }
     if access.needs_block and not wanted.block:
         access = _AccessChange(live, replace(wanted, block=True), moves=moves)
         reopen = _build_update_steps({BLOCK: False, "name": wanted.host})
@@ -138,7 +153,7 @@ def plan_update(live: Live, wanted: Wanted, dialect: Dialect) -> Steps:
         _refuse_unknown_fields(body, dialect.backend, "a target")
     return Steps(
         tighten=tuple(tighten),
-        new=tuple(_build_backend_steps(change)),
+        new=tuple(_build_backend_steps(change, late_names)),
         old=tuple(
             WriteStep("DELETE", f"/target/{backend_id}", "deleteTarget")
             for backend_id in change.deletes
@@ -174,8 +189,11 @@ def build_protection_fields(live: Live, wanted: Wanted) -> Raw:
     return fields
 
 
-def _build_backend_steps(change: targets.BackendChanges) -> Iterator[WriteStep]:
-    """Yield the requests that create backends, and then the requests that update backends."""
+def _build_backend_steps(change: targets.BackendChanges, names: Raw) -> Iterator[WriteStep]:
+    """Yield the requests that rename checks, set the resource's `names`, and write backends."""
+    for backend_id, body in change.renames:
+        yield WriteStep("POST", f"/target/{backend_id}", "updateTarget", body)
+    yield from _build_update_steps(names)
     for body in change.creates:
         yield WriteStep("PUT", "/target", "createTarget", body)
     for backend_id, body in change.updates:

@@ -12,6 +12,8 @@ from dataclasses import dataclass, replace
 from pic.core.json_values import Raw, as_int, as_str
 from pic.model import backends
 from pic.model.backends import CHECK_UNKNOWN, Backend, HealthCheck
+from pic.targets.pangolin_api.client import check_requests
+from pic.targets.pangolin_api.client.check_requests import Names
 from pic.targets.pangolin_api.client.model import LiveBackend
 
 DEFAULT_PRIORITY = 100  # with it, Pangolin decides by the kind of the path
@@ -19,6 +21,8 @@ DEFAULT_INTERVAL = 30  # seconds; Pangolin has no default, and runs no check wit
 _DEFAULT_TIMEOUT = 5  # seconds, in newt
 NOWHERE = "closed.invalid"  # no DNS has this name
 _KEY = ("siteId", "ip", "port", "method", "path", "pathMatchType")
+# The vital parts that a check passes on to the backend which replaces its own.
+INHERITED_PARTS = ("headers", "TLS server name")
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,16 +35,22 @@ class BackendChanges:
         deletes: The ids of backends.
         wait_for_health: Whether a backend that stays is in the proxy's pool only when it is
             healthy, and another one goes.
+        renames: Updates that come before all of those. They only make the live health checks follow
+            a change of the resource's Host header or TLS server name.
     """
 
     creates: tuple[Raw, ...] = ()
     updates: tuple[tuple[int, Raw], ...] = ()
     deletes: tuple[int, ...] = ()
     wait_for_health: bool = False
+    renames: tuple[tuple[int, Raw], ...] = ()
 
 
 def compute_changes(
-    live: Sequence[LiveBackend], wanted: Sequence[Backend], fields: frozenset[str]
+    live: Sequence[LiveBackend],
+    wanted: Sequence[Backend],
+    fields: frozenset[str],
+    names: Names | None = None,
 ) -> BackendChanges:
     """Return the changes from live backends to wanted ones.
 
@@ -51,10 +61,14 @@ def compute_changes(
         live: The backends that Pangolin has.
         wanted: The backends as they should be.
         fields: The fields of a backend that this Pangolin has.
+        names: The resource's Host header and TLS server name, as far as pic manages them.
     """
+    names = names or {}
+    renamed = _rename_checks(live, wanted, names)
+    live = [LiveBackend(row.id, renamed.get(row.id, row.fields)) for row in live]
     unmatched = list(live)
     has_checks = False
-    creates: list[Raw] = []
+    new_bodies: dict[Backend, Raw] = {}
     updates: list[tuple[int, Raw]] = []
     for backend in dict.fromkeys(wanted):
         body = _build_body(backend)
@@ -65,7 +79,7 @@ def compute_changes(
         if body.get("hcEnabled") and not live_fields.get("hcInterval"):
             body = {"hcInterval": DEFAULT_INTERVAL, **body}
         if match is None:
-            creates.append(body)
+            new_bodies[backend] = body
             continue
         unmatched.remove(match)
         if _has_check(match.fields, backend.health):
@@ -74,15 +88,75 @@ def compute_changes(
             _get_normalised_field(match.fields, name) != (value or None)
             for name, value in body.items()
         ):
-            kept = {name: match.fields[name] for name in fields & match.fields.keys()}
-            updates.append((match.id, {**kept, **body}))
+            body = {**_select_fields(match.fields, fields), **body}
+            updates.append((match.id, _with_check_request(body, backend, match.fields, names)))
+    creates = [
+        _with_check_request(body, backend, _find_earlier_check(backend, live, unmatched), names)
+        for backend, body in new_bodies.items()
+    ]
     deletes = tuple(row.id for row in unmatched)
     return BackendChanges(
         creates=tuple(creates),
         updates=tuple(updates),
         deletes=deletes,
         wait_for_health=has_checks and bool(deletes),
+        renames=tuple((number, _select_fields(row, fields)) for number, row in renamed.items()),
     )
+
+
+def _select_fields(row: Raw, names: frozenset[str]) -> Raw:
+    return {name: row[name] for name in names & row.keys()}
+
+
+def _rename_checks(
+    live: Sequence[LiveBackend], wanted: Sequence[Backend], names: Names
+) -> dict[int, Raw]:
+    """Return the new fields, by id, of each backend whose check must follow a change of `names`.
+
+    That includes a backend which is about to go, because its successor inherits from it.
+    """
+    is_renamed = any(name.old != name.new for name in names.values())
+    if not is_renamed or not any(backend.health for backend in wanted):
+        return {}
+    unmanaged = {
+        _make_identity_key(_build_body(backend)) for backend in wanted if backend.health is None
+    }
+    renamed = {}
+    for row in live:
+        if is_checked(row.fields) and _make_identity_key(row.fields) not in unmanaged:
+            fields = check_requests.with_visitor_request(row.fields, names)
+            if fields != row.fields:
+                renamed[row.id] = fields
+    return renamed
+
+
+def _find_earlier_check(
+    backend: Backend, live: Sequence[LiveBackend], going: Sequence[LiveBackend]
+) -> Raw:
+    """Return the fields of the live backend whose check a new backend continues; empty for none.
+
+    That is the most similar one which it replaces, or its copy on another site.
+    """
+    going_ids = {row.id for row in going}
+    by_likeness: dict[tuple[bool, ...], Raw] = {}
+    for row in live:
+        old = decode_backend(row.fields)
+        same = (old.path == backend.path, old.ip == backend.ip, old.port == backend.port)
+        is_related = row.id in going_ids or all(same)
+        if is_related and old.health and check_requests.can_inherit_request(backend, old):
+            by_likeness.setdefault((*same, old.site == backend.site), row.fields)
+    return by_likeness[max(by_likeness)] if by_likeness else {}
+
+
+def _with_check_request(body: Raw, backend: Backend, earlier: Raw, names: Names) -> Raw:
+    """Return a body whose check asks as the `earlier` one did, and as visitors do if it differs."""
+    if not (backend.health and backend.health.enabled):
+        return body
+    body = check_requests.with_earlier_request(body, earlier)
+    is_same_mode = (body.get("hcMode") == "tcp") == (earlier.get("hcMode") == "tcp")
+    if is_same_mode and _has_check(earlier, backend.health):
+        return body
+    return check_requests.with_visitor_request(body, names)
 
 
 def _has_check(fields: Raw, wanted: HealthCheck | None) -> bool:
@@ -181,13 +255,11 @@ def list_vital_check_parts(fields: Raw) -> list[str]:
     }
     if fields.get("hcMode") != "tcp":
         scheme = "https" if fields.get("method") == "https" else "http"
-        expects_redirect = as_str(fields.get("hcStatus")).startswith("3")
         parts |= {
             "scheme": (as_str(fields.get("hcScheme")) or "http") != scheme,
             "method": as_str(fields.get("hcMethod")) not in ("", "GET", "HEAD"),
             "headers": fields.get("hcHeaders") not in (None, "", "[]", []),
             "TLS server name": bool(fields.get("hcTlsServerName")),
-            "expected redirect": expects_redirect and not fields.get("hcFollowRedirects"),
         }
     return [part for part, has_it in parts.items() if has_it]
 

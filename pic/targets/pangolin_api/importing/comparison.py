@@ -22,6 +22,7 @@ from pic.model.snapshot import Snapshot
 from pic.planning.hosts import reached
 from pic.report.import_report import Entry, Movability
 from pic.targets.pangolin_api import forwarding, sites, take_over
+from pic.targets.pangolin_api.client import check_requests, targets
 from pic.targets.pangolin_api.importing import routers
 from pic.targets.pangolin_api.importing.proposals import CannotMoveError, ProposedMove
 
@@ -183,11 +184,17 @@ class Trial:
         """
         detail = self._published.get_detail(live.pangolin_id)
         key = (backend.ip, backend.port, backend.path)
-        vital_parts = detail.vital_checks.get(key) if detail else None
+        vital_parts = detail.vital_checks.get(key, ()) if detail else ()
         # Pangolin keeps a backend, and so its check, only while its address and its path stay.
         old_route = (backend.ip, backend.path, backend.match)
         stays = old_route == (successor.ip, successor.path, successor.match)
         is_untouched = successor.health is None or successor.health.is_met_by(backend.health)
+        if (
+            successor.health
+            and is_untouched
+            and check_requests.can_inherit_request(successor, backend)
+        ):
+            vital_parts = [part for part in vital_parts if part not in targets.INHERITED_PARTS]
         if not vital_parts or (stays and is_untouched):
             return
         advice = "Simplify the check in the dashboard"

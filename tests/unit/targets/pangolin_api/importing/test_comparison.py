@@ -109,12 +109,15 @@ def test_what_annotations_describe_is_not_said_to_stay_in_the_dashboard(lab):
 
 VITAL = [
     *({"hcHostname": "other.lan"}, {"hcScheme": "https"}, {"hcMethod": "POST"}, {"hcTimeout": 20}),
+]
+INHERITED = [
+    {"hcTlsServerName": "inner"},
     {"hcHeaders": [{"name": "Host", "value": "inner"}]},
     {"hcStatus": 302, "hcFollowRedirects": False},
 ]
 
 
-@pytest.mark.parametrize("part", VITAL, ids=lambda it: next(iter(it)))
+@pytest.mark.parametrize("part", VITAL + INHERITED, ids=lambda it: next(iter(it)))
 def test_a_check_that_no_annotation_can_say_stays_as_it_is(lab, part):
     row = lab.resource("a", WEB | HTTP_CHECK | part)
     (target,) = lab.server.store.targets_of(row["resourceId"])
@@ -130,6 +133,23 @@ def test_a_host_gets_no_proposal_if_such_a_check_would_go_with_its_target(lab, p
     lab.resource("a", WEB | HTTP_CHECK | ROOT | part)
 
     assert says(lab.proposed()["a"]["reason"], "health check")
+
+
+@pytest.mark.parametrize("part", INHERITED, ids=lambda part: next(iter(part)))
+def test_the_request_of_a_check_outlasts_its_target(lab, part):
+    row = lab.resource("a", WEB | HTTP_CHECK | ROOT | part)
+
+    assert lab.move().code == 0
+
+    (target,) = lab.server.store.targets_of(row["resourceId"])
+    assert target.items() >= (part | {"path": None}).items()
+
+
+def test_a_host_gets_no_proposal_if_its_check_would_lose_its_headers(lab):
+    address = dict.fromkeys(("ip", "hcHostname"), "web.red.svc")
+    lab.resource("a", WEB | HTTP_CHECK | address | {"hcHeaders": [{"name": "X", "value": "1"}]})
+
+    assert says(lab.proposed()["a"]["reason"], "headers")
 
 
 def test_the_names_that_a_host_gets_behind_a_proxy_are_named(lab):
