@@ -6,7 +6,7 @@ ends inside the cluster, where this name resolves. The scheme comes from the ann
 host.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -184,6 +184,29 @@ class Resolver:
             service = (self.services or {}).get((backend.namespace or namespace, backend.service))
             if service and service.external:
                 self._check_allowed(service, self._parse_external_address(service), check.port)
+
+    def describe_closed_check_ports(
+        self, backends: Iterable[IngressBackend | None], namespace: str, check: HealthCheck | None
+    ) -> Iterator[str]:
+        """Yield a message for each Service that does not forward the port of a health check."""
+        if not (check and check.port):
+            return
+        for backend in map(require_service_backend, backends):
+            service = (self.services or {}).get((backend.namespace or namespace, backend.service))
+            # Without a cluster IP, the name leads straight to a pod or a machine, on any port.
+            if service is None or service.headless or service.external:
+                continue
+            ports = [port for port in service.ports if port.protocol == _TCP]
+            if any(port.port == check.port for port in ports):
+                continue
+            advice = "a port of the Service, or add this port to the Service"
+            if meant := next((port for port in ports if port.target == check.port), None):
+                advice = f"{meant.port}, which leads to that port of the pods"
+            yield (
+                f"Service {service.name} does not forward TCP port {check.port}, so the health"
+                " check cannot pass, and the backend gets no requests. Set"
+                f" {PREFIX}health-check-port to {advice}"
+            )
 
     def _parse_external_address(self, service: Service) -> str:
         """Return the name or the IPv4 address of an ExternalName Service."""

@@ -29,7 +29,7 @@ from pic.planning.hosts.backend_resolver import (
 )
 from pic.planning.hosts.claims import Claim
 from pic.planning.notice_log import NoticeLog
-from pic.planning.sources import paths
+from pic.planning.sources import paths, rewrite_doubts
 from pic.planning.sources.annotations import PREFIX
 from pic.planning.sources.foreign import foreign_annotations, lost_annotations
 from pic.planning.sources.foreign.lost_annotations import SCHEME_TOPICS
@@ -212,6 +212,12 @@ class Routes:
         if rewrite and (why := paths.describe_rewrite_obstacle(match)):
             self.record_broken_path(claim.ingress, Reason.INVALID_PATH, f"{where} {why}")
             return
+        doubts = [*self.resolver.describe_closed_check_ports(backends, namespace, options.health)]
+        if rewrite:
+            doubts += [f"{where} {text}" for text in rewrite_doubts.describe_doubts(rewrite, match)]
+        self.notices.add(
+            claim.ingress, *(Problem(Reason.TARGET_CANNOT, doubt, self.host) for doubt in doubts)
+        )
         for written, resolution in zip(backends, resolved, strict=True):
             self._report_foreign(claim.ingress, written, resolution, is_rewritten=bool(rewrite))
             backend, remark, origin, _ = resolution

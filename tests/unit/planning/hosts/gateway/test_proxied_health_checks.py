@@ -23,6 +23,7 @@ PATH = {"health_check_path": "/up"}
         ({**PATH, "health_check_port": "80"}, {}, ("tcp", None, 80, 30), True),
         ({"health_check_mode": "tcp"}, {}, ("tcp", None, 80, 30), False),
         ({**PATH, "health_check_port": "9000"}, {}, ("http", "/up", 9000, 30), False),
+        ({**PATH, "health_check_port": "9001"}, {}, ("http", "/up", 9001, 30), True),
     ],
 )
 def test_a_listener_gets_no_http_check(tmp_path, on_route, on_gateway, expected, warns):
@@ -31,7 +32,8 @@ def test_a_listener_gets_no_http_check(tmp_path, on_route, on_gateway, expected,
         api = publisher.api
         publisher.ingresses()
         api.set_objects(
-            f"{CORE}/services", named("Service", "edge/proxy", {"ports": [{"port": 80}]})
+            f"{CORE}/services",
+            named("Service", "edge/proxy", {"ports": [{"port": 80}, {"port": 9000}]}),
         )
         api.set_objects(f"{GATEWAY_API}/gateways", annotated(gateway(), **on_gateway))
         api.set_objects(f"{GATEWAY_API}/httproutes", annotated(route(), **on_route))
