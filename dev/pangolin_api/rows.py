@@ -145,9 +145,9 @@ def role(row: Row) -> Row:
 
 def site(row: Row, version: Version) -> Row:
     """Return a site of an organisation; a local one does not say whether it is online."""
-    idle = dict.fromkeys(("pubKey", "megabytesIn", "megabytesOut", "address", "newtVersion"))
+    idle = dict.fromkeys(("pubKey", "megabytesIn", "megabytesOut", "newtVersion"))
     idle |= dict.fromkeys(("exitNodeId", "exitNodeName", "exitNodeEndpoint", "remoteExitNodeId"))
     idle |= {"orgName": None, "status": "approved", "newtUpdateAvailable": False}
-    idle |= {"resourceCount": 0}
+    idle |= {"resourceCount": 0, "address": row.get("address")}
     newer: Row = {"labels": []} if version >= V1_19 else {}
     return without(row, "orgId", *(["online"] if row["type"] == "local" else [])) | idle | newer

@@ -34,6 +34,8 @@ class Site:
         online: Whether it is connected; always true for a kind that does not report it.
         checks: Whether it is of the kind newt, which alone checks health and has private hosts.
         wireguard: Whether it is of that kind, whose backends must be addresses of its own subnet.
+        bare_address: Whether Pangolin lists its address without a prefix length. newt rejects such
+            an address, and then serves no private host.
     """
 
     id: int
@@ -42,6 +44,7 @@ class Site:
     online: bool = True
     checks: bool = True
     wireguard: bool = False
+    bare_address: bool = False
 
     @property
     def reference(self) -> str:

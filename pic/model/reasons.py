@@ -917,9 +917,11 @@ class Reason(StrEnum):
     TUNNEL_NOT_READY = _declare_normal(
         "TunnelNotReady",
         "The site of the host exists, but is offline. With a Pangolin operator, the"
-        " PangolinTunnel is not ready.",
+        " PangolinTunnel is not ready. The notice is a warning if the host is private, and the"
+        " site has an address with which newt cannot serve it.",
         "Nothing, if newt is still starting. Otherwise read newt's log, or the status of the"
-        " PangolinTunnel. pic still deploys the hosts of that site.",
+        " PangolinTunnel. pic still deploys the hosts of that site. For an unusable address,"
+        " create a new site.",
     )
     UNKNOWN_ANNOTATION = _declare_warning(
         "UnknownAnnotation",

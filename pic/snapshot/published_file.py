@@ -68,7 +68,9 @@ def serialise_published(raw: RawSnapshot, hosts: frozenset[str]) -> dict[str, ob
 def _serialise_site(site: Site) -> list[object]:
     row: list[object] = [site.id, site.nice_id, site.name, site.online, site.checks]
     # Other sites keep the row that earlier releases wrote, so an upgrade does not rewrite it.
-    if site.wireguard:
+    if site.bare_address:
+        row += [site.wireguard, True]
+    elif site.wireguard:
         row.append(True)
     return row
 
@@ -174,8 +176,15 @@ def _parse_site(row: Sequence[object]) -> Site:
     # A file of an earlier version does not say whether the site checks health.
     checks = len(row) < 5 or row[4] is True
     wireguard = len(row) > 5 and row[5] is True
+    bare_address = len(row) > 6 and row[6] is True
     return Site(
-        _parse_id(row[0]), as_str(row[1]), as_str(row[2]), row[3] is True, checks, wireguard
+        _parse_id(row[0]),
+        as_str(row[1]),
+        as_str(row[2]),
+        row[3] is True,
+        checks,
+        wireguard,
+        bare_address,
     )
 
 

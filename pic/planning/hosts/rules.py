@@ -141,6 +141,11 @@ class HostRules(ABC):
         del tunnel
         return True
 
+    def check_private_tunnel(self, tunnel: TunnelRef, host: str) -> list[Problem]:
+        """Return a warning for each site of a tunnel that would leave a private host unserved."""
+        del tunnel, host
+        return []
+
     # Obstacles to a host
 
     @abstractmethod

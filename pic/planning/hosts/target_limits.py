@@ -201,6 +201,8 @@ def apply_limits(
         )
         if is_private and schema.access and not has_newt:
             supported = replace(supported, tunnel=_NO_NEWT)
+        elif is_private and isinstance(tunnel, ResolvedTunnel):
+            notices.add(claim.ingress, *rules.check_private_tunnel(tunnel.ref, claim.host))
         claims.append(supported)
     return replace(claimed, claims=tuple(claims))
 

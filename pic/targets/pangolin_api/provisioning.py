@@ -12,12 +12,13 @@ from collections.abc import Mapping, Sequence
 from urllib.parse import urlsplit
 
 from pic.cluster.newt_secrets import NewtCredentials, NewtSecret
-from pic.core import http, wording
+from pic.core import http, logs, wording
 from pic.core.errors import FailureClass, PangolinError, SettingsError
 from pic.core.remedies import RenameSite, UseSite
 from pic.model.published import Site
 from pic.model.spec import parse_site_list
 from pic.settings.parse import Settings
+from pic.targets.pangolin_api import rules
 from pic.targets.pangolin_api.client import client, responses
 from pic.targets.pangolin_api.client.connection import PangolinTimeouts, make_ca_error
 from pic.targets.pangolin_api.client.errors import (
@@ -109,6 +110,12 @@ def ensure_site(reader: Reader, name: str, secret: NewtSecret) -> bool:
     site = site or _create_site(reader, name, credentials)
     if credentials.site != (reference := f"{reader.org}/{site.id}"):
         secret.record_site(reference)
+    if is_new and site.bare_address:
+        logs.log(
+            logs.WARN,
+            f"{rules.describe_bare_address(site)}. Public hosts are not affected. For private ones,"
+            " create another site once gerbil, Pangolin's tunnel server, is running",
+        )
     return is_new
 
 

@@ -38,6 +38,7 @@ from pic.targets.pangolin_api.host import get_new_host_name
 OFFLINE = "offline"
 # A blueprint makes its resource again whenever it is applied, and does not know pic's.
 DELETE_OTHERS = "Delete the unwanted resource in Pangolin's dashboard, and from any blueprint"
+USE_NEW_SITE = "Create a new site for private hosts, because Pangolin cannot change an address"
 _MOST_NAMES = 10
 _WAY_OUT = "pic did not create it. Delete it in Pangolin's dashboard, or use another {}"
 
@@ -122,6 +123,15 @@ class ApiRules(HostRules):
     def can_check_health(self, tunnel: TunnelRef) -> bool:
         """Say whether every known site of a tunnel can check health, as only a newt can."""
         return all(site.checks for site in self._list_tunnel_sites(tunnel))
+
+    def check_private_tunnel(self, tunnel: TunnelRef, host: str) -> list[Problem]:
+        """Return a warning for each site of a tunnel whose address cannot serve a private host."""
+        messages = (
+            f"{describe_bare_address(site)}. {USE_NEW_SITE}"
+            for site in self._list_tunnel_sites(tunnel)
+            if site.bare_address
+        )
+        return [Problem(Reason.TUNNEL_NOT_READY, text, host, urgent=True) for text in messages]
 
     def _list_tunnel_sites(self, tunnel: TunnelRef) -> list[Site]:
         return (self._published or Published()).resolve_sites(tunnel.sites)
@@ -308,6 +318,14 @@ def describe_unusable_site(site: Site) -> str:
     return (
         f"site {site.nice_id} is of the kind WireGuard. Pangolin takes only addresses of its subnet"
         " as targets, and not the name of a Service. Use a site of the kind newt"
+    )
+
+
+def describe_bare_address(site: Site) -> str:
+    """Return why a site with `bare_address` is of no use for private hosts."""
+    return (
+        f"site {site.nice_id} cannot serve private hosts, because its address in Pangolin lacks the"
+        " prefix length that newt needs"
     )
 
 

@@ -67,6 +67,8 @@ def _build_row(
     """Return the status of one host. `row` is its resource as Pangolin's list shows it."""
     sites = _compute_site_states(row, published)
     problems = [*_check_resource(live, row, planned), *_check_sites(sites), *_check_backends(row)]
+    if row.private:
+        problems += _check_site_addresses(row, published)
     detail = published.get_detail(row.id)
     sent = detail.forwarding.get(forwarding.PROXY_PROTOCOL) if detail else None
     if sent:
@@ -153,6 +155,17 @@ def _compute_site_states(row: PublicResource, published: Published) -> Mapping[s
         if backend.health == _UNHEALTHY and states[backend.site] == _ONLINE:
             states[backend.site] = _UNHEALTHY
     return {find_site_name(published, site): states[site] for site in sorted(states)}
+
+
+def _check_site_addresses(row: PublicResource, published: Published) -> Iterator[HostProblem]:
+    """Yield a remark for each site of a private resource whose address newt rejects."""
+    used = {backend.site for backend in row.targets}
+    for site in published.sites:
+        if site.bare_address and site.id in used:
+            message = rules.describe_bare_address(site)
+            yield HostProblem(
+                Link.SITE, ReadyState.READY, message, advice=rules.USE_NEW_SITE, may_stop=True
+            )
 
 
 def _check_sites(sites: Mapping[str, str]) -> Iterator[HostProblem]:

@@ -71,6 +71,7 @@ def require_identifier(row: Raw, name: str) -> str:
 def parse_site(row: Raw) -> Site:
     """Parse a row of the list of sites."""
     kind = as_str(row.get("type"))
+    address = as_str(row.get("address"))
     return Site(
         id=require_number(row, "siteId"),
         nice_id=as_str(row.get("niceId")),
@@ -78,6 +79,7 @@ def parse_site(row: Raw) -> Site:
         online=get_flag(row, "online") is True or kind == _LOCAL,
         checks=kind == _CHECKING,
         wireguard=kind == "wireguard",
+        bare_address=kind == _CHECKING and bool(address) and "/" not in address,
     )
 
 

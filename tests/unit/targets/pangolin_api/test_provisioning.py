@@ -130,12 +130,13 @@ def test_a_conflict_that_lasts_is_shown(world):
         world.provide()
 
 
-def test_a_pangolin_without_an_exit_node_still_gets_the_site(world):
+def test_a_pangolin_without_an_exit_node_still_gets_the_site(world, caplog):
     answer_defaults(world, 500, {"message": "No available exit node"}, times=2)
 
     world.provide()
 
     assert world.site["address"] == "100.90.128.0"
+    assert says(caplog.messages, "private hosts", "gerbil")
 
 
 def test_another_failure_to_get_an_address_creates_no_site(world):
