@@ -27,6 +27,8 @@ LOGIN, REFUSED, NO_ROUTE = "login", "refused", "no route"
 FREE_PORT = ("127.0.0.1", 0)
 # In this header of its answer, a backend returns those of the request, as JSON.
 RECEIVED = "X-Received"
+# The only Host header that the backend `named` serves, and the only TLS server name of `sni`.
+OWN_NAME = "inner.example.com"
 _BROWSER = {"User-Agent": "Mozilla/5.0", "Accept": "text/html"}
 
 
@@ -42,7 +44,13 @@ class _Echo(BaseHTTPRequestHandler):
         body = " ".join([*seen, *filter(None, [self.headers["X-Stage"]])]).encode()
         # A Gateway has routes for names, and none for its own address.
         is_lost = seen[0] == "gateway" and self.headers["Host"].startswith(("localhost", "127."))
-        self.send_response(404 if is_lost else 200)
+        is_lost |= seen[0] == "named" and self.headers["Host"] != OWN_NAME
+        is_lost |= seen == ["redirecting", "/lost"]
+        if seen == ["redirecting", "/moved"]:
+            self.send_response(302)
+            self.send_header("Location", "/lost")
+        else:
+            self.send_response(404 if is_lost else 200)
         self.send_header(RECEIVED, json.dumps(self.headers.items()))
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
@@ -72,17 +80,24 @@ class _H2c(socketserver.StreamRequestHandler):
         self.wfile.write(len(body).to_bytes(3) + bytes([kind, flags]) + stream + body)
 
 
+def _refuse_other_names(_socket: object, name: str | None, _context: object) -> int | None:
+    return None if name == OWN_NAME else ssl.ALERT_DESCRIPTION_UNRECOGNIZED_NAME
+
+
 @contextmanager
 def backend(name: str, folder: Path, address: tuple[str, int] = FREE_PORT) -> Iterator[int]:
     """Serve at an address; `tls`, `h2c` and `gateway` act as they are called, and 443 has TLS."""
     with StandInServer(address, _H2c if name == "h2c" else _Echo) as server:
         server.name = name  # type: ignore[attr-defined]
-        if name == "tls" or server.server_port == 443:
+        if name in ("tls", "sni") or server.server_port == 443:
             if trusted := os.environ.get(BACKEND_TLS):
                 folder = Path(trusted)
             else:
                 tls.make(folder)
-            server.socket = tls.context(folder).wrap_socket(server.socket, server_side=True)
+            context = tls.context(folder)
+            if name == "sni":
+                context.sni_callback = _refuse_other_names
+            server.socket = context.wrap_socket(server.socket, server_side=True)
         Thread(target=server.serve_forever, daemon=True).start()
         try:
             yield server.server_port
