@@ -43,7 +43,7 @@ EXAMPLES: Mapping[str, str] = {
     **{option.annotation: option.type.example for option in OPTIONS},
     "health-check-path": "/up",
     "health-check-interval": "30",
-    "health-check-port": "8080",
+    "health-check-port": "80",
     "health-check-mode": "tcp",
     "health-check-status": "204",
     "rewrite-path": "/app",
