@@ -404,9 +404,8 @@ class _Guard:
         removed_by = self._find_removal_causes(decision, builder)
         # These hosts are removed because another stack had them first.
         lost_to_other_stack = [host.id for host in of_hosts.removed if hosts.loses_conflict(host)]
-        memory = request.memory.copy_for_next_register(
-            builder.resources.keys() | builder.withheld.keys(), lost_to_other_stack
-        )
+        staying = builder.resources.keys() | builder.withheld.keys()
+        memory = request.memory.copy_for_next_register(staying, lost_to_other_stack)
         return RegisterBuilder(
             memory=memory,
             inventory=self._inventory,
@@ -426,7 +425,7 @@ class _Guard:
             gateways=self._desired.gateways,
             approved_owners=self._desired.approved_owners,
             withheld=builder.withheld,
-            untouched=builder.untouched,
+            untouched=builder.untouched | hosts.find_left_with_operator(staying),
             removed_access=hosts.collect_removed_access(builder.resources),
             marks=hold_marks.compute_next_marks(
                 request, decision.held, builder, hosts, self._records

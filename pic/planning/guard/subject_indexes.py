@@ -219,6 +219,16 @@ class HostSubjects:
             if all(map(self._is_garbage_collected, self._inventory.get_own_objects(host))):
                 yield host
 
+    def find_left_with_operator(self, staying: Collection[str]) -> set[str]:
+        """Return the registered hosts that only an object of the stack's former operator has.
+
+        The present target neither plans nor removes them, so they are not gone.
+        """
+        operated = {live.host for live in self._snapshot.operated if not live.going}
+        # Only the entry of a host that pic has written to Pangolin itself has a hash.
+        unmoved = {entry.host for entry in self.entries if not entry.spec_hash}
+        return (operated & unmoved).difference(self.live_ids, staying)
+
     def _find_known_host(self, resource: Resource) -> HostSubject | None:
         """Return the subject of a planned host that is live or registered; None for a new host."""
         entry = self._memory.find_entry(resource.host)
