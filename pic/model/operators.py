@@ -66,6 +66,15 @@ def advise_way_out() -> str:
     )
 
 
+def describe_unverified(protection: str) -> str:
+    """Return why a `login` or a `block` that pic asks an operator for may not be in force."""
+    return (
+        f"pic cannot verify the {protection} through an operator. With Pangolin 1.20 or newer, a"
+        f" {protection} that is added to an existing host may not arrive, although the operator"
+        " reports the host as ready"
+    )
+
+
 def format_api_hint(pangolin_org: str | None) -> str:
     """Return a hint to append to the error about a missing tunnel; empty if none applies.
 

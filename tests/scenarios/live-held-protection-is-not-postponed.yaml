@@ -91,6 +91,10 @@ plan:
     hosts: [a.example.net]
     mentions: [block-access]
   - level: Warning
+    reason: TargetCannot
+    object: {kind: Ingress, namespace: shop, name: web}
+    host: a.example.net
+  - level: Warning
     reason: TunnelNotFound
     object: {kind: Ingress, namespace: shop, name: web}
     host: null

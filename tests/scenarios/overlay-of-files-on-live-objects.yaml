@@ -191,3 +191,7 @@ plan:
     reason: HostConflict
     object: {kind: Ingress, namespace: aaa, name: new}
     host: b.example.net
+  - level: Warning
+    reason: TargetCannot
+    object: {kind: Ingress, namespace: shop, name: web}
+    host: a.example.net

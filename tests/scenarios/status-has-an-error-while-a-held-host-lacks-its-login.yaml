@@ -90,3 +90,7 @@ plan:
     reason: ProtectionUnsupported
     object: {kind: Ingress, namespace: shop, name: web}
     host: a.example.net
+  - level: Warning
+    reason: TargetCannot
+    object: {kind: Ingress, namespace: shop, name: web}
+    host: a.example.net

@@ -10,6 +10,7 @@ from functools import cached_property
 
 from pic.core import wording
 from pic.core.remedies import Deploy
+from pic.model import operators
 from pic.model.access_control.policy import Part
 from pic.model.endpoints import Endpoints
 from pic.model.knowledge import Basis
@@ -121,6 +122,7 @@ class Chains:
             steps += _check_resource(explained, live)
         steps += _make_steps_from_notices(explained, tuple(steps))
         steps += _check_block(explained, live)
+        steps += _check_unverified_protection(live)
         # `is_observed`: pic read the host from Pangolin's API. Otherwise it is an operator's host.
         if live.is_observed:
             steps += self._check_online_sites(live)
@@ -345,6 +347,13 @@ def _describe_how_to_reopen(explained: Explanation) -> str:
     if planned and planned.enabled and not planned.blocked:
         return f"To open it, {wording.advise(Deploy())}"
     return ""
+
+
+def _check_unverified_protection(live: LiveResource) -> Iterator[Step]:
+    """Yield a step if pic knows a host's login or block only from an operator's object."""
+    if not live.is_observed and (live.policy.blocked or live.policy.has_login):
+        protection = "block" if live.policy.blocked else "login"
+        yield Step(Link.PROTECTION, State.NOT_CHECKED, operators.describe_unverified(protection))
 
 
 def _make_probe_hint(live: LiveResource) -> Step:

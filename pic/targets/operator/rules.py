@@ -23,6 +23,7 @@ from pic.model.resource_types import KIND
 from pic.model.snapshot import Snapshot
 from pic.model.spec import TunnelRef
 from pic.planning.hosts.rules import DomainPlacement, HostRules, ResolvedTunnel, describe_crd
+from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.kinds import ORGANIZATION, TUNNEL, build_tunnel_search_path
 from pic.settings.parse import Settings
 from pic.snapshot.operator_object import OperatorObject
@@ -260,6 +261,28 @@ def check_operator_limit(
         f" find only {limit} resources. {operators.FAILURE}"
     )
     return (Notice(Reason.TOO_MANY_HOSTS, Ref("Setting", "", "operatorLimit"), message),)
+
+
+def check_gained_protections(request: PlanRequest, planned: Sequence[Resource]) -> Iterator[Notice]:
+    """Yield a warning for each existing host that gains a login or a block."""
+    live_by_key = {live.key: live for live in request.snapshot.live}
+    for resource in planned:
+        # Pangolin keeps a host whose object is deleted or replaced, so the register counts too.
+        before = live_by_key.get(resource.key) or request.memory.find_entry(resource.host)
+        if before is None:
+            continue
+        if resource.spec.http.block_access and not before.policy.blocked:
+            protection = "block"
+        elif resource.spec.http.sso and not before.policy.sso:
+            protection = "login"
+        else:
+            continue
+        message = (
+            f"{operators.describe_unverified(protection)}. Try {resource.host} as a visitor after"
+            f" the deployment, or {operators.advise_integration_api()}"
+        )
+        about = resource.owners[0].about if resource.owners else Ref(KIND, *resource.key)
+        yield Notice(Reason.TARGET_CANNOT, about, message, resource.host, ends_with_run=True)
 
 
 def _catch_tunnel_problem(find: Callable[[], ResolvedTunnel]) -> ResolvedTunnel | Problem:

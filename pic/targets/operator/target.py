@@ -64,9 +64,10 @@ class OperatorTarget(Target):
     def finish_plan(
         self, request: PlanRequest, desired: Desired, plan: Plan, notices: NoticeLog
     ) -> Plan:
-        """Report the edits by hand that the plan changes back."""
+        """Report the edits by hand that the plan undoes, and protections that may not arrive."""
         del desired
         notices.put(*rules.check_manual_edits(request.snapshot.live, plan.resources))
+        notices.put(*rules.check_gained_protections(request, plan.resources))
         return plan
 
     def list_status_rows(self, request: StatusRequest) -> Iterator["StatusRow"]:

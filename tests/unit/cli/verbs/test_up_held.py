@@ -205,7 +205,7 @@ def test_an_adopted_host_counts_once_in_the_text_and_twice_in_the_report(
 
     _, out, _ = run_pic(capsys, "up", "--report", "report.json")
 
-    assert out.splitlines()[-1] == "Done: 1 adopted."
+    assert out.splitlines()[-1] == "Done: 1 adopted, 1 warning."
     assert read_report(root / "report.json")["changed"] == {"import": 1, "update": 1}
 
 

@@ -49,7 +49,7 @@ def test_a_login_that_a_user_took_away_is_named() -> None:
         "httpConfig.sso", http=HttpConfig("example.com", "a", sso=False, block_access=False)
     )
 
-    [(reason, level, message)] = notices(public, sso=True)[1:]
+    reason, level, message = notices(public, sso=True)[-1]
 
     assert (reason, level) == (Reason.EDITED_BY_HAND, Level.WARNING)
     assert says(message, "kubectl-edit", "spec.httpConfig.sso", "false", "true")
