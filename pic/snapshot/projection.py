@@ -134,6 +134,13 @@ def _project_annotation(key: str, value: object) -> object:
     if annotations.LOOK_ALIKES.resolve_typo(key):
         # A null stays one of the values that do not plainly say false.
         return "null" if value is None else _keep_scalar(value)
+    if annotations.is_unknown(key):
+        # The check of protections reads these two kinds of value, and neither is a secret.
+        if annotations.read_rules(as_str(value)):
+            return _keep_scalar(value)
+        is_off = as_str(value).strip().lower() in annotations.FALSE
+        if is_off and annotations.resembles_protection(key, None):
+            return "false"
     is_for_pic = key.startswith(annotations.PREFIX) or annotations.is_meant_for_pic(key)
     if is_for_pic or requests.guess_annotation_name(key) is not None:
         return foreign.make_stored_value(key, value) or ""

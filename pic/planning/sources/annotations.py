@@ -15,7 +15,7 @@ from typing import TypeVar
 from pic.core import lists
 from pic.core.text import describe_unfilled
 from pic.model import names
-from pic.model.access_control.access import NO_ACCESS, Access, Rewrite
+from pic.model.access_control.access import NO_ACCESS, Access, AccessRule, Rewrite
 from pic.model.access_control.policy import AccessLevel, AccessPolicy, make_declared_policy
 from pic.model.backends import ALLOWED_SCHEMES, SCHEME_ALIASES, HealthCheck, RewriteType
 from pic.model.ingress import Ingress
@@ -231,6 +231,13 @@ def read(
         if ours or look_alikes
         else NO_OPTIONS
     )
+
+
+def read_rules(value: str | None) -> tuple[AccessRule, ...]:
+    """Return the rules that a value would set under the key `rules`; none if it is invalid."""
+    if not _FIRST_ACTION.match(value or ""):
+        return ()
+    return read({f"{PREFIX}rules": value}).access.rules or ()
 
 
 def asks_for_protection(key: str, value: str | None) -> bool:

@@ -18,7 +18,6 @@ from pic.planning.hosts import (
     logins,
     member_lists,
     target_limits,
-    unclear_protection,
     written_access,
 )
 from pic.planning.hosts.claims import Claim, ClaimedHost
@@ -28,6 +27,7 @@ from pic.planning.ownership.plan_request import PlanRequest
 from pic.planning.ownership.unconfirmed_writes import find_unverified_credentials
 from pic.planning.sources.keys import PASSING
 from pic.run.run_context import RunContext
+from pic.run.status_checks import wrong_keys
 from pic.run.status_checks.in_force import ExpectedAccess
 from pic.targets import registry as targets
 
@@ -43,8 +43,10 @@ class WrittenAccessReader:
         self._target = targets.load_host_target(context.settings)
         desired = context.log.desired
         self._desired_resources = {resource.host: resource for resource in desired.resources}
-        request = PlanRequest(context.snapshot, context.settings, context.config.label, self.memory)
-        self._protectors = Protectors(request, desired)
+        self.request = PlanRequest(
+            context.snapshot, context.settings, context.config.label, self.memory
+        )
+        self._protectors = Protectors(self.request, desired)
 
     def list_expectations(
         self, live: LiveResource, entry: HostEntry, planned: Resource | None
@@ -53,7 +55,7 @@ class WrittenAccessReader:
 
         The deployed access counts where no source is left, and while the loss of a login waits.
         """
-        sources = self._find_sources(live, entry)
+        sources = self.find_sources(live, entry)
         if not sources:
             return (read_deployed_access(live, entry, self.memory),)
         written = self._read_sources(sources, live, entry)
@@ -64,9 +66,10 @@ class WrittenAccessReader:
 
     def read_annotations(self, live: LiveResource, entry: HostEntry) -> ExpectedAccess:
         """Return the access that the sources in the namespaces of `entry` ask for together."""
-        return self._read_sources(self._find_sources(live, entry), live, entry)
+        return self._read_sources(self.find_sources(live, entry), live, entry)
 
-    def _find_sources(self, live: LiveResource, entry: HostEntry) -> list[Ingress]:
+    def find_sources(self, live: LiveResource, entry: HostEntry) -> list[Ingress]:
+        """Return the Ingresses, routes and Gateways whose annotations decide a host's access."""
         host = HostSubject(live.host, entry, live, self._desired_resources.get(live.host))
         return self._protectors.find_deciding_sources(host)
 
@@ -89,7 +92,7 @@ class WrittenAccessReader:
             obstacles += (problem.stop for _, problem in flaws)
             claims = checked.claims
             access = self._merge_access(claims, live, entry)
-        obstacles += self._find_unclear_protections(claims, live)
+        obstacles += self._find_unclear_protections(sources, claims, live)
         options = [claim.options for claim in claims]
         sso = access_merge.needs_sso(options, access) or (entry.sso and Part.SSO in unseen)
         # A host that was public before `pic:defaultLogin` was set stays so.
@@ -133,15 +136,17 @@ class WrittenAccessReader:
         return access.with_defaults(self.memory.find_access_to_clear(entry.host))
 
     def _find_unclear_protections(
-        self, claims: Sequence[Claim], live: LiveResource
+        self, sources: Sequence[Ingress], claims: Sequence[Claim], live: LiveResource
     ) -> Iterator[Stop]:
         """Yield each protection that is invalid, misspelt, or unknown to the target."""
         for claim in claims:
             if claim.options.protection_unreadable and claim.options.unusable:
                 yield claim.options.unusable.stop
-            for request in unclear_protection.list_unapplied_requests(claim.ingress, claim.options):
-                if not request.is_met_by(live.policy):
-                    yield Stop(Reason.UNKNOWN_ANNOTATION, request.cause)
+            yield from wrong_keys.find_unmet_keys(claim.ingress, claim.options, live.policy)
+        # A Gateway that has routes makes no claim of its own.
+        for source in sources:
+            if source.kind == names.GATEWAY:
+                yield from wrong_keys.find_unmet_refusals(source, live.policy)
         for _, message in target_limits.find_unsupported_protections(claims, self._snapshot.schema):
             yield Stop(Reason.PROTECTION_UNSUPPORTED, message)
 
