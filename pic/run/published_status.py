@@ -88,7 +88,11 @@ def select_reusable_readings(
 
 
 def build_report(
-    context: RunContext, objects: Sequence[Raw] = (), *, by_plan: bool = True
+    context: RunContext,
+    objects: Sequence[Raw] = (),
+    *,
+    by_plan: bool = True,
+    just_written: Collection[str] = (),
 ) -> StatusReport:
     """Return the status report of the stack's live hosts, from the context's snapshot. No I/O.
 
@@ -97,13 +101,14 @@ def build_report(
         objects: The live PangolinResources, with their status. Without them, a row shows only
             the operator's phase, such as `Creating`.
         by_plan: Whether to report what a host lacks of the plan.
+        just_written: The hosts for which an operator has had no time to answer.
     """
     plan = context.plan if by_plan else Plan()
     # The ports that are not planned because their Service asks for protection or is turned off.
     closed = context.log.desired.closed_ports if by_plan else frozenset()
     request = StatusRequest(context.snapshot, plan, context.memory, objects, closed)
     rows = targets.load_host_target(context.settings).list_status_rows(request)
-    return build_checked_report(context, rows, by_plan=by_plan)
+    return build_checked_report(context, rows, by_plan=by_plan, just_written=just_written)
 
 
 def fetch_remaining_hosts(

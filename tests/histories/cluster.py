@@ -26,8 +26,6 @@ KINDS = {
 }
 _PATH = re.compile(r"/(?:api/v1|apis/[^/]+/[^/]+)(?:/namespaces/([^/]+))?/([a-z]+)(?:/([^/]+))?")
 _TERM = re.compile(r"(!?)([\w./-]+)(?:(!=|=| in | notin )(\([^)]*\)|[^,]*))?")
-# As from an operator that takes no time.
-_READY = {"status": {"status": "Ready"}}
 _NOT_FOUND = 404, {"kind": "Status", "message": "not found"}
 _FORBIDDEN = 403, {"kind": "Status", "message": "forbidden"}
 _SYSTEM = "Namespace", "", "kube-system"
@@ -39,6 +37,8 @@ class Cluster:
     def __init__(self):
         self.now = datetime(2026, 1, 1, tzinfo=UTC)
         self.objects, self.unlisted = {}, set()
+        # As from an operator that takes no time.
+        self.operator_status = {"status": "Ready"}
         self._version, self.id, self._shows_id = 0, ID, True
         self.put(*_SYSTEM, {})["metadata"]["uid"] = ID
 
@@ -111,7 +111,9 @@ class Cluster:
         if method == "PATCH":
             assert "kind" in body, "a patch that is no whole object would have to be merged"
             is_resource = key[0] == "PangolinResource"
-            return 200, self.put(*key, body | _READY if is_resource else body)
+            return 200, self.put(
+                *key, body | {"status": self.operator_status} if is_resource else body
+            )
         if key == _SYSTEM and not self._shows_id:
             return _FORBIDDEN
         if key not in self.objects:

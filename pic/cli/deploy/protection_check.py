@@ -9,21 +9,21 @@ import sys
 from collections.abc import Callable, Mapping, Sequence
 
 from pic.cli import common, exits
-from pic.cli.deploy import deploying
+from pic.cli.deploy import conclusion, deploying
 from pic.cli.deploy.deploying import ProtectionCheck, RunOutcome
 from pic.cluster import listing
 from pic.cluster.status import StatusRow
-from pic.core import logs
+from pic.core import logs, wording
 from pic.core.errors import FailedError, InterruptedRunError, PicError, SettingsError, TargetError
 from pic.core.text import make_visible
-from pic.model.problems import Risk
+from pic.model.problems import Link, Risk
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.detail_levels import ReadMode, ReadOptions
 from pic.planning.guard import refusals as guard
 from pic.report.layout.blocks import Block, format_count, format_section, format_sentence
 from pic.run import published_status, readers
 from pic.run.readers import DetailReader, Reading
-from pic.run.run_context import gather_context
+from pic.run.run_context import RunContext, gather_context
 from pic.settings.kinds import RESOURCE
 
 
@@ -45,11 +45,11 @@ def deploy_and_check(
         # Without settings there is nothing to check, and a signal asks pic to stop.
         raise
     except PicError:
-        record.protection = _check_hosts(options, environment)
+        record.protection = _check_hosts(options, environment, record)
         if record.protection.error:
             logs.log(logs.ERROR, exits.format_error(record.protection.error, options))
         raise
-    record.protection = _check_hosts(options, environment)
+    record.protection = _check_hosts(options, environment, record)
     if record.protection.error:
         raise record.protection.error
     if options.log_only:
@@ -59,19 +59,23 @@ def deploy_and_check(
     return code
 
 
-def _check_hosts(options: argparse.Namespace, environment: Mapping[str, str]) -> ProtectionCheck:
+def _check_hosts(
+    options: argparse.Namespace, environment: Mapping[str, str], record: RunOutcome
+) -> ProtectionCheck:
     # A job's log mixes both streams, and the report of the run must not follow the check's error.
     sys.stdout.flush()
     deploying.make_progress_reporter(options)("checking the protection of each host")
     try:
-        return _read_and_check(options, environment)
+        return _read_and_check(options, environment, record)
     except PicError as error:
         return ProtectionCheck(error=_make_error((), [str(error)]))
     finally:
         logs.end_progress()
 
 
-def _read_and_check(options: argparse.Namespace, environment: Mapping[str, str]) -> ProtectionCheck:
+def _read_and_check(
+    options: argparse.Namespace, environment: Mapping[str, str], record: RunOutcome
+) -> ProtectionCheck:
     _, config = common.load_deployable_stack(options, environment)
     settings = config.settings
     access = listing.resolve_access(settings, environment)
@@ -82,24 +86,50 @@ def _read_and_check(options: argparse.Namespace, environment: Mapping[str, str])
     # As in the run, a Secret that the account may not read counts as unusable.
     details = DetailReader(environment, read_options=ReadOptions(ReadMode.REPORT), deploys=True)
     context = gather_context(config, Reading(snapshot, transport, details), FullDecisionLog)
-    report = published_status.build_report(context, raw.objects.get(RESOURCE, ()))
+    report = published_status.build_report(
+        context, raw.objects.get(RESOURCE, ()), just_written=_collect_written_hosts(record)
+    )
 
     hosts = [_build_block(row) for row in report.rows if row.risks]
     unread = [str(failure) for failure in context.plan.unread]
     if hosts or unread:
         return ProtectionCheck(hosts, _make_error(hosts, unread))
-    count = format_count(len(report.rows), "host")
-    success = f"Checked {count}, and found no protection missing."
-    if settings.capabilities.objects:
-        success += " pic has read the operator's objects, and cannot see edits in Pangolin."
-    return ProtectionCheck(success=success)
+    return ProtectionCheck(success=_describe_success(context, report.rows))
+
+
+def _collect_written_hosts(record: RunOutcome) -> set[str]:
+    if record.result is None:
+        return set()
+    changes = conclusion.select_completed_changes(record.result)
+    return {resource.host for resource in changes.written}
+
+
+def _describe_success(context: RunContext, rows: Sequence[StatusRow]) -> str:
+    """Say what a check that passes has shown. Of an operator's hosts, pic sees only the objects."""
+    count = format_count(len(rows), "host")
+    if context.settings.capabilities.objects:
+        return (
+            f"Read the operator's objects of {count}. pic has verified nothing in Pangolin, so a"
+            " login or a block may not be in force. To try each host as a visitor, run"
+            f" {wording.format_command('status', '--probe')}"
+        )
+    operated = {live.host for live in context.snapshot.operated} - {row.host for row in rows}
+    if operated:
+        return (
+            f"Checked {count}. pic has verified nothing for {format_count(len(operated), 'host')}"
+            " that an operator may still expose."
+        )
+    return f"Checked {count}, and found no protection missing."
 
 
 def _build_block(row: StatusRow) -> Block:
     label = "not known to be protected"
     if any(problem.risk is Risk.NOT_IN_FORCE for problem in row.risks):
         label = "not protected as asked"
-    details = tuple(format_sentence(problem.text) for problem in row.risks)
+    details = tuple(format_sentence(problem.text) for problem in row.risks if problem.text)
+    if row.phase and any(problem.link is Link.RESOURCE for problem in row.risks):
+        unconfirmed = f"The operator has not confirmed its protection (status: {row.phase})."
+        details = (unconfirmed, *details)
     return Block("!", row.host or "/".join(row.key), label, details=details)
 
 

@@ -1,14 +1,15 @@
 """Adds the checks that all targets share to the status rows that a target reports."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from pic.cluster.status import StatusReport, StatusRow, sort_rows
 from pic.core import wording
 from pic.core.remedies import Deploy
 from pic.model import field_paths
 from pic.model.notices import Reason
-from pic.model.problems import HostProblem, Link, ReadyState, make_remark
+from pic.model.problems import HostProblem, Link, ReadyState, Risk, make_remark
 from pic.model.snapshot import Snapshot
 from pic.run.run_context import RunContext
 from pic.run.status_checks import age, kept, outages, protection, uncontrolled
@@ -16,13 +17,21 @@ from pic.run.status_checks.backends import Backends
 from pic.run.status_checks.host import HostUnderCheck, list_hosts_to_check
 from pic.run.status_checks.written import WrittenAccessReader
 
+if TYPE_CHECKING:
+    from pic.planning.hosts.proxies.virtual_hosts import VirtualHost
+
 
 def build_checked_report(
-    context: RunContext, rows: Iterable[StatusRow], *, by_plan: bool
+    context: RunContext,
+    rows: Iterable[StatusRow],
+    *,
+    by_plan: bool,
+    just_written: Collection[str] = (),
 ) -> StatusReport:
     """Return the status report: a target's rows, with the problems that pic's own checks find.
 
     The checks compare each host with the register, and with `by_plan` also with the plan.
+    An operator has had no time to answer for the hosts in `just_written`.
     """
     snapshot = context.snapshot
     by_key = {row.key: row for row in rows}
@@ -30,14 +39,12 @@ def build_checked_report(
     reader = WrittenAccessReader(context)
     for host in list_hosts_to_check(context, reader, by_plan=by_plan):
         if row := by_key.get(host.live.key):
-            # Skip this check if the target has reported a missing or unverified protection (a risk)
-            # already. It does so for a port, and for a host that it could not list.
-            if not row.risks:
-                row = row.with_problems(*protection.find_problems(host))
-            row = row.with_problems(*backends.find_problems(host), *kept.find_problems(host))
-            row = row.with_problems(
-                *outages.find_problems(host, backends.find_virtual_host(host), snapshot)
+            virtual_host = backends.find_virtual_host(host)
+            row = _with_missing_protections(
+                row, host, virtual_host if by_plan else None, reader, just_written
             )
+            row = row.with_problems(*backends.find_problems(host), *kept.find_problems(host))
+            row = row.with_problems(*outages.find_problems(host, virtual_host, snapshot))
             row = row.with_problems(
                 *_check_tunnel_exists(host, snapshot), *_check_against_plan(host, row)
             )
@@ -50,6 +57,39 @@ def build_checked_report(
             message = f"its last change failed: {why}"
             by_key[key] = row.with_problems(HostProblem(Link.RESOURCE, ReadyState.ERROR, message))
     return sort_rows(by_key.values())
+
+
+def _with_missing_protections(
+    row: StatusRow,
+    host: HostUnderCheck,
+    virtual_host: "VirtualHost | None",
+    reader: WrittenAccessReader,
+    just_written: Collection[str],
+) -> StatusRow:
+    """Return a target's row with a risk for each protection that is missing or unverified.
+
+    `pic status`, `pic explain`, `--check-protection` and the watcher's alarms only read the risks.
+    """
+    # The target itself reports the risk of a port, and of a host that it could not list.
+    if row.risks:
+        return row
+    if row.host not in just_written and _lacks_confirmation(row, host):
+        unverified = (replace(problem, risk=Risk.UNVERIFIED) for problem in row.problems)
+        row = replace(row, problems=tuple(unverified))
+    row = row.with_problems(*protection.find_problems(host))
+    if virtual_host is None:
+        return row
+    from pic.run.status_checks import proxy_routes  # noqa: PLC0415 - keeps the watcher small
+
+    return row.with_problems(*proxy_routes.find_problems(host, virtual_host, reader))
+
+
+def _lacks_confirmation(row: StatusRow, host: HostUnderCheck) -> bool:
+    """Say whether a host asks for protection, and its operator has failed or has not answered."""
+    if host.live.is_observed or not any(expected.restricts for expected in host.expectations):
+        return False
+    # An object that the operator calls ready is pending if that status is about an earlier spec.
+    return host.live.is_unfinished or row.readiness is ReadyState.PENDING
 
 
 def _check_against_plan(host: HostUnderCheck, row: StatusRow) -> Iterator[HostProblem]:

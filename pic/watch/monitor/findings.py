@@ -84,7 +84,8 @@ def collect(context: RunContext) -> Findings:
     sources = _Sources(context, lives)
     risks = {}
     for row in rows:
-        if problems := row.risks:
+        # Each write is pending until the operator answers, which is no cause for an alarm.
+        if problems := [risk for risk in row.risks if risk.readiness is not ReadyState.PENDING]:
             is_certain = any(problem.risk is Risk.NOT_IN_FORCE for problem in problems)
             risks[row.host] = ProtectionFault(
                 Risk.NOT_IN_FORCE if is_certain else Risk.UNVERIFIED,

@@ -55,7 +55,7 @@ class OptIns:
             forbidden & {kind.name for kind in select_optional_kinds(request.settings)}
         )
         # This is cached because a route without a host is checked again for every host.
-        self._options = cache(_parse_route_options)
+        self._options = cache(parse_route_options)
 
     def find_missing(
         self,
@@ -80,7 +80,7 @@ class OptIns:
                 owner's namespace.
         """
         for served in virtual_host.served:
-            if served.about in sources or _only_redirects(served):
+            if served.about in sources or only_redirects(served):
                 continue
             is_of_owner = served.about.namespace in owners
             opts_in_by_namespace = is_of_owner and served.mark not in needing_own_opt_in
@@ -95,7 +95,7 @@ class OptIns:
             else:
                 continue
             yield replace(
-                _make_exposed_item(served, policy, description),
+                make_exposed_item(served, policy, description),
                 ignored_keys_text=describe_ignored_keys(served, virtual_host.host, sources),
             )
         if self._settings.namespaces:
@@ -144,7 +144,7 @@ class OptIns:
         return not find_widenings(asked, policy)
 
 
-def _only_redirects(served: ServedObject) -> bool:
+def only_redirects(served: ServedObject) -> bool:
     """Say whether all routes of an object only redirect to HTTPS, and so expose nothing."""
     return all(route.rule.redirects and not route.rule.backends for route in served.routes)
 
@@ -160,7 +160,7 @@ def _is_meant_for(route: ProxyRoute, proxy: Proxy) -> bool:
     return route.class_name in ("", *proxy.classes)
 
 
-def _parse_route_options(route: ProxyRoute) -> IngressOptions:
+def parse_route_options(route: ProxyRoute) -> IngressOptions:
     """Return pic's parsed annotations of a route, which inherits `enabled` from its Gateway."""
     written = dict(route.annotations)
     enabled_key = f"{PREFIX}enabled"
@@ -171,7 +171,9 @@ def _parse_route_options(route: ProxyRoute) -> IngressOptions:
     return annotations.read(written, route.source.labels if route.source else {})
 
 
-def _make_exposed_item(served: ServedObject, policy: AccessPolicy, description: str) -> ExposedItem:
+def make_exposed_item(
+    served: ServedObject, policy: AccessPolicy, description: str = ""
+) -> ExposedItem:
     """Return a served object as something to approve, with its paths and its annotations of pic.
 
     The item needs more tokens the more visitors Pangolin lets in. So an approval that was given

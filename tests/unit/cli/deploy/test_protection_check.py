@@ -146,6 +146,80 @@ def test_a_block_that_is_not_written_is_named_until_a_run_deploys_it(lab):
     assert says(summary.splitlines()[-1], "2 hosts")
 
 
+with_operator = pytest.mark.parametrize("lab", ["pangolin"], indirect=True)
+UNCONFIRMED = {
+    "error": {"status": "Error", "conditions": [{"type": "Ready", "message": "conflict"}]},
+    "silent": {},
+    "creating": {"status": "Creating"},
+    "stale": {"status": "Ready", "observedGeneration": 1},
+}
+
+
+def write_status(lab, name, status):
+    for body in lab.site.cluster.all("PangolinResource"):
+        if body["spec"]["name"] == name:
+            body["metadata"]["generation"] = 2
+            body["status"] = status
+
+
+@with_operator
+@pytest.mark.parametrize("answer", UNCONFIRMED)
+def test_a_protected_host_fails_the_job_until_the_operator_confirms_it(lab, answer):
+    lab.expose("open")
+    lab.up()
+    write_status(lab, WIKI, UNCONFIRMED[answer])
+    write_status(lab, host("open"), UNCONFIRMED[answer])
+
+    code, _, summary = run_schedule(lab)
+    assert (code, list_unprotected(summary)) == (6, [WIKI])
+    assert says(summary, WIKI)
+
+    write_status(lab, WIKI, {"status": "Ready"})
+    assert run_schedule(lab)[0] == 0
+
+
+@with_operator
+def test_a_surplus_backend_of_a_ready_object_is_no_missing_protection(lab):
+    write_status(lab, WIKI, {"status": "Ready", "targetCount": 2})
+
+    assert (lab.up(FLAG).code, lab.pic("status").code) == (0, 6)
+
+
+@with_operator
+@pytest.mark.parametrize("word", ["wiki", "new"])
+def test_the_operator_has_until_the_next_run_to_answer(lab, word):
+    lab.site.cluster.operator_status = {}
+    lab.expose(word, sso="true", block_access="true")
+
+    first, second = lab.up(FLAG), lab.up(FLAG)
+
+    assert (first.code, second.code, list_unprotected(second.err)) == (0, 6, [host(word)])
+
+
+@with_operator
+def test_a_straight_switch_to_the_api_neither_deletes_nor_verifies_the_operators_hosts(lab):
+    register = lab.register
+    lab.settings["targets"] = ["pangolin-api"]
+
+    diff = lab.pic("diff")
+    code, _, summary = run_schedule(lab)
+
+    assert (code, lab.register) == (6, register)
+    assert "deleted" not in diff.out + lab.pic("explain", WIKI).out
+    assert says(summary.splitlines()[-1], "2 hosts")
+
+
+@with_operator
+def test_explain_does_not_vouch_for_the_login_of_an_operator(lab):
+    lab.expose("open")
+    lab.up()
+
+    (line,) = re.findall(r"protection +not checked .*", lab.pic("explain", WIKI).out)
+
+    assert says(line, "login", "1.20")
+    assert "1.20" not in lab.pic("explain", host("open")).out
+
+
 def test_a_hold_does_not_hide_an_open_host(lab):
     lab.expose("shop")
     assert run_schedule(lab)[0] == 8

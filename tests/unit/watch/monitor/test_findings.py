@@ -78,3 +78,16 @@ def test_an_object_of_the_operator_that_lacks_its_login_is_found(publisher):
     )
 
     assert (found.risks[HOST].risk, found.audit) == (Risk.NOT_IN_FORCE, None)
+
+
+@pytest.mark.parametrize(("phase", "risks"), [("Error", [Risk.UNVERIFIED]), ("", [])])
+def test_an_operators_error_raises_the_alarm_but_a_pending_answer_does_not(publisher, phase, risks):
+    protected = live_object(HOST) | {"status": {"status": phase}}
+    protected["spec"]["httpConfig"]["sso"] = True
+    fill_cluster(publisher.api, [web("sso")], protected)
+
+    found = findings.collect(
+        publisher.read_context(targets=(TargetName.PANGOLIN,), default_tunnel="default")
+    )
+
+    assert [fault.risk for fault in found.risks.values()] == risks

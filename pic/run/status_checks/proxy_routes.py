@@ -1,0 +1,81 @@
+"""Finds the protections that the owner's routes at a host's proxy lack. No I/O.
+
+The routes of other namespaces do not count, or any tenant could raise the alarm for another's host.
+Neither does what a user has approved.
+"""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from pic.model.access_control.policy import AccessPolicy, make_declared_policy
+from pic.model.notices import Reason
+from pic.model.problems import HostProblem, make_not_in_force
+from pic.model.proxies import MatchKind
+from pic.planning.guard.proxies import lost_logins, opt_ins
+from pic.planning.hosts.proxies.virtual_hosts import ServedObject, VirtualHost
+from pic.run.status_checks import other_paths, wrong_keys
+from pic.run.status_checks.host import HostUnderCheck
+from pic.run.status_checks.in_force import ExpectedAccess, find_gaps
+from pic.run.status_checks.written import WrittenAccessReader
+
+
+def find_problems(
+    host: HostUnderCheck, virtual_host: VirtualHost, reader: WrittenAccessReader
+) -> Iterator[HostProblem]:
+    """Yield each login that the owner's routes have lost, and each that they ask for in vain."""
+    for warning in host.select_notices(Reason.PROXY_LOGIN_LOST):
+        unlisted = opt_ins.OptIns(reader.request).unlisted
+        logins = lost_logins.compare_logins(
+            virtual_host, host.entry.proxy, host.live.policy, unlisted, host.owners
+        )
+        if any(route.about.namespace in host.owners for route in logins.routes_with_lost_login):
+            yield replace(make_not_in_force(warning.message), repeats=warning.stop)
+    sources = {source.about for source in reader.find_sources(host.live, host.entry)}
+    for served in virtual_host.served:
+        if served.about not in sources and _has_say(served, host):
+            yield from _check_annotations(served, host)
+
+
+def _has_say(served: ServedObject, host: HostUnderCheck) -> bool:
+    """Say whether the annotations of a route that is no source are a wish for this host."""
+    if served.about.namespace not in host.owners or opt_ins.only_redirects(served):
+        return False
+    # An Ingress means its annotations for its own hosts, wherever its default backend answers.
+    source = served.routes[0].source
+    if source and source.hosts and all(route.is_default for route in served.routes):
+        return False
+    approved = {*host.entry.shared, *(host.planned.shared if host.planned else ())}
+    return not opt_ins.make_exposed_item(served, host.live.policy).is_approved(approved)
+
+
+def _check_annotations(served: ServedObject, host: HostUnderCheck) -> Iterator[HostProblem]:
+    """Yield why a host admits more visitors to a route than the route's annotations do."""
+    expected = _read_expected_access(served, host.live.policy)
+    if not expected.restricts:
+        return
+    advice = (
+        "pic applies only the annotations of the Ingress or HTTPRoute that exposes the host. Write"
+        " the protection there, or move this route to another host"
+    )
+    for gap in find_gaps(expected, host.live):
+        message = f"{served.shown} asks to protect the host, but {gap.message}"
+        yield replace(gap, message=message, advice=advice)
+
+
+def _read_expected_access(served: ServedObject, actual: AccessPolicy) -> ExpectedAccess:
+    route = served.routes[0]
+    options = opt_ins.parse_route_options(route)
+    obstacles = []
+    if options.protection_unreadable and options.unusable:
+        obstacles.append(options.unusable.stop)
+    if route.source:
+        obstacles += wrong_keys.find_unmet_keys(route.source, options, actual)
+    asked = make_declared_policy(options.access, sso=options.sso, blocked=options.block_access)
+    expected = ExpectedAccess(asked, options.require_login, tuple(obstacles))
+    matches = [match for route in served.routes for match in route.rule.paths]
+    if not expected.restricts or any(match.kind is MatchKind.EXPRESSION for match in matches):
+        return expected
+    # The host may let visitors skip its login at paths that do not lead to this route.
+    elsewhere = other_paths.select_exceptions(actual.rules, [match.path for match in matches])
+    rules = tuple(dict.fromkeys((*elsewhere, *asked.rules)))
+    return replace(expected, policy=replace(asked, rules=rules))
