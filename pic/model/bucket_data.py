@@ -156,6 +156,7 @@ def _serialise_host(entry: HostEntry) -> dict[str, object]:
         movedFrom=entry.moved_from,
         secondNameOf=entry.second_name_of,
         bypassed=entry.bypassed.value,
+        openedBehindBlock=entry.opened_behind_block,
         formerUid=entry.former_uid,
         access=access.as_stored(entry.access),
         formerMembers=access.as_stored(entry.former_members),

@@ -351,7 +351,7 @@ class Plan:
         asked: The access as code that the sources of each host ask for, if a change of it waits.
         held_earlier: The held changes with the digests that earlier releases printed for them.
         at_stake: The hosts for which the guard has to know all that their deletion would lose.
-        first_names: The hosts of which a new public host may be a second name. The guard has to
+        first_names: The hosts of which a newly public host may be a second name. The guard has to
             know their rules.
         deletion_losses: The settings lost with each port and each switched-off host that the run
             deletes, by host.

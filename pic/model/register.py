@@ -109,8 +109,7 @@ class ProxyEntry:
         sources: A mark for each route that has asked for the host, as long as it is served there.
         protected: The marks of the routes that have a login (`guard.proxies.lost_logins`).
         passed: Each filter that is not harmless, also one that is missed or whose route is absent.
-        backends: A mark for each backend of the routes, if the host has a login or an address list
-            from Pangolin's dashboard (`guard.second_names`).
+        backends: A mark for each backend of the routes (`guard.second_names`).
     """
 
     address: str
@@ -150,9 +149,11 @@ class HostEntry(HostOrPort):
             has since vanished from Pangolin. They show whether an annotation is unchanged.
         unmanaged: The protection that others had set when pic last read the host. It also has a
             login or rules of theirs that a hold has copied into `sso` or `access`.
-        second_name_of: The host whose protection this unpublished host would bypass. `unmanaged`
-            has that host's login, or a password that stands for another barrier.
+        second_name_of: The host whose protection this held host would bypass. If it is unpublished,
+            `unmanaged` has that host's login, or a password that stands for another barrier.
         bypassed: The kind of that protection.
+        opened_behind_block: Whether it is blocked, and would be more open without the block than it
+            was before (`guard.opened_names`).
         withheld: Whether pic keeps the host blocked or unpublished for now, since it cannot write
             this protection, or the one that the sources ask for.
         former_uid: The object that this one replaced in a move. It is ours until it is gone.
@@ -216,6 +217,7 @@ class HostEntry(HostOrPort):
     dropped_denials: tuple[AccessRule, ...] = ()
     rules_while_open: tuple[AccessRule, ...] | None = None
     former_sources: AccessAnnotations = field(default_factory=dict)
+    opened_behind_block: bool = False
 
     @property
     def recorded_sources(self) -> AccessAnnotations:

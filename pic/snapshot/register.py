@@ -322,6 +322,7 @@ def _parse_host_entry(host: str, value: Raw, packed: object) -> Iterator[HostEnt
         login_by_default=value.get("loginByDefault") is True,
         second_name_of=as_str(value.get("secondNameOf")),
         bypassed=next((kind for kind in Barrier if kind == value.get("bypassed")), Barrier.LOGIN),
+        opened_behind_block=value.get("openedBehindBlock") is True,
         former_uid=as_str(value.get("formerUid")),
         gateways=_split_field(value, "gateways"),
         proxy=_parse_proxy_entry(parse_map(value, "proxy")),

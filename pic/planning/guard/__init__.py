@@ -5,6 +5,7 @@ Begin with `judge`, which has the steps in their order:
 - `subjects` puts together the register entry, the live form and the planned form of each host and
   DNS record, and `subject_indexes` looks them up for a plan. `renames` gives a renamed host the
   entry of its old name, and a second name the login that `second_names` finds.
+- `opened_names` holds a second name that becomes public later, as `openness` measures it.
 - `verdicts` finds the changes that need an approval, with `widened_hosts`, `removals` and
   `server_names`. `take_overs` adds those after which strangers reach more.
 - `explicit_edits` says which widenings `pic:autoApprove` may deploy, with `plain_meaning` and

@@ -39,6 +39,7 @@ from pic.planning.guard.deletions import Deletions
 from pic.planning.guard.digests import Digests
 from pic.planning.guard.explicit_edits import ExplicitEdits, with_objection_sentence
 from pic.planning.guard.holds import PlanBuilder
+from pic.planning.guard.opened_names import OpenedNames
 from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
 from pic.planning.guard.subjects import REMOVALS, GuardedChange, RecordSubject, collect_subject_ids
 from pic.planning.guard.temporary_blocks import TemporaryBlocks
@@ -156,6 +157,7 @@ class _Guard:
         self._digests = Digests(request, routes_at_proxy, next_entries={})
         self._approvals = Approvals(request, self._digests, desired)
         self._edits = ExplicitEdits(request, self._hosts, desired, self._shared_host_guard)
+        self._opened_names = OpenedNames(request, self._hosts, desired)
 
     def decide_approvals(self) -> _Decision:
         """Return the changes that need an approval, divided into approved and held ones.
@@ -290,7 +292,7 @@ class _Guard:
         self, approved_moves: Collection[str], *, is_withdrawn: bool
     ) -> tuple[Verdicts, Verdicts]:
         """Return the verdicts on the hosts, and those on the DNS records."""
-        common = self._desired, approved_moves, self._edits.with_objections
+        common = self._desired, approved_moves, self._with_objections
         of_hosts = Verdicts(self._request, self._hosts, *common, is_withdrawn=is_withdrawn)
         of_records = Verdicts(
             self._request,
@@ -300,6 +302,10 @@ class _Guard:
             is_withdrawn=is_withdrawn,
         )
         return of_hosts, of_records
+
+    def _with_objections(self, widenings: Sequence[GuardedChange]) -> list[GuardedChange]:
+        """Return the widenings, each with what keeps the settings from approving it."""
+        return list(map(self._opened_names.with_objection, self._edits.with_objections(widenings)))
 
     def _is_withdrawn(self, of_hosts: Verdicts, of_records: Verdicts) -> bool:
         """Say whether all hosts or all records go only because their single source wants that."""
@@ -434,6 +440,8 @@ class _Guard:
                 request, hosts.planned, builder.resources
             ),
             closed=builder.closed,
+            bypasses=self._opened_names.collect_lasting_bypasses(decision.held, builder),
+            opened_behind_blocks=self._opened_names.find_opened_behind_blocks(builder),
             unclear_requirements=self._desired.unclear_requirements,
             annotations=self._edits.build_register_annotations(builder),
             former_annotations={
@@ -514,7 +522,7 @@ class _Guard:
                 for digest in digests.compute_earlier_formats(change)
             ),
             at_stake=frozenset(decision.deletions.at_stake),
-            first_names=self._first_names,
+            first_names=self._first_names | self._opened_names.first_names,
             closing={} if request.protects_only else decision.deletions.closing,
         )
         self._approvals.report_unused(judged, notices)

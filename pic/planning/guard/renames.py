@@ -14,13 +14,14 @@ from datetime import datetime
 
 from pic.model import reach, servers
 from pic.model.access_control.access import Access
-from pic.model.access_control.policy import LOGINS, OPEN, AccessLevel
+from pic.model.access_control.policy import LOGINS, OPEN
 from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import Barrier, GoneBy, HostEntry, hash_source, parse_time
 from pic.model.snapshot import Snapshot
 from pic.planning.desired import Desired
 from pic.planning.guard import removals, server_names
+from pic.planning.guard.openness import Openness, measure_openness
 from pic.planning.guard.second_names import Bypass, SecondNames
 from pic.planning.hosts import effective_access, reached
 from pic.planning.ownership import moves
@@ -81,7 +82,7 @@ def with_bypassed_logins(
         if new.adopts or new.port:
             continue
         last = memory.find_last_entry(new.host)
-        is_public = new.spec.policy.level is AccessLevel.PUBLIC
+        is_public = measure_openness(new.spec.policy) is not Openness.NONE
         # A failed read is no lasting reason to wait.
         was_unread = last is not None and last.bypassed is Barrier.UNREAD_RULES
         if last and last.second_name_of and (was_unread or not is_public):

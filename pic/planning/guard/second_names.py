@@ -1,4 +1,4 @@
-"""Finds the protection from Pangolin's dashboard that a new public host would bypass. No I/O.
+"""Finds the protection from Pangolin's dashboard that a newly public host would bypass. No I/O.
 
 Suppose that wiki.example.com has a password from the dashboard. A new docs.example.com of its
 namespace is a second name if the two share a source or a backend. Behind a proxy, namespace and
@@ -20,6 +20,7 @@ from pic.model.notices import Ref
 from pic.model.plan import LiveResource, Resource
 from pic.model.register import Barrier, hash_source
 from pic.planning.desired import Desired
+from pic.planning.guard.access_annotations import IMPLIED, ON, SSO
 from pic.planning.hosts import effective_access, reached
 from pic.planning.hosts.proxies.virtual_hosts import VirtualHosts
 from pic.planning.ownership import hand_made, moves
@@ -46,7 +47,7 @@ class Bypass:
 
 
 class SecondNames:
-    """Compares the new hosts of one plan with this stack's hosts, and those that it takes over.
+    """Compares newly public hosts with this stack's hosts, and those that it takes over.
 
     Attributes:
         first_names: The hosts of which `find_bypass` has seen a second name.
@@ -70,8 +71,9 @@ class SecondNames:
             hosts = self._hosts_by_mark.get(mark, ())
             self.first_names.update(live.host for live in hosts)
             self._bypasses_by_mark[mark] = list(filter(None, map(self._find_barrier, hosts)))
+        bypasses = (bypass for mark in marks for bypass in self._bypasses_by_mark[mark])
         return min(
-            (bypass for mark in marks for bypass in self._bypasses_by_mark[mark]),
+            (bypass for bypass in bypasses if bypass.host != new.host),
             key=lambda bypass: (bypass.barrier is Barrier.UNREAD_RULES, bypass.host),
             default=None,
         )
@@ -98,7 +100,8 @@ class SecondNames:
         # What the sources ask for becomes pic's own, as in the take-over of an imported host.
         asked = requested.policy if requested else OPEN
         login = hand_made.find_login(live, memory)
-        login = replace(login, sso=login.sso and not asked.sso)
+        if asked.sso or self._has_leftover_sso(live):
+            login = replace(login, sso=False)
         if login != OPEN:
             return Bypass(live.host, Barrier.LOGIN, login)
         if self._has_lost_login(live):
@@ -110,6 +113,14 @@ class SecondNames:
         if live.read_failure and not live.policy.is_read(Part.RULES):
             return Bypass(live.host, Barrier.UNREAD_RULES)
         return None
+
+    def _has_leftover_sso(self, live: LiveResource) -> bool:
+        """Say whether a host's SSO is pic's own, which an interrupted run has failed to remove."""
+        memory = self._request.memory
+        entry = memory.register.hosts.get(live.host)
+        if entry is None or memory.is_confirmed(live.host):
+            return False
+        return any(values.get(SSO) in (ON, IMPLIED) for values in entry.former_annotations.values())
 
     def _has_lost_login(self, live: LiveResource) -> bool:
         """Say whether a host's login is gone and pic cannot restore it, so that pic blocks it."""

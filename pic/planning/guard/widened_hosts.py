@@ -181,9 +181,8 @@ def _with_allow_list_reason(
     return replace(change, reason=reason)
 
 
-def _explain_second_name(change: GuardedChange, entry: HostEntry, wanted: AccessPolicy) -> str:
-    """Return why a new public host waits, which would bypass the protection of another host."""
-    other_host = entry.second_name_of
+def describe_bypass(other_host: str, bypassed: Barrier) -> str:
+    """Return a clause on the protection of another host that a second name would bypass."""
     barrier = {
         Barrier.LOGIN: f"without the login that {other_host} got in Pangolin's dashboard",
         Barrier.ADDRESS_LIST: (
@@ -191,8 +190,13 @@ def _explain_second_name(change: GuardedChange, entry: HostEntry, wanted: Access
         ),
         Barrier.BLOCK: "which should have a login and had lost it",
         Barrier.UNREAD_RULES: "whose rules pic has failed to read. Each run tries again",
-    }[entry.bypassed]
-    reason = f"the host may lead to the same application as {other_host}, {barrier}. "
+    }[bypassed]
+    return f"the host may lead to the same application as {other_host}, {barrier}"
+
+
+def _explain_second_name(change: GuardedChange, entry: HostEntry, wanted: AccessPolicy) -> str:
+    """Return why a new public host waits, which would bypass the protection of another host."""
+    reason = f"{describe_bypass(entry.second_name_of, entry.bypassed)}. "
     if wanted.has_login:
         reason += (
             "Visitors can skip the new host's login. To protect all of it, remove the allow rules"

@@ -21,6 +21,7 @@ from pic.model.register import (
     ORGANISATION,
     AccessAnnotations,
     AnyEntry,
+    Barrier,
     Bucket,
     GoneBy,
     HostEntry,
@@ -43,6 +44,7 @@ _UNVERSIONED = (
     "unmanaged",
     "second_name_of",
     "bypassed",
+    "opened_behind_block",
     "former_uid",
     "gateways",
     "last_move",
@@ -113,6 +115,8 @@ class RegisterBuilder:
         closed: The entry of each closed host, which does not follow from its declaration.
         annotations: The field of that name of each entry, by host, like `former_annotations`.
         unclear_requirements: As in `Desired`.
+        bypasses: The fields `second_name_of` and `bypassed` of each live host that has them.
+        opened_behind_blocks: The hosts whose entry gets `opened_behind_block`.
     """
 
     memory: Memory
@@ -139,6 +143,8 @@ class RegisterBuilder:
     annotations: Mapping[str, AccessAnnotations] = field(default_factory=dict)
     former_annotations: Mapping[str, AccessAnnotations] = field(default_factory=dict)
     unclear_requirements: Collection[str] = ()
+    bypasses: Mapping[str, tuple[str, Barrier]] = field(default_factory=dict)
+    opened_behind_blocks: Collection[str] = ()
 
     def build(
         self,
@@ -274,6 +280,7 @@ class RegisterBuilder:
             requires_login = registered is not None and registered.requires_login
         annotations = self.annotations.get(host, {})
         recorded = old.recorded_sources if old else {}
+        second_name_of, bypassed = self.bypasses.get(host, ("", Barrier.LOGIN))
         entry = HostEntry(
             host=host,
             namespace=resource.namespace,
@@ -302,6 +309,9 @@ class RegisterBuilder:
             annotations=annotations,
             former_sources={key: recorded[key] for key in recorded if key not in annotations},
             former_annotations=self.former_annotations.get(host, {}),
+            second_name_of=second_name_of,
+            bypassed=bypassed,
+            opened_behind_block=host in self.opened_behind_blocks,
         )
         if registered and lives and lives[0].is_observed:
             is_confirmed = self.memory.is_confirmed(host)
@@ -420,7 +430,7 @@ class RegisterBuilder:
             if is_live
             else _compute_protection_by_others(approved, own=set_by_pic),
             withheld=True,
-            second_name_of=last.second_name_of if last else "",
+            second_name_of=(last or entry).second_name_of,
             bypassed=(last or entry).bypassed,
         )
 

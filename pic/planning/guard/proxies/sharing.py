@@ -38,7 +38,7 @@ from pic.planning.hosts.proxies.virtual_hosts import (
     VirtualHosts,
 )
 from pic.planning.notice_log import NoticeLog, ReachedThrough
-from pic.planning.ownership import hand_made, moves
+from pic.planning.ownership import moves
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import ForeignProtection
 
@@ -475,16 +475,11 @@ class SharedHostGuard:
     def _make_backend_marks(
         self, resource: Resource, virtual_host: VirtualHost, before: ProxyEntry | None
     ) -> tuple[str, ...]:
-        """Return the marks of a host's backends, if its protection is from Pangolin's dashboard.
+        """Return the marks of a host's backends.
 
-        With them, pic recognises a second name of the host after its routes are gone.
+        With them, pic recognises a second name of the host after its routes are gone. Every host
+        needs them, because it may get a password in the dashboard before the next run.
         """
-        live = self._hosts.find_current_object(resource)
-        memory = self._request.memory
-        if live is None or not (
-            hand_made.find_login(live, memory).has_login or hand_made.has_address_list(live, memory)
-        ):
-            return ()
         sources = self._sources_by_host.get(resource.host, ())
         marks = reached.compute_proxy_backend_marks(virtual_host, sources, self._request.snapshot)
         if before and resource.held:

@@ -6,7 +6,7 @@ import pytest
 
 from dev.pangolin_api import Fault
 from pic.model.notices import Verdict
-from pic.settings.parse import Tenants
+from pic.settings.parse import AutoApprove, Tenants
 from tests.histories import dashboard, objects, replaying
 from tests.histories.steps import Apply, Edit, Watch
 from tests.support import controllers
@@ -136,6 +136,19 @@ def test_a_second_name_waits_until_the_rules_can_be_read(publisher, rules, waits
     for _ in range(2):
         held = deploy(publisher, WEB, ALIAS)
         assert (NEW in held, is_published(publisher.server)) == (waits, not waits)
+
+
+def test_a_live_name_keeps_its_login_until_the_rules_can_be_read(publisher):
+    deploy(publisher, WEB, ingress("alias", NEW, sso="true"))
+    dashboard.edit(publisher.server, HOST, "rules", ("deny country AQ",))
+    opened = WEB, ingress("alias", NEW, sso="false")
+    publisher.server.inject(Fault("answer", path="/rules", status=400, times=100))
+
+    held = deploy(publisher, *opened, auto_approve=AutoApprove.EXPLICIT)
+
+    assert mentions(held[NEW].reason, "failed to read")
+    publisher.server.heal()
+    assert deploy(publisher, *opened, auto_approve=AutoApprove.EXPLICIT) == {}
 
 
 @pytest.mark.parametrize("is_blocked_already", [True, False])
@@ -298,11 +311,25 @@ def test_namespace_and_backend_are_those_of_the_route(way, old_route, part, valu
 
         assert stack.up() == 8
         published = [bool(stack.route(f"{name}.example.com")) for name in ("new", "shop", "blue")]
-        assert published == [False, old_route in ("stays", "goes"), True]
+        assert published == [False, True, True]
         [digest] = [held["digest"] for held in stack.diff()["held"] if held["host"] == NEW]
         stack.up(acknowledge=digest)
         assert stack.route(NEW)[0] == "open"
         assert NEW not in [held["host"] for held in stack.diff()["held"]]
+
+
+def test_the_route_of_a_neighbour_does_not_hide_the_backends_of_a_replaced_host():
+    with controllers.stack_with_traefik() as stack:
+        stack.exposed("blue/stays", "stays.example.com")
+        expose(stack, "controller", "red/web", controllers.HOST, "web")
+        assert stack.up() == 0
+        stack.ingress("blue/admin2", controllers.HOST)
+        dashboard.edit(stack.server, controllers.HOST, "password", value=True)
+
+        stack.site.delete("Ingress", "red", "web")
+        expose(stack, "controller", "red/alias", NEW, "web")
+
+        assert (stack.up(), stack.route(NEW)) == (8, None)
 
 
 @pytest.mark.parametrize("other_route", ["stays", "goes"])
