@@ -271,7 +271,8 @@ class Exposure(pulumi.ComponentResource):
                 and single ports such as tcp:15432, as a list or separated by commas.
             default_login: Require SSO on each new host whose Ingress asks for no login. Hosts that
                 are already public stay public. To make a new host public, set the annotation
-                pangolin.ingress.k8s.io/sso to "false".
+                pangolin.ingress.k8s.io/sso to "false". If you delete that annotation, the host gets
+                the login.
             pihole_url: The URL of Pi-hole. Allowed: an http or https URL without user, password and
                 query.
             pihole_target_ip: The address to which DNS records point, unless an annotation of the

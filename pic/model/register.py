@@ -30,6 +30,9 @@ ORGANISATION = "org"
 # `AWAITED`: the entry is from the old cluster.
 INFERRED = "inferred"
 AWAITED = "awaited"
+# A flag in that field for a host that is public by `sso: "false"`, in spite of `pic:defaultLogin`.
+# During a hold, the field `annotations` may be outdated or empty.
+OPTED_OUT = "opted-out"
 # The annotations about access, by source and then by name (`guard.access_annotations`).
 AccessAnnotations = Mapping[str, Mapping[str, str]]
 _LATEST = datetime(9000, 1, 1, tzinfo=UTC)
@@ -162,7 +165,7 @@ class HostEntry(HostOrPort):
         gateways: The Gateways that it was published through, each as `namespace/name`.
         last_move: How it came to its namespace; None once it has changed after that.
         held: A flag for each kind of change that a limit holds, such as `weakened:5`, and
-            `INFERRED` or `AWAITED` (`guard.hold_marks`).
+            `INFERRED`, `AWAITED` or `OPTED_OUT` (`guard.hold_marks`).
         proxy: None if it leads to no proxy, or a release before 0.3.0 has written the entry.
         login_by_default: Whether its login came from `pic:defaultLogin`, and not from the
             annotation `sso`. Only the message of a hold depends on it.

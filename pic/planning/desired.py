@@ -53,11 +53,13 @@ class RequestedAccess(NamedTuple):
         rule_conflict: Why the host is closed, if the lists of its sources would together refuse
             everyone. `policy` then has the rules that pic has set before.
         is_complete: Whether pic has read all of its sources and their Gateways.
+        no_sso: Whether a source has `sso: "false"`.
     """
 
     policy: AccessPolicy
     rule_conflict: Stop | None = None
     is_complete: bool = True
+    no_sso: bool = False
 
 
 class ProtectionRequest(NamedTuple):

@@ -641,7 +641,8 @@ class Settings:
         _BOOLEAN,
         "Require SSO on each new host whose Ingress asks for no login. Hosts that are already"
         " public stay public. To make a new host public, set the annotation"
-        ' pangolin.ingress.k8s.io/sso to "false".',
+        ' pangolin.ingress.k8s.io/sso to "false". If you delete that annotation, the host gets the'
+        " login.",
     )
     pihole_url: str = setting("", _URL, "The URL of Pi-hole.", environment=("PIHOLE_URL",))
     pihole_target_ip: str = setting(

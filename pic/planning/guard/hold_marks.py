@@ -12,13 +12,14 @@ guess a fact.
 """
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from pic.model.notices import Verdict
-from pic.model.register import AWAITED, INFERRED
+from pic.model.register import AWAITED, INFERRED, OPTED_OUT
+from pic.planning.desired import Desired
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
-from pic.planning.guard.subjects import GuardedChange
+from pic.planning.guard.subjects import GuardedChange, collect_subject_ids
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import AutoApprove, Settings, Tenants
@@ -83,6 +84,22 @@ def compute_next_marks(
     for name in _find_inferred_ids(builder, hosts, records):
         marks.setdefault(name, set()).add(INFERRED)
     return {name: tuple(sorted(marks[name])) for name in marks}
+
+
+def with_opt_outs(
+    marks: Mapping[str, tuple[str, ...]],
+    held: Sequence[GuardedChange],
+    builder: PlanBuilder,
+    desired: Desired,
+) -> dict[str, tuple[str, ...]]:
+    """Return the marks, with `OPTED_OUT` for each held host that `sso: "false"` has made public."""
+    completed = dict(marks)
+    for name in builder.resources.keys() & collect_subject_ids(held):
+        resource = builder.resources[name]
+        requested = desired.requested_access.get(resource.key)
+        if requested and requested.no_sso and not (resource.held or resource.policy.has_login):
+            completed[name] = tuple(sorted({*marks.get(name, ()), OPTED_OUT}))
+    return completed
 
 
 def _exceeds_login_limit(held: GuardedChange, settings: Settings) -> bool:

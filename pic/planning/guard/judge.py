@@ -412,6 +412,9 @@ class _Guard:
         lost_to_other_stack = [host.id for host in of_hosts.removed if hosts.loses_conflict(host)]
         staying = builder.resources.keys() | builder.withheld.keys()
         memory = request.memory.copy_for_next_register(staying, lost_to_other_stack)
+        marks = hold_marks.compute_next_marks(request, decision.held, builder, hosts, self._records)
+        if request.settings.default_login:
+            marks = hold_marks.with_opt_outs(marks, decision.held, builder, self._desired)
         return RegisterBuilder(
             memory=memory,
             inventory=self._inventory,
@@ -433,9 +436,7 @@ class _Guard:
             withheld=builder.withheld,
             untouched=builder.untouched | hosts.find_left_with_operator(staying),
             removed_access=hosts.collect_removed_access(builder.resources),
-            marks=hold_marks.compute_next_marks(
-                request, decision.held, builder, hosts, self._records
-            ),
+            marks=marks,
             default_logins=widened_hosts.find_default_login_hosts(
                 request, hosts.planned, builder.resources
             ),

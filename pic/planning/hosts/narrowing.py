@@ -107,6 +107,8 @@ class Narrower:
         if not before.shared:
             if not before.has_login:
                 wanted = self._add_first_login(wanted, protecting, host)
+                if not wanted.has_login and self._regains_default_login(sources, host):
+                    wanted = replace(wanted, sso=True)
             if self._request.snapshot.schema.access:
                 wanted = self._narrow_rules(self._narrow_login(wanted, host), host)
         after = restrict_policy(before, wanted)
@@ -185,6 +187,14 @@ class Narrower:
             if login.has_login:
                 return policy.with_parts_from(login, LOGINS & login.managed)
         return policy
+
+    def _regains_default_login(self, sources: Sequence[Ingress], host: _Host) -> bool:
+        """Say whether `pic:defaultLogin` applies again, because `sso: "false"` was deleted."""
+        if not self._request.settings.default_login:
+            return False
+        if any(logins.decides_login(claim.options) for claim in host.written.separate):
+            return False
+        return logins.have_deleted_opt_out(sources, host.entry, host.live)
 
     def _needs_operator_sso(self, claim: Claim) -> bool:
         """Say whether a claim gets SSO from an operator, where that stands in for other logins."""

@@ -43,6 +43,7 @@ class WrittenAccessReader:
         self._target = targets.load_host_target(context.settings)
         desired = context.log.desired
         self._desired_resources = {resource.host: resource for resource in desired.resources}
+        self._requested_access = desired.requested_access
         self.request = PlanRequest(
             context.snapshot, context.settings, context.config.label, self.memory
         )
@@ -95,9 +96,8 @@ class WrittenAccessReader:
         obstacles += self._find_unclear_protections(sources, claims, live)
         options = [claim.options for claim in claims]
         sso = access_merge.needs_sso(options, access) or (entry.sso and Part.SSO in unseen)
-        # A host that was public before `pic:defaultLogin` was set stays so.
         if self._settings.default_login and not any(map(logins.decides_login, options)):
-            sso = entry.declared.has_login
+            sso = self._needs_default_login(sources, live, entry)
         access = self._fill_unnamed_parts(access, entry, unseen)
         is_blocked = any(source_options.block_access for source_options in options)
         return ExpectedAccess(
@@ -106,6 +106,16 @@ class WrittenAccessReader:
             obstacles=tuple(obstacles),
             outdated=_find_outdated_credentials(access, live, self.memory),
         )
+
+    def _needs_default_login(
+        self, sources: Sequence[Ingress], live: LiveResource, entry: HostEntry
+    ) -> bool:
+        """Say whether `pic:defaultLogin` applies. A host that was public before it stays so."""
+        if entry.declared.has_login or logins.have_deleted_opt_out(sources, entry, live):
+            return True
+        # Only planning knows that a source with `sso: "false"` is deleted, and not just unread.
+        requested = self._requested_access.get(live.key)
+        return requested is not None and requested.policy.sso and not live.policy.has_login
 
     def _merge_access(
         self, claims: Sequence[Claim], live: LiveResource, entry: HostEntry

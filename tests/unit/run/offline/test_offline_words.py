@@ -126,3 +126,16 @@ def test_a_lost_login_is_blamed_on_what_gave_it(repo, target):
 
     assert ("no longer" in admin, "defaultLogin" in admin) == (True, False)
     assert ("no longer" in blog, "defaultLogin" in blog) == (False, True)
+
+
+@pytest.mark.parametrize("target", ["pangolin-api", "pangolin"])
+def test_a_review_shows_that_the_default_login_returns(repo, target):
+    repo.write("stacks/Pulumi.prod.yaml", stack_file(targets=[target], defaultLogin=True))
+    repo.write("deploy/admin.yaml", ingress("admin", sso="false"))
+    repo.commit()
+    repo.write("deploy/admin.yaml", ingress("admin"))
+
+    report = repo.report()
+
+    assert report["held"] == []
+    assert [change["host"] for change in report["updated"]] == ["admin.example.com"]
