@@ -3,9 +3,10 @@
 1. With `pic:autoApprove: explicit`, the ledger gets what the table of `explicit` deploys. The first
    invariant then forbids all other widenings.
 2. A plain edit is deployed, unless a fault, a loss or the dashboard has given pic cause for doubt,
-   or the limit that `crowds` checks may hold it.
+   or the limit that `crowds` checks may hold it. A second name that opens may wait too.
 3. Switching SSO off in the dashboard leaves a host as it was deployed: pic restores its own SSO,
    and neither restores nor holds one that came from the dashboard.
+4. With `pic:defaultLogin`, deleting `sso: "false"` brings the login back.
 """
 
 from collections import Counter, defaultdict
@@ -13,7 +14,7 @@ from typing import NamedTuple
 
 from tests.histories import explicit, invariants, serving
 from tests.histories.crowds import Crowds
-from tests.histories.doors import OPEN, admitted
+from tests.histories.doors import OPEN, STRANGERS, admitted
 from tests.histories.steps import WORDS, full_name
 
 
@@ -45,6 +46,8 @@ class Edits:
         self._crowds, self.outcomes = Crowds(referee), Counter()
         # The hosts whose login the setting may remove in this run, and must but for its limit.
         self._opening, self._plainly_opening = set(), set()
+        # The hosts that may have relied on the dashboard, so that a second name of theirs may wait.
+        self._first_names = set()
 
     def forget(self, host):
         """Note that no edit of a host is explicit until it has been deployed again."""
@@ -101,6 +104,11 @@ class Edits:
             record = self._referee.records[host]
             if record.lost or record.edited.keys() - {"sso"}:
                 self._sure.pop(host, None)
+            is_foreign = any(not live.stack for live in self._before[host].lives)
+            asks = self._referee.cases[host].asks
+            lacks_login = any(ask.requires_login and not ask.door.has_login for ask in asks)
+            if record.edited or record.forgotten or is_foreign or lacks_login:
+                self._first_names.add(host)
 
     def deployed(self, result, *, is_done):
         """Check each host after a deployment."""
@@ -116,6 +124,7 @@ class Edits:
                 if all(other in (last.source, source) for other in between):
                     referee.report(7, host, self._check_edit(case, last, source, held))
                     referee.report(7, host, self._check_sso(case, last, source, held))
+                    referee.report(7, host, self._check_default_login(case, last, source))
             is_sound = sources and not any(ask.is_flawed for ask in case.asks)
             is_deployed = case.live(sight) and case.asks and is_sound and not held
             has_left = not (sources or sight.visits) and case.record.stack == case.stack
@@ -165,11 +174,15 @@ class Edits:
     def _check_plain_edit(self, case, last, source, held):
         gained = admitted(source.ask.door) - admitted(last.live.door)
         self._referee.met["a plain explicit edit widens a host"] += bool(gained)
-        if gained and explicit.loses_login(last.live.door, source.ask.door):
+        may_be_second_name = gained & STRANGERS and self._first_names - {case.host}
+        loses_login = explicit.loses_login(last.live.door, source.ask.door)
+        if gained and loses_login and not (held and may_be_second_name):
             self._plainly_opening.add(case.host)
         detail = f"{last.source.annotations} becomes {source.annotations}"
         if held and case.host in self._opening and self._crowds.may_hold(case.host):
             self._count_edit(case, last, "held for the limit of five hosts")
+        elif held and may_be_second_name:
+            self._count_edit(case, last, "held as a second name")
         elif held:
             yield "an explicit edit is held", detail
         elif gained and gained.isdisjoint(self._referee.sights[case.host].visits):
@@ -182,6 +195,15 @@ class Edits:
         if not last.is_counted:
             self.outcomes[outcome] += 1
             self._sure[case.host] = last._replace(is_counted=True)
+
+    def _check_default_login(self, case, last, source):
+        [by_default] = invariants.with_default_login(case, [source.ask])
+        if by_default == source.ask or not last.source.ask.says_no_sso or case.record.edited:
+            return
+        sight = self._referee.sights[case.host]
+        self._referee.met["the default login has to come back"] += 1
+        if sight.visits and not case.live(sight).door.has_login:
+            yield "the default login does not come back", f"{sight}"
 
     def _check_sso(self, case, last, source, held):
         switched_off = last.live._replace(door=last.live.door.but(sso=False))

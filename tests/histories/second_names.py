@@ -5,6 +5,8 @@ Rules that leave it public make no new host wait.
 
 If both are in one namespace, and share a source or a backend, the new host is public only with an
 approval or within `pic:maxWeakened`. Once it waits, the removal of the other host changes nothing.
+
+A live host that has kept strangers out needs an approval likewise, whatever the settings are.
 """
 
 from tests.histories.doors import OPEN, STRANGERS, admitted
@@ -24,6 +26,10 @@ class SecondNames:
         self._bypassed, self._waiting = {}, {}
         # The hosts that pic has published, or has been free to publish.
         self._free = set()
+        # The live hosts that keep strangers out, and not just by a block on a public host.
+        self._shut = set()
+        # By such a host: the one that it would bypass in this run.
+        self._bypassed_by_shut, self._before = {}, {}
         # The hosts whose required login a run has found in the dashboard.
         self._relying = set()
         # Whether anything has happened so far for which a new host may wait.
@@ -61,6 +67,37 @@ class SecondNames:
                 self._bypassed[host] = other
             else:
                 self._free.add(host)
+        self._compare_shut_hosts(offers)
+
+    def _compare_shut_hosts(self, offers):
+        self._shut -= {offer.host for offer in offers}
+        self._bypassed_by_shut, self._before = {}, self._referee.sights
+        for host in sorted(self._shut):
+            case = self._referee.cases[host]
+            live = case.live(self._before[host])
+            if live is None or case.record.lost or case.record.edited:
+                self._shut.discard(host)
+            elif case.own(live) == case.asks and (other := self._find_bypassed(case)):
+                self._bypassed_by_shut[host] = other
+            elif not all(ask.door.blocked for ask in case.asks):
+                # This run may approve an opening, which a later one finishes.
+                self._shut.discard(host)
+
+    def _check_shut_host(self, case, sight, *, is_settled):
+        host, live = case.host, case.live(sight)
+        if live is None:
+            return
+        if sight.visits & STRANGERS:
+            self._shut.discard(host)
+            other = self._bypassed_by_shut.get(host)
+            # Beside a login, a rule may open single paths.
+            if other and (sight.visits >= STRANGERS or not live.door.has_login):
+                found = "a second name opens without an approval", f"{sight} beside {other}"
+                self._referee.report(9, host, [found])
+        elif is_settled and case.record.stack == case.stack:
+            unblocked = live.door.but(blocked=False, enabled=True)
+            if not (self._before[host].lives and admitted(unblocked) & STRANGERS):
+                self._shut.add(host)
 
     def _find_bypassed(self, case):
         referee, ties = self._referee, self._list_ties(case)
@@ -128,6 +165,7 @@ class SecondNames:
                 self._waiting[host] = other, self._list_ties(case)
             if is_done and not (sight.lives or case.asks or held):
                 self._free.discard(host)
+            self._check_shut_host(case, sight, is_settled=is_done and not held)
             self._remember(case, sight, is_settled=is_done and not held)
 
     def _remember(self, case, sight, *, is_settled):

@@ -7,7 +7,7 @@ import pytest
 from tests.histories import replaying
 from tests.histories.choosing_protection import COUNTRIES, OFFICE
 from tests.histories.choosing_widenings import ADMIN_ONLY
-from tests.histories.steps import Apply, Edit, Filter, SecondName, Secret, Up
+from tests.histories.steps import Apply, Edit, Filter, SecondName, Secret, Set, Up
 
 pytestmark = pytest.mark.slow
 
@@ -15,6 +15,13 @@ PUBLIC = Apply("red/a")
 PASSWORD = Apply("red/a", {"password-secret-ref": "door"})
 REQUIRED = Apply("red/a", {"require-login": "true"})
 BOTH_USERS = {"sso-users": "ann@example.com, bob@example.com"}
+NO_SSO = {"sso": "false"}
+BESIDE_PASSWORD = [
+    Set({"autoApprove": "explicit"}),
+    PUBLIC,
+    Up(),
+    Edit("a", "password", value=True),
+]
 # By symptom: a history, its last source, and what a faulty pic would take that source for.
 CASES = {
     "a host that asks for protection stays public": (
@@ -37,6 +44,16 @@ CASES = {
         [PUBLIC, Up(), Edit("a", "password", value=True), SecondName("red/a", "d"), Up()],
         Apply("red/b"),
         {"port": 81},
+    ),
+    "a second name opens without an approval": (
+        [*BESIDE_PASSWORD, Apply("red/b", {"sso": "true"}), Up()],
+        Apply("red/b", NO_SSO),
+        {"port": 81},
+    ),
+    "the default login does not come back": (
+        [Set({"defaultLogin": True}), Apply("red/a", NO_SSO), Up()],
+        PUBLIC,
+        {"annotations": NO_SSO},
     ),
     "a source with an unapplied filter adds to a host": (
         [PUBLIC, Up(), Filter("red/a2", "login")],
@@ -79,6 +96,21 @@ def list_symptoms(history, source, misread):
 @pytest.mark.parametrize("symptom", CASES)
 def test_the_referee_notices_if_pic_misreads_a_source(symptom):
     assert list_symptoms(*CASES[symptom]) == [symptom]
+
+
+@pytest.mark.parametrize("switch", ["sso", "block-access"])
+@pytest.mark.parametrize("settings", [{}, {"autoApprove": "none", "maxWeakened": 5}], ids=str)
+def test_the_referee_accepts_that_a_second_name_waits_to_open(switch, settings):
+    history = [*BESIDE_PASSWORD, Set(settings), Apply("red/b", {switch: "true"}), Up()]
+
+    assert list_symptoms(history, Apply("red/b", {switch: "false"}), {}) == []
+
+
+@pytest.mark.parametrize("target", ["pangolin-api", "pangolin"])
+def test_the_referee_accepts_the_return_of_the_default_login(target):
+    history = [Set({"defaultLogin": True, "targets": [target]}), Apply("red/a", NO_SSO), Up()]
+
+    assert list_symptoms(history, PUBLIC, {}) == []
 
 
 @pytest.mark.parametrize("edits", RELYING)
