@@ -43,7 +43,7 @@ live: |
 deployed:
   status: {a.example.net: ready}
   register:
-    a.example.net: {proxy: {address: 'proxy.edge.svc.cluster.local:80', public: 45d2371e, sources: 45d2371e}}
+    a.example.net: {proxy: {address: 'proxy.edge.svc.cluster.local:80', public: 45d2371e, sources: 45d2371e, backends: 37002ab0}}
 plan:
   version: 1
   resources:

@@ -10,6 +10,7 @@ import pytest
 from dev.harness.workspace import ROOT
 from pic.model.notices import Reason
 from pic.planning.sources.annotations import PREFIX
+from tests.support.facts import mentions
 from tests.support.fakes import run_pic, use_engine
 from tests.support.json_keys import keys
 from tests.support.released import Recording, effect, register_values, released
@@ -92,17 +93,22 @@ def test_each_digest_of_the_output_held_approves_its_change(world, diff):
         assert (effect(new), waiting(new).keys()) == (effects[digest], HELD - {word})
 
 
-@pytest.mark.parametrize(
-    ("word", "options"), [("roles", {"sso-roles": "Devs, Ops"}), ("no-login", {"sso": "false"})]
-)
-def test_the_first_explicit_edit_needs_no_approval(world, diff, word, options):
-    replace_annotations(world, word, options)
+def test_the_first_explicit_edit_needs_no_approval(world, diff):
+    replace_annotations(world, "roles", {"sso-roles": "Devs, Ops"})
 
     new = diff()
 
     approved = [notice for notice in new["notices"] if notice["reason"] == Reason.AUTO_APPROVED]
-    assert updated(new) == {label(notice["host"]) for notice in approved} == {word}
-    assert waiting(new).keys() == HELD - {word}
+    assert updated(new) == {label(notice["host"]) for notice in approved} == {"roles"}
+    assert waiting(new).keys() == HELD
+
+
+def test_the_explicit_end_of_a_login_waits_only_because_the_host_is_a_second_name(world, diff):
+    replace_annotations(world, "no-login", {"sso": "false"})
+
+    [held] = (held for held in diff()["held"] if label(held["host"]) == "no-login")
+
+    assert mentions(held["reason"], "second name")
 
 
 def test_without_the_recorded_annotations_that_edit_is_held(world, diff):
