@@ -49,6 +49,16 @@ def test_a_rule_that_only_the_dashboard_has_is_doubted_too(host):
     assert "/tax*returns/*" in host.ask("explain", HOST).out
 
 
+@pytest.mark.parametrize(("rules", "code"), [(CLIMBING, 8), (SHARE, 0)])
+def test_a_second_name_with_such_a_path_counts_as_public(host, rules, code):
+    host.deploy()
+    host.edit_in_dashboard("password", value=True)
+
+    host.lab.expose("b", sso="true", rules=rules)
+
+    assert (host.lab.up().code, "b.example.com" in host.lab.ids) == (code, code == 0)
+
+
 def test_a_login_beside_such_a_path_is_still_a_wish_for_protection(host):
     host.deploy()
 

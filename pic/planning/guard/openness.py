@@ -11,7 +11,8 @@ class Openness(IntEnum):
     """How far strangers get without a login.
 
     NONE: They stay out, apart from the addresses and paths that rules name.
-    PARTIAL: They get in from some countries or networks, or on all but some paths.
+    PARTIAL: They get in from some countries or networks, on all but some paths, or perhaps by an
+        ambiguous path.
     WHOLE: None of their requests meets a login.
     """
 
@@ -29,6 +30,6 @@ def measure_openness(policy: AccessPolicy) -> Openness:
         return Openness.PARTIAL
     if policy.level is AccessLevel.LOGIN_OR_RULE:
         rules = select_reachable_rules(policy.rules)
-        if any(rule.action == ALLOW and rule.names_origin for rule in rules):
+        if any(rule.action == ALLOW and (rule.names_origin or rule.is_ambiguous) for rule in rules):
             return Openness.PARTIAL
     return Openness.NONE
