@@ -20,6 +20,7 @@ from pic.planning.desired import Desired
 from pic.planning.guard.holds import PlanBuilder
 from pic.planning.guard.subject_indexes import HostSubjects, RecordSubjects
 from pic.planning.guard.subjects import GuardedChange, collect_subject_ids
+from pic.planning.hosts import logins
 from pic.planning.ownership.memory import Memory
 from pic.planning.ownership.plan_request import PlanRequest
 from pic.settings.parse import AutoApprove, Settings, Tenants
@@ -91,13 +92,22 @@ def with_opt_outs(
     held: Sequence[GuardedChange],
     builder: PlanBuilder,
     desired: Desired,
+    memory: Memory,
 ) -> dict[str, tuple[str, ...]]:
-    """Return the marks, with `OPTED_OUT` for each held host that `sso: "false"` has made public."""
+    """Return the marks, with `OPTED_OUT` where the recorded annotations may not show an opt-out.
+
+    That is so during a hold, and while a login from the dashboard delays the default login.
+    """
     completed = dict(marks)
-    for name in builder.resources.keys() & collect_subject_ids(held):
-        resource = builder.resources[name]
+    held_hosts = collect_subject_ids(held)
+    for name, resource in builder.resources.items():
         requested = desired.requested_access.get(resource.key)
-        if requested and requested.no_sso and not (resource.held or resource.policy.has_login):
+        if requested and requested.no_sso:
+            needs_mark = name in held_hosts and not resource.held
+        else:
+            entry = memory.register.hosts.get(name)
+            needs_mark = bool(entry and logins.has_opted_out(entry) and resource.policy.has_login)
+        if needs_mark and not resource.spec.policy.has_login:
             completed[name] = tuple(sorted({*marks.get(name, ()), OPTED_OUT}))
     return completed
 

@@ -414,7 +414,7 @@ class _Guard:
         memory = request.memory.copy_for_next_register(staying, lost_to_other_stack)
         marks = hold_marks.compute_next_marks(request, decision.held, builder, hosts, self._records)
         if request.settings.default_login:
-            marks = hold_marks.with_opt_outs(marks, decision.held, builder, self._desired)
+            marks = hold_marks.with_opt_outs(marks, decision.held, builder, self._desired, memory)
         return RegisterBuilder(
             memory=memory,
             inventory=self._inventory,

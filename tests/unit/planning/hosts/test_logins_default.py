@@ -143,3 +143,15 @@ def test_the_login_returns_if_its_loss_was_approved_beside_another_held_change(h
     assert host.admits("stranger")
 
     assert (host.deploy(rules=DENY).code, host.door.sso) == (0, True)
+
+
+def test_the_login_returns_once_a_password_from_the_dashboard_is_gone(host):
+    host.deploy(sso="false")
+    host.edit_in_dashboard("password", value=True)
+    assert (host.deploy().code, host.lab.up().code, host.door.sso) == (0, 0, False)
+    assert "Nothing to do" in host.lab.up().out
+
+    host.edit_in_dashboard("password", value=False)
+
+    assert host.check_status() == (6, {"not-in-force"})
+    assert (host.lab.up().code, host.door.sso, host.admitted) == (0, True, set())
