@@ -26,6 +26,7 @@ def test_a_path_that_climbs_out_of_its_folder_waits_for_an_approval(host, way):
 
     assert (held.code, host.admitted, host.admits("stranger/share/x")) == (8, {"ops"}, True)
     assert says(held.report["held"][0]["reason"], "versions", "any request")
+    assert "RuleDoubtful" in host.ask("diff").out
     approved = host.lab.up("--acknowledge", digest(held, HOST))
     assert (approved.code, host.admits("stranger/admin")) == (0, True)
     assert "RuleDoubtful" in approved.err
@@ -77,6 +78,7 @@ def test_a_denial_with_an_escape_promises_nothing_and_its_cure_needs_no_approval
     assert "/tax*returns/*" in host.deploy(rules="deny path /tax%20returns/*").err
     assert host.admits("stranger/tax%20returns/2026") == (version == (1, 22))
     assert "refused" not in host.ask("explain", HOST).out
+    assert "may have no effect" in host.ask("status").out
 
     cured = host.deploy(rules="deny path /tax*returns/*")
     assert (cured.code, "RuleDoubtful" in cured.err) == (0, False)
@@ -91,3 +93,10 @@ def test_an_allow_above_a_deployed_denial_waits_until_it_is_moved_below(host):
 
     assert host.deploy(sso="true", rules=f"{ADMIN}, allow path /api/*").code == 0
     assert (host.admits("stranger/api/admin/x"), host.admits("stranger/api/x")) == (False, True)
+
+
+def test_no_report_promises_the_refusal_of_a_shadowed_denial(host):
+    assert "RuleDoubtful" in host.deploy(sso="true", rules=f"allow path /api/*, {ADMIN}").err
+
+    assert "refused" not in host.ask("explain", HOST).out
+    assert f"{ADMIN} has no effect" in host.ask("status").out

@@ -199,7 +199,7 @@ def _describe_ambiguous_rule(old: rule_lists.Rules, new: rule_lists.Rules) -> st
     """Return a remark on the first added or removed rule with an ambiguous path; "" for none."""
     for rule in (*new, *old):
         if rule.is_ambiguous and (rule in old) != (rule in new):
-            return f"Pangolin's versions read {rule.value} differently, so it may match any request"
+            return f"{rule.value} may match any request or none, as Pangolin's versions differ"
     return ""
 
 

@@ -22,7 +22,7 @@ def describe_doubts(rules: Rules, *, has_login: bool) -> Iterator[str]:
     """Yield a message on each doubtful rule of a host, with the rules that were probably meant."""
     if has_login:
         yield from _describe_skipped_login(rules)
-    yield from _describe_unreliable_rules(rules)
+    yield from describe_unreliable_rules(rules)
     for position, rule in enumerate(rules):
         meant = _guess_denied_folder(rule)
         if meant is None:
@@ -37,13 +37,7 @@ def describe_doubts(rules: Rules, *, has_login: bool) -> Iterator[str]:
             )
 
 
-def describe_dashboard_doubts(rules: Rules) -> Iterator[str]:
-    """Yield a message on each rule from Pangolin's dashboard that may not do what it says."""
-    for message in _describe_unreliable_rules(rules):
-        yield f"in Pangolin's dashboard, {message}"
-
-
-def _describe_unreliable_rules(rules: Rules) -> Iterator[str]:
+def describe_unreliable_rules(rules: Rules) -> Iterator[str]:
     """Yield a message on the rules that depend on Pangolin's version, or never have an effect."""
     for rule in rules:
         if rule.depends_on_version:

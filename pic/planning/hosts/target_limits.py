@@ -123,15 +123,21 @@ def _check_allow_only_lists(resources: Sequence[Resource], desired: Desired) -> 
 def _check_doubtful_rules(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:
     """Yield a doubt for each rule that probably means something else."""
     for resource in resources:
-        if rules := resource.spec.access.rules:
-            messages = rule_doubts.describe_doubts(rules, has_login=resource.policy.has_login)
-        elif rules := resource.unmanaged.rules:
-            messages = rule_doubts.describe_dashboard_doubts(rules)
-        else:
-            continue
-        source = _choose_notice_source(resource, desired)
-        for message in messages:
+        for message in dict.fromkeys(_describe_rule_doubts(resource, desired)):
+            source = _choose_notice_source(resource, desired)
             yield Notice(Reason.RULE_DOUBTFUL, source, message, resource.host)
+
+
+def _describe_rule_doubts(resource: Resource, desired: Desired) -> Iterator[str]:
+    if rules := resource.spec.access.rules:
+        yield from rule_doubts.describe_doubts(rules, has_login=resource.policy.has_login)
+    elif rules := resource.unmanaged.rules:
+        for message in rule_doubts.describe_unreliable_rules(rules):
+            yield f"in Pangolin's dashboard, {message}"
+    # Whoever is to approve a held list needs the doubts about it beforehand.
+    requested = desired.requested_access.get(resource.key)
+    if requested and requested.policy.rules != rules:
+        yield from rule_doubts.describe_unreliable_rules(requested.policy.rules)
 
 
 def _check_skipped_logins(resources: Sequence[Resource], desired: Desired) -> Iterator[Notice]:

@@ -16,6 +16,7 @@ from pic.model.access_control.policy import (
     is_exhaustive,
     select_reachable_rules,
 )
+from pic.model.access_control.shadowed_rules import find_shadowed_rules
 from pic.model.knowledge import Basis, Knowledge
 from pic.model.plan import LiveResource
 from pic.model.proxies import FilterKind
@@ -190,6 +191,8 @@ class AccessMethods:
             is_last = not self._describe_proxy_filters()
             return "anyone gets in" if is_sure and is_last else "Pangolin asks for no login"
         told = [self._describe_rule(rule, has_login=bool(methods)) for rule in rules]
+        for rule in find_shadowed_rules(rules):
+            told[rules.index(rule)] = f"{rule} has no effect"
         if len(told) > MOST_NAMED + 1:
             rest = rules[MOST_NAMED:-1]
             allowing = sum(rule.action == ALLOW for rule in rest)
