@@ -17,6 +17,7 @@ from urllib.parse import urlsplit
 from pic.cluster import status
 from pic.cluster.status import StatusReport, StatusRow
 from pic.core import http
+from pic.core.pangolin_proxy import DIRECT, ProxyChoice
 from pic.model.access_control.policy import AccessLevel
 from pic.model.problems import HostProblem, Link, ReadyState, Risk
 
@@ -115,13 +116,14 @@ def select_rows_to_probe(report: StatusReport, namespace: str = "") -> list[Stat
     return [row for row in rows if row.is_in_namespace(namespace)][:MOST_HOSTS]
 
 
-def make_prober(pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS) -> Ask:
+def make_prober(
+    pool: http.Pool | None = None, timeouts: http.Timeouts = TIMEOUTS, proxy: ProxyChoice = DIRECT
+) -> Ask:
     """Return a function that requests a host's path over HTTPS, and classifies the response."""
     # At first, read only enough of a body to recognise Traefik's "404 page not found".
     limits = http.Policy(timeouts, len(_NO_ROUTE), reuse=False)
-    return partial(
-        _probe_host, pool or http.make_pool(http.make_tls_context(common_name=True)), limits
-    )
+    pool = pool or http.make_pool(http.make_tls_context(common_name=True), proxy=proxy.url)
+    return partial(_probe_host, pool, limits)
 
 
 def _probe_host(pool: http.Pool, limits: http.Policy, host: str, path: str) -> ProbeResult:
@@ -145,6 +147,10 @@ def _probe_host(pool: http.Pool, limits: http.Policy, host: str, path: str) -> P
             return classify_response(response.status, response.headers.get("Location", ""), start)
     except (http.NoResponseError, ValueError) as error:
         root = error.root if isinstance(error, http.NoResponseError) else error
+        # A proxy that is down does not show that a private host is hidden.
+        if isinstance(error, http.NoResponseError) and error.name == "ProxyError":
+            detail = f"the proxy has failed: {root}"
+            return ProbeResult(ProbeOutcome.NOTHING, detail, is_inconclusive=True)
         return ProbeResult(
             ProbeOutcome.NOTHING,
             _describe_failure(error, root, limits.timeouts),

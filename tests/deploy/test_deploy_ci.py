@@ -100,7 +100,7 @@ def test_secrets_reach_only_the_step_that_runs_pic() -> None:
 
 
 def test_each_job_gets_the_secrets_of_what_it_reads_and_no_others() -> None:
-    targets = {"PANGOLIN_API_KEY", "PIHOLE_PASSWORD", "PIHOLE_API_TOKEN"}
+    targets = {"PANGOLIN_API_KEY", "PANGOLIN_PROXY", "PIHOLE_PASSWORD", "PIHOLE_API_TOKEN"}
     state = {"PULUMI_BACKEND_URL", "PULUMI_CONFIG_PASSPHRASE", "PULUMI_ACCESS_TOKEN", "PGPASSWORD"}
     state |= {"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"}
 

@@ -13,6 +13,7 @@ from dev.pangolin_api import Fault, Pangolin
 from dev.toolchain import Toolchain
 from tests.engine.killing import kill_run
 from tests.engine.published import PublicStage, after_writes, public_stage
+from tests.support.pangolin_proxy import PASSWORDS, behind_proxy
 
 LIST, OPENAPI = "GET /org/home/resources", "GET /openapi.json"
 SSO = {"pangolin.ingress.k8s.io/sso": "true"}
@@ -94,3 +95,21 @@ def test_the_next_run_finishes_a_repair_that_was_killed(public: PublicStage) -> 
     run = stage.pic("up")
 
     assert (run.code, public.reach("www")) == (0, "blocked"), run
+
+
+def test_a_deployment_goes_through_a_proxy_that_is_the_only_route(plane, tools) -> None:
+    with behind_proxy() as route, public_stage(plane, tools, route.pangolin) as public:
+        stage = public.stage
+        stage.settings(pangolinUrl=route.url, pangolinCa=str(route.pangolin.ca))
+        stage.ingress("web", "www")
+
+        by_pulumi = stage.up(PANGOLIN_PROXY=route.proxy)
+        assert public.reach("www") == "open", by_pulumi
+        stage.ingress("web", "www", annotations=SSO)
+        by_pic = stage.pic(
+            "up", "--check-protection", PANGOLIN_PROXY=route.proxy, LOG_LEVEL="debug"
+        )
+
+        assert (by_pic.code, public.reach("www")) == (0, "login")
+        written = f"{by_pulumi} {by_pic} {stage.state_file.read_text()} {stage.events()}"
+        assert not any(password in written for password in PASSWORDS)

@@ -85,5 +85,6 @@ jobs:
             PGPASSWORD=${{ secrets.PGPASSWORD }}
             PULUMI_ACCESS_TOKEN=${{ secrets.PULUMI_ACCESS_TOKEN }}
             PANGOLIN_API_KEY=${{ secrets.PANGOLIN_API_KEY }}
+            PANGOLIN_PROXY=${{ secrets.PANGOLIN_PROXY }}
             PIHOLE_PASSWORD=${{ secrets.PIHOLE_PASSWORD }}
             PIHOLE_API_TOKEN=${{ secrets.PIHOLE_API_TOKEN }}

@@ -33,5 +33,6 @@ jobs:
           kubeconfig: ${{ secrets.KUBECONFIG_READ }}
           secrets: |
             PANGOLIN_API_KEY=${{ secrets.PANGOLIN_API_KEY }}
+            PANGOLIN_PROXY=${{ secrets.PANGOLIN_PROXY }}
             PIHOLE_PASSWORD=${{ secrets.PIHOLE_PASSWORD }}
             PIHOLE_API_TOKEN=${{ secrets.PIHOLE_API_TOKEN }}

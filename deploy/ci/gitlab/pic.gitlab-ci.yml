@@ -10,7 +10,7 @@
 #     KUBECONFIG (type File), PIC_COMMENT_TOKEN
 #     the backend: PULUMI_BACKEND_URL, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or AWS_ROLE_ARN,
 #       PGPASSWORD, PULUMI_ACCESS_TOKEN, PULUMI_CONFIG_PASSPHRASE
-#     the targets: PANGOLIN_API_KEY, PIHOLE_PASSWORD or PIHOLE_API_TOKEN
+#     the targets: PANGOLIN_API_KEY, PANGOLIN_PROXY, PIHOLE_PASSWORD or PIHOLE_API_TOKEN
 #   pic-read:
 #     the same without PIC_COMMENT_TOKEN, and with credentials that only read
 #   pic-comment:

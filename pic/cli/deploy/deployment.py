@@ -14,6 +14,7 @@ from pic.cluster import status, wait
 from pic.core import logs
 from pic.core.clock import Clock
 from pic.core.errors import HELD, FailedError, TargetError
+from pic.core.pangolin_proxy import choose_proxy
 from pic.engine.drive import driver
 from pic.engine.drive.engine import Engine
 from pic.engine.drive.passes import start_module_imports
@@ -59,7 +60,7 @@ def deploy(
     )
     _report_deployment(output, final, context, result)
     if options.wait:
-        _wait_for_hosts(context, options)
+        _wait_for_hosts(context, options, environment)
     return HELD if result.changes.held and not options.allow_held else 0
 
 
@@ -126,7 +127,9 @@ def _show_counts(options: argparse.Namespace, counts: str) -> None:
         common.print_message(options, counts)
 
 
-def _wait_for_hosts(context: RunContext, options: argparse.Namespace) -> None:
+def _wait_for_hosts(
+    context: RunContext, options: argparse.Namespace, environment: Mapping[str, str]
+) -> None:
     """Wait until the operator, or Pangolin itself, reports every planned host as ready.
 
     Raises:
@@ -139,7 +142,8 @@ def _wait_for_hosts(context: RunContext, options: argparse.Namespace) -> None:
     mode = ReadMode.REPORT if options.probe else ReadMode.PLAN
     read: https_probe.Read = published_status.Poller(context, mode).read
     if options.probe:
-        read = partial(https_probe.read_and_probe, read, https_probe.make_prober())
+        prober = https_probe.make_prober(proxy=choose_proxy(environment))
+        read = partial(https_probe.read_and_probe, read, prober)
     report = wait.wait_until_ready(
         read,
         keys,

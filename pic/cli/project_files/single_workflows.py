@@ -352,6 +352,8 @@ def _list_secrets(root: Path, settings: Settings, environment: Mapping[str, str]
 def _list_target_secrets(settings: Settings, environment: Mapping[str, str]) -> Iterator[str]:
     if TargetName.PANGOLIN_API in settings.targets:
         yield "PANGOLIN_API_KEY"
+        if environment.get("PANGOLIN_PROXY"):
+            yield "PANGOLIN_PROXY"
     if TargetName.PIHOLE in settings.targets:
         yield "PIHOLE_API_TOKEN" if environment.get("PIHOLE_API_TOKEN") else "PIHOLE_PASSWORD"
 

@@ -27,6 +27,7 @@ from pic.core.errors import (
     TargetError,
 )
 from pic.core.json_values import MalformedError, Raw, as_list, as_map, as_str
+from pic.core.pangolin_proxy import choose_proxy
 from pic.core.pod_wording import Chart, Pod
 from pic.core.remedies import Set
 from pic.core.yaml_text import YamlError
@@ -195,7 +196,7 @@ def _provide_sites(
         # First, so that the key does not go to the dashboard if the two addresses are swapped.
         silent_dashboard = _run_and_catch_outage(
             lambda: provisioning.check_endpoint(
-                values.endpoint, settings.pangolin_ca, "pangolin.url"
+                values.endpoint, settings.pangolin_ca, "pangolin.url", choose_proxy(environment)
             )
         )
     if not silent_dashboard:

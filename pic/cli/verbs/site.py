@@ -13,6 +13,7 @@ from pic.cli.setup import newt
 from pic.cluster import listing, newt_secrets
 from pic.core import wording
 from pic.core.errors import SettingsError
+from pic.core.pangolin_proxy import choose_proxy
 from pic.model.names import is_label_name
 from pic.planning.guard import refusals as guard
 from pic.run import stack_config
@@ -65,7 +66,9 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         raise SettingsError(problems)
     transport = listing.connect(settings, environment)
     guard.check_cluster(listing.read_cluster_id(transport, settings), settings)
-    provisioning.check_endpoint(options.endpoint, settings.pangolin_ca, "--endpoint")
+    provisioning.check_endpoint(
+        options.endpoint, settings.pangolin_ca, "--endpoint", choose_proxy(environment)
+    )
     reader = provisioning.connect_to_pangolin(settings, environment)
     name = options.name
     secret = newt_secrets.NewtSecret(

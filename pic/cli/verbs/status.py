@@ -14,6 +14,7 @@ from pic.cluster.status import StatusReport
 from pic.core import wording
 from pic.core.clock import Clock
 from pic.core.errors import FailedError
+from pic.core.pangolin_proxy import choose_proxy
 from pic.model.access_control.policy import AccessLevel
 from pic.planning.decision_log import FullDecisionLog
 from pic.planning.detail_levels import ReadMode, ReadOptions
@@ -87,7 +88,7 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
     if options.publish:
         return publishing.publish_status(options, environment)
     if found := finding.find_status(options, environment):
-        return _print_published_status(options, found)
+        return _print_published_status(options, found, environment)
     stack, config = common.load_stack(options, environment)
     wording.set_renderer(wording.get_renderer().with_stack(stack))
     common.print_progress(options, "reading the cluster")
@@ -114,16 +115,17 @@ def run(options: argparse.Namespace, environment: Mapping[str, str]) -> int:
         )
         return rows
 
-    report = _read_and_wait(options, read_rows)
+    report = _read_and_wait(options, read_rows, environment)
     return _print_live_status(options, context, report)
 
 
-def _read_and_wait(options: argparse.Namespace, read: https_probe.Read) -> StatusReport:
+def _read_and_wait(
+    options: argparse.Namespace, read: https_probe.Read, environment: Mapping[str, str]
+) -> StatusReport:
     """Return the state of the hosts, after the probes and the wait that the flags ask for."""
     if options.probe:
-        read = partial(
-            https_probe.read_and_probe, read, https_probe.make_prober(), options.namespace
-        )
+        prober = https_probe.make_prober(proxy=choose_proxy(environment))
+        read = partial(https_probe.read_and_probe, read, prober, options.namespace)
     report = read()
     if options.wait and not report.is_ready:
         keys = [row.key for row in report.rows]
@@ -145,7 +147,9 @@ def _print_live_status(
     return 0 if shown.is_well else FailedError.exit_code
 
 
-def _print_published_status(options: argparse.Namespace, found: finding.FoundStatus) -> int:
+def _print_published_status(
+    options: argparse.Namespace, found: finding.FoundStatus, environment: Mapping[str, str]
+) -> int:
     """Print the status that a watcher has published."""
 
     def read_report() -> StatusReport:
@@ -153,7 +157,7 @@ def _print_published_status(options: argparse.Namespace, found: finding.FoundSta
         found = found.fetch_again() if options.wait else found
         return found.status.shown.report
 
-    report = _read_and_wait(options, read_report)
+    report = _read_and_wait(options, read_report, environment)
     shown = replace(found.status.shown, report=report).with_added_age(found.age)
     shown = shown.select_hosts(options.namespace, options.access)
     if options.output != "json":

@@ -14,6 +14,7 @@ from urllib.parse import urlsplit
 from pic.cluster.newt_secrets import NewtCredentials, NewtSecret
 from pic.core import http, logs, wording
 from pic.core.errors import FailureClass, PangolinError, SettingsError
+from pic.core.pangolin_proxy import DIRECT, ProxyChoice
 from pic.core.remedies import RenameSite, UseSite
 from pic.model.published import Site
 from pic.model.spec import parse_site_list
@@ -50,13 +51,14 @@ def connect_to_pangolin(settings: Settings, environment: Mapping[str, str]) -> R
     return reader
 
 
-def check_endpoint(url: str, ca: str, setting: str) -> None:
+def check_endpoint(url: str, ca: str, setting: str, proxy: ProxyChoice = DIRECT) -> None:
     """Check that newt will find Pangolin's dashboard at a URL. The request carries no key.
 
     Args:
         url: The URL of the dashboard.
         ca: A PEM file with the authority of its certificate; empty uses those of this machine.
         setting: What the user calls the URL.
+        proxy: It is used only for an https URL.
 
     Raises:
         PangolinError: Something else answers there, or nothing.
@@ -65,9 +67,12 @@ def check_endpoint(url: str, ca: str, setting: str) -> None:
         context = http.make_tls_context(ca_file=ca) if urlsplit(url).scheme == "https" else None
     except OSError as error:
         raise make_ca_error(ca, error) from None
+    if context is None:
+        proxy = DIRECT
+    pool = http.make_pool(context, proxy=proxy.url)
     request = http.Request("GET", f"{url.rstrip('/')}/api/v1/", {"User-Agent": "pic"}, None)
     try:
-        response = http.send(http.make_pool(context), http.Policy(TIMEOUTS, _LARGEST), request)
+        response = http.send(pool, http.Policy(TIMEOUTS, _LARGEST), request)
     except http.NoResponseError as error:
         problem = f"does not answer ({error.root})"
         is_down = not isinstance(error.root, ssl.SSLCertVerificationError)
@@ -76,9 +81,12 @@ def check_endpoint(url: str, ca: str, setting: str) -> None:
             return
         problem = f"does not answer as Pangolin's dashboard does (status {response.status})"
         is_down = response.status >= 500
-    raise PangolinError(
+    message = (
         f"{url} {problem}, so check that Pangolin runs, and that {setting} is the URL at which you"
-        " open the dashboard",
+        " open the dashboard"
+    )
+    raise PangolinError(
+        proxy.with_advice(message) if is_down else message,
         kind=FailureClass.TEMPORARY if is_down else FailureClass.INVALID,
     )
 

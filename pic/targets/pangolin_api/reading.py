@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
+from pic.core.pangolin_proxy import choose_proxy
 from pic.model.access_control.rule_kinds import NEWER_KINDS
 from pic.model.published import (
     Members,
@@ -45,7 +46,9 @@ def open_reader(
         waits = PangolinTimeouts(connect=timeouts.connect, read=timeouts.response, retries=1)
     # `client.connect` would make the watcher load all the code that writes.
     key = read_api_key(environment)
-    connection = open_connection(settings.pangolin_url, key, waits, settings.pangolin_ca)
+    connection = open_connection(
+        settings.pangolin_url, key, waits, settings.pangolin_ca, choose_proxy(environment)
+    )
     dialect = Dialect(resource_segment) if resource_segment else fetch_dialect(connection)
     return Reader(connection, dialect, settings.pangolin_org)
 

@@ -25,6 +25,7 @@ from dataclasses import dataclass, field
 from pic.core import wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
+from pic.core.pangolin_proxy import choose_proxy
 from pic.model.ports import UDP, Port
 from pic.model.published import PublicResource
 from pic.model.resource_id import ResourceId
@@ -84,7 +85,9 @@ def connect(
         PangolinError: The key is malformed, or the server is unreachable, no Pangolin or too old.
     """
     timeouts = timeouts or PangolinTimeouts()
-    connection = open_connection(server.url, read_api_key(environment), timeouts, server.ca)
+    connection = open_connection(
+        server.url, read_api_key(environment), timeouts, server.ca, choose_proxy(environment)
+    )
     dialect = dialect or reading.fetch_dialect(connection)
     return Client(reading.Reader(connection, dialect, server.org))
 

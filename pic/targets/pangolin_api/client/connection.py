@@ -14,9 +14,10 @@ from dataclasses import dataclass, field
 from threading import Lock, Semaphore
 from urllib.parse import urlencode, urlsplit
 
-from pic.core import credentials, http, named_files, wording
+from pic.core import credentials, http, named_files, pangolin_proxy, wording
 from pic.core.errors import FailureClass, PangolinError
 from pic.core.json_values import Raw
+from pic.core.pangolin_proxy import DIRECT, ProxyChoice
 from pic.core.remedies import Set
 from pic.targets.pangolin_api.client.errors import GivenUpError, make_invalid_error
 
@@ -156,6 +157,7 @@ class Connection:
     _key: str = field(repr=False)
     _pool: http.Pool = field(repr=False)
     _patience: Patience = field(repr=False)
+    _proxy: ProxyChoice = DIRECT
 
     @property
     def sent(self) -> int:
@@ -232,6 +234,11 @@ class Connection:
     def _make_connection_error(self, error: http.NoResponseError) -> PangolinError:
         """Return the error, with its remedy, for a rejected certificate or a missing response."""
         cause = error.root
+        if error.name == "ProxyError":
+            return PangolinError(
+                f"pic cannot reach {self.url} through the proxy ({cause}). Check the address and"
+                f" the login in {pangolin_proxy.VARIABLE}, and that the proxy may connect there"
+            )
         if isinstance(cause, ssl.SSLCertVerificationError):
             remedy = Set("pangolinCa", "a file with the certificate of its issuer")
             return PangolinError(
@@ -247,14 +254,17 @@ class Connection:
                 f" {wording.name_setting('pangolinUrl')}. If that port serves plain HTTP,"
                 " begin the URL with http://, which sends the API key unencrypted"
             )
-        return PangolinError(
+        message = (
             f"no answer from {self.url} ({_describe_connection_failure(error)})."
             " Check that Pangolin runs with flags.enable_integration_api,"
             f" and check {wording.name_setting('pangolinUrl')}"
         )
+        return PangolinError(self._proxy.with_advice(message))
 
 
-def open_connection(url: str, key: str, timeouts: PangolinTimeouts, ca: str = "") -> Connection:
+def open_connection(
+    url: str, key: str, timeouts: PangolinTimeouts, ca: str = "", proxy: ProxyChoice = DIRECT
+) -> Connection:
     """Prepare requests; send nothing.
 
     Args:
@@ -263,18 +273,30 @@ def open_connection(url: str, key: str, timeouts: PangolinTimeouts, ca: str = ""
         timeouts: Apply to every request.
         ca: A PEM file with the certificate of an authority or of the server; empty uses the
             authorities of this machine.
+        proxy: Whether to connect through an HTTP proxy.
 
     Raises:
-        PangolinError: The certificate file is not readable.
+        PangolinError: The certificate file is not readable, or a proxy would see the key.
     """
     base = normalise_url(url)
     try:
         context = http.make_tls_context(ca_file=ca) if urlsplit(base).scheme == "https" else None
     except OSError as error:
         raise make_ca_error(ca, error) from None
-    pool = http.make_pool(context, maxsize=IN_FLIGHT, block=True)
+    if proxy.url and context is None:
+        raise make_invalid_error(
+            f"the proxy in {pangolin_proxy.VARIABLE} would see the API key, because {base} is not"
+            f" encrypted. Begin {wording.name_setting('pangolinUrl')} with https://, or unset"
+            f" {pangolin_proxy.VARIABLE}"
+        )
+    pool = http.make_pool(context, proxy=proxy.url, maxsize=IN_FLIGHT, block=True)
     return Connection(
-        url=base, timeouts=timeouts, _key=key, _pool=pool, _patience=Patience(IN_FLIGHT)
+        url=base,
+        timeouts=timeouts,
+        _key=key,
+        _pool=pool,
+        _patience=Patience(IN_FLIGHT),
+        _proxy=proxy,
     )
 
 

@@ -95,7 +95,7 @@ def test_a_probe_says_what_a_visitor_finds(
 
     publisher.deploy()
     use_engine(monkeypatch, FakeEngine(tmp_path, None, None, Outcome()))
-    monkeypatch.setattr(https_probe, "make_prober", lambda: ask)
+    monkeypatch.setattr(https_probe, "make_prober", lambda **_: ask)
 
     status = pic(capsys, publisher, "status", "--probe")
     waited = pic(capsys, publisher, "up", "--wait", "0.01", "--probe")

@@ -158,6 +158,7 @@ def test_both_can_be_added_and_an_edited_file_is_kept(forge):
     ("variables", "more", "is_in_cluster"),
     [
         ({}, set(), True),
+        ({"PANGOLIN_PROXY": "http://me:hidden@127.0.0.1:1"}, {"PANGOLIN_PROXY"}, True),
         ({"PULUMI_BACKEND_URL": "file:///srv"}, set(), True),
         ({"PULUMI_CONFIG_PASSPHRASE": "hidden"}, {"PULUMI_CONFIG_PASSPHRASE"}, True),
         ({"PULUMI_BACKEND_URL": "postgres://hidden"}, {"PULUMI_BACKEND_URL", "PGPASSWORD"}, False),
