@@ -16,7 +16,7 @@ from pic.core import logs, wording
 from pic.core.errors import RefusedError, SettingsError
 from pic.core.logs import LogFormat
 from pic.model import names
-from pic.run import stack_config
+from pic.run import projects, stack_config
 from pic.run.stack_config import StackConfig
 from pic.settings import project_file
 from pic.settings.kinds import choose_register_namespace
@@ -174,6 +174,9 @@ def _find_offline_stack(options: argparse.Namespace, environment: Mapping[str, s
     """Return the project's only stack; None if a plan from files takes the default settings."""
     from pic.cli import foreign  # noqa: PLC0415 - keeps the watcher small
 
+    if problem := projects.describe_wrong_folder(Path.cwd()):
+        print_message(options, f"no stack's settings were read; {problem}")
+        return None
     project = foreign.read_project(Path.cwd())
     # A component's settings are in Pulumi's state, which a plan from files reads only on request.
     if not list_stacks(Path.cwd()) or (project and not project.has_settings(None)):

@@ -13,6 +13,7 @@ from pic.model.names import make_label_value
 from pic.model.notices import Notice, Ref
 from pic.model.plan import Plan
 from pic.planning.ownership.owner_kinds import Ownership
+from pic.run import projects
 from pic.settings import other_sources
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import PROJECT, StackFile, list_stacks, shorten_stack_name
@@ -77,8 +78,8 @@ def find_only_stack(root: Path, environment: Mapping[str, str] = os.environ) -> 
         return next(filter(None, map(environment.get, variables)), names[0])
     if names:
         raise SettingsError([f"name the stack with --stack: {', '.join(names)}"])
-    if above := other_sources.advise_parent_project(root):
-        raise SettingsError([f"there is no stack file here: {above}"])
+    if problem := projects.describe_wrong_folder(root):
+        raise SettingsError([problem])
     # Messages about settings of pic that are in other files than a stack file.
     elsewhere = list(other_sources.check_other_files(root, "*"))
     raise SettingsError(
@@ -98,6 +99,9 @@ def read_unparsed_settings(
     Raises:
         SettingsError: The file or a flag cannot be read.
     """
+    is_missing = stack and not StackFile(root, stack).path.exists()
+    if is_missing and (problem := projects.describe_wrong_folder(root)):
+        raise SettingsError([problem])
     settings = StackFile(root, stack).read_settings() if stack else {}
     return {**settings, **parse_overrides(pairs)}
 

@@ -23,6 +23,7 @@ from pic.cli.project_files import (
 )
 from pic.core import origin, repository, wording
 from pic.core.errors import SettingsError
+from pic.run.projects import list_projects
 from pic.settings import project_file, workflows
 from pic.settings.kinds import choose_register_namespace
 from pic.settings.parse import Settings
@@ -58,7 +59,7 @@ def find_reviewed_project(folder: Path, stack: str) -> Path:
     top = repository.locate(folder).top
     if list_stacks(top):
         return top
-    projects = git_files.list_projects(top)
+    projects = list_projects(top)
     if stack:
         projects = [project for project in projects if StackFile(project, stack).path.exists()]
     return projects[0] if len(projects) == 1 else folder

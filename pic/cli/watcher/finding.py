@@ -23,7 +23,7 @@ from pic.core.pod_wording import USUAL_NAMESPACE, Pod
 from pic.core.text import format_duration, make_visible
 from pic.model.register import has_expired, parse_time
 from pic.report.explain.explanation import join_visible_lines
-from pic.run import stack_config
+from pic.run import projects, stack_config
 from pic.settings.parse import parse
 from pic.settings.stack_file import list_stacks, shorten_stack_name
 from pic.watch import presence
@@ -138,6 +138,8 @@ def find_status(options: argparse.Namespace, environment: Mapping[str, str]) -> 
     try:
         found = fetch_matching_statuses(options, environment)
     except (ClusterError, SettingsError) as error:
+        if problem := projects.describe_wrong_folder(root):
+            raise SettingsError([problem, f"If you meant a watcher, {error}"]) from error
         raise SettingsError(
             [str(error), *_explain_missing_project(options, environment)]
         ) from error

@@ -2,7 +2,7 @@
 
 import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import Enum
 from pathlib import Path
 
@@ -11,6 +11,7 @@ from pic.core.errors import SettingsError
 from pic.core.json_values import Raw
 from pic.model.notices import Notice, Reason, Ref
 from pic.run import stack_config
+from pic.run.projects import list_exported_projects, list_projects
 from pic.settings.fields import FIELDS
 from pic.settings.parse import Settings, parse
 from pic.settings.stack_file import StackFile, list_stacks, shorten_stack_name
@@ -84,14 +85,21 @@ def load(sides: Sides, choice: Choice) -> SideSettings:
     """Return the settings of the base and of the branch, with notices on how they differ.
 
     If only one side has a settings file, both sides use that file. If neither has one, pic's
-    release in the files has the settings. Without that, both get the Integration API's defaults.
+    release in the files has the settings. Next comes the only stack in any subfolder of the
+    repository. Without that, both get the Integration API's defaults.
 
     Raises:
         SettingsError: A file is wrong, or it is not clear which stack the user means.
     """
     stack, base_file, branch_file = _find_settings_files(sides, choice)
     if branch_file is None:
-        return _load_from_releases(stack, choice)
+        return _load_from_releases(stack, choice) or _load_from_subfolder(stack, sides, choice)
+    return _load_from_files(stack, base_file, branch_file, choice)
+
+
+def _load_from_files(
+    stack: str, base_file: Path | None, branch_file: Path, choice: Choice
+) -> SideSettings:
     if base_file and os.path.lexists(base_file) and not os.path.lexists(branch_file):
         settings = _read_base_settings(base_file, choice)
         return SideSettings(stack, settings, settings, (_make_one_sided_notice("base", base_file),))
@@ -108,8 +116,8 @@ def load(sides: Sides, choice: Choice) -> SideSettings:
     return SideSettings(stack, base, branch, tuple(_make_change_notices(base, branch)))
 
 
-def _load_from_releases(stack: str, choice: Choice) -> SideSettings:
-    """Return the settings of pic's one release in the files, or else the defaults.
+def _load_from_releases(stack: str, choice: Choice) -> SideSettings | None:
+    """Return the settings of pic's one release in the files; None if they have no release.
 
     Raises:
         SettingsError: The branch changes that release so that its settings are wrong.
@@ -117,7 +125,7 @@ def _load_from_releases(stack: str, choice: Choice) -> SideSettings:
     olds = choice.base_releases()
     news = choice.releases()
     if not (olds or news):
-        return _build_defaults(stack, choice)
+        return None
     if (count := max(len(olds), len(news))) > 1:
         return _build_defaults(
             stack, choice, f"the files have {count} releases of pic. Pass --settings"
@@ -136,6 +144,52 @@ def _load_from_releases(stack: str, choice: Choice) -> SideSettings:
     )
     assumption = f"It uses the settings of {title}."
     return SideSettings(stack, base, branch, tuple(_make_change_notices(base, branch)), assumption)
+
+
+def _load_from_subfolder(stack: str, sides: Sides, choice: Choice) -> SideSettings:
+    """Return the settings of the repository's only matching stack, or else the defaults."""
+    top = repository.find_top(sides.branch_root) or repository.find_top(Path.cwd())
+    if top is None:
+        return _build_defaults(stack, choice)
+    files = _list_stack_files(top, sides)
+    if not files:
+        return _build_defaults(stack, choice)
+    matching = [file for file in files if not choice.stack or file.stack == stack]
+    if len(matching) != 1:
+        paths = " or ".join(os.path.relpath(file.path) for file in matching or files)
+        problem = f"the stack is unclear. Pass --settings with {paths}"
+        # A workflow may name a stack whose settings are in another repository.
+        return replace(_build_defaults(stack, choice, problem), is_unread=bool(matching))
+    (file,) = matching
+    file.refuse_other_sources()
+    # A base that is only a copy of the manifests does not show that the stack is new.
+    base_file = sides.find_base_path(file.path)
+    if base_file and not base_file.exists() and not _has_whole_base(sides):
+        base_file = None
+    settings = _load_from_files(file.stack, base_file, Path(os.path.relpath(file.path)), choice)
+    source = f"It uses the settings of {file.path.relative_to(top).as_posix()}."
+    return replace(settings, assumption=f"{source} {settings.assumption}".strip())
+
+
+def _list_stack_files(top: Path, sides: Sides) -> list[StackFile]:
+    """Return the stack files in the branch's subfolders, or else those that it has deleted."""
+    files = [
+        StackFile(project, stack)
+        for project in list_projects(top)
+        for stack in list_stacks(project)
+    ]
+    if files or not sides.commit:
+        return files
+    return [
+        StackFile(top / project.relative_to(sides.base_root), stack)
+        for project in list_exported_projects(sides.base_root)
+        for stack in list_stacks(project)
+    ]
+
+
+def _has_whole_base(sides: Sides) -> bool:
+    """Say whether the base is a commit or a checkout."""
+    return bool(sides.commit) or (sides.base_root / ".git").exists()
 
 
 def _build_defaults(stack: str, choice: Choice, problem: str = "") -> SideSettings:
@@ -190,7 +244,7 @@ def _find_project_folders(sides: Sides) -> tuple[Path, Path] | None:
             continue
         # Only the branch has stack files here. The base's folder still counts if the base has the
         # same layout: it is a commit or a checkout, or this is the folder of the manifests.
-        has_same_layout = sides.commit or folder == start or (sides.base_root / ".git").exists()
+        has_same_layout = _has_whole_base(sides) or folder == start
         if on_base and has_same_layout:
             return on_base, folder
         # The base may be a copy of the manifests alone, or a renamed folder. So look for stack

@@ -5,6 +5,7 @@ import shutil
 import pytest
 
 from tests.support.commits import ingress, stack_file
+from tests.support.wording import says
 
 pytestmark = pytest.mark.slow
 
@@ -82,3 +83,48 @@ def test_wrong_settings_are_an_error_that_names_their_side(repo):
     assert "Use one of: prod" in repo.error("--stack=pord")
     assert "absent.yaml" in repo.error("--settings=absent.yaml")
     assert "absent.yaml" in repo.error(f"--settings={STACK}", "--base-settings=absent.yaml")
+
+
+def write_project(repo, folder, stack="prod", **settings):
+    repo.write(f"{folder}/Pulumi.yaml", {"name": "pic", "runtime": "python"})
+    repo.write(f"{folder}/stacks/Pulumi.{stack}.yaml", stack_file(**settings))
+
+
+@bases
+def test_each_side_has_the_settings_of_its_project_in_a_subfolder(repo, base):
+    write_project(repo, "infra/pic", defaultLogin=True)
+    repo.commit()
+    repo.git("clone", ".", "../main")
+    write_project(repo, "infra/pic")
+
+    assert repo.changes(base=base) == {"held": ["blog"]}
+    assert f"infra/pic/{STACK}" in repo.report(base=base)["caveat"]
+
+
+@pytest.mark.parametrize("folder", ["infra/pic", "infra/lab"])
+def test_several_stacks_in_subfolders_are_named_and_none_is_guessed(repo, folder):
+    write_project(repo, "infra/pic", defaultLogin=True)
+    write_project(repo, folder, "lab")
+    repo.commit()
+    write_project(repo, "infra/pic")
+
+    assert says(repo.report()["caveat"], "--settings", f"{folder}/stacks/Pulumi.lab.yaml")
+    assert "--settings" in repo.report("--stack=pord")["caveat"]
+    assert repo.changes("--stack=prod") == {"held": ["blog"]}
+
+
+def test_a_branch_that_deletes_the_project_in_a_subfolder_is_a_change(repo):
+    write_project(repo, "infra/pic")
+    repo.commit()
+    repo.git("rm", "-r", "infra")
+
+    assert repo.diff("--expect-no-changes").code == 7
+
+
+def test_a_copy_of_the_manifests_alone_has_the_settings_of_the_subfolder(repo):
+    write_project(repo, "infra/pic", defaultLogin=True)
+    shutil.copytree("deploy", "../copy/deploy")
+
+    report = repo.report("--expect-no-changes", base="../copy/deploy")
+
+    assert f"infra/pic/{STACK}" in report["caveat"]
