@@ -23,7 +23,12 @@ def find_problems(content: Raw) -> Iterator[tuple[KeyPath, str]]:
     yield from find_lost_settings(content)
     if content.get("environment"):
         unread = "Pulumi takes settings from the ESC environments here, and pic cannot open them"
-        yield ("environment",), f"environment: {unread}. Write the settings below config:"
+        cure = (
+            "Remove this entry, and write the settings below config. To take credentials from ESC,"
+            " list them in its environmentVariables, and put pulumi env run ENV -- before your"
+            " command"
+        )
+        yield ("environment",), f"environment: {unread}. {cure}"
     for key, value in get_config(content).items():
         if problem := _diagnose_pulumi_only_key(key, value):
             yield (_CONFIG, key), problem

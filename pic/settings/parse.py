@@ -53,8 +53,11 @@ __all__ = [
 _CLOSE_ENOUGH = 0.6
 # The secrets that people try to set in a stack file, each with the variable that it belongs into.
 _CREDENTIALS = {
-    **dict.fromkeys(("pangolinapikey", "pangolinkey", "pangolintoken"), "PANGOLIN_API_KEY"),
-    **dict.fromkeys(("piholepassword", "piholeapitoken"), "PIHOLE_PASSWORD"),
+    **dict.fromkeys(
+        ("pangolinapikey", "pangolinkey", "pangolintoken", "pangolinapikeyfile", "apikey"),
+        "PANGOLIN_API_KEY",
+    ),
+    **dict.fromkeys(("piholepassword", "piholeapitoken", "piholepasswordfile"), "PIHOLE_PASSWORD"),
 }
 # The names of a setting in flags, annotations and Pangolin, if they are no spelling of its key.
 _OTHER_NAMES = {
@@ -232,9 +235,11 @@ def describe_unknown_key(key: str) -> str:
     if variable := _CREDENTIALS.get(_simplify_key(key)):
         # The value is not repeated.
         return (
-            f"{wording.name_setting(key)} is not a setting, because the stack file would show the"
-            " secret to everyone. Remove it, replace the secret with a new one, and set"
-            f" {variable} in the environment"
+            f"{wording.name_setting(key)} is not a setting, not even as a Pulumi secret, because"
+            " pic reads its settings without Pulumi and cannot decrypt them. Remove it, and set"
+            f" {variable} or {variable}_FILE in the environment. With Pulumi ESC, use"
+            " environmentVariables and pulumi env run. If you have shared the secret as plain text"
+            " or encrypted with an empty passphrase, replace it"
         )
     near = difflib.get_close_matches(_simplify_key(key), _SPELLINGS, n=1, cutoff=_CLOSE_ENOUGH)
     meant = guess_setting(key) or (_SPELLINGS[near[0]] if near else "")

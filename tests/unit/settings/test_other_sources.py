@@ -103,7 +103,7 @@ def test_the_only_stack_is_not_taken_where_pulumi_would_take_another(tmp_path: P
 def test_an_encrypted_password_is_sent_to_its_variable(tmp_path: Path) -> None:
     said = refusal(tmp_path, {STACK: GOOD + "  pic:piholePassword: {secure: v1}"})
 
-    assert says(said, "pic:piholePassword", "PIHOLE_PASSWORD")
+    assert says(said, "pic:piholePassword", "PIHOLE_PASSWORD_FILE", "empty passphrase")
 
 
 def test_a_subfolder_is_sent_to_its_project(tmp_path: Path) -> None:

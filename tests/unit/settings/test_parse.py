@@ -264,7 +264,11 @@ def test_an_operator_and_pangolin_itself_together_are_a_migration(
 
 @pytest.mark.parametrize(
     ("key", "variable"),
-    [("pangolinApiKey", "PANGOLIN_API_KEY"), ("piholePassword", "PIHOLE_PASSWORD")],
+    [
+        ("pangolinApiKey", "PANGOLIN_API_KEY"),
+        ("apiKey", "PANGOLIN_API_KEY"),
+        ("piholePassword", "PIHOLE_PASSWORD"),
+    ],
 )
 def test_a_credential_in_the_stack_is_refused_with_its_variable(key: str, variable: str) -> None:
     (problem,) = problems({key: "hidden.secret"})
