@@ -14,6 +14,7 @@ from pic.core.errors import FailureClass, PiholeError
 from pic.core.http import NoResponseError
 from pic.core.json_values import Raw, as_str
 from pic.targets.pihole.client import responses
+from pic.targets.pihole.client.dns_local import RECORDS_PATH
 from pic.targets.pihole.client.http import PiholeClient, PiholeResponse
 from pic.targets.pihole.client.protocol import make_invalid_error
 
@@ -134,14 +135,25 @@ class Session:
     def _make_login_error(self, response: PiholeResponse) -> PiholeError:
         if "2FA" in responses.get_error_message(response):
             return PiholeError(responses.describe_second_factor(), kind=FailureClass.AUTH)
-        if response.status in (401, 403, 429) or response.status >= 500:
-            return responses.make_refusal_error(response, "logging in")
+        api = wording.name_setting("piholeApi")
         reason = responses.get_error_message(response) or response.text or "no message"
-        return make_invalid_error(
+        other_server = (
             f"{self._client.url} answers, but not as a Pi-hole of version 6 does"
             f" ({response.status}: {reason}). Check {wording.name_setting('piholeUrl')}."
-            " If that is right, upgrade Pi-hole to v6.0.3 or newer,"
-            f" which {wording.name_setting('piholeApi')} v6 needs"
+        )
+        other_api = f"For a server with the API {RECORDS_PATH}, set {api} to dns-local"
+        # Version 6 refuses a password with a session or an error key, so no other 401 is about it.
+        is_v6 = "session" in response.data or responses.get_error_key(response)
+        if response.status == 401 and not is_v6:
+            return PiholeError(
+                f"{other_server} A proxy there must not ask for a login of its own. {other_api}",
+                kind=FailureClass.AUTH,
+            )
+        if response.status in (401, 403, 429) or response.status >= 500:
+            return responses.make_refusal_error(response, "logging in")
+        return make_invalid_error(
+            f"{other_server} If that is right, upgrade Pi-hole to v6.0.3 or newer, which {api} v6"
+            f" needs. {other_api}"
         )
 
 

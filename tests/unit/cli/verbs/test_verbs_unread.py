@@ -49,7 +49,11 @@ class Answering(BaseHTTPRequestHandler):
 
 
 @pytest.fixture(
-    params=[(401, "application/json", b"{}"), (200, "text/html", b"<html></html>"), None],
+    params=[
+        (401, "application/json", b'{"session": {"valid": false}}'),
+        (200, "text/html", b"<html></html>"),
+        None,
+    ],
     ids=["wrong secret", "HTML answer", "server down"],
 )
 def url(request):

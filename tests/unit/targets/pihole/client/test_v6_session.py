@@ -227,3 +227,10 @@ def test_a_session_id_that_would_break_a_header_is_refused() -> None:
         )
 
     assert is_error(error, FailureClass.TEMPORARY)
+
+
+def test_a_server_with_the_other_api_is_not_said_to_refuse_the_password() -> None:
+    with PiHole(api="dns-local") as server:
+        error = refused(lambda: open_and_close(new_session(server)))
+
+        assert is_error(error, FailureClass.AUTH, "pic:piholeApi", "dns-local")
